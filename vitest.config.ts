@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
-import { ClosingLine } from './scripts/closing-line.ts'
-import { LongestFirst } from './scripts/test/longest-first.ts'
+import { TotalsReporter } from './scripts/closing-line.ts'
+import { LongestFirstSequencer } from './scripts/test/longest-first.ts'
 import { RUN_ALONE } from './scripts/test/slow-parts.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
@@ -32,8 +32,8 @@ export default defineConfig({
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
     maxWorkers: '100%', // the default leaves one of two processors idle
-    sequence: { sequencer: LongestFirst },
-    reporters: ['default', new ClosingLine()],
+    sequence: { sequencer: LongestFirstSequencer },
+    reporters: ['default', new TotalsReporter()],
     coverage: {
       include: ['packages/*/src/**/*.ts'],
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },

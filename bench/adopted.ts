@@ -1,32 +1,37 @@
 import { join } from 'node:path'
-import { startOf } from '../test/lab/drover/installers-k3s.ts'
-import { AGENTS, madeByHand, SERVERS, unitOn } from '../test/lab/drover/made-by-hand.ts'
+import { unitInvocationOf } from '../test/lab/drover/installers-k3s.ts'
+import {
+  UNMANAGED_AGENTS,
+  installUnmanagedCluster,
+  UNMANAGED_SERVERS,
+  k3sUnitOf,
+} from '../test/lab/drover/made-by-hand.ts'
 import type { Site } from '../test/lab/drover/site.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
 
-const NAMES = [...SERVERS, ...AGENTS]
+const NAMES = [...UNMANAGED_SERVERS, ...UNMANAGED_AGENTS]
 
 /**
  * Measures the adoption of a manually installed cluster of three servers and two agents: how long it takes
  * and how many nodes restart.
  */
-export const measureAdopted = (): Promise<readonly Row[]> =>
-  onSite('three servers and two agents taken over', { name: 'bench-adopted', hosts: NAMES }, measure)
+export const measureAdoption = (): Promise<readonly BenchRow[]> =>
+  measureOnSite('three servers and two agents taken over', { name: 'bench-adopted', hosts: NAMES }, measure)
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   const starts = (): Promise<readonly string[]> =>
-    Promise.all(NAMES.map((name) => startOf(site.lab.host(name), unitOn(name))))
-  await madeByHand(site)
+    Promise.all(NAMES.map((name) => unitInvocationOf(site.lab.host(name), k3sUnitOf(name))))
+  await installUnmanagedCluster(site)
   await Promise.all(NAMES.map((name) => site.join(site.lab.host(name))))
   await Promise.all(NAMES.map((name) => site.inventory(name)))
   const before = await starts()
-  const began = performance.now()
-  const spec = join(site.place, 'taken-over.yaml')
+  const startedAt = performance.now()
+  const spec = join(site.adminDir, 'taken-over.yaml')
   await site.must(['adopt', 'taken-over', '--from', NAMES.join(','), '-f', spec, '--yes', '--wait'], {
     timeoutMs: 600_000,
   })
-  const seconds = (performance.now() - began) / 1000
+  const seconds = (performance.now() - startedAt) / 1000
   const restarted = (await starts()).filter((start, place) => start !== before[place]).length
   const k3s = `${site.k3s.isReal ? 'real' : 'stand-in'} ${site.k3s.version}`
   return [

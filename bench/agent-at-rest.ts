@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { tokenText } from '@drover/protocol/node'
-import { bundle, mainOf } from '../scripts/bundle/bundle.ts'
-import { ownArch, runtimeFor } from '../scripts/package/runtime.ts'
-import { type CoordinatorHalf, startCoordinatorHalf } from '../test/kit/resident/coordinator-half.ts'
-import { busyOf, end, type Memory, memoryOf, pidOf } from './process-figures.ts'
-import { readUnit, type Unit } from './read-unit.ts'
-import { median, megabytes, type Row } from './row.ts'
+import { formatToken } from '@drover/protocol/node'
+import { bundle, entryPointOf } from '../scripts/bundle/bundle.ts'
+import { nativeArch, nodeRuntimeFor } from '../scripts/package/runtime.ts'
+import { type TestHubServer, startTestHubServer } from '../test/kit/resident/coordinator-half.ts'
+import { cpuTimeMsOf, stopProcess, type ProcessMemory, memoryOf, pidOf } from './process-figures.ts'
+import { readUnitSettings, type UnitSettings } from './read-unit.ts'
+import { median, formatMegabytes, type BenchRow } from './row.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const PROCESSES = [1, 2, 3] as const
@@ -27,7 +27,7 @@ const entry = (paths: object): string => `
   import { run } from './main/run.ts'
   dispatch({ run: () => run('0.0.0', ${JSON.stringify(paths)}) }, '')`
 
-const medianOf = (children: readonly ChildProcess[]): Memory => {
+const medianOf = (children: readonly ChildProcess[]): ProcessMemory => {
   const memories = children.map((child) => memoryOf(pidOf(child)))
   return {
     resident: median(memories.map(({ resident }) => resident)),
@@ -36,26 +36,30 @@ const medianOf = (children: readonly ChildProcess[]): Memory => {
 }
 
 /** Measures the memory of an empty script on the same Node.js binary, as a baseline. */
-const measureEmpty = async (node: string, folder: string, options: readonly string[]): Promise<Memory> => {
+const measureEmptyNode = async (
+  node: string,
+  folder: string,
+  options: readonly string[],
+): Promise<ProcessMemory> => {
   const script = join(folder, 'empty.cjs')
   writeFileSync(script, 'setInterval(() => undefined, 60_000)\n')
   const children = PROCESSES.map(() => spawn(node, [...options, script], { stdio: 'ignore', env: {} }))
   await wait(SETTLE_MS / 4)
   const memory = medianOf(children)
-  await Promise.all(children.map(end))
+  await Promise.all(children.map(stopProcess))
   return memory
 }
 
-type Place = {
+type AgentSetup = {
   readonly node: string
   readonly folder: string
-  readonly unit: Unit
-  readonly coordinator: CoordinatorHalf
+  readonly unit: UnitSettings
+  readonly coordinator: TestHubServer
 }
 
 /** Bundles an agent that uses its own directory, and returns its command line. */
-const layAgent = async (
-  { node, folder, unit, coordinator }: Place,
+const buildAgent = async (
+  { node, folder, unit, coordinator }: AgentSetup,
   name: string,
 ): Promise<readonly [string, ...string[]]> => {
   const own = join(folder, name)
@@ -66,12 +70,12 @@ const layAgent = async (
   }
   mkdirSync(paths.state, { recursive: true })
   writeFileSync(paths.config, coordinator.agentJson)
-  writeFileSync(join(paths.state, 'join-token'), tokenText(coordinator.registry.token()), { mode: 0o600 })
+  writeFileSync(join(paths.state, 'join-token'), formatToken(coordinator.registry.token()), { mode: 0o600 })
   const outFile = join(own, 'agent.cjs')
   const stdin = {
     contents: entry(paths),
     loader: 'ts',
-    resolveDir: mainOf('agent').replace('/main.ts', ''),
+    resolveDir: entryPointOf('agent').replace('/main.ts', ''),
   } as const
   await bundle({ program: 'agent', outFile, version: '0.0.0', stdin })
   await bundle({ program: 'children', outFile: join(own, 'children.cjs'), version: '0.0.0' })
@@ -82,12 +86,12 @@ type Started = { readonly child: ChildProcess; readonly ms: number }
 
 /** Starts an agent. Returns the process and the time until the coordinator verified its first message. */
 const startAgent = async (
-  { coordinator, unit }: Place,
+  { coordinator, unit }: AgentSetup,
   [file, ...args]: readonly [string, ...string[]],
 ): Promise<Started> => {
-  const began = performance.now()
+  const startedAt = performance.now()
   const first = new Promise<number>((resolve) => {
-    coordinator.onMessage.store = async () => resolve(performance.now() - began)
+    coordinator.onMessage.store = async () => resolve(performance.now() - startedAt)
   })
   const child = spawn(file, args, { stdio: 'ignore', env: unit.env })
   return { child, ms: await first }
@@ -97,19 +101,22 @@ const startAgent = async (
  * Measures memory, CPU time per minute and time to the first frame for three idle agents, against three empty
  * Node.js processes. Takes two minutes.
  */
-export const measureAgentAtRest = (): Promise<readonly Row[]> => measureAgents('at rest')
+export const measureIdleAgent = (): Promise<readonly BenchRow[]> => measureIdleAgents('at rest')
 
 /** Runs the idle-agent measurement. `label` describes the agents' situation in the row names. */
-export const measureAgents = async (words: string): Promise<readonly Row[]> => {
+export const measureIdleAgents = async (label: string): Promise<readonly BenchRow[]> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
-  const coordinator = await startCoordinatorHalf()
+  const coordinator = await startTestHubServer()
   try {
-    const { node } = runtimeFor(ownArch(), { root, cache: join(root, 'node_modules/.cache/drover-package') })
-    const unit = readUnit('drover-agent')
-    const empty = await measureEmpty(node, folder, [])
-    const emptyLite = await measureEmpty(node, folder, unit.options)
+    const { node } = nodeRuntimeFor(nativeArch(), {
+      root,
+      cache: join(root, 'node_modules/.cache/drover-package'),
+    })
+    const unit = readUnitSettings('drover-agent')
+    const empty = await measureEmptyNode(node, folder, [])
+    const emptyLite = await measureEmptyNode(node, folder, unit.options)
     return [
-      ...(await measure({ node, folder, unit, coordinator }, { empty, words })),
+      ...(await measure({ node, folder, unit, coordinator }, { empty, words: label })),
       emptyRow('without options', empty),
       emptyRow(unit.options.join(' '), emptyLite),
     ]
@@ -119,16 +126,16 @@ export const measureAgents = async (words: string): Promise<readonly Row[]> => {
   }
 }
 
-const emptyRow = (options: string, { resident, anonymous }: Memory): Row => ({
+const emptyRow = (options: string, { resident, anonymous }: ProcessMemory): BenchRow => ({
   name: `an empty Node, ${options}`,
-  value: `${megabytes(resident)}, ${megabytes(anonymous)} anonymous`,
+  value: `${formatMegabytes(resident)}, ${formatMegabytes(anonymous)} anonymous`,
 })
 
 /**
  * Returns the resident memory of the agents' child processes. An agent that manages firewall rules starts one
  * to monitor the kernel's ruleset.
  */
-const followersOf = (agents: readonly ChildProcess[]): readonly number[] =>
+const firewallMonitorMemoryOf = (agents: readonly ChildProcess[]): readonly number[] =>
   agents.flatMap((child) => {
     const pid = String(pidOf(child))
     const ids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
@@ -136,49 +143,49 @@ const followersOf = (agents: readonly ChildProcess[]): readonly number[] =>
   })
 
 const measure = async (
-  place: Place,
-  { empty, words }: { readonly empty: Memory; readonly words: string },
-): Promise<readonly Row[]> => {
+  setup: AgentSetup,
+  { empty, words: label }: { readonly empty: ProcessMemory; readonly words: string },
+): Promise<readonly BenchRow[]> => {
   const agents: ChildProcess[] = []
   const times: number[] = []
   for (const name of PROCESSES) {
-    const command = await layAgent(place, String(name))
+    const command = await buildAgent(setup, String(name))
     // The first start enrols the host and generates keys. Only later starts resemble a boot.
-    await end((await startAgent(place, command)).child)
+    await stopProcess((await startAgent(setup, command)).child)
     for (let start = 0; start < STARTS; start += 1) {
-      const { child, ms } = await startAgent(place, command)
+      const { child, ms } = await startAgent(setup, command)
       times.push(ms)
-      if (start + 1 < STARTS) await end(child)
+      if (start + 1 < STARTS) await stopProcess(child)
       else agents.push(child)
     }
   }
   await wait(SETTLE_MS)
-  const before = agents.map((child) => busyOf(pidOf(child)))
+  const before = agents.map((child) => cpuTimeMsOf(pidOf(child)))
   await wait(MINUTE_MS)
-  const busy = median(agents.map((child, index) => busyOf(pidOf(child)) - (before[index] ?? 0)))
+  const busy = median(agents.map((child, index) => cpuTimeMsOf(pidOf(child)) - (before[index] ?? 0)))
   const { resident, anonymous } = medianOf(agents)
-  const followers = followersOf(agents)
-  await Promise.all(agents.map(end))
+  const followers = firewallMonitorMemoryOf(agents)
+  await Promise.all(agents.map(stopProcess))
   return [
     {
-      name: `agent ${words}, resident set`,
-      value: megabytes(resident),
+      name: `agent ${label}, resident set`,
+      value: formatMegabytes(resident),
       ratio: `${(resident / empty.resident).toFixed(2)} x empty`,
       limit: '<= 1.35 x empty',
     },
     {
-      name: `agent ${words}, anonymous memory`,
-      value: megabytes(anonymous),
-      ratio: `empty + ${megabytes(anonymous - empty.anonymous)}`,
+      name: `agent ${label}, anonymous memory`,
+      value: formatMegabytes(anonymous),
+      ratio: `empty + ${formatMegabytes(anonymous - empty.anonymous)}`,
       limit: '<= empty + 10 MB',
     },
-    { name: `agent ${words}, processor time in a minute`, value: `${busy.toFixed(0)} ms` },
+    { name: `agent ${label}, processor time in a minute`, value: `${busy.toFixed(0)} ms` },
     ...(followers.length === 0
       ? []
       : [
           {
-            name: `agent ${words}, the program that follows the kernel`,
-            value: `${megabytes(median(followers))} beside it`,
+            name: `agent ${label}, the program that follows the kernel`,
+            value: `${formatMegabytes(median(followers))} beside it`,
           },
         ]),
     { name: 'agent, process start to first verified frame', value: `${median(times).toFixed(0)} ms` },

@@ -17,15 +17,20 @@ import { fileURLToPath } from 'node:url'
 import type { Snapshot } from '@drover/protocol'
 import { build } from 'esbuild'
 import { startTestCoordinator, type TestCoordinator } from '../test/kit/coordinator/coordinator.ts'
-import { type CopyOrder, listen, orderCopy, snapshotOf } from '../test/kit/coordinator/copy-order.ts'
+import {
+  type BackupOrder,
+  listenOnLoopback,
+  orderBackupUpload,
+  snapshotOfBytes,
+} from '../test/kit/coordinator/copy-order.ts'
 import { enrolHost, makeScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
-import { toText } from '@drover/protocol/node'
-import { copyKeyOf } from '../packages/coordinator/src/copies/copy-keys.ts'
-import type { CopyDone, CopyJob } from './copy/child.ts'
+import { toBase64Url } from '@drover/protocol/node'
+import { deriveBackupKey } from '../packages/coordinator/src/copies/copy-keys.ts'
+import type { UploadResult, UploadJob } from './copy/child.ts'
 import { memoryOf, pidOf } from './process-figures.ts'
-import { megabytes, type Row } from './row.ts'
+import { formatMegabytes, type BenchRow } from './row.ts'
 
-const SIZE = 1_000_000_000
+const SNAPSHOT_BYTES = 1_000_000_000
 const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
 
 /**
@@ -33,7 +38,7 @@ const REQUIRE = "import{createRequire}from'node:module';const require=createRequ
  * TLS. Reports the extra memory over the idle process, and the bytes sent after the upload is killed halfway
  * and resumed.
  */
-export const measureCopy = async (): Promise<readonly Row[]> => {
+export const measureBackupUpload = async (): Promise<readonly BenchRow[]> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-bench-copy-'))
   const coordinator = await startTestCoordinator()
   try {
@@ -49,39 +54,43 @@ export const measureCopy = async (): Promise<readonly Row[]> => {
     })
     const host = makeScriptedHost({ name: 'node-1', ip: '127.0.0.1' })
     await enrolHost(coordinator, host)
-    const url = await listen(coordinator)
+    const url = await listenOnLoopback(coordinator)
     const [one, two] = [
       putSnapshot(root, 'manual-aaaaaaaaaaaaaaaa'),
       putSnapshot(root, 'manual-bbbbbbbbbbbbbbbb'),
     ]
-    const jobOf = (snapshot: Snapshot, order: CopyOrder): CopyJob => ({
+    const jobOf = (snapshot: Snapshot, order: BackupOrder): UploadJob => ({
       root,
       url,
       snapshot,
       pin: coordinator.context.keys.pin.replace('sha256//', ''),
       ticket: order.authorization.slice('Ticket '.length),
-      key: toText(copyKeyOf(coordinator.context.keys.kek, snapshot)),
+      key: toBase64Url(deriveBackupKey(coordinator.context.keys.kek, snapshot)),
     })
-    const whole = await bring(program, jobOf(one, await orderCopy(coordinator, host, one)), () => false)
-    const second = jobOf(two, await orderCopy(coordinator, host, two))
-    await bring(program, second, () => halfOf(coordinator) > SIZE / 2)
-    const there = halfOf(coordinator)
-    const rest = await bring(program, second, () => false)
+    const uninterrupted = await runUpload(
+      program,
+      jobOf(one, await orderBackupUpload(coordinator, host, one)),
+      () => false,
+    )
+    const second = jobOf(two, await orderBackupUpload(coordinator, host, two))
+    await runUpload(program, second, () => partialUploadBytes(coordinator) > SNAPSHOT_BYTES / 2)
+    const bytesAtKill = partialUploadBytes(coordinator)
+    const rest = await runUpload(program, second, () => false)
     return [
       {
         name: 'copy of 1 GB: extra memory of the step',
-        value: megabytes(whole.peak - whole.before),
+        value: formatMegabytes(uninterrupted.peak - uninterrupted.before),
         limit: '<= 32 MB',
       },
       {
         name: 'copy of 1 GB: time, two readings and the opening included',
-        value: `${(whole.ms / 1000).toFixed(1)} s`,
+        value: `${(uninterrupted.ms / 1000).toFixed(1)} s`,
       },
-      { name: 'copy of 1 GB: there when it was killed', value: megabytes(there / 1e6) },
-      { name: 'copy of 1 GB: sent after that', value: megabytes(rest.sent / 1e6), limit: '<= 500 MB' },
+      { name: 'copy of 1 GB: there when it was killed', value: formatMegabytes(bytesAtKill / 1e6) },
+      { name: 'copy of 1 GB: sent after that', value: formatMegabytes(rest.sent / 1e6), limit: '<= 500 MB' },
       {
         name: 'copy of 1 GB: extra memory when it goes on',
-        value: megabytes(rest.peak - rest.before),
+        value: formatMegabytes(rest.peak - rest.before),
         limit: '<= 32 MB',
       },
     ]
@@ -96,15 +105,15 @@ const putSnapshot = (root: string, name: string): Snapshot => {
   mkdirSync(folder, { recursive: true })
   const hash = createHash('sha256')
   const file = openSync(join(folder, 'state.db'), 'w')
-  for (let left = SIZE; left > 0; left -= 1_000_000) {
+  for (let left = SNAPSHOT_BYTES; left > 0; left -= 1_000_000) {
     const block = randomBytes(1_000_000)
     hash.update(block)
     writeSync(file, block)
   }
   closeSync(file)
   const snapshot: Snapshot = {
-    ...snapshotOf(new Uint8Array(), { name }),
-    bytes: SIZE,
+    ...snapshotOfBytes(new Uint8Array(), { name }),
+    bytes: SNAPSHOT_BYTES,
     sha256: hash.digest('hex'),
   }
   writeFileSync(join(folder, 'meta.json'), `${JSON.stringify(snapshot)}\n`)
@@ -112,41 +121,41 @@ const putSnapshot = (root: string, name: string): Snapshot => {
 }
 
 /** Returns the size in bytes of the upload in progress. */
-const halfOf = ({ context }: TestCoordinator): number => {
-  const folder = join(context.home.snapshots, 'home')
+const partialUploadBytes = ({ context }: TestCoordinator): number => {
+  const folder = join(context.dataDir.snapshots, 'home')
   const name = readdirSync(folder).find((one) => one.endsWith('.part'))
   return name === undefined ? 0 : statSync(join(folder, name)).size
 }
 
-type Brought = CopyDone & { readonly peak: number; readonly ms: number }
+type UploadRun = UploadResult & { readonly peak: number; readonly ms: number }
 
 /**
  * Runs the upload step in a child process and samples its memory every 10 ms. Kills it as soon as
  * `shouldKill` returns true.
  */
-const bring = (program: string, job: CopyJob, isEnough: () => boolean): Promise<Brought> =>
+const runUpload = (program: string, job: UploadJob, shouldKill: () => boolean): Promise<UploadRun> =>
   new Promise((resolve, reject) => {
     const child: ChildProcess = spawn(process.execPath, [program], { stdio: ['pipe', 'pipe', 'inherit'] })
-    const began = performance.now()
-    let said = ''
+    const startedAt = performance.now()
+    let output = ''
     let peak = 0
     const watch = setInterval(() => {
-      if (said.startsWith('begun')) peak = Math.max(peak, memoryNow(child))
-      if (isEnough()) child.kill('SIGKILL')
+      if (output.startsWith('begun')) peak = Math.max(peak, memoryNow(child))
+      if (shouldKill()) child.kill('SIGKILL')
     }, 10)
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => (said += text))
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text))
     child.stdin?.end(JSON.stringify(job))
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearInterval(watch)
-      const done = said.split('\n')[1] ?? ''
+      const done = output.split('\n')[1] ?? ''
       if (code !== 0 && signal !== 'SIGKILL') return reject(new Error(`the step ended with ${String(code)}`))
       resolve({
         before: 0,
         sent: 0,
-        ...(done === '' ? {} : (JSON.parse(done) as CopyDone)),
+        ...(done === '' ? {} : (JSON.parse(done) as UploadResult)),
         peak,
-        ms: performance.now() - began,
+        ms: performance.now() - startedAt,
       })
     })
   })

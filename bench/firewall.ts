@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { median, type Row } from './row.ts'
+import { median, type BenchRow } from './row.ts'
 
 type Cost = 'boot' | 'apply' | 'commit' | 'member' | 'read' | 'digest'
 type Path = { readonly table: boolean } & Readonly<Record<'connectUs' | 'roundTripUs' | 'packetUs', number>>
@@ -12,7 +12,7 @@ const pathRow = (
   name: string,
   paths: readonly Path[],
   [unit, of]: readonly [string, (path: Path) => number],
-): Row => {
+): BenchRow => {
   const [without, withTable] = [false, true].map((table) =>
     median(paths.filter((path) => path.table === table).map(of)),
   )
@@ -27,7 +27,7 @@ const pathRow = (
  * Measures firewall transactions with 1,000 members in a separate network namespace, and the per-packet
  * overhead of Drover's nftables table.
  */
-export const measureFirewall = async (): Promise<readonly Row[]> => {
+export const measureFirewall = async (): Promise<readonly BenchRow[]> => {
   const script = fileURLToPath(new URL('firewall/in-namespace.ts', import.meta.url))
   const { costs, paths } = JSON.parse(
     execFileSync('unshare', ['--net', process.execPath, script]).toString(),

@@ -1,13 +1,19 @@
-import { K3S } from '@drover/protocol'
+import { K3S_LAYOUT } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { until } from '../test/lab/until.ts'
 import { longestGap } from './ha/gaps.ts'
-import { adminOf, startProbe } from './ha/start-probe.ts'
-import { byHand, joinByHand, type Part, prepare, toEtcdByHand } from './hand-script.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
-import { ofFirst, ownTiming, settingsFor } from './settings-for.ts'
+import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
+import {
+  installClusterManually,
+  joinNodesManually,
+  type ManualNode,
+  prepareManualInstall,
+  migrateToEtcdManually,
+} from './hand-script.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
+import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './settings-for.ts'
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3'] as const
 const twinOf = (name: string): string => name.replace('drover', 'hand')
@@ -19,30 +25,32 @@ servers: { names: [${NAMES.slice(0, count).join(', ')}] }
 options: { disable: [traefik, servicelb] }
 `
 
-/**
- * The time to grow from one server to three, and the longest API outage on the first server during that time.
- */
-type Seen = { readonly seconds: number; readonly apiGap: number }
+/** The time to grow from one server to three, and the longest API outage on the first server during that time. */
+type Measurement = { readonly seconds: number; readonly apiGap: number }
 
 /**
  * Measures growing from one SQLite server to three etcd servers. Drover goes first. Then a manual script,
  * which copies the datastore first, does the same on three other hosts of the same lab.
  */
-export const measureGrown = (): Promise<readonly Row[]> =>
-  onSite('SQLite to three servers', { name: 'bench-grown', hosts: [...NAMES, ...NAMES.map(twinOf)] }, measure)
+export const measureGrowToHa = (): Promise<readonly BenchRow[]> =>
+  measureOnSite(
+    'SQLite to three servers',
+    { name: 'bench-grown', hosts: [...NAMES, ...NAMES.map(twinOf)] },
+    measure,
+  )
 
 const apply = (site: Site, count: number): Promise<string> =>
   site.must(['apply', '-f', site.spec(`grown-${String(count)}`, specOf(count)), '--yes', '--wait'], {
     timeoutMs: 900_000,
   })
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   const hosts = NAMES.map((name) => site.lab.host(name))
   await Promise.all(hosts.map((host) => site.join(host)))
   await Promise.all(hosts.map(({ name }) => site.inventory(name)))
   await apply(site, 1)
   const small = await settingsOn(hosts.slice(0, 1))
-  const drover = await watched(site, hosts, () => apply(site, 3))
+  const drover = await measureDuring(site, hosts, () => apply(site, 3))
   const large = await settingsOn(hosts)
   await Promise.all(hosts.map((host) => host.powerCut()))
   const hand = await handScript(site, hosts, { small, large })
@@ -63,20 +71,26 @@ const measure = async (site: Site): Promise<readonly Row[]> => {
 }
 
 const settingsOn = (hosts: readonly Host[]): Promise<string[]> =>
-  Promise.all(hosts.map((host) => host.readFile(K3S.dropIn)))
+  Promise.all(hosts.map((host) => host.readFile(K3S_LAYOUT.dropIn)))
 
-const watched = async (
+const measureDuring = async (
   site: Site,
   [server]: readonly Host[],
   work: () => Promise<unknown>,
-): Promise<Seen> => {
+): Promise<Measurement> => {
   if (server === undefined) throw new Error('there are no hosts')
-  const probe = startProbe(site, server, { kubeconfig: await adminOf(site, server), mode: 'read' })
+  const probe = startApiProbe(site, server, {
+    kubeconfig: await fetchAdminKubeconfig(site, server),
+    mode: 'read',
+  })
   try {
     await until('a first answer', () => (probe.times.length > 0 ? true : null)) // a gap is measured between two responses
-    const began = performance.now()
+    const startedAt = performance.now()
     await work()
-    return { seconds: (performance.now() - began) / 1000, apiGap: longestGap(probe.times, Date.now()) / 1000 }
+    return {
+      seconds: (performance.now() - startedAt) / 1000,
+      apiGap: longestGap(probe.times, Date.now()) / 1000,
+    }
   } finally {
     probe.stop()
   }
@@ -84,24 +98,28 @@ const watched = async (
 
 type Settings = { readonly small: readonly string[]; readonly large: readonly string[] }
 
-const handScript = async (site: Site, hosts: readonly Host[], { small, large }: Settings): Promise<Seen> => {
+const handScript = async (
+  site: Site,
+  hosts: readonly Host[],
+  { small, large }: Settings,
+): Promise<Measurement> => {
   const twins = hosts.map(({ name }) => site.lab.host(twinOf(name)))
   const pairs = hosts.flatMap((host, index) =>
     twins[index] === undefined ? [] : [[host, twins[index]] as const],
   )
-  const partOf = (host: Host, text: string | undefined): Part => ({
+  const partOf = (host: Host, text: string | undefined): ManualNode => ({
     host,
     role: 'server',
-    config: ownTiming(settingsFor(pairs, text ?? '')),
+    config: withDefaultEtcdTiming(toManualConfig(pairs, text ?? '')),
   })
   const [first, ...others] = twins
   if (first === undefined) throw new Error('there are no hosts')
-  const prepared = prepare(site)
-  await byHand([partOf(first, small[0])], prepared)
-  const grown = partOf(first, ofFirst(large[0] ?? ''))
-  return watched(site, twins, async () => {
-    await toEtcdByHand(grown)
-    await joinByHand(
+  const prepared = prepareManualInstall(site)
+  await installClusterManually([partOf(first, small[0])], prepared)
+  const grown = partOf(first, asFirstServerConfig(large[0] ?? ''))
+  return measureDuring(site, twins, async () => {
+    await migrateToEtcdManually(grown)
+    await joinNodesManually(
       grown,
       others.map((host, index) => partOf(host, large[index + 1])),
       prepared,

@@ -4,21 +4,21 @@ import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 
 /** Inputs of the manual install script: the k3s binary's URL and checksum, and a cluster token. */
-export type Prepared = { readonly url: string; readonly sha256: string; readonly token: string }
+export type ManualInstallInputs = { readonly url: string; readonly sha256: string; readonly token: string }
 
 /** A host that the manual script installs, with its k3s role and the contents of its config.yaml. */
-export type Part = { readonly host: Host; readonly role: 'server' | 'agent'; readonly config: string }
+export type ManualNode = { readonly host: Host; readonly role: 'server' | 'agent'; readonly config: string }
 
 /** Returns the URL and checksum of the k3s binary in the coordinator's cache, and a new token. */
-export const prepare = ({ k3s, url }: Site): Prepared => {
+export const prepareManualInstall = ({ k3s, url }: Site): ManualInstallInputs => {
   const sha256 = createHash('sha256').update(readFileSync(k3s.path)).digest('hex')
   return { url: `${url}/artifacts/sha256/${sha256}`, sha256, token: randomBytes(16).toString('hex') }
 }
 
-const unit = (role: Part['role']): string => (role === 'server' ? 'k3s' : 'k3s-agent')
+const unit = (role: ManualNode['role']): string => (role === 'server' ? 'k3s' : 'k3s-agent')
 
 /** Shell commands that download k3s and verify its checksum before installing it. */
-const install = ({ url, sha256 }: Prepared): string => `
+const install = ({ url, sha256 }: ManualInstallInputs): string => `
 if command -v curl >/dev/null; then curl -fsSk -o /usr/local/bin/k3s.new '${url}'
 else wget -q --no-check-certificate -O /usr/local/bin/k3s.new '${url}'; fi
 echo '${sha256}  /usr/local/bin/k3s.new' | sha256sum -c --quiet
@@ -27,7 +27,7 @@ mv /usr/local/bin/k3s.new /usr/local/bin/k3s
 for name in kubectl crictl ctr; do ln -sf k3s /usr/local/bin/$name; done
 `
 
-const configure = ({ role, config }: Part, { token }: Prepared): string => `
+const configure = ({ role, config }: ManualNode, { token }: ManualInstallInputs): string => `
 mkdir -p /etc/rancher/k3s
 umask 077
 printf '%s\\n' '${token}' > /etc/rancher/k3s/token
@@ -71,7 +71,7 @@ until k3s kubectl get node '${node}' --no-headers 2>/dev/null | grep -qw Ready; 
  * Migrates a server from SQLite to etcd: stops k3s, copies its data and starts it with the new config.
  * Resolves when its Node is Ready.
  */
-export const toEtcdByHand = async (server: Part): Promise<void> => {
+export const migrateToEtcdManually = async (server: ManualNode): Promise<void> => {
   await server.host.must(
     `
 systemctl stop k3s
@@ -87,10 +87,14 @@ ${awaitReady(server.host.name)}`,
 }
 
 /** Joins hosts to a running server one at a time. Resolves when all Nodes are Ready. */
-export const joinByHand = async (server: Part, parts: readonly Part[], prepared: Prepared): Promise<void> => {
-  for (const part of parts) {
-    await part.host.must(`${install(prepared)}${configure(part, prepared)}`, { timeoutMs: 600_000 })
-    await server.host.must(awaitReady(part.host.name), { timeoutMs: 600_000 })
+export const joinNodesManually = async (
+  server: ManualNode,
+  nodes: readonly ManualNode[],
+  prepared: ManualInstallInputs,
+): Promise<void> => {
+  for (const node of nodes) {
+    await node.host.must(`${install(prepared)}${configure(node, prepared)}`, { timeoutMs: 600_000 })
+    await server.host.must(awaitReady(node.host.name), { timeoutMs: 600_000 })
   }
 }
 
@@ -98,31 +102,33 @@ export const joinByHand = async (server: Part, parts: readonly Part[], prepared:
  * Installs a cluster the way a script over SSH would: the first server, then the other hosts one at a time.
  * Resolves when all Nodes are Ready.
  */
-export const byHand = (parts: readonly [Part, ...Part[]], prepared: Prepared): Promise<void> =>
-  joinByHand(parts[0], parts, prepared)
+export const installClusterManually = (
+  nodes: readonly [ManualNode, ...ManualNode[]],
+  prepared: ManualInstallInputs,
+): Promise<void> => joinNodesManually(nodes[0], nodes, prepared)
 
 /**
  * Upgrades a running cluster as the k3s docs describe: takes a snapshot, then upgrades one host at a time and
  * waits until its Node is Ready at the new version. Returns the milliseconds spent on restarts alone. To
  * isolate that time, k3s is made to unpack itself before each restart.
  */
-export const upgradeByHand = async (
-  parts: readonly [Pick<Part, 'host' | 'role'>, ...Pick<Part, 'host' | 'role'>[]],
-  prepared: Prepared,
+export const upgradeClusterManually = async (
+  nodes: readonly [Pick<ManualNode, 'host' | 'role'>, ...Pick<ManualNode, 'host' | 'role'>[]],
+  prepared: ManualInstallInputs,
   version: string,
 ): Promise<number> => {
-  const [{ host: first }] = parts
+  const [{ host: first }] = nodes
   let restartsMs = 0
   await first.must('k3s etcd-snapshot save --name by-hand', { timeoutMs: 600_000 })
-  for (const { host, role } of parts) {
+  for (const { host, role } of nodes) {
     await host.must(`${install(prepared)}k3s kubectl version --client`, { timeoutMs: 600_000 })
-    const began = performance.now()
+    const startedAt = performance.now()
     await host.must(`systemctl restart ${unit(role)}`, { timeoutMs: 600_000 })
     await first.must(
       `until k3s kubectl get node '${host.name}' --no-headers 2>/dev/null | grep -w Ready | grep -qF '${version}'; do sleep 0.2; done`,
       { timeoutMs: 600_000 },
     )
-    restartsMs += performance.now() - began
+    restartsMs += performance.now() - startedAt
   }
   return restartsMs
 }

@@ -3,25 +3,25 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { homeAt } from '../packages/coordinator/src/home.ts'
+import { dataDirAt } from '../packages/coordinator/src/home.ts'
 import { createTestClock } from '../test/kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
-import { type Made, makeFleet } from '../test/kit/history/fleet.ts'
-import { liveYear } from '../test/kit/history/year.ts'
-import { end, memoryOf, pidOf, shareOfCore } from './process-figures.ts'
-import { megabytes, type Row } from './row.ts'
+import { type FleetCluster, makeFleet } from '../test/kit/history/fleet.ts'
+import { simulateYearOfHistory } from '../test/kit/history/year.ts'
+import { stopProcess, memoryOf, pidOf, measureCpuShare } from './process-figures.ts'
+import { formatMegabytes, type BenchRow } from './row.ts'
 import { connectHosts, reportFacts } from './sessions/connect-hosts.ts'
-import type { Asked, Held, Place, Times } from './sessions/messages.ts'
-import { heard, startPart } from './sessions/parts.ts'
-import { startShipped } from './sessions/shipped.ts'
+import type { RequestJob, EventLoopDelay, CoordinatorEndpoint, ResponseTimes } from './sessions/messages.ts'
+import { nextChildMessage, forkBenchProcess } from './sessions/parts.ts'
+import { startBundledCoordinator } from './sessions/shipped.ts'
 
 const CLUSTERS = 333
 /** The interval at which real agents report facts. */
 const FACTS_EVERY_MS = 30_000
 const SETTLE_MS = 30_000
-const YEAR = 365 * 86_400_000
-const TIMES = 200
-const HOSTS_GIVE_WAY = 10
+const YEAR_MS = 365 * 86_400_000
+const REQUEST_COUNT = 200
+const HOSTS_NICENESS = 10
 /** Only root can raise a process's priority again after lowering it. */
 const IS_ROOT = process.getuid?.() === 0
 const ROUTES = [
@@ -32,42 +32,50 @@ const ROUTES = [
   '/api/v1/runs?limit=50',
 ] as const
 
-type Fleet = { readonly root: string; readonly made: readonly Made[] }
+type Fleet = { readonly root: string; readonly made: readonly FleetCluster[] }
 
 /** Creates a coordinator data directory with one year of history that ends now. */
-const makeFleetOfAYear = async (): Promise<Fleet> => {
-  const coordinator = await startTestCoordinator({ clock: createTestClock(Date.now() - YEAR) })
+const createYearOldFleet = async (): Promise<Fleet> => {
+  const coordinator = await startTestCoordinator({ clock: createTestClock(Date.now() - YEAR_MS) })
   const made = await makeFleet(coordinator, CLUSTERS)
-  await liveYear(coordinator)
+  await simulateYearOfHistory(coordinator)
   await coordinator.stop()
   return { root: coordinator.root, made }
 }
 
-const heldBy = (coordinator: ChildProcess): Promise<number> => {
-  const answer = heard<Held>(coordinator)
+const longestEventLoopDelay = (coordinator: ChildProcess): Promise<number> => {
+  const answer = nextChildMessage<EventLoopDelay>(coordinator)
   coordinator.send('held')
   return answer.then(({ heldMs }) => heldMs)
 }
 
 const ms = (value: number | undefined): string => `${(value ?? Number.NaN).toFixed(0)} ms`
 
-type Parts = { readonly coordinator: ChildProcess; readonly asker: ChildProcess; readonly place: Place }
+type Processes = {
+  readonly coordinator: ChildProcess
+  readonly asker: ChildProcess
+  readonly place: CoordinatorEndpoint
+}
 
-const timesOf = async ({ asker, place }: Parts, path: string, times: number): Promise<readonly number[]> => {
-  const answer = heard<Times>(asker)
-  asker.send({ place, path, times } satisfies Asked)
+const timesOf = async (
+  { asker: client, place: endpoint }: Processes,
+  path: string,
+  times: number,
+): Promise<readonly number[]> => {
+  const answer = nextChildMessage<ResponseTimes>(client)
+  client.send({ place: endpoint, path, times } satisfies RequestJob)
   return (await answer).ms
 }
 
-const rowOf = async (parts: Parts, path: string): Promise<Row> => {
+const rowOf = async (parts: Processes, path: string): Promise<BenchRow> => {
   await timesOf(parts, path, 1)
-  await heldBy(parts.coordinator)
-  const times = await timesOf(parts, path, TIMES)
-  const [median, late] = [times[TIMES / 2], times[Math.floor(TIMES * 0.99)]]
-  const held = await heldBy(parts.coordinator)
+  await longestEventLoopDelay(parts.coordinator)
+  const times = await timesOf(parts, path, REQUEST_COUNT)
+  const [median, p99] = [times[REQUEST_COUNT / 2], times[Math.floor(REQUEST_COUNT * 0.99)]]
+  const held = await longestEventLoopDelay(parts.coordinator)
   return {
     name: `GET ${path.replace('/api/v1', '')} after a year: median, p99, event loop held at most`,
-    value: `${ms(median)}, ${ms(late)}, ${ms(held)}`,
+    value: `${ms(median)}, ${ms(p99)}, ${ms(held)}`,
     limit: 'p99 and held <= 50 ms',
   }
 }
@@ -77,40 +85,40 @@ const rowOf = async (parts: Parts, path: string): Promise<Row> => {
  * connected hosts. Real hosts are separate machines, so the process that simulates them runs at a lower
  * priority.
  */
-export const measureHistory = async (): Promise<readonly Row[]> => {
-  const { root, made } = await makeFleetOfAYear()
+export const measureHistory = async (): Promise<readonly BenchRow[]> => {
+  const { root, made } = await createYearOldFleet()
   const shipped = mkdtempSync(join(tmpdir(), 'drover-history-'))
-  const coordinator = await startShipped(shipped, [root, '1000'])
-  const asker = startPart('ask', [])
-  if (IS_ROOT) setPriority(HOSTS_GIVE_WAY)
-  const over = new AbortController()
+  const coordinator = await startBundledCoordinator(shipped, [root, '1000'])
+  const client = forkBenchProcess('ask', [])
+  if (IS_ROOT) setPriority(HOSTS_NICENESS)
+  const stop = new AbortController()
   try {
-    const place = await heard<Place>(coordinator)
+    const endpoint = await nextChildMessage<CoordinatorEndpoint>(coordinator)
     const hosts = made.flatMap((cluster) => cluster.hosts.map((host) => ({ host, nodes: cluster.nodes })))
-    const { connected } = await connectHosts(hosts, place)
-    const reporting = reportFacts(connected, { everyMs: FACTS_EVERY_MS, signal: over.signal })
+    const { connected } = await connectHosts(hosts, endpoint)
+    const reporting = reportFacts(connected, { everyMs: FACTS_EVERY_MS, signal: stop.signal })
     await wait(SETTLE_MS)
-    const rest = await shareOfCore(pidOf(coordinator), SETTLE_MS)
-    const rows: Row[] = []
-    for (const path of ROUTES) rows.push(await rowOf({ coordinator, asker, place }, path))
+    const rest = await measureCpuShare(pidOf(coordinator), SETTLE_MS)
+    const rows: BenchRow[] = []
+    for (const path of ROUTES) rows.push(await rowOf({ coordinator, asker: client, place: endpoint }, path))
     const { resident } = memoryOf(pidOf(coordinator))
-    over.abort()
+    stop.abort()
     await reporting
     for (const { link } of connected) await link.close()
-    const { size } = statSync(homeAt(root).database)
+    const { size } = statSync(dataDirAt(root).database)
     return [
       ...rows,
       { name: 'coordinator with these clusters at rest', value: rest },
-      { name: 'database after a year', value: megabytes(size / 1e6), limit: '<= 300 MB' },
+      { name: 'database after a year', value: formatMegabytes(size / 1e6), limit: '<= 300 MB' },
       {
         name: 'memory of the coordinator then',
-        value: megabytes(resident),
+        value: formatMegabytes(resident),
         limit: '<= 400 MB',
       },
     ]
   } finally {
     if (IS_ROOT) setPriority(0)
-    for (const part of [asker, coordinator]) await end(part)
+    for (const part of [client, coordinator]) await stopProcess(part)
     for (const folder of [root, shipped]) rmSync(folder, { recursive: true, force: true })
   }
 }

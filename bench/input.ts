@@ -1,13 +1,13 @@
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { readUnit } from './read-unit.ts'
-import type { Row } from './row.ts'
-import { heard } from './sessions/parts.ts'
+import { readUnitSettings } from './read-unit.ts'
+import type { BenchRow } from './row.ts'
+import { nextChildMessage } from './sessions/parts.ts'
 
 /** How long large manifests and specs take to check, and how long they block the event loop. */
-export const measureInput = (): Promise<readonly Row[]> => {
-  const unit = readUnit('drover-coordinator')
-  return heard(
+export const measureInputValidation = (): Promise<readonly BenchRow[]> => {
+  const unit = readUnitSettings('drover-coordinator')
+  return nextChildMessage(
     fork(fileURLToPath(new URL('input/main.ts', import.meta.url)), {
       execArgv: [...unit.options],
       env: { ...process.env, ...unit.env },

@@ -1,51 +1,51 @@
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
-import { measureAdopted } from './adopted.ts'
-import { measureAgentAtRest } from './agent-at-rest.ts'
-import { measureAgentGuarded } from './agent-guarded.ts'
-import { measureCopy } from './copy.ts'
-import { measureDownload } from './download.ts'
+import { measureAdoption } from './adopted.ts'
+import { measureIdleAgent } from './agent-at-rest.ts'
+import { measureAgentWithFirewall } from './agent-guarded.ts'
+import { measureBackupUpload } from './copy.ts'
+import { measureDownloadSize } from './download.ts'
 import { measureFirewall } from './firewall.ts'
-import { measureFlushed } from './flushed.ts'
-import { measureGrown } from './grown.ts'
+import { measureFirewallFlush } from './flushed.ts'
+import { measureGrowToHa } from './grown.ts'
 import { measureHistory } from './history.ts'
-import { measureInput } from './input.ts'
+import { measureInputValidation } from './input.ts'
 import { measurePage } from './page.ts'
-import { measurePaths } from './paths.ts'
+import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
-import { measureReplaced } from './replaced.ts'
-import type { Row } from './row.ts'
+import { measureHostReplacement } from './replaced.ts'
+import type { BenchRow } from './row.ts'
 import { measureSessions } from './sessions.ts'
-import { tableOf } from './table.ts'
+import { formatBenchTable } from './table.ts'
 import { measureThreeServers } from './three-servers.ts'
 import { measureTwoHosts } from './two-hosts.ts'
-import { measureUpgraded } from './upgraded.ts'
+import { measureUpgrade } from './upgraded.ts'
 import { measureVip } from './vip.ts'
 
 const BENCHES = [
-  { name: 'adopted', takes: '4 min', measure: measureAdopted },
-  { name: 'agent-at-rest', takes: '3 min', measure: measureAgentAtRest },
-  { name: 'agent-guarded', takes: '3 min', measure: measureAgentGuarded },
-  { name: 'copy', takes: '1 min', measure: measureCopy },
-  { name: 'download', takes: 'seconds', measure: measureDownload },
+  { name: 'adopted', takes: '4 min', measure: measureAdoption },
+  { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
+  { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
+  { name: 'copy', takes: '1 min', measure: measureBackupUpload },
+  { name: 'download', takes: 'seconds', measure: measureDownloadSize },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
-  { name: 'flushed', takes: '2 min', measure: measureFlushed },
-  { name: 'grown', takes: '4 min', measure: measureGrown },
+  { name: 'flushed', takes: '2 min', measure: measureFirewallFlush },
+  { name: 'grown', takes: '4 min', measure: measureGrowToHa },
   { name: 'history', takes: '5 min', measure: measureHistory },
-  { name: 'input', takes: '1 min', measure: measureInput },
+  { name: 'input', takes: '1 min', measure: measureInputValidation },
   { name: 'page', takes: '6 min', measure: measurePage },
-  { name: 'paths', takes: '1 min', measure: measurePaths },
+  { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
-  { name: 'replaced', takes: '9 min', measure: measureReplaced },
+  { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 'sessions', takes: '4 min', measure: measureSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServers },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHosts },
-  { name: 'upgraded', takes: '12 min', measure: measureUpgraded },
+  { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
   { name: 'vip', takes: '12 min', measure: measureVip },
 ] as const satisfies readonly {
   readonly name: string
   readonly takes: string
-  readonly measure: () => Promise<readonly Row[]>
+  readonly measure: () => Promise<readonly BenchRow[]>
 }[]
 
 const HELP = `npm run bench [-- --only NAME]
@@ -55,7 +55,7 @@ ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(14)} ${takes}\n`).join('')}`
 const print = (text: string): void => void process.stdout.write(text)
 
 /** Formats the machine's load average, which a reader needs to judge the results. */
-const load = (): string =>
+const loadAverage = (): string =>
   loadavg()
     .map((figure) => figure.toFixed(2))
     .join(' ')
@@ -68,13 +68,13 @@ const unknown = values.only?.find((only) => BENCHES.every(({ name }) => name !==
 
 if (values.help) print(HELP)
 else if (unknown === undefined) {
-  const rows: Row[] = []
-  print(`load average at the beginning: ${load()}\n`)
+  const rows: BenchRow[] = []
+  print(`load average at the beginning: ${loadAverage()}\n`)
   for (const { name, takes, measure } of wanted) {
     print(`${name} (${takes}) …\n`)
     rows.push(...(await measure()))
   }
-  print(`load average at the end: ${load()}\n\n${tableOf(rows)}`)
+  print(`load average at the end: ${loadAverage()}\n\n${formatBenchTable(rows)}`)
 } else {
   process.stderr.write(`bench: no bench ${JSON.stringify(unknown)}\n${HELP}`)
   process.exitCode = 2

@@ -1,13 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { pageFiles } from '../scripts/package/page-files.ts'
-import { tellFacts } from '../test/kit/coordinator/scripted-host.ts'
+import { buildPageFiles } from '../scripts/package/page-files.ts'
+import { reportFacts } from '../test/kit/coordinator/scripted-host.ts'
 import { signIn } from '../test/kit/coordinator/sign-in.ts'
-import { hasNoBrowser, inPage, openBrowser, sees } from '../test/kit/page/browser.ts'
-import { PageSite, specOf } from '../test/kit/page/page-site.ts'
-import { median, megabytes, type Row } from './row.ts'
-import type { Streams } from './sessions/messages.ts'
-import { heard, startPart } from './sessions/parts.ts'
+import { hasNoBrowser, evaluateInPage, openBrowser, waitForText } from '../test/kit/page/browser.ts'
+import { PageSite, pageSiteSpec } from '../test/kit/page/page-site.ts'
+import { median, formatMegabytes, type BenchRow } from './row.ts'
+import type { StreamReaderJob } from './sessions/messages.ts'
+import { nextChildMessage, forkBenchProcess } from './sessions/parts.ts'
 
 type Page = Awaited<ReturnType<PageSite['tab']>>
 
@@ -31,8 +31,8 @@ const WATCH = `for (const what of ['h1', 'table']) new MutationObserver((_, self
  * Milliseconds from receiving the document to the first frame that shows an element, and the script time
  * within that period.
  */
-type Until = { readonly took: number; readonly script: number }
-type Load = { readonly sentence: Until; readonly tables: Until }
+type RenderTiming = { readonly took: number; readonly script: number }
+type Load = { readonly sentence: RenderTiming; readonly tables: RenderTiming }
 
 const load = async (page: Page, url: string): Promise<Load> => {
   await page.goto('about:blank')
@@ -45,22 +45,25 @@ const load = async (page: Page, url: string): Promise<Load> => {
   )
   await page.goto(url)
   await both
-  const until = async (what: string): Promise<Until> => ({
-    took: await inPage<number>(page, `${what}At - performance.getEntriesByType('navigation')[0].responseEnd`),
+  const until = async (what: string): Promise<RenderTiming> => ({
+    took: await evaluateInPage<number>(
+      page,
+      `${what}At - performance.getEntriesByType('navigation')[0].responseEnd`,
+    ),
     script: spent.get(what) ?? NaN,
   })
   return { sentence: await until('h1'), tables: await until('table') }
 }
 
 /** Loads the page several times, and returns a function that formats the medians of one timing. */
-const loads = async (page: Page, url: string): Promise<(figure: keyof Until) => string> => {
+const loads = async (page: Page, url: string): Promise<(figure: keyof RenderTiming) => string> => {
   const all: Load[] = []
   while (all.length < TIMES) all.push(await load(page, url))
   return (figure) =>
     `${ms(all.map(({ sentence }) => sentence[figure]))} (with the tables ${ms(all.map(({ tables }) => tables[figure]))})`
 }
 
-const firstSentence = async (page: Page, site: PageSite, of: string): Promise<readonly Row[]> => {
+const measureFirstSummary = async (page: Page, site: PageSite, of: string): Promise<readonly BenchRow[]> => {
   const plain = await loads(page, site.url)
   await page.emulateCPUThrottling(4)
   const slowed = await loads(page, site.url)
@@ -72,23 +75,23 @@ const firstSentence = async (page: Page, site: PageSite, of: string): Promise<re
   ]
 }
 
-const changeToScreen = async (page: Page, site: PageSite, path: string): Promise<Row> => {
+const changeToScreen = async (page: Page, site: PageSite, path: string): Promise<BenchRow> => {
   const [took, host] = [[] as number[], site.hosts[500]]
   await page.goto(site.url + path)
   for (let time = 0; host !== undefined && time < TIMES; time += 1) {
     await wait(1_300)
     const words = `stopped ${path.length}-${String(time)}`
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: words })
-    await inPage(
+    await evaluateInPage(
       page,
       `window.seen = new Promise((end) => new MutationObserver((_, self) => {
       if (document.querySelector('main').textContent.includes('${words}')) requestAnimationFrame(() => (self.disconnect(), end(Date.now())))
     }).observe(document.body, { subtree: true, childList: true, characterData: true })), 0`,
     )
-    await tellFacts(site.coordinator, host, site.nodes)
-    const began = Date.now()
-    await sees(page, new RegExp(words), 'main')
-    took.push((await inPage<number>(page, 'seen')) - began)
+    await reportFacts(site.coordinator, host, site.nodes)
+    const startedAt = Date.now()
+    await waitForText(page, new RegExp(words), 'main')
+    took.push((await evaluateInPage<number>(page, 'seen')) - startedAt)
   }
   return { name: `page: a change among 1,000 hosts to ${path}`, value: ms(took), limit: '<= 100 ms' }
 }
@@ -97,11 +100,11 @@ const changeToScreen = async (page: Page, site: PageSite, path: string): Promise
  * Measures the page's memory after a day of changes, delivered over the BroadcastChannel as if from another
  * tab.
  */
-const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
+const memoryAfterADay = async (page: Page, site: PageSite): Promise<BenchRow> => {
   await page.goto(site.url)
-  await sees(page, /./)
-  const { text } = await site.ask('GET /api/v1/live')
-  await inPage(
+  await waitForText(page, /./)
+  const { text } = await site.request('GET /api/v1/live')
+  await evaluateInPage(
     page,
     `(async ({ seq, at, hosts }) => {
     const channel = new BroadcastChannel('drover-live')
@@ -116,7 +119,7 @@ const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
   const { JSHeapUsedSize = 0, Nodes = 0 } = await page.metrics()
   return {
     name: 'page: memory after a day of changes',
-    value: `${megabytes(JSHeapUsedSize / 1e6)}, ${String(Nodes)} nodes`,
+    value: `${formatMegabytes(JSHeapUsedSize / 1e6)}, ${String(Nodes)} nodes`,
     limit: '<= 50 MB',
   }
 }
@@ -126,28 +129,28 @@ const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
  * second.
  */
 const shareOfCore = async (site: PageSite): Promise<number> => {
-  const [before, began] = [process.cpuUsage(), performance.now()]
+  const [before, startedAt] = [process.cpuUsage(), performance.now()]
   for (const [at, host] of site.hosts.entries()) {
-    if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(began) })
-    await tellFacts(site.coordinator, host, host.facts.k3s?.role === 'server' ? site.nodes : {})
-    await wait(Math.max(0, began + at * 30 - performance.now()))
+    if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(startedAt) })
+    await reportFacts(site.coordinator, host, host.facts.k3s?.role === 'server' ? site.nodes : {})
+    await wait(Math.max(0, startedAt + at * 30 - performance.now()))
   }
   const { user, system } = process.cpuUsage(before)
-  return (user + system) / 10 / (performance.now() - began)
+  return (user + system) / 10 / (performance.now() - startedAt)
 }
 
-const costOfPages = async (site: PageSite): Promise<Row> => {
+const costOfPages = async (site: PageSite): Promise<BenchRow> => {
   const without = await shareOfCore(site)
-  const [token, { json }] = [await site.coordinator.token('viewer'), await site.ask('GET /api/v1/live')]
+  const [token, { json }] = [await site.coordinator.token('viewer'), await site.request('GET /api/v1/live')]
   const sessions = []
   for (let count = 0; count < PAGES; count += 1)
     sessions.push((await signIn(site.coordinator, token)).headers)
-  const readers = startPart('readers', [])
+  const readers = forkBenchProcess('readers', [])
   readers.send({
     url: `${site.url}/api/v1/live/changes?after=${String(json['seq'])}`,
     sessions,
-  } satisfies Streams)
-  await heard(readers)
+  } satisfies StreamReaderJob)
+  await nextChildMessage(readers)
   await wait(3_000)
   const more = (await shareOfCore(site)) - without
   readers.kill()
@@ -158,10 +161,10 @@ const costOfPages = async (site: PageSite): Promise<Row> => {
   }
 }
 
-const bringUp = async (site: PageSite, hosts: number): Promise<void> => {
+const createCluster = async (site: PageSite, hosts: number): Promise<void> => {
   await site.enrol(hosts)
   const agents = site.hosts.slice(3).map(({ name }) => name)
-  const spec = specOf('node-1', 'node-2', 'node-3')
+  const spec = pageSiteSpec('node-1', 'node-2', 'node-3')
     .replace('node-4, node-5', agents.join())
     .replace('/24', '/16, pods: 10.128.0.0/12')
     .replace(/firewall:.*/s, '')
@@ -171,24 +174,24 @@ const bringUp = async (site: PageSite, hosts: number): Promise<void> => {
 }
 
 /** Measures the web page's size, its response times, and the load that it puts on the coordinator. */
-export const measurePage = async (): Promise<readonly Row[]> => {
-  const bytes = [...(await pageFiles()).values()].reduce(
+export const measurePage = async (): Promise<readonly BenchRow[]> => {
+  const bytes = [...(await buildPageFiles()).values()].reduce(
     (sum, file) => sum + gzipSync(file, { level: 9 }).length,
     0,
   )
-  const rows: Row[] = [
+  const rows: BenchRow[] = [
     { name: 'page: all its files, gzip -9', value: `${(bytes / 1000).toFixed(1)} kB`, limit: '<= 60 kB' },
   ]
   if (hasNoBrowser()) return rows
   const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])
   try {
-    await bringUp(site, 5)
+    await createCluster(site, 5)
     const page = await site.signIn(browser)
     await page.evaluateOnNewDocument(WATCH)
-    rows.push(...(await firstSentence(page, site, '5 hosts')))
+    rows.push(...(await measureFirstSummary(page, site, '5 hosts')))
     await page.goto('about:blank')
-    await bringUp(site, HOSTS)
-    rows.push(...(await firstSentence(page, site, '1,000 hosts')))
+    await createCluster(site, HOSTS)
+    rows.push(...(await measureFirstSummary(page, site, '1,000 hosts')))
     rows.push(
       await changeToScreen(page, site, '/'),
       await changeToScreen(page, site, '/hosts'),

@@ -1,35 +1,35 @@
-import type { End } from '../packages/coordinator/src/core/paths/choose-paths.ts'
-import { judgePaths } from '../packages/coordinator/src/core/paths/judge-paths.ts'
+import type { ProbeEndpoint } from '../packages/coordinator/src/core/paths/choose-paths.ts'
+import { evaluatePaths } from '../packages/coordinator/src/core/paths/judge-paths.ts'
 import { probePaths } from '../packages/coordinator/src/intake/probe-paths.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
-import { letProbe } from '../test/kit/coordinator/probing-host.ts'
+import { enablePathProbes } from '../test/kit/coordinator/probing-host.ts'
 import { enrolHost, makeScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
-import type { Row } from './row.ts'
+import type { BenchRow } from './row.ts'
 
 const SERVERS = 3
 
-const matrixOf = async (count: number, limitS: number): Promise<Row> => {
+const matrixOf = async (count: number, limitS: number): Promise<BenchRow> => {
   const [coordinator, spec] = [await startTestCoordinator(), buildSpec()]
-  const ends: End[] = []
+  const endpoints: ProbeEndpoint[] = []
   for (let at = 0; at < count; at += 1) {
     const [name, ip] = [`node-${String(at + 1)}`, `127.0.73.${String(at + 1)}`]
     const host = makeScriptedHost({ name, ip, labels: {} })
     await enrolHost(coordinator, host)
-    ends.push({ id: host.id, name, ip, iface: 'eth0', role: at < SERVERS ? 'server' : 'agent' })
+    endpoints.push({ id: host.id, name, ip, iface: 'eth0', role: at < SERVERS ? 'server' : 'agent' })
   }
-  const probers = ends.map((end) => letProbe(coordinator, end))
-  const began = performance.now()
+  const probers = endpoints.map((endpoint) => enablePathProbes(coordinator, endpoint))
+  const startedAt = performance.now()
   const { probed } = await probePaths(coordinator.context, {
     spec,
-    ends,
+    ends: endpoints,
     isWanted: () => true,
     withinMs: limitS * 1000,
   })
-  const seconds = (performance.now() - began) / 1000
+  const seconds = (performance.now() - startedAt) / 1000
   for (const prober of probers) prober.close()
   await coordinator.remove()
-  const found = `${String(probed.length)} of ${String(count * (count - 1))} paths, ${String(judgePaths(spec, probed).length)} findings`
+  const found = `${String(probed.length)} of ${String(count * (count - 1))} paths, ${String(evaluatePaths(spec, probed).length)} findings`
   return {
     name: `paths: the matrix of ${String(count)} hosts`,
     value: `${seconds.toFixed(1)} s (${found})`,
@@ -41,7 +41,7 @@ const matrixOf = async (count: number, limitS: number): Promise<Row> => {
  * Measures probing every network path among 10 and among 100 hosts, using the agent's real prober and real
  * loopback sockets.
  */
-export const measurePaths = async (): Promise<readonly Row[]> => [
+export const measurePathProbes = async (): Promise<readonly BenchRow[]> => [
   await matrixOf(10, 5),
   await matrixOf(100, 30),
 ]

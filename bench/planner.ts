@@ -1,14 +1,14 @@
 import { gzipSync } from 'node:zlib'
-import { canonicalJson, type Json, NO_FIREWALL, type PlanInput } from '@drover/protocol'
-import { forecast } from '../packages/coordinator/src/core/loop/forecast.ts'
-import { planCluster } from '../packages/coordinator/src/core/planner/plan-cluster.ts'
+import { canonicalJson, type Json, NO_FIREWALL, type PlannerInput } from '@drover/protocol'
+import { buildPlan } from '../packages/coordinator/src/core/loop/forecast.ts'
+import { planRound } from '../packages/coordinator/src/core/planner/plan-cluster.ts'
 import { parseSpec } from '../packages/coordinator/src/core/spec/parse-spec.ts'
 import { buildHost } from '../test/kit/builders/host.ts'
-import { settledInput, withFacts } from '../test/kit/builders/member.ts'
-import { buildInput } from '../test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '../test/kit/builders/member.ts'
+import { buildPlannerInput } from '../test/kit/builders/plan-input.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { desiredFirewall } from '../packages/coordinator/src/core/planner/firewall/ruleset.ts'
-import type { Row } from './row.ts'
+import type { BenchRow } from './row.ts'
 
 const HOSTS = 1_000
 
@@ -17,7 +17,7 @@ const FIREWALL = {
   expose: [{ ports: [80, 443], to: 'anyone' as const, on: 'agents' as const }],
 }
 
-const bareHosts = (firewall?: typeof FIREWALL): PlanInput => {
+const bareHosts = (firewall?: typeof FIREWALL): PlannerInput => {
   const network = { node: '10.0.0.0/16', pods: '10.64.0.0/10', services: '10.128.0.0/16' }
   const spec = buildSpec({ network, ...(firewall === undefined ? {} : { firewall }) })
   const hosts = Array.from({ length: HOSTS }, (_, index) =>
@@ -27,16 +27,16 @@ const bareHosts = (firewall?: typeof FIREWALL): PlanInput => {
       labels: index === 0 ? {} : { role: 'worker' },
     }),
   )
-  return buildInput({ hosts, spec }).input
+  return buildPlannerInput({ hosts, spec }).input
 }
 
 /**
  * Returns an input in which every host is up to date except for its firewall. The firewall is either missing
  * or, with `isCommitted`, active with an outdated member list.
  */
-const guarded = (input: PlanInput, isKept: boolean): PlanInput =>
+const withOutdatedFirewall = (input: PlannerInput, isCommitted: boolean): PlannerInput =>
   withFacts(
-    settledInput(input),
+    convergedInput(input),
     Object.fromEntries(
       Object.keys(input.settled.roles).map((id) => {
         const desired = desiredFirewall(input, id as never)
@@ -45,7 +45,8 @@ const guarded = (input: PlanInput, isKept: boolean): PlanInput =>
           {
             firewall: {
               ...NO_FIREWALL,
-              active: isKept && desired !== null ? { rules: desired.rules, members: '0'.repeat(64) } : null,
+              active:
+                isCommitted && desired !== null ? { rules: desired.rules, members: '0'.repeat(64) } : null,
             },
           },
         ]
@@ -66,27 +67,27 @@ const time = (rounds: number, work: () => unknown): Times => {
   return { best: sorted[0] ?? 0, median: sorted[Math.floor(rounds / 2)] ?? 0 }
 }
 
-const row = (name: string, { best, median }: Times): Row => ({
+const row = (name: string, { best, median }: Times): BenchRow => ({
   name,
   value: `${best.toFixed(1)} ms (median ${median.toFixed(1)})`,
 })
 const BUDGET = { limit: '<= 50 ms' } as const
 
-const timeOf = (input: PlanInput): Times => time(21, () => planCluster({ ...input }))
+const timeOf = (input: PlannerInput): Times => time(21, () => planRound({ ...input }))
 
 /** A spec that names as many agents as the size limit allows. */
-const LONGEST = `cluster: home
+const LARGEST_SPEC = `cluster: home
 k3s: { version: v1.36.2+k3s1 }
 servers: { names: [one] }
 agents: { names: [${Array.from({ length: 3_900 }, (_, index) => `host-${String(index)}`).join(', ')}] }
 `
 
-const firewallRows = (): readonly Row[] => {
+const firewallRows = (): readonly BenchRow[] => {
   const bare = bareHosts(FIREWALL)
   const start = performance.now()
-  planCluster(bare)
+  planRound(bare)
   const first = performance.now() - start
-  const predicted = forecast(bare)
+  const predicted = buildPlan(bare)
   const text = Buffer.from(canonicalJson(predicted as unknown as Json))
   return [
     {
@@ -96,13 +97,19 @@ const firewallRows = (): readonly Row[] => {
     {
       ...row(
         `planCluster, ${HOSTS} bare hosts with a firewall`,
-        time(21, () => planCluster({ ...bare })),
+        time(21, () => planRound({ ...bare })),
       ),
       ...BUDGET,
     },
-    { ...row(`planCluster, ${HOSTS} hosts with new rules to try`, timeOf(guarded(bare, false))), ...BUDGET },
     {
-      ...row(`planCluster, ${HOSTS} hosts with other members to let in`, timeOf(guarded(bare, true))),
+      ...row(`planCluster, ${HOSTS} hosts with new rules to try`, timeOf(withOutdatedFirewall(bare, false))),
+      ...BUDGET,
+    },
+    {
+      ...row(
+        `planCluster, ${HOSTS} hosts with other members to let in`,
+        timeOf(withOutdatedFirewall(bare, true)),
+      ),
       ...BUDGET,
     },
     {
@@ -117,29 +124,29 @@ const firewallRows = (): readonly Row[] => {
  * Measures `planRound` for 1,000 hosts when they are new, up to date, and affected by a spec change, and
  * `buildPlan` for 1,000 hosts. Each call gets a new input object, as it does in the reconciler.
  */
-export const measurePlanner = async (): Promise<readonly Row[]> => {
+export const measurePlanner = async (): Promise<readonly BenchRow[]> => {
   const bare = bareHosts()
-  const resting = settledInput(bare)
+  const resting = convergedInput(bare)
   const changed = { ...resting, spec: { ...resting.spec, options: { debug: true } } }
   return [
     {
       ...row(
         `planCluster, ${HOSTS} bare hosts`,
-        time(21, () => planCluster({ ...bare })),
+        time(21, () => planRound({ ...bare })),
       ),
       ...BUDGET,
     },
     {
       ...row(
         `planCluster, ${HOSTS} hosts at rest`,
-        time(21, () => planCluster({ ...resting })),
+        time(21, () => planRound({ ...resting })),
       ),
       ...BUDGET,
     },
     {
       ...row(
         `planCluster, ${HOSTS} hosts to be changed`,
-        time(21, () => planCluster({ ...changed })),
+        time(21, () => planRound({ ...changed })),
       ),
       ...BUDGET,
     },
@@ -147,17 +154,17 @@ export const measurePlanner = async (): Promise<readonly Row[]> => {
     {
       ...row(
         'a spec at its limit of size judged',
-        time(11, () => parseSpec(LONGEST)),
+        time(11, () => parseSpec(LARGEST_SPEC)),
       ),
       limit: '<= 100 ms',
     },
     row(
       `forecast, ${HOSTS} bare hosts`,
-      time(5, () => forecast(bare)),
+      time(5, () => buildPlan(bare)),
     ),
     row(
       `forecast, ${HOSTS} hosts to be restarted`,
-      time(5, () => forecast(changed)),
+      time(5, () => buildPlan(changed)),
     ),
   ]
 }

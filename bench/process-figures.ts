@@ -3,20 +3,18 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 
 /** Memory of a process in MB (10^6 bytes): the resident set, and the part of it that isn't file-backed. */
-export type Memory = { readonly resident: number; readonly anonymous: number }
+export type ProcessMemory = { readonly resident: number; readonly anonymous: number }
 
 /** Reads the memory of a process from /proc/PID/status. */
-export const memoryOf = (pid: number): Memory => {
+export const memoryOf = (pid: number): ProcessMemory => {
   const status = readFileSync(`/proc/${String(pid)}/status`, 'utf8')
   const field = (name: string): number =>
     (Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? Number.NaN) * 1024) / 1e6
   return { resident: field('VmRSS'), anonymous: field('RssAnon') }
 }
 
-/**
- * Returns the CPU time of all threads of a process in milliseconds. Threads that have exited aren't counted.
- */
-export const busyOf = (pid: number): number => {
+/** Returns the CPU time of all threads of a process in milliseconds. Threads that have exited aren't counted. */
+export const cpuTimeMsOf = (pid: number): number => {
   const tasks = `/proc/${String(pid)}/task`
   return readdirSync(tasks).reduce(
     (sum, task) => sum + Number(readFileSync(`${tasks}/${task}/schedstat`, 'utf8').split(' ')[0]) / 1e6,
@@ -25,10 +23,10 @@ export const busyOf = (pid: number): number => {
 }
 
 /** Measures a process's CPU use over the next `ms` milliseconds, as a percentage of one core. */
-export const shareOfCore = async (pid: number, ms: number): Promise<string> => {
-  const before = busyOf(pid)
+export const measureCpuShare = async (pid: number, ms: number): Promise<string> => {
+  const before = cpuTimeMsOf(pid)
   await wait(ms)
-  return `${(((busyOf(pid) - before) / ms) * 100).toFixed(1)} % of a core`
+  return `${(((cpuTimeMsOf(pid) - before) / ms) * 100).toFixed(1)} % of a core`
 }
 
 /** Returns the PID of a child process. Throws if the process failed to start. */
@@ -38,7 +36,7 @@ export const pidOf = ({ pid }: ChildProcess): number => {
 }
 
 /** Kills a child process and waits for it to exit. */
-export const end = async (child: ChildProcess): Promise<void> => {
+export const stopProcess = async (child: ChildProcess): Promise<void> => {
   const gone = new Promise((resolve) => void child.once('exit', resolve))
   if (child.exitCode !== null || child.signalCode !== null) return
   child.kill()

@@ -1,9 +1,9 @@
-import { HostSchema, type RunShown, RunSchema } from '@drover/protocol'
-import { list, type Site } from '../test/lab/drover/site.ts'
+import { HostResponseSchema, type RunResponse, RunResponseSchema } from '@drover/protocol'
+import { listResources, type Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { until } from '../test/lab/until.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3', 'drover-4'] as const
 const DELAY_S = 300
@@ -21,32 +21,30 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
  * loses power and the spec's repair policy replaces it with a free host. In both cases one server joins two
  * running servers.
  */
-export const measureReplaced = (): Promise<readonly Row[]> =>
-  onSite('a dead server replaced by the policy', { name: 'bench-replaced', hosts: NAMES }, measure)
+export const measureHostReplacement = (): Promise<readonly BenchRow[]> =>
+  measureOnSite('a dead server replaced by the policy', { name: 'bench-replaced', hosts: NAMES }, measure)
 
 const apply = async (site: Site, count: number): Promise<number> => {
-  const began = performance.now()
+  const startedAt = performance.now()
   await site.must(['apply', '-f', site.spec(`of-${String(count)}`, specOf(count)), '--yes', '--wait'], {
     timeoutMs: 900_000,
   })
-  return (performance.now() - began) / 1000
+  return (performance.now() - startedAt) / 1000
 }
 
-/**
- * Finds a server that isn't the etcd leader. Losing the leader would add an election to the measured time.
- */
-const follower = async (site: Site): Promise<Host> => {
-  const hosts = await list(site, 'hosts', HostSchema)
+/** Finds a server that isn't the etcd leader. Losing the leader would add an election to the measured time. */
+const findEtcdFollower = async (site: Site): Promise<Host> => {
+  const hosts = await listResources(site, 'hosts', HostResponseSchema)
   const found = hosts.findLast(({ role, etcd }) => role === 'server' && etcd?.leads === false)
   if (found === undefined) throw new Error('no server follows another')
   return site.lab.host(found.name)
 }
 
-const repaired = (site: Site): Promise<RunShown> =>
+const waitForRepairRun = (site: Site): Promise<RunResponse> =>
   until(
     'the run of the policy to end',
     async () => {
-      const [run] = await list(site, 'runs', RunSchema)
+      const [run] = await listResources(site, 'runs', RunResponseSchema)
       if (run?.approvedBy !== 'repair in the spec') return null
       if (run.state === 'asking' || run.state === 'failed') throw new Error(JSON.stringify(run))
       return run.state === 'done' ? run : null
@@ -54,15 +52,15 @@ const repaired = (site: Site): Promise<RunShown> =>
     { limitMs: 1_200_000, everyMs: 1_000 },
   )
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   await Promise.all(NAMES.map((name) => site.join(site.lab.host(name), '--label', 'role=server')))
   await Promise.all(NAMES.map((name) => site.inventory(name)))
   await apply(site, 2)
   const join = await apply(site, 3)
-  const lost = await follower(site)
+  const lost = await findEtcdFollower(site)
   const at = Date.now()
   await lost.powerCut()
-  const { startedAt, endedAt } = await repaired(site)
+  const { startedAt, endedAt } = await waitForRepairRun(site)
   const beyond = (time: number | null): number => ((time ?? Number.NaN) - at) / 1000 - DELAY_S
   const k3s = `${site.k3s.isReal ? 'real' : 'stand-in'} ${site.k3s.version}`
   return [

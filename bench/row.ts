@@ -2,7 +2,7 @@
  * One row of the results table. `limit` is the budget, `ratio` compares two values from the same run, and
  * `k3s` names the k3s that was used.
  */
-export type Row = {
+export type BenchRow = {
   readonly name: string
   readonly value: string
   readonly limit?: string
@@ -10,8 +10,8 @@ export type Row = {
   readonly k3s?: string
 }
 
-export const megabytes = (value: number): string => `${value.toFixed(1)} MB`
+export const formatMegabytes = (value: number): string => `${value.toFixed(1)} MB`
 
 /** Returns the median of an odd number of values. */
-export const median = (figures: readonly number[]): number =>
-  figures.toSorted((a, b) => a - b)[Math.floor(figures.length / 2)] ?? Number.NaN
+export const median = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN

@@ -3,19 +3,19 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { SESSION_TIMES } from '@drover/protocol/wire'
+import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { HUB_POLICY } from '../packages/coordinator/src/hub/index.ts'
-import { busyOf, end, memoryOf, pidOf, shareOfCore } from './process-figures.ts'
-import { megabytes, type Row } from './row.ts'
-import type { FromHosts, Place, ToHosts } from './sessions/messages.ts'
-import { heard, startPart } from './sessions/parts.ts'
+import { cpuTimeMsOf, stopProcess, memoryOf, pidOf, measureCpuShare } from './process-figures.ts'
+import { formatMegabytes, type BenchRow } from './row.ts'
+import type { HostsStatus, CoordinatorEndpoint, HostsCommand } from './sessions/messages.ts'
+import { nextChildMessage, forkBenchProcess } from './sessions/parts.ts'
 
 const HOSTS = 1_000
 /**
  * The hub treats a host as idle, and reads its messages in batches, once nothing has been sent to it for
  * `HUB_POLICY.times.quiet`.
  */
-const SETTLE_MS = HUB_POLICY.times.quiet + 15_000
+const SETTLE_MS = HUB_POLICY.times.idle + 15_000
 const MINUTE_MS = 60_000
 const FACTS_EVERY_MS = 30_000
 
@@ -23,38 +23,42 @@ const FACTS_EVERY_MS = 30_000
  * Measures a full coordinator with 1,000 hosts over TLS on loopback: enrolment time, memory per session and
  * idle CPU use.
  */
-export const measureSessions = async (): Promise<readonly Row[]> => {
+export const measureSessions = async (): Promise<readonly BenchRow[]> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-bench-'))
-  const coordinator = startPart('coordinator', [root, String(HOSTS)])
-  const place = await heard<Place>(coordinator)
-  const hosts = startPart('hosts', [String(HOSTS)])
+  const coordinator = forkBenchProcess('coordinator', [root, String(HOSTS)])
+  const endpoint = await nextChildMessage<CoordinatorEndpoint>(coordinator)
+  const hosts = forkBenchProcess('hosts', [String(HOSTS)])
   try {
-    await heard<FromHosts>(hosts)
-    return await measure({ coordinator: pidOf(coordinator), hosts, place })
+    await nextChildMessage<HostsStatus>(hosts)
+    return await measure({ coordinator: pidOf(coordinator), hosts, place: endpoint })
   } finally {
-    await end(hosts)
-    await end(coordinator)
+    await stopProcess(hosts)
+    await stopProcess(coordinator)
     rmSync(root, { recursive: true, force: true })
   }
 }
 
-type Parts = { readonly coordinator: number; readonly hosts: ChildProcess; readonly place: Place }
+type Processes = {
+  readonly coordinator: number
+  readonly hosts: ChildProcess
+  readonly place: CoordinatorEndpoint
+}
 
-const measure = async ({ coordinator, hosts, place }: Parts): Promise<readonly Row[]> => {
-  const tell = (message: ToHosts): void => void hosts.send(message)
-  const before = { busy: busyOf(coordinator), memory: memoryOf(coordinator) }
-  const open = heard<FromHosts>(hosts)
-  tell({ do: 'enrol', place })
+const measure = async ({ coordinator, hosts, place: endpoint }: Processes): Promise<readonly BenchRow[]> => {
+  const send = (message: HostsCommand): void => void hosts.send(message)
+  const before = { busy: cpuTimeMsOf(coordinator), memory: memoryOf(coordinator) }
+  const open = nextChildMessage<HostsStatus>(hosts)
+  send({ do: 'enrol', place: endpoint })
   const opened = await open
   if (opened.is !== 'open') throw new Error('the hosts did not enrol')
-  const enrolling = busyOf(coordinator) - before.busy
+  const enrolling = cpuTimeMsOf(coordinator) - before.busy
   await wait(SETTLE_MS)
   const { resident } = memoryOf(coordinator)
-  const heartbeats = await shareOfCore(coordinator, MINUTE_MS)
-  tell({ do: 'facts', everyMs: FACTS_EVERY_MS })
-  const all = await shareOfCore(coordinator, MINUTE_MS)
+  const heartbeats = await measureCpuShare(coordinator, MINUTE_MS)
+  send({ do: 'facts', everyMs: FACTS_EVERY_MS })
+  const all = await measureCpuShare(coordinator, MINUTE_MS)
   const each = ((resident - before.memory.resident) * 1000) / HOSTS
-  const beat = `${String(SESSION_TIMES.heartbeat / 1000)} s`
+  const beat = `${String(SESSION_TIMEOUTS_MS.heartbeat / 1000)} s`
   return [
     {
       name: `${String(HOSTS)} hosts enrolled, coordinator's processor time`,
@@ -63,7 +67,7 @@ const measure = async ({ coordinator, hosts, place }: Parts): Promise<readonly R
     { name: 'attempts of theirs that had to be repeated', value: String(opened.lost) },
     {
       name: `memory of the coordinator with ${String(HOSTS)} sessions, without`,
-      value: `${megabytes(resident)}, ${megabytes(before.memory.resident)}`,
+      value: `${formatMegabytes(resident)}, ${formatMegabytes(before.memory.resident)}`,
     },
     { name: 'memory of a session', value: `${each.toFixed(0)} kB` },
     {

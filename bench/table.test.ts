@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { tableOf } from './table.ts'
+import { formatBenchTable } from './table.ts'
 
 test('pads each column to its widest cell and omits unused columns', () => {
   expect(
-    tableOf([
+    formatBenchTable([
       { name: 'a', value: '1 MB', ratio: '2.00' },
       { name: 'longer', value: '22 ms' },
     ]),

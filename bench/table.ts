@@ -1,9 +1,9 @@
-import type { Row } from './row.ts'
+import type { BenchRow } from './row.ts'
 
 const COLUMNS = ['name', 'value', 'limit', 'ratio', 'k3s'] as const
 
 /** Formats rows as aligned text columns. Omits columns that no row uses. */
-export const tableOf = (rows: readonly Row[]): string => {
+export const formatBenchTable = (rows: readonly BenchRow[]): string => {
   const used = COLUMNS.filter((column) => rows.some((row) => row[column] !== undefined))
   const lines = [
     used.map((column) => column.toUpperCase()),

@@ -2,17 +2,17 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { K3S, serverIn } from '@drover/protocol'
+import { K3S_LAYOUT, serverUrlFromConfig } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
-import { countVoters, secondsAt } from './ha/count-voters.ts'
+import { sampleVoterCount, secondsWithVoterCount } from './ha/count-voters.ts'
 import { longestGap } from './ha/gaps.ts'
-import { loseLeader } from './ha/lose-leader.ts'
-import { adminOf, startProbe } from './ha/start-probe.ts'
-import { byHand, type Part, prepare } from './hand-script.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
-import { ofFirst, ownTiming, settingsFor } from './settings-for.ts'
+import { measureLeaderFailover } from './ha/lose-leader.ts'
+import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
+import { installClusterManually, type ManualNode, prepareManualInstall } from './hand-script.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
+import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './settings-for.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/ha-three.yaml', import.meta.url))
 const watchShare = fileURLToPath(new URL('ha/watch-share.ts', import.meta.url))
@@ -22,7 +22,7 @@ const SERVERS = 3
 const twinOf = (name: string): string => name.replace('drover', 'hand')
 
 /** The measurements from one installation of three servers and two agents. */
-type Seen = {
+type Measurement = {
   readonly seconds: number
   readonly twoVoters: number
   readonly apiGap: number
@@ -34,26 +34,28 @@ type Seen = {
  * manual script does the same on five other hosts of the lab, with the same binary from the same URL. Both
  * times the API is polled every 100 ms, and at the end the etcd leader loses power.
  */
-export const measureThreeServers = (): Promise<readonly Row[]> =>
-  onSite(
+export const measureThreeServers = (): Promise<readonly BenchRow[]> =>
+  measureOnSite(
     'three servers and two agents',
     { name: 'bench-ha', hosts: [...NAMES, ...NAMES.map(twinOf)] },
     measure,
   )
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   const hosts = NAMES.map((name) => site.lab.host(name))
   await Promise.all(
     hosts.map((host, index) => site.join(host, '--label', `role=${index < SERVERS ? 'server' : 'worker'}`)),
   )
   await Promise.all(hosts.map(({ name }) => site.inventory(name)))
-  const share = ownShare(site)
-  const drover = await watched(site, hosts, () => byDrover(site))
+  const share = sampleDroverOverhead(site)
+  const drover = await measureDuring(site, hosts, () => byDrover(site))
   const own = share.stop()
-  const settings = await Promise.all(hosts.map((host) => host.readFile(K3S.dropIn)))
+  const settings = await Promise.all(hosts.map((host) => host.readFile(K3S_LAYOUT.dropIn)))
   await Promise.all(hosts.filter((host) => host.leader() !== undefined).map((host) => host.powerCut()))
   const twins = hosts.map(({ name }) => site.lab.host(twinOf(name)))
-  const hand = await watched(site, twins, () => byHand(partsOf(hosts, twins, settings), prepare(site)))
+  const hand = await measureDuring(site, twins, () =>
+    installClusterManually(manualNodesOf(hosts, twins, settings), prepareManualInstall(site)),
+  )
   return rowsOf(site, { drover, hand, own })
 }
 
@@ -73,51 +75,55 @@ const byDrover = (site: Site): Promise<string> =>
  * Builds the manual script's node list, with k3s's default etcd timing. The first server is the one that the
  * agents' config points to.
  */
-const partsOf = (
+const manualNodesOf = (
   hosts: readonly Host[],
   twins: readonly Host[],
   settings: readonly string[],
-): readonly [Part, ...Part[]] => {
+): readonly [ManualNode, ...ManualNode[]] => {
   const pairs = hosts.flatMap((host, index) =>
     twins[index] === undefined ? [] : [[host, twins[index]] as const],
   )
-  const door = serverIn(settings.at(-1) ?? '')
-  const seed = hosts.findIndex(({ address }) => door?.includes(`//${address}:`) === true)
-  const parts = twins.map((host, index): Part => {
-    const config = ownTiming(settingsFor(pairs, settings[index] ?? ''))
+  const serverUrl = serverUrlFromConfig(settings.at(-1) ?? '')
+  const firstIndex = hosts.findIndex(({ address }) => serverUrl?.includes(`//${address}:`) === true)
+  const parts = twins.map((host, index): ManualNode => {
+    const config = withDefaultEtcdTiming(toManualConfig(pairs, settings[index] ?? ''))
     return {
       host,
       role: index < SERVERS ? 'server' : 'agent',
-      config: index === seed ? ofFirst(config) : config,
+      config: index === firstIndex ? asFirstServerConfig(config) : config,
     }
   })
-  const [first] = parts.splice(seed, 1)
+  const [first] = parts.splice(firstIndex, 1)
   if (first === undefined) throw new Error('no host is named as the first server')
   return [first, ...parts]
 }
 
-const watched = async (site: Site, hosts: readonly Host[], work: () => Promise<unknown>): Promise<Seen> => {
+const measureDuring = async (
+  site: Site,
+  hosts: readonly Host[],
+  work: () => Promise<unknown>,
+): Promise<Measurement> => {
   const servers = hosts.slice(0, SERVERS)
-  const began = performance.now()
-  const voters = servers.map(countVoters)
+  const startedAt = performance.now()
+  const voters = servers.map(sampleVoterCount)
   const probing = Promise.any(
     servers.map(async (server) => {
-      const admin = await adminOf(site, server)
-      return { admin, probe: startProbe(site, server, { kubeconfig: admin, mode: 'read' }) }
+      const admin = await fetchAdminKubeconfig(site, server)
+      return { admin, probe: startApiProbe(site, server, { kubeconfig: admin, mode: 'read' }) }
     }),
   )
   try {
     await work()
-    const seconds = (performance.now() - began) / 1000
+    const seconds = (performance.now() - startedAt) / 1000
     const { admin, probe } = await probing
     const apiGap = longestGap(probe.times, Date.now()) / 1000
     probe.stop()
     // Use the earliest reading from any server, because a server that has just joined responds late.
-    const twoVoters = secondsAt(
+    const twoVoters = secondsWithVoterCount(
       voters.flatMap(({ counts }) => counts).toSorted((a, b) => a.at - b.at),
       2,
     )
-    return { seconds, apiGap, twoVoters, writeGap: await loseLeader(site, servers, admin) }
+    return { seconds, apiGap, twoVoters, writeGap: await measureLeaderFailover(site, servers, admin) }
   } finally {
     for (const voter of voters) voter.stop()
   }
@@ -127,17 +133,17 @@ const watched = async (site: Site, hosts: readonly Host[], work: () => Promise<u
  * Samples four times a second whether the run is waiting only on Drover itself. `stop` returns the fraction
  * of samples in which it was.
  */
-const ownShare = (site: Site): { readonly stop: () => number } => {
-  const child = site.lab.admin.spawn([process.execPath, watchShare, join(site.place, 'profile.json')], {
+const sampleDroverOverhead = (site: Site): { readonly stop: () => number } => {
+  const child = site.lab.admin.spawn([process.execPath, watchShare, join(site.adminDir, 'profile.json')], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
-  const looks: string[] = []
+  const samples: string[] = []
   if (child.stdout !== null)
-    createInterface({ input: child.stdout }).on('line', (line) => void looks.push(line))
+    createInterface({ input: child.stdout }).on('line', (line) => void samples.push(line))
   return {
     stop: () => {
       child.kill('SIGKILL')
-      return looks.filter((look) => look === '1').length / looks.length
+      return samples.filter((sample) => sample === '1').length / samples.length
     },
   }
 }
@@ -146,8 +152,8 @@ const s = (seconds: number): string => `${seconds.toFixed(1)} s`
 
 const rowsOf = (
   site: Site,
-  { drover, hand, own }: { readonly drover: Seen; readonly hand: Seen; readonly own: number },
-): readonly Row[] => {
+  { drover, hand, own }: { readonly drover: Measurement; readonly hand: Measurement; readonly own: number },
+): readonly BenchRow[] => {
   const k3s = `${site.k3s.isReal ? 'real' : 'stand-in'} ${site.k3s.version}`
   return [
     {

@@ -1,32 +1,32 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { K3S } from '@drover/protocol'
+import { K3S_LAYOUT } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
-import { byHand, type Part, prepare } from './hand-script.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
-import { settingsFor } from './settings-for.ts'
+import { installClusterManually, type ManualNode, prepareManualInstall } from './hand-script.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
+import { toManualConfig } from './settings-for.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/small.yaml', import.meta.url))
 
 const seconds = async (work: () => Promise<unknown>): Promise<number> => {
-  const began = performance.now()
+  const startedAt = performance.now()
   await work()
-  return (performance.now() - began) / 1000
+  return (performance.now() - startedAt) / 1000
 }
 
 /**
  * Measures turning two fresh hosts into two Ready Nodes. Drover goes first, with cold caches. A manual script
  * then does the same on two other hosts of the lab, with the same binary, URL and rendered config.
  */
-export const measureTwoHosts = (): Promise<readonly Row[]> =>
-  onSite(
+export const measureTwoHosts = (): Promise<readonly BenchRow[]> =>
+  measureOnSite(
     'two hosts to Ready',
     { name: 'bench', hosts: ['drover-1', 'drover-2', 'hand-1', 'hand-2'] },
     measure,
   )
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   const [one, two] = [site.lab.host('drover-1'), site.lab.host('drover-2')]
   const enrolling = await seconds(async () => {
     await Promise.all([site.join(one, '--label', 'role=server'), site.join(two, '--label', 'role=worker')])
@@ -36,7 +36,7 @@ const measure = async (site: Site): Promise<readonly Row[]> => {
   const drover = await seconds(() =>
     site.must(['apply', '-f', spec, '--yes', '--wait'], { timeoutMs: 900_000 }),
   )
-  const settings = await Promise.all([one.readFile(K3S.dropIn), two.readFile(K3S.dropIn)])
+  const settings = await Promise.all([one.readFile(K3S_LAYOUT.dropIn), two.readFile(K3S_LAYOUT.dropIn)])
   await Promise.all([one.powerCut(), two.powerCut()])
   const hand = await seconds(() => handScript(site, settings))
   const k3s = `${site.k3s.isReal ? 'real' : 'stand-in'} ${site.k3s.version}`
@@ -57,16 +57,16 @@ const handScript = async (
   [serverSettings, agentSettings]: readonly [string, string],
 ): Promise<void> => {
   const [one, two] = [site.lab.host('hand-1'), site.lab.host('hand-2')]
-  const prepared = prepare(site)
+  const prepared = prepareManualInstall(site)
   const config = (text: string): string =>
-    settingsFor(
+    toManualConfig(
       [
         [site.lab.host('drover-1'), one],
         [site.lab.host('drover-2'), two],
       ],
       text,
     )
-  const server: Part = { host: one, role: 'server', config: config(serverSettings) }
-  const agent: Part = { host: two, role: 'agent', config: config(agentSettings) }
-  await byHand([server, agent], prepared)
+  const server: ManualNode = { host: one, role: 'server', config: config(serverSettings) }
+  const agent: ManualNode = { host: two, role: 'agent', config: config(agentSettings) }
+  await installClusterManually([server, agent], prepared)
 }

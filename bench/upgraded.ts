@@ -1,24 +1,24 @@
 import { join } from 'node:path'
 import { nextK3sBinary, type K3sBinary } from '../test/lab/drover/k3s-binary.ts'
-import { openPod } from '../test/lab/drover/pods.ts'
+import { startTestPod } from '../test/lab/drover/pods.ts'
 import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { longestGaps } from './ha/gaps.ts'
-import { adminOf, startProbe, startWebProbe } from './ha/start-probe.ts'
-import { type Part, prepare, upgradeByHand } from './hand-script.ts'
-import { onSite } from './on-site.ts'
-import type { Row } from './row.ts'
+import { fetchAdminKubeconfig, startApiProbe, startWebProbe } from './ha/start-probe.ts'
+import { type ManualNode, prepareManualInstall, upgradeClusterManually } from './hand-script.ts'
+import { measureOnSite } from './on-site.ts'
+import type { BenchRow } from './row.ts'
 
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
 const AGENTS = ['agent-1', 'agent-2'] as const
-const WEB = 8088
+const WEB_PORT = 8088
 /** Download speeds in Mbit/s: a typical Internet link, and unlimited (null). */
-const LINKS = [100, null] as const
+const LINK_SPEEDS_MBIT = [100, null] as const
 /**
  * Makes the manual downgrade as much work as Drover's upgrade: stops the Drover agent and forces k3s to
  * unpack itself again.
  */
-const AS_NEW = `systemctl stop drover-agent
+const RESET_SCRIPT = `systemctl stop drover-agent
 cd /var/lib/rancher/k3s/data
 if [ -L previous ]; then mv "$(readlink previous)" aside; fi`
 
@@ -34,7 +34,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
  * The measurements from one rollout across all hosts. Gaps are in ms, longest first, with one write gap per
  * server.
  */
-type Seen = {
+type Measurement = {
   readonly seconds: number
   readonly writes: readonly number[]
   readonly web: readonly number[]
@@ -44,11 +44,11 @@ type Seen = {
  * Measures upgrading three servers and two agents with Drover, then downgrading them with manual commands.
  * Meanwhile, probes query a two-replica workload and write to the API.
  */
-export const measureUpgraded = async (): Promise<readonly Row[]> => {
-  const rows: Row[] = []
-  for (const mbit of LINKS) {
+export const measureUpgrade = async (): Promise<readonly BenchRow[]> => {
+  const rows: BenchRow[] = []
+  for (const mbit of LINK_SPEEDS_MBIT) {
     const spec = { name: 'bench-upgraded', hosts: [...SERVERS, ...AGENTS] }
-    rows.push(...(await onSite('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
+    rows.push(...(await measureOnSite('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
   }
   return rows
 }
@@ -72,34 +72,38 @@ const apply = (site: Site, version: string): Promise<string> =>
   })
 
 /** Starts one web replica on each agent, on a host port, and returns their addresses. */
-const openWeb = async (site: Site, server: Host): Promise<readonly string[]> => {
+const startWebReplicas = async (site: Site, server: Host): Promise<readonly string[]> => {
   const agents = AGENTS.map((name) => site.lab.host(name))
-  for (const [place, on] of agents.entries())
-    await openPod({ on, server, isReal: site.k3s.isReal, index: 10 + place, hostPorts: [WEB] })
-  return agents.map(({ address }) => `${address}:${String(WEB)}`)
+  for (const [index, on] of agents.entries())
+    await startTestPod({ on, server, isReal: site.k3s.isReal, index: 10 + index, hostPorts: [WEB_PORT] })
+  return agents.map(({ address }) => `${address}:${String(WEB_PORT)}`)
 }
 
 /**
  * Runs `work` while probing the API and the workload. Writes go through every server, because a restarting
  * server refuses them and real clients fail over to another.
  */
-const watched = async (
+const measureDuring = async (
   site: Site,
-  places: readonly string[],
+  addresses: readonly string[],
   work: () => Promise<unknown>,
-): Promise<Seen> => {
+): Promise<Measurement> => {
   const servers = SERVERS.map((name) => site.lab.host(name))
   const writing = await Promise.all(
     servers.map(async (server) =>
-      startProbe(site, server, { kubeconfig: await adminOf(site, server), mode: 'write', keeps: true }),
+      startApiProbe(site, server, {
+        kubeconfig: await fetchAdminKubeconfig(site, server),
+        mode: 'write',
+        keeps: true,
+      }),
     ),
   )
-  const web = startWebProbe(site, places)
-  const began = performance.now()
+  const web = startWebProbe(site, addresses)
+  const startedAt = performance.now()
   try {
     await work()
     return {
-      seconds: (performance.now() - began) / 1000,
+      seconds: (performance.now() - startedAt) / 1000,
       writes: longestGaps(
         writing.flatMap(({ times }) => times),
         Date.now(),
@@ -112,27 +116,35 @@ const watched = async (
   }
 }
 
-const byHand = (site: Site): Promise<number> => {
-  const part = (role: Part['role']) => (name: string) => ({ host: site.lab.host(name), role })
+const downgradeManually = (site: Site): Promise<number> => {
+  const part = (role: ManualNode['role']) => (name: string) => ({ host: site.lab.host(name), role })
   const [first, ...others] = SERVERS.map(part('server'))
   if (first === undefined) throw new Error('there are no servers')
-  return upgradeByHand([first, ...others, ...AGENTS.map(part('agent'))], prepare(site), site.k3s.version)
+  return upgradeClusterManually(
+    [first, ...others, ...AGENTS.map(part('agent'))],
+    prepareManualInstall(site),
+    site.k3s.version,
+  )
 }
 
-const measure = async (site: Site, mbit: number | null): Promise<readonly Row[]> => {
-  const next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+const measure = async (site: Site, mbit: number | null): Promise<readonly BenchRow[]> => {
+  const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
   await site.must(['artifacts', 'import', next.path, '--version', next.version])
   const all = [...SERVERS, ...AGENTS]
   await Promise.all(all.map((name) => site.join(site.lab.host(name))))
   await Promise.all(all.map((name) => site.inventory(name)))
   await apply(site, site.k3s.version)
-  const places = await openWeb(site, site.lab.host(SERVERS[0]))
+  const addresses = await startWebReplicas(site, site.lab.host(SERVERS[0]))
   if (mbit !== null) await limitDownloads(site, mbit)
-  const drover = await watched(site, places, () => apply(site, next.version))
+  const drover = await measureDuring(site, addresses, () => apply(site, next.version))
   await site.must(['release', 'cluster', 'upgraded', '--yes', '--wait'], { timeoutMs: 600_000 })
-  await Promise.all(site.lab.hosts().map((host) => host.must(AS_NEW)))
+  await Promise.all(site.lab.hosts().map((host) => host.must(RESET_SCRIPT)))
   let restarts = 0
-  const hand = await watched(site, places, async () => void (restarts = (await byHand(site)) / 1000))
+  const hand = await measureDuring(
+    site,
+    addresses,
+    async () => void (restarts = (await downgradeManually(site)) / 1000),
+  )
   const link = mbit === null ? 'local' : `${String(mbit)} Mbit/s`
   return rowsOf(next, drover, { ...hand, restarts }).map((row) => ({ ...row, name: `${link}: ${row.name}` }))
 }
@@ -141,9 +153,9 @@ const gaps = (all: readonly number[]): string => all.map((ms) => `${(ms / 1000).
 
 const rowsOf = (
   { isReal, version }: K3sBinary,
-  drover: Seen,
-  hand: Seen & { readonly restarts: number },
-): readonly Row[] => {
+  drover: Measurement,
+  hand: Measurement & { readonly restarts: number },
+): readonly BenchRow[] => {
   const k3s = `${isReal ? 'real' : 'stand-in'} ${version}`
   return [
     {

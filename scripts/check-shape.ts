@@ -2,7 +2,7 @@
 // if a budget is exceeded.
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { judgeShape } from './shape/judge-shape.ts'
+import { checkShapeBudgets } from './shape/judge-shape.ts'
 import { measureFile } from './shape/measure-file.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -24,12 +24,12 @@ const scenarios = new Map(
   find('test/scenarios/**/*.txt').map((path) => [path, text(path).trimEnd().split('\n').length]),
 )
 
-const verdicts = judgeShape({ sources, support, tests, scenarios })
+const verdicts = checkShapeBudgets({ sources, support, tests, scenarios })
 for (const { measure, found, budget, ok, where } of verdicts) {
   console.log(
     `${ok ? '  ok' : 'OVER'}  ${measure.padEnd(50)} ${String(found).padStart(5)}  (budget ${String(budget)})`,
   )
-  if (!ok) for (const place of where.slice(0, 25)) console.log(`        ${place}`)
+  if (!ok) for (const location of where.slice(0, 25)) console.log(`        ${location}`)
 }
 console.log(
   `  ${String(sources.length)} source files, ${String(support.length)} of test kit and scripts, ${String(tests.length)} of tests`,

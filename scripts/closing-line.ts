@@ -4,7 +4,7 @@ import type { Reporter, TestModule } from 'vitest/node'
  * A vitest reporter whose last line is `N passed, N failed, N skipped`; a test that didn't run counts as
  * skipped.
  */
-export class ClosingLine implements Reporter {
+export class TotalsReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {
     const count = { passed: 0, failed: unhandled.length, skipped: 0, pending: 0 }
     for (const module of modules) {

@@ -1,9 +1,9 @@
 // Generates docs/reference/access.md, which lists the routes that each role may use, from the route table.
-import { API_ROLES, hasRight, type Route, ROUTES, type Subject } from '@drover/protocol'
+import { API_ROLES, hasPermission, type Route, ROUTES, type RouteSubject } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
 /** What a token scoped to one cluster can access, for each route subject. */
-const WITHIN: Readonly<Record<Subject, string>> = {
+const CLUSTER_TOKEN_SCOPE: Readonly<Record<RouteSubject, string>> = {
   cluster: 'that cluster',
   host: 'its hosts',
   run: 'its runs',
@@ -21,12 +21,12 @@ const WITHIN: Readonly<Record<Subject, string>> = {
 }
 
 const routes: readonly Route[] = Object.values(ROUTES)
-const people = routes.flatMap((route) => (route.about === undefined ? [] : [route]))
+const userRoutes = routes.flatMap((route) => (route.about === undefined ? [] : [route]))
 const others = routes.filter(({ about }) => about === undefined)
 const lineOf = ({ method, path }: Route): string => `\`${method} ${path}\``
-const rows = people.map(
+const rows = userRoutes.map(
   (route) =>
-    `| ${lineOf(route)} | ${route.summary} | ${API_ROLES.map((role) => (hasRight(role, route.right) ? 'yes' : '–')).join(' | ')} | ${WITHIN[route.about]} |`,
+    `| ${lineOf(route)} | ${route.summary} | ${API_ROLES.map((role) => (hasPermission(role, route.right) ? 'yes' : '–')).join(' | ')} | ${CLUSTER_TOKEN_SCOPE[route.about]} |`,
 )
 const open = others.map(
   (route) =>

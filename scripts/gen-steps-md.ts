@@ -1,6 +1,6 @@
 // Generates docs/reference/steps.md from the step definitions.
 import * as z from 'zod'
-import { render, STEPS, type StepDefinition } from '@drover/protocol'
+import { formatMessage, STEPS, type StepDefinition } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
 type AnyStep = StepDefinition<string, unknown, unknown>
@@ -24,7 +24,7 @@ const fieldsOf = (schema: z.ZodType): string => {
 }
 
 const undoOf = (step: AnyStep): string =>
-  step.undo === 'undoes' ? 'it is undone' : render(step.undo.irreversible)
+  step.undo === 'undoes' ? 'it is undone' : formatMessage(step.undo.irreversible)
 
 const section = (step: AnyStep): string => `## ${step.kind}
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { bundleAll } from './bundle/bundle.ts'
 import { makePackages } from './package/make-packages.ts'
-import { ownArch } from './package/runtime.ts'
+import { nativeArch } from './package/runtime.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const out = join(root, 'dist')
@@ -17,7 +17,7 @@ const { over } = await makePackages({
   places: { root, cache: join(root, 'node_modules/.cache/drover-package') },
   out,
   version,
-  arches: fast ? [ownArch()] : ['amd64', 'arm64'],
+  arches: fast ? [nativeArch()] : ['amd64', 'arm64'],
   fast,
   programs: await bundleAll(out, version),
   say: (line) => console.log(line),

@@ -4,14 +4,14 @@ import { type Lanes, runLanes } from './test/run-lanes.ts'
 import { SLOW_PARTS, slowFiles } from './test/slow-parts.ts'
 
 const names = Object.keys(SLOW_PARTS)
-const given = process.argv.slice(2)
-const unknown = given.find((name) => !names.includes(name))
+const requested = process.argv.slice(2)
+const unknown = requested.find((name) => !names.includes(name))
 if (unknown !== undefined) {
   console.error(`test:slow: there is no part "${unknown}". Choose from: ${names.join(', ')}`)
   process.exit(2)
 }
 
-const files = slowFiles((given.length > 0 ? given : names).flatMap((name) => SLOW_PARTS[name] ?? []))
+const files = slowFiles((requested.length > 0 ? requested : names).flatMap((name) => SLOW_PARTS[name] ?? []))
 const byLane = Object.groupBy(files, (file) => (file.startsWith('test/lab/') ? 'lab' : 'local'))
 const lanes: Lanes = Object.fromEntries(
   Object.entries(byLane).map(([lane, paths]) => [

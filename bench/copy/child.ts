@@ -1,20 +1,20 @@
 import { readFileSync } from 'node:fs'
 import process from 'node:process'
 import {
-  askUploaded,
+  getUploadStatus,
   createFileReader,
   type HostWriter,
-  moduleOf,
+  stepModuleOf,
   type StepContext,
-  type Upload,
-  uploadFrom,
+  type UploadRequest,
+  uploadFile,
   type UploadTarget,
 } from '@drover/agent'
 import { type Snapshot, STEPS, type StepKind } from '@drover/protocol'
 import { memoryOf } from '../process-figures.ts'
 
 /** Input from the parent process: the snapshot's location, the upload URL and the credentials. */
-export type CopyJob = {
+export type UploadJob = {
   readonly root: string
   readonly url: string
   readonly pin: string
@@ -23,15 +23,15 @@ export type CopyJob = {
   readonly snapshot: Snapshot
 }
 /** Result for the parent process: memory in use before the step, and the bytes sent. */
-export type CopyDone = { readonly before: number; readonly sent: number }
+export type UploadResult = { readonly before: number; readonly sent: number }
 
-const { root, url, pin, key, ticket, snapshot } = JSON.parse(readFileSync(0, 'utf8')) as CopyJob
+const { root, url, pin, key, ticket, snapshot } = JSON.parse(readFileSync(0, 'utf8')) as UploadJob
 const signal = new AbortController().signal
 const host = {
   files: createFileReader(root),
   net: {
-    uploaded: (target: UploadTarget) => askUploaded(target, signal),
-    upload: (wanted: Upload) => uploadFrom(root, wanted, signal),
+    uploaded: (target: UploadTarget) => getUploadStatus(target, signal),
+    upload: (wanted: UploadRequest) => uploadFile(root, wanted, signal),
   },
 } as unknown as HostWriter
 const context = {
@@ -42,11 +42,11 @@ const context = {
   signal,
   elapsed: () => 0,
 } as unknown as StepContext<StepKind>
-const step = moduleOf(STEPS['snapshot.copy'].kind)
+const step = stepModuleOf(STEPS['snapshot.copy'].kind)
 // Every step starts with `check`. Its network request loads the TLS code, so that memory isn't counted
 // against the upload.
 await step.check(host, context)
 const before = memoryOf(process.pid).anonymous
 process.stdout.write('begun\n')
 const { bytes: sent } = (await step.apply(host, context, null)) as { bytes: number }
-process.stdout.write(JSON.stringify({ before, sent } satisfies CopyDone))
+process.stdout.write(JSON.stringify({ before, sent } satisfies UploadResult))

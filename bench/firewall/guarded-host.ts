@@ -3,10 +3,10 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { DROVER, EXAMPLE_RULESET, FIREWALL } from '@drover/protocol'
-import { whole } from '../../packages/agent/src/core/firewall/commands.ts'
-import { transaction } from '../../packages/agent/src/core/firewall/nft.ts'
-import { measureAgents } from '../agent-at-rest.ts'
+import { DROVER_LAYOUT, EXAMPLE_RULESET, FIREWALL_LAYOUT } from '@drover/protocol'
+import { replaceTableCommands } from '../../packages/agent/src/core/firewall/commands.ts'
+import { renderNftTransaction } from '../../packages/agent/src/core/firewall/nft.ts'
+import { measureIdleAgents } from '../agent-at-rest.ts'
 
 const run = (line: string): void => {
   const [file = '', ...args] = line.split(' ')
@@ -33,8 +33,8 @@ for (const name of ['etc', 'var']) {
 // There is no systemd here, so replace systemctl with a program that returns immediately, as it would on a
 // real host.
 run('mount --bind /bin/true /usr/bin/systemctl')
-put(FIREWALL.active, transaction(whole(EXAMPLE_RULESET)))
-run(`nft -j -f ${FIREWALL.active}`)
+put(FIREWALL_LAYOUT.active, renderNftTransaction(replaceTableCommands(EXAMPLE_RULESET)))
+run(`nft -j -f ${FIREWALL_LAYOUT.active}`)
 const schedule = {
   name: 'snapshot',
   cron: '0 */6 * * *',
@@ -45,7 +45,7 @@ const schedule = {
   keep: 8,
 }
 put(
-  DROVER.schedules,
+  DROVER_LAYOUT.schedules,
   JSON.stringify({ version: 1, cluster: 'home', since: Date.now(), schedules: [schedule] }),
 )
-process.stdout.write(JSON.stringify(await measureAgents('with a firewall and a schedule')))
+process.stdout.write(JSON.stringify(await measureIdleAgents('with a firewall and a schedule')))

@@ -8,10 +8,16 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { canonicalMembers, membersDigest, type Ruleset, rulesDigest } from '@drover/protocol'
-import { arm, changeMembers, keep, prepare, whole } from '../../packages/agent/src/core/firewall/commands.ts'
-import { type NftCommand, transaction } from '../../packages/agent/src/core/firewall/nft.ts'
-import { stateOf } from '../../packages/agent/src/core/firewall/state.ts'
-import { parseTable } from '../../packages/agent/src/core/firewall/table.ts'
+import {
+  startTrialCommands,
+  updateMembersCommands,
+  commitGenerationCommands,
+  prepareGenerationCommands,
+  replaceTableCommands,
+} from '../../packages/agent/src/core/firewall/commands.ts'
+import { type NftCommand, renderNftTransaction } from '../../packages/agent/src/core/firewall/nft.ts'
+import { firewallStateOf } from '../../packages/agent/src/core/firewall/state.ts'
+import { parseNftTable } from '../../packages/agent/src/core/firewall/table.ts'
 import { median } from '../row.ts'
 
 const [MEMBERS, ROUNDS] = [1_000, 11]
@@ -35,35 +41,39 @@ const RULES: Ruleset = {
 const next: Ruleset = { ...RULES, admins: ['198.51.100.0/24'] }
 
 const time = (work: () => unknown): number => {
-  const began = performance.now()
+  const startedAt = performance.now()
   work()
-  return performance.now() - began
+  return performance.now() - startedAt
 }
 /** Times a transaction the way a step runs it: build, write to a file, load. */
 const load = (commands: () => readonly NftCommand[]): number =>
   time(() => {
-    writeFileSync(file, transaction(commands()))
+    writeFileSync(file, renderNftTransaction(commands()))
     execFileSync('nft', ['-j', '-f', file])
   })
 const list = (): string => execFileSync('nft', ['-j', 'list', 'table', 'inet', 'drover']).toString()
 const rounds = (work: () => number): number => median(Array.from({ length: ROUNDS }, work))
 
 const apply = (): number =>
-  load(() => [...prepare(next), ...arm(rulesDigest(next), rulesDigest(RULES), 60_000)])
+  load(() => [
+    ...prepareGenerationCommands(next),
+    ...startTrialCommands(rulesDigest(next), rulesDigest(RULES), 60_000),
+  ])
 const commit = (): number => {
   apply()
-  return load(() => keep(rulesDigest(next), [rulesDigest(RULES).slice(0, 12)]))
+  return load(() => commitGenerationCommands(rulesDigest(next), [rulesDigest(RULES).slice(0, 12)]))
 }
-const reset = (): number => load(() => whole(RULES))
+const reset = (): number => load(() => replaceTableCommands(RULES))
 const others = canonicalMembers({ nodes: RULES.nodes.slice(1), servers: RULES.servers })
-const member = (): number => load(() => changeMembers(rulesDigest(RULES), canonicalMembers(RULES), others))
+const member = (): number =>
+  load(() => updateMembersCommands(rulesDigest(RULES), canonicalMembers(RULES), others))
 
 const costs = {
   boot: rounds(reset),
   apply: rounds(() => (reset(), apply())),
   commit: rounds(() => (reset(), commit())),
   member: rounds(() => (reset(), member())),
-  read: (reset(), rounds(() => time(() => stateOf(parseTable(list()))))),
+  read: (reset(), rounds(() => time(() => firewallStateOf(parseNftTable(list()))))),
   digest: rounds(() => time(() => membersDigest(RULES))),
 }
 
@@ -74,7 +84,7 @@ const peer = spawn(
   { stdio: ['pipe', 'pipe', 'inherit'] },
 )
 const answers = createInterface({ input: peer.stdout })[Symbol.asyncIterator]()
-const ask = async (kind: string, port: number, times: number): Promise<number> => {
+const measureFromPeer = async (kind: string, port: number, times: number): Promise<number> => {
   peer.stdin.write(`${JSON.stringify({ kind, ip: '10.0.0.1', port, times })}\n`)
   return Number((await answers.next()).value)
 }
@@ -103,9 +113,9 @@ for (const table of [false, true, false, true, false, true]) {
   if (table) reset()
   paths.push({
     table,
-    connectUs: await ask('connect', 6443, 2_000),
-    roundTripUs: await ask('round-trip', 8472, 10_000),
-    packetUs: await ask('flood', 8473, 100_000),
+    connectUs: await measureFromPeer('connect', 6443, 2_000),
+    roundTripUs: await measureFromPeer('round-trip', 8472, 10_000),
+    packetUs: await measureFromPeer('flood', 8473, 100_000),
   })
 }
 process.stdout.write(JSON.stringify({ costs, paths }))

@@ -23,9 +23,9 @@ const connectOnce = ({ ip, port }: Task): Promise<void> =>
 const medianUs = async (times: number, once: () => Promise<void>): Promise<number> => {
   const took: number[] = []
   for (let round = 0; round < times; round += 1) {
-    const began = performance.now()
+    const startedAt = performance.now()
     await once()
-    took.push((performance.now() - began) * 1000)
+    took.push((performance.now() - startedAt) * 1000)
   }
   return took.toSorted((a, b) => a - b)[Math.floor(times / 2)] ?? Number.NaN
 }
@@ -54,11 +54,11 @@ const flood = async ({ ip, port, times }: Task): Promise<number> => {
   await new Promise<void>((resolve) => {
     socket.connect(port, ip, resolve)
   })
-  const began = performance.now()
+  const startedAt = performance.now()
   for (let sent = 1; sent < times; sent += 1) socket.send('x')
   await new Promise((resolve) => socket.send('x', resolve))
   socket.close()
-  return ((performance.now() - began) * 1000) / times
+  return ((performance.now() - startedAt) * 1000) / times
 }
 
 const MEASURE = {

@@ -4,12 +4,12 @@
  */
 import { connect } from 'node:net'
 
-const EVERY = 100
-const PATIENCE = 5000
+const INTERVAL_MS = 100
+const TIMEOUT_MS = 5000
 
-const ask = (place: string): void => {
-  const [host = '', port = ''] = place.split(':')
-  const socket = connect({ host, port: Number(port), timeout: PATIENCE }, () =>
+const request = (address: string): void => {
+  const [host = '', port = ''] = address.split(':')
+  const socket = connect({ host, port: Number(port), timeout: TIMEOUT_MS }, () =>
     socket.write('GET / HTTP/1.0\r\n\r\n'),
   )
   socket.once('data', () => {
@@ -21,5 +21,5 @@ const ask = (place: string): void => {
 }
 
 setInterval(() => {
-  for (const place of process.argv.slice(2)) ask(place)
-}, EVERY)
+  for (const address of process.argv.slice(2)) request(address)
+}, INTERVAL_MS)

@@ -1,14 +1,16 @@
 import { createInterface } from 'node:readline'
-import { WATCH_MEMBERS } from '../../test/lab/drover/members-on.ts'
+import { WATCH_MEMBERS_COMMAND } from '../../test/lab/drover/members-on.ts'
 import type { Host } from '../../test/lab/host.ts'
 
 /** The number of voting members in a server's etcd member list at a given Unix time in ms. */
-export type Count = { readonly at: number; readonly voters: number }
+export type VoterSample = { readonly at: number; readonly voters: number }
 
 /** Reads the etcd member list on a server four times a second until stopped. */
-export const countVoters = (seed: Host): { readonly counts: readonly Count[]; readonly stop: () => void } => {
-  const counts: Count[] = []
-  const child = seed.spawn(['sh', '-c', WATCH_MEMBERS], {
+export const sampleVoterCount = (
+  server: Host,
+): { readonly counts: readonly VoterSample[]; readonly stop: () => void } => {
+  const counts: VoterSample[] = []
+  const child = server.spawn(['sh', '-c', WATCH_MEMBERS_COMMAND], {
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
   })
@@ -31,7 +33,7 @@ export const countVoters = (seed: Host): { readonly counts: readonly Count[]; re
  * Returns how many seconds etcd had exactly `voters` voters, from the first such sample to the first sample
  * with more.
  */
-export const secondsAt = (counts: readonly Count[], voters: number): number => {
+export const secondsWithVoterCount = (counts: readonly VoterSample[], voters: number): number => {
   const from = counts.find((count) => count.voters === voters)?.at
   const to = counts.find((count) => count.voters > voters)?.at
   return from === undefined || to === undefined ? Number.NaN : (to - from) / 1000

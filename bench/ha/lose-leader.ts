@@ -2,32 +2,32 @@ import type { Site } from '../../test/lab/drover/site.ts'
 import type { Host } from '../../test/lab/host.ts'
 import { until } from '../../test/lab/until.ts'
 import { gapAround } from './gaps.ts'
-import { type Probe, startProbe } from './start-probe.ts'
+import { type RunningProbe, startApiProbe } from './start-probe.ts'
 
-export const leads = async (host: Host): Promise<boolean> =>
+export const isEtcdLeader = async (host: Host): Promise<boolean> =>
   (await host.must('curl -fsS http://127.0.0.1:2381/metrics')).includes('\netcd_server_is_leader 1\n')
 
 /**
  * Cuts the etcd leader's power while writing through another server. Returns the seconds without a successful
  * write.
  */
-export const loseLeader = async (
+export const measureLeaderFailover = async (
   site: Site,
   servers: readonly Host[],
   kubeconfig: string,
 ): Promise<number> => {
-  const leading = await Promise.all(servers.map(leads))
+  const leading = await Promise.all(servers.map(isEtcdLeader))
   const leader = servers[leading.indexOf(true)]
   const other = servers.find((server) => server !== leader)
   if (leader === undefined || other === undefined) throw new Error('no server leads')
-  return gapOfPowerCut(leader, startProbe(site, other, { kubeconfig, mode: 'write' }))
+  return measurePowerCutOutage(leader, startApiProbe(site, other, { kubeconfig, mode: 'write' }))
 }
 
 /**
  * Cuts a host's power while a probe is writing, then stops the probe. Returns the seconds without a
  * successful write.
  */
-export const gapOfPowerCut = async (host: Host, probe: Probe): Promise<number> => {
+export const measurePowerCutOutage = async (host: Host, probe: RunningProbe): Promise<number> => {
   try {
     await until('thirty writes', () => (probe.times.length >= 30 ? true : null))
     const at = Date.now()

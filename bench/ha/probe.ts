@@ -1,14 +1,14 @@
 /**
  * Standalone program that polls a Kubernetes API every 100 ms and prints the Unix time in ms of each
- * successful response. Requests don't wait for each other, so a hanging one can't hide a recovery.
- * Usage: probe.ts URL KUBECONFIG read|write [keep]
+ * successful response. Requests don't wait for each other, so a hanging one can't hide a recovery. Usage:
+ * probe.ts URL KUBECONFIG read|write [keep]
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { Agent, request } from 'node:https'
 
-const EVERY = 100
-const PATIENCE = 5000
+const INTERVAL_MS = 100
+const TIMEOUT_MS = 5000
 
 const [url = '', kubeconfig = '', mode = 'read', keep] = process.argv.slice(2)
 const text = readFileSync(kubeconfig, 'utf8')
@@ -24,26 +24,26 @@ const agent = new Agent({
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps'
 
-const ask = (): void => {
+const sendRequest = (): void => {
   const [method, path] = mode === 'write' ? ['POST', CONFIG_MAPS] : ['GET', '/api/v1/namespaces/default']
-  const question = request(
+  const req = request(
     `${url}${path}`,
-    { agent, method, timeout: PATIENCE, headers: { 'content-type': 'application/json' } },
-    (answer) => {
-      answer.resume()
-      answer.on('end', () => {
-        const { statusCode = 0 } = answer
+    { agent, method, timeout: TIMEOUT_MS, headers: { 'content-type': 'application/json' } },
+    (response) => {
+      response.resume()
+      response.on('end', () => {
+        const { statusCode = 0 } = response
         if (statusCode >= 200 && statusCode < 300) process.stdout.write(`${String(Date.now())}\n`)
       })
     },
   )
-  question.on('timeout', () => question.destroy())
-  question.on('error', () => undefined) // a failure shows up as a missing response
-  question.end(
+  req.on('timeout', () => req.destroy())
+  req.on('error', () => undefined) // a failure shows up as a missing response
+  req.end(
     mode === 'write'
       ? JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `probe-${randomUUID()}` } })
       : undefined,
   )
 }
 
-setInterval(ask, EVERY)
+setInterval(sendRequest, INTERVAL_MS)

@@ -9,30 +9,28 @@ import { until } from '../../test/lab/until.ts'
 const KUBECONFIG = '/etc/rancher/k3s/k3s.yaml'
 
 /** A running availability probe. `times` holds the Unix time in ms of every successful response so far. */
-export type Probe = { readonly times: readonly number[]; readonly stop: () => void }
+export type RunningProbe = { readonly times: readonly number[]; readonly stop: () => void }
 
 /**
  * Waits until k3s has finished writing its kubeconfig on a server, then copies it to the admin machine and
  * returns the path.
  */
-export const adminOf = (site: Site, seed: Host): Promise<string> =>
+export const fetchAdminKubeconfig = (site: Site, server: Host): Promise<string> =>
   until(
-    `the kubeconfig on ${seed.name}`,
+    `the kubeconfig on ${server.name}`,
     () => {
-      const file = join(seed.root, KUBECONFIG)
+      const file = join(server.root, KUBECONFIG)
       const text = existsSync(file) ? readFileSync(file, 'utf8') : ''
       if (!text.includes('client-key-data')) return null
-      const path = join(site.place, `admin-${seed.name}.yaml`)
-      writeFileSync(path, text.replaceAll('127.0.0.1', seed.address), { mode: 0o600 })
+      const path = join(site.adminDir, `admin-${server.name}.yaml`)
+      writeFileSync(path, text.replaceAll('127.0.0.1', server.address), { mode: 0o600 })
       return path
     },
     { limitMs: 600_000 },
   )
 
-/**
- * Runs a probe program from this folder on the admin machine. Each line that it prints is a Unix time in ms.
- */
-const start = (site: Site, program: string, args: readonly string[]): Probe => {
+/** Runs a probe program from this folder on the admin machine. Each line that it prints is a Unix time in ms. */
+const start = (site: Site, program: string, args: readonly string[]): RunningProbe => {
   const path = fileURLToPath(new URL(program, import.meta.url))
   const child = site.lab.admin.spawn([process.execPath, path, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -44,7 +42,7 @@ const start = (site: Site, program: string, args: readonly string[]): Probe => {
 }
 
 /** Polls one server's Kubernetes API from the admin machine every 100 ms until stopped. */
-export const startProbe = (
+export const startApiProbe = (
   site: Site,
   through: Pick<Host, 'address'>,
   {
@@ -52,12 +50,12 @@ export const startProbe = (
     mode,
     keeps,
   }: { readonly kubeconfig: string; readonly mode: 'read' | 'write'; readonly keeps?: true },
-): Probe =>
+): RunningProbe =>
   start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode, ...(keeps ? ['keep'] : [])])
 
 /**
  * Polls web servers (HOST:PORT) from the admin machine every 100 ms. A response from any of them counts as a
  * success.
  */
-export const startWebProbe = (site: Site, places: readonly string[]): Probe =>
-  start(site, 'ask-web.ts', places)
+export const startWebProbe = (site: Site, addresses: readonly string[]): RunningProbe =>
+  start(site, 'ask-web.ts', addresses)

@@ -1,12 +1,12 @@
-import { MAX_MANIFEST } from '@drover/protocol'
+import { MAX_MANIFEST_CHARS } from '@drover/protocol'
 import { parseSpec } from '../../packages/coordinator/src/core/spec/parse-spec.ts'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
-import { SMALL } from '../../test/kit/coordinator/drive.ts'
-import { median, type Row } from '../row.ts'
+import { SMALL_SPEC } from '../../test/kit/coordinator/drive.ts'
+import { median, type BenchRow } from '../row.ts'
 import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
 
 const ROUNDS = 7
-const SPEC = `${SMALL}addons: [{ name: apps, manifest: apps.yaml }]\n`
+const SPEC = `${SMALL_SPEC}addons: [{ name: apps, manifest: apps.yaml }]\n`
 
 /** Times the validation of a manifest. Each round changes a comment on the first line to avoid cache hits. */
 const timeCheck = (manifest: string, isValid: boolean): Elapsed => {
@@ -20,9 +20,9 @@ const timeCheck = (manifest: string, isValid: boolean): Elapsed => {
   return { wall: median(times.map(({ wall }) => wall)), cpu: median(times.map(({ cpu }) => cpu)) }
 }
 
-const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly Row[] =>
+const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly BenchRow[] =>
   Object.entries(shapes).map(([shape, make]) => {
-    const size = MAX_MANIFEST - 8
+    const size = MAX_MANIFEST_CHARS - 8
     const [full, tenth] = [timeCheck(make(size), isValid), timeCheck(make(size / 10), isValid)]
     return {
       name: `${isValid ? 'accept' : 'refuse'} 512 KiB with ${shape}`,
@@ -33,7 +33,7 @@ const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly Row[
   })
 
 /** Measures the full validation of a spec that has one manifest at the size limit. */
-export const measureChecks = (): readonly Row[] => [
+export const measureSpecValidation = (): readonly BenchRow[] => [
   ...rowsOf(LARGE_MANIFESTS, true),
   ...rowsOf(LARGE_BAD_MANIFESTS, false),
 ]

@@ -1,7 +1,7 @@
 // Entry point of the input benchmark. It runs in its own process, with the Node.js options from the
 // coordinator's systemd unit.
-import { measureChecks } from './checks.ts'
-import { measureStalls } from './stalls.ts'
+import { measureSpecValidation } from './checks.ts'
+import { measureEventLoopStalls } from './stalls.ts'
 
-const stalls = await measureStalls()
-process.send?.([...measureChecks(), ...stalls], () => process.exit(0))
+const stalls = await measureEventLoopStalls()
+process.send?.([...measureSpecValidation(), ...stalls], () => process.exit(0))

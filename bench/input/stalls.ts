@@ -1,11 +1,11 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { MAX_MANIFEST } from '@drover/protocol'
+import { MAX_MANIFEST_CHARS } from '@drover/protocol'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
-import { call, type TestAnswer } from '../../test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '../../test/kit/coordinator/call.ts'
 import { startTestCoordinator } from '../../test/kit/coordinator/coordinator.ts'
-import { enrolSite, runState, SMALL, step } from '../../test/kit/coordinator/drive.ts'
+import { enrolSite, runStateOf, SMALL_SPEC, tickSite } from '../../test/kit/coordinator/drive.ts'
 import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
-import type { Row } from '../row.ts'
+import type { BenchRow } from '../row.ts'
 import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
 
 type Input = { readonly name: string; readonly body: object; readonly isValid: boolean }
@@ -15,14 +15,18 @@ const withManifests = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readon
     name,
     isValid,
     body: {
-      spec: `${SMALL}addons: [{ name: apps, manifest: apps.yaml }]\n`,
-      files: { 'apps.yaml': make(MAX_MANIFEST) },
+      spec: `${SMALL_SPEC}addons: [{ name: apps, manifest: apps.yaml }]\n`,
+      files: { 'apps.yaml': make(MAX_MANIFEST_CHARS) },
     },
   }))
 
 const withValues = (name: string, lines: number, value: string): Input => {
   const values = Array.from({ length: lines }, (_, n) => `      key${String(n)}: ${value}\n`).join('')
-  return { name, isValid: true, body: { spec: `${SMALL}addons:\n  - name: traefik\n    values:\n${values}` } }
+  return {
+    name,
+    isValid: true,
+    body: { spec: `${SMALL_SPEC}addons:\n  - name: traefik\n    values:\n${values}` },
+  }
 }
 
 const INPUTS: readonly Input[] = [
@@ -61,36 +65,40 @@ const readRoutes = (plan: string): readonly string[] => [
 ]
 
 /** For each phase, the longest event-loop stall over all inputs, and the input that caused it. */
-export const measureStalls = async (): Promise<readonly Row[]> => {
+export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => {
   const coordinator = await startTestCoordinator()
   const [site, token] = [await enrolSite(coordinator), await coordinator.token('admin')]
   const stalls: (Elapsed & { readonly phase: string; readonly input: string })[] = []
-  const ask = async (line: Parameters<typeof call>[1], status: number, raw?: Buffer): Promise<TestAnswer> => {
-    const answer = await call(coordinator, line, { token, ...(raw === undefined ? {} : { raw }) })
-    if (answer.status !== status) throw new Error(`${line}: ${answer.text.slice(0, 500)}`)
-    return answer
+  const request = async (
+    line: Parameters<typeof callApi>[1],
+    status: number,
+    raw?: Buffer,
+  ): Promise<TestResponse> => {
+    const response = await callApi(coordinator, line, { token, ...(raw === undefined ? {} : { raw }) })
+    if (response.status !== status) throw new Error(`${line}: ${response.text.slice(0, 500)}`)
+    return response
   }
   const apply = async ({ name: input, body, isValid }: Input): Promise<void> => {
     const measure = async (phase: string, work: () => Promise<unknown>): Promise<void> =>
       void stalls.push({ phase, input, ...(await longestStall(work)) })
     const raw = Buffer.from(JSON.stringify(body))
-    let plan: TestAnswer['json'] = {}
+    let plan: TestResponse['json'] = {}
     await measure('plan', async () => {
-      plan = (await ask('POST /api/v1/clusters/home/forecast', isValid ? 201 : 422, raw)).json
+      plan = (await request('POST /api/v1/clusters/home/forecast', isValid ? 201 : 422, raw)).json
     })
     if (!isValid) return
     const [id, hash] = [String(plan['id']), Buffer.from(JSON.stringify({ hash: plan['hash'] }))]
-    await measure('approve', () => ask(`POST /api/v1/forecasts/${id}/approve`, 201, hash))
-    for (let round = 0; runState(coordinator) !== 'done'; round += 1) {
+    await measure('approve', () => request(`POST /api/v1/forecasts/${id}/approve`, 201, hash))
+    for (let round = 0; runStateOf(coordinator) !== 'done'; round += 1) {
       if (round === 60) throw new Error(`the run with ${input} doesn't end`)
       applyManifests(site.hosts[0])
-      await measure('reconcile', () => step(coordinator, site))
+      await measure('reconcile', () => tickSite(coordinator, site))
     }
-    for (const path of readRoutes(id)) await measure('read routes', () => ask(`GET ${path}`, 200))
+    for (const path of readRoutes(id)) await measure('read routes', () => request(`GET ${path}`, 200))
   }
   try {
     // Warm up first, because the first request to each route compiles its code regardless of the input.
-    await apply({ name: '', body: { spec: SMALL }, isValid: true })
+    await apply({ name: '', body: { spec: SMALL_SPEC }, isValid: true })
     stalls.length = 0
     for (const input of INPUTS) await apply(input)
   } finally {

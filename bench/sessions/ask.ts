@@ -1,29 +1,33 @@
 // API client for the history benchmark. It runs in its own process, as the `drover` CLI does.
 import { Agent, request } from 'node:https'
-import type { Asked, Times } from './messages.ts'
+import type { RequestJob, ResponseTimes } from './messages.ts'
 
 const agent = new Agent({ keepAlive: true })
 
-const ask = ({ place, path }: Asked): Promise<number> =>
+const timeRequest = ({ place: endpoint, path }: RequestJob): Promise<number> =>
   new Promise((resolve, reject) => {
-    const began = performance.now()
-    const headers = { authorization: `Bearer ${place.api}` }
-    const asked = request(`${place.url}${path}`, { agent, headers, rejectUnauthorized: false }, (answer) => {
-      if (answer.statusCode !== 200) reject(new Error(`${path}: ${String(answer.statusCode)}`))
-      answer.resume().once('end', () => resolve(performance.now() - began))
-    })
-    asked.once('error', reject).end()
+    const startedAt = performance.now()
+    const headers = { authorization: `Bearer ${endpoint.api}` }
+    const job = request(
+      `${endpoint.url}${path}`,
+      { agent, headers, rejectUnauthorized: false },
+      (response) => {
+        if (response.statusCode !== 200) reject(new Error(`${path}: ${String(response.statusCode)}`))
+        response.resume().once('end', () => resolve(performance.now() - startedAt))
+      },
+    )
+    job.once('error', reject).end()
   })
 
-const measure = async (asked: Asked): Promise<void> => {
+const measure = async (job: RequestJob): Promise<void> => {
   const ms: number[] = []
-  for (let time = 0; time < asked.times; time += 1) ms.push(await ask(asked))
-  const times: Times = { ms: ms.toSorted((a, b) => a - b) }
+  for (let time = 0; time < job.times; time += 1) ms.push(await timeRequest(job))
+  const times: ResponseTimes = { ms: ms.toSorted((a, b) => a - b) }
   process.send?.(times)
 }
 
-process.on('message', (asked: Asked) => {
-  measure(asked).catch((error: unknown) => {
+process.on('message', (job: RequestJob) => {
+  measure(job).catch((error: unknown) => {
     throw error
   })
 })

@@ -1,60 +1,75 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { TO_AGENT } from '@drover/protocol'
-import { parseKeyText, parseToken, type Token, type VerifyKey, verifyKey } from '@drover/protocol/node'
-import { type Accepted, connect, type Link, LinkClosed } from '../../packages/agent/src/link/index.ts'
+import { TO_AGENT_SCHEMAS } from '@drover/protocol'
 import {
-  factsOf,
-  inventoryOf,
-  nodesOf,
+  parsePublicKey,
+  parseToken,
+  type TokenParts,
+  type VerifyKey,
+  toVerifyKey,
+} from '@drover/protocol/node'
+import {
+  type AcceptedEnrolment,
+  connect,
+  type Link,
+  LinkClosed,
+} from '../../packages/agent/src/link/index.ts'
+import {
+  factsMessageOf,
+  scriptedInventoryOf,
+  nodesMessageOf,
   type ScriptedHost,
   type ScriptedNodes,
 } from '../../test/kit/coordinator/scripted-host.ts'
-import type { Place } from './messages.ts'
+import type { CoordinatorEndpoint } from './messages.ts'
 
-const AT_ONCE = 50
+const CONNECT_CONCURRENCY = 50
 
-type Known = { readonly place: Place; readonly coordinator: VerifyKey; readonly token: Token }
+type JoinCredentials = {
+  readonly place: CoordinatorEndpoint
+  readonly coordinator: VerifyKey
+  readonly token: TokenParts
+}
 type Counts = { lost: number }
 
 /** A simulated host, with the Nodes of its cluster if it belongs to one. */
-export type Coming = { readonly host: ScriptedHost; readonly nodes?: ScriptedNodes }
+export type BenchHost = { readonly host: ScriptedHost; readonly nodes?: ScriptedNodes }
 
-const knownFrom = (place: Place): Known => {
-  const key = parseKeyText(place.key)
-  const coordinator = key === null ? null : verifyKey(key)
-  const read = parseToken('join', place.token)
+const parseCredentials = (endpoint: CoordinatorEndpoint): JoinCredentials => {
+  const key = parsePublicKey(endpoint.key)
+  const coordinator = key === null ? null : toVerifyKey(key)
+  const read = parseToken('join', endpoint.token)
   if (coordinator === null || !read.ok)
     throw new Error('the coordinator of the bench gave no good key or token')
-  return { place, coordinator, token: read.token }
+  return { place: endpoint, coordinator, token: read.token }
 }
 
 /** Connects a host. Resolves once its session is open and it has sent its initial inventory and facts. */
 const join = async (
-  { host, nodes = {} }: Coming,
-  { place, coordinator, token }: Known,
+  { host, nodes = {} }: BenchHost,
+  { place: endpoint, coordinator, token }: JoinCredentials,
   counts: Counts,
 ): Promise<Link> => {
-  const kept: { accepted: Accepted | null } = { accepted: null }
+  const stored: { accepted: AcceptedEnrolment | null } = { accepted: null }
   const opened = Promise.withResolvers<null>()
   const link = connect({
-    coordinator: { urls: [place.url], pin: place.pin, key: coordinator },
+    coordinator: { urls: [endpoint.url], pin: endpoint.pin, key: coordinator },
     keys: { node: host.keys.node, sealPub: host.keys.sealPub },
     store: {
       entry: async () =>
-        kept.accepted === null
+        stored.accepted === null
           ? { mode: 'enrol', token }
-          : { mode: 'resume', enrolment: kept.accepted.enrolment },
-      endpoints: async () => kept.accepted?.endpoints ?? [],
-      accepted: async (accepted) => void (kept.accepted = accepted),
+          : { mode: 'resume', enrolment: stored.accepted.enrolment },
+      endpoints: async () => stored.accepted?.endpoints ?? [],
+      accepted: async (accepted) => void (stored.accepted = accepted),
     },
-    says: {
+    reports: {
       hello: async () => host.keys.facts,
       heartbeat: () => ({
         t: 'heartbeat',
         body: { uptimeS: Math.floor(process.uptime()), wallTime: Date.now(), openOrders: 0 },
       }),
     },
-    messages: TO_AGENT,
+    messages: TO_AGENT_SCHEMAS,
     onMessage: async () => undefined,
     onState: (state) => {
       if (state.kind === 'open') opened.resolve(null)
@@ -62,20 +77,23 @@ const join = async (
     },
   })
   await opened.promise
-  await link.send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections: inventoryOf(host) })
-  await tellFacts(link, { host, nodes })
+  await link.send('inventory', {
+    ageMs: { hardware: 0, network: 0, state: 0 },
+    sections: scriptedInventoryOf(host),
+  })
+  await sendFacts(link, { host, nodes })
   return link
 }
 
-const tellFacts = async (link: Link, { host, nodes = {} }: Coming): Promise<void> => {
-  if (host.facts.k3s?.role === 'server') await link.send('nodes', nodesOf(nodes))
-  await link.send('facts', factsOf(host))
+const sendFacts = async (link: Link, { host, nodes = {} }: BenchHost): Promise<void> => {
+  if (host.facts.k3s?.role === 'server') await link.send('nodes', nodesMessageOf(nodes))
+  await link.send('facts', factsMessageOf(host))
 }
 
-export type Connected = Coming & { readonly link: Link }
+export type ConnectedHost = BenchHost & { readonly link: Link }
 
 /** Ignores a closed link. The host reports its facts again after it reconnects. */
-const whileClosed = (error: unknown): void => {
+const ignoreLinkClosed = (error: unknown): void => {
   if (!(error instanceof LinkClosed)) throw error
 }
 
@@ -84,30 +102,30 @@ const whileClosed = (error: unknown): void => {
  * aborts.
  */
 export const reportFacts = async (
-  hosts: readonly Connected[],
+  hosts: readonly ConnectedHost[],
   { everyMs, signal }: { readonly everyMs: number; readonly signal?: AbortSignal },
 ): Promise<void> => {
   const isOver = (): boolean => signal?.aborted === true
   while (!isOver())
     for (const host of hosts) {
       if (isOver()) return
-      await tellFacts(host.link, host).catch(whileClosed)
+      await sendFacts(host.link, host).catch(ignoreLinkClosed)
       await wait(everyMs / hosts.length)
     }
 }
 
 /** Connects all hosts and enrols any that are new. `lost` counts the attempts that had to be retried. */
 export const connectHosts = async (
-  hosts: readonly Coming[],
-  place: Place,
-): Promise<{ readonly connected: readonly Connected[]; readonly lost: number }> => {
-  const [known, counts] = [knownFrom(place), { lost: 0 }]
-  const connected: Connected[] = []
+  hosts: readonly BenchHost[],
+  endpoint: CoordinatorEndpoint,
+): Promise<{ readonly connected: readonly ConnectedHost[]; readonly lost: number }> => {
+  const [credentials, counts] = [parseCredentials(endpoint), { lost: 0 }]
+  const connected: ConnectedHost[] = []
   const waiting = [...hosts]
-  const one = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for (let host = waiting.shift(); host !== undefined; host = waiting.shift())
-      connected.push({ ...host, link: await join(host, known, counts) })
+      connected.push({ ...host, link: await join(host, credentials, counts) })
   }
-  await Promise.all(Array.from({ length: AT_ONCE }, one))
+  await Promise.all(Array.from({ length: CONNECT_CONCURRENCY }, worker))
   return { connected, lost: counts.lost }
 }

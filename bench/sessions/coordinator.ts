@@ -2,24 +2,27 @@
 // measured from outside.
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { keyText, makeToken, tokenSigningKey, tokenText } from '@drover/protocol/node'
+import { formatPublicKey, generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
 import { API_LIMITS } from '../../packages/coordinator/src/api/limits.ts'
 import { tokenDigest } from '../../packages/coordinator/src/api/authorize.ts'
 import type { Context } from '../../packages/coordinator/src/context.ts'
-import { homeAt, makeHome } from '../../packages/coordinator/src/home.ts'
+import { dataDirAt, initDataDir } from '../../packages/coordinator/src/home.ts'
 import { createLog } from '../../packages/coordinator/src/log.ts'
 import { start } from '../../packages/coordinator/src/start.ts'
 import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
 import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
-import type { Held, Place } from './messages.ts'
+import type { EventLoopDelay, CoordinatorEndpoint } from './messages.ts'
 import { freePort } from '../../test/kit/free-port.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 
 /** Creates a join token that admits `uses` hosts, and an operator API token. */
-const makeTokens = async ({ db }: Context, uses: number): Promise<Pick<Place, 'token' | 'api'>> => {
-  const [api, join] = [makeToken('api'), makeToken('join')]
-  const [created_at, expires_at] = [Date.now(), Date.now() + DAY]
+const makeTokens = async (
+  { db }: Context,
+  uses: number,
+): Promise<Pick<CoordinatorEndpoint, 'token' | 'api'>> => {
+  const [api, join] = [generateToken('api'), generateToken('join')]
+  const [created_at, expires_at] = [Date.now(), Date.now() + DAY_MS]
   await insertApiToken(db, {
     id: api.id,
     digest: tokenDigest(api.secret),
@@ -38,7 +41,7 @@ const makeTokens = async ({ db }: Context, uses: number): Promise<Pick<Place, 't
     ...open,
     ...made,
   })
-  return { token: tokenText(join), api: tokenText(api) }
+  return { token: formatToken(join), api: formatToken(api) }
 }
 
 /**
@@ -51,44 +54,44 @@ const policy = {
 }
 
 /** The benchmark sends far more API requests than a user would. */
-const PLENTY = { perSecond: 1_000, burst: 1_000_000, says: '' }
+const HIGH_RATE_LIMIT = { perSecond: 1_000, burst: 1_000_000, description: '' }
 
 /** Replies to each IPC message with the longest event-loop delay since the previous message. */
-const tellHeld = (): void => {
+const reportEventLoopDelay = (): void => {
   const delay = monitorEventLoopDelay({ resolution: 5 })
   delay.enable()
   process.on('message', () => {
-    const held: Held = { heldMs: delay.max / 1e6 }
+    const held: EventLoopDelay = { heldMs: delay.max / 1e6 }
     delay.reset()
     process.send?.(held)
   })
 }
 
 const serve = async (root: string, uses: number, nativeBinding?: string): Promise<void> => {
-  const home = homeAt(root)
+  const home = dataDirAt(root)
   const port = await freePort()
-  await makeHome(home, {
+  await initDataDir(home, {
     version: 1,
     listen: { host: '127.0.0.1', port },
     advertise: [`https://127.0.0.1:${String(port)}`],
   })
   const { context, url } = await start({
-    home,
+    dataDir: home,
     assetsFolder: join(root, 'assets'),
     version: '0.0.0',
     log: createLog('info'),
     ...(nativeBinding === undefined ? {} : { nativeBinding }),
     policy,
-    limits: { ...API_LIMITS, budgets: { ...API_LIMITS.budgets, general: PLENTY } },
+    limits: { ...API_LIMITS, budgets: { ...API_LIMITS.budgets, general: HIGH_RATE_LIMIT } },
   })
-  tellHeld()
-  const place: Place = {
+  reportEventLoopDelay()
+  const endpoint: CoordinatorEndpoint = {
     url,
     pin: context.keys.pin,
-    key: keyText(context.keys.signing.publicKey),
+    key: formatPublicKey(context.keys.signing.publicKey),
     ...(await makeTokens(context, uses)),
   }
-  process.send?.(place)
+  process.send?.(endpoint)
 }
 
 const [root = '', uses = '0', native] = process.argv.slice(2)

@@ -1,10 +1,10 @@
 // Simulated hosts for the sessions benchmark, all in one process. Each has its own keys and uses the agent's
 // real connection code. Everything else is faked.
 import { makeScriptedHost, type ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
-import { type Connected, connectHosts, reportFacts } from './connect-hosts.ts'
-import type { FromHosts, Place, ToHosts } from './messages.ts'
+import { type ConnectedHost, connectHosts, reportFacts } from './connect-hosts.ts'
+import type { HostsStatus, CoordinatorEndpoint, HostsCommand } from './messages.ts'
 
-const tell = (message: FromHosts): void => void process.send?.(message)
+const sendToParent = (message: HostsStatus): void => void process.send?.(message)
 
 const makeHosts = (count: number): ScriptedHost[] =>
   Array.from({ length: count }, (_, index) =>
@@ -16,24 +16,24 @@ const makeHosts = (count: number): ScriptedHost[] =>
 
 const serve = (count: number): void => {
   const hosts = makeHosts(count)
-  let connected: readonly Connected[] = []
+  let connected: readonly ConnectedHost[] = []
   const fail = (error: unknown): void => {
     throw error
   }
-  const enrol = async (place: Place): Promise<void> => {
-    const began = performance.now()
+  const enrol = async (endpoint: CoordinatorEndpoint): Promise<void> => {
+    const startedAt = performance.now()
     const all = await connectHosts(
       hosts.map((host) => ({ host })),
-      place,
+      endpoint,
     )
     connected = all.connected
-    tell({ is: 'open', ms: performance.now() - began, lost: all.lost })
+    sendToParent({ is: 'open', ms: performance.now() - startedAt, lost: all.lost })
   }
-  process.on('message', (message: ToHosts) => {
+  process.on('message', (message: HostsCommand) => {
     if (message.do === 'enrol') enrol(message.place).catch(fail)
     else reportFacts(connected, { everyMs: message.everyMs }).catch(fail)
   })
-  tell({ is: 'ready' })
+  sendToParent({ is: 'ready' })
 }
 
 serve(Number(process.argv[2]))

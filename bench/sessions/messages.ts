@@ -2,7 +2,7 @@
  * The address and credentials of the benchmark's coordinator. `token` is a join token with one use per host,
  * and `api` is an operator API token.
  */
-export type Place = {
+export type CoordinatorEndpoint = {
   readonly url: string
   readonly pin: string
   readonly key: string
@@ -11,26 +11,33 @@ export type Place = {
 }
 
 /** Command for the simulated hosts' process: enrol all hosts, or start reporting facts every `everyMs`. */
-export type ToHosts =
-  | { readonly do: 'enrol'; readonly place: Place }
+export type HostsCommand =
+  | { readonly do: 'enrol'; readonly place: CoordinatorEndpoint }
   | { readonly do: 'facts'; readonly everyMs: number }
 
 /**
  * Status from the simulated hosts' process: `ready` once the keys are generated, and `open` once all sessions
  * are open, with the time that took.
  */
-export type FromHosts =
+export type HostsStatus =
   | { readonly is: 'ready' }
   | { readonly is: 'open'; readonly ms: number; readonly lost: number }
 
 /** The coordinator's longest event-loop delay since the previous query, in ms. */
-export type Held = { readonly heldMs: number }
+export type EventLoopDelay = { readonly heldMs: number }
 
 /** Tells the API client process to request `path` sequentially, `times` times. */
-export type Asked = { readonly place: Place; readonly path: string; readonly times: number }
+export type RequestJob = {
+  readonly place: CoordinatorEndpoint
+  readonly path: string
+  readonly times: number
+}
 
 /** Response times from the API client process, in ascending order. */
-export type Times = { readonly ms: readonly number[] }
+export type ResponseTimes = { readonly ms: readonly number[] }
 
 /** The event stream for the reader process to follow, and the request headers of each session. */
-export type Streams = { readonly url: string; readonly sessions: readonly Readonly<Record<string, string>>[] }
+export type StreamReaderJob = {
+  readonly url: string
+  readonly sessions: readonly Readonly<Record<string, string>>[]
+}

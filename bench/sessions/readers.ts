@@ -2,15 +2,17 @@
 // as a browser would.
 import { once } from 'node:events'
 import { get } from 'node:https'
-import type { Streams } from './messages.ts'
+import type { StreamReaderJob } from './messages.ts'
 
-const [{ url, sessions }] = (await once(process, 'message')) as [Streams]
+const [{ url, sessions }] = (await once(process, 'message')) as [StreamReaderJob]
 await Promise.all(
   sessions.map(
     (headers) =>
       new Promise((resolve, reject) => {
-        get(url, { headers, rejectUnauthorized: false }, (answer) =>
-          answer.statusCode === 200 ? resolve(answer.resume()) : reject(new Error(String(answer.statusCode))),
+        get(url, { headers, rejectUnauthorized: false }, (response) =>
+          response.statusCode === 200
+            ? resolve(response.resume())
+            : reject(new Error(String(response.statusCode))),
         ).once('error', reject)
       }),
   ),

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { bundle, mainOf, type Program } from './bundle.ts'
+import { bundle, entryPointOf, type Program } from './bundle.ts'
 
 const run = promisify(execFile)
 const folder = mkdtempSync(join(tmpdir(), 'drover-bundle-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const made = async (program: Program, contents: string): Promise<string> => {
+const bundleSource = async (program: Program, contents: string): Promise<string> => {
   const outFile = join(folder, `${program}.${program === 'coordinator' ? 'mjs' : 'cjs'}`)
-  const stdin = { contents, loader: 'ts' as const, resolveDir: mainOf(program).replace('/main.ts', '') }
+  const stdin = { contents, loader: 'ts' as const, resolveDir: entryPointOf(program).replace('/main.ts', '') }
   await bundle({ program, outFile, version: '9.8.7', stdin })
   return outFile
 }
@@ -20,7 +20,7 @@ const made = async (program: Program, contents: string): Promise<string> => {
 describe('an agent bundle', () => {
   let file = ''
   beforeAll(async () => {
-    file = await made(
+    file = await bundleSource(
       'agent',
       `import { env } from 'node:process'
        import { WebSocket } from 'ws'
@@ -67,7 +67,7 @@ describe('an agent bundle', () => {
 })
 
 test('the coordinator bundle opens SQLite with a separately shipped native binding', async () => {
-  const file = await made(
+  const file = await bundleSource(
     'coordinator',
     `import 'reflect-metadata'
      import { X509Certificate } from '@peculiar/x509'
@@ -79,7 +79,7 @@ test('the coordinator bundle opens SQLite with a separately shipped native bindi
      console.log((await app.inject('/')).body)`,
   )
   const binding = join(
-    mainOf('coordinator'),
+    entryPointOf('coordinator'),
     `../../node_modules/better-sqlite3/prebuilds/linux-${process.arch}.node`,
   )
   const { stdout } = await run(process.execPath, [file, binding], { cwd: folder })
@@ -87,7 +87,7 @@ test('the coordinator bundle opens SQLite with a separately shipped native bindi
 })
 
 test('the coordinator bundle parses a large spec in its embedded worker thread', async () => {
-  const file = await made(
+  const file = await bundleSource(
     'coordinator',
     `import { createSpecThread } from './loop/spec-thread.ts'
      const { faults } = await createSpecThread().parse('#'.repeat(5000) + '\\na: 1\\na: 2')
@@ -103,7 +103,7 @@ test('the coordinator bundle excludes packages that only development tools insta
 })
 
 test('the CLI bundle runs standalone', async () => {
-  const file = await made(
+  const file = await bundleSource(
     'cli',
     `import { Command } from 'commander'
      import { parse } from 'yaml'

@@ -12,13 +12,13 @@ export type Program = 'agent' | 'children' | 'coordinator' | 'cli'
 /** A file path for each program. */
 export type Programs = Readonly<Record<Program, string>>
 
-const FILES: Programs = {
+const OUTPUT_FILES: Programs = {
   agent: 'agent.cjs',
   children: 'children.cjs',
   coordinator: 'coordinator.mjs',
   cli: 'drover.cjs',
 }
-const MAINS: Programs = {
+const ENTRY_POINTS: Programs = {
   agent: 'packages/agent/src/main.ts',
   children: 'packages/agent/src/children.ts',
   coordinator: 'packages/coordinator/src/main.ts',
@@ -36,7 +36,7 @@ export interface BundleOptions {
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-export const mainOf = (program: Program): string => join(root, MAINS[program])
+export const entryPointOf = (program: Program): string => join(root, ENTRY_POINTS[program])
 
 // Programs that start often or stay resident use CommonJS. import.meta.url doesn't exist there, so it is
 // replaced with a variable (node-cron reads it at startup).
@@ -44,15 +44,15 @@ const commonjs: BuildOptions = {
   format: 'cjs',
   define: { 'import.meta.url': '__metaUrl' },
 }
-const COMMONJS_HEAD = "const __metaUrl = require('node:url').pathToFileURL(__filename).href;"
+const COMMONJS_BANNER = "const __metaUrl = require('node:url').pathToFileURL(__filename).href;"
 
 // The global `performance` loads ten Node modules, which would stay in the resident agent's memory.
-const AGENT_HEAD = `${COMMONJS_HEAD} const __monotonic = () => Number(process.hrtime.bigint()) / 1e6;`
+const AGENT_BANNER = `${COMMONJS_BANNER} const __monotonic = () => Number(process.hrtime.bigint()) / 1e6;`
 const AGENT_DEFINE = { 'performance.now': '__monotonic' }
 
 // The coordinator's dependencies call require and read __filename, which an ES module does not have.
 const esm: BuildOptions = { format: 'esm' }
-const ESM_HEAD =
+const ESM_BANNER =
   "import { createRequire as __createRequire } from 'node:module'; import { fileURLToPath as __toPath } from 'node:url'; " +
   "const require = __createRequire(import.meta.url); const __filename = __toPath(import.meta.url); const __dirname = __toPath(new URL('.', import.meta.url));"
 
@@ -78,10 +78,12 @@ const specWorker = async (): Promise<Record<string, string>> => {
 /** Bundles a program and its dependencies into one file. Throws with esbuild's messages on failure. */
 export const bundle = async ({ program, outFile, version, stdin }: BundleOptions): Promise<void> => {
   const [shape, head] =
-    program === 'coordinator' ? [esm, ESM_HEAD] : [commonjs, program === 'agent' ? AGENT_HEAD : COMMONJS_HEAD]
+    program === 'coordinator'
+      ? [esm, ESM_BANNER]
+      : [commonjs, program === 'agent' ? AGENT_BANNER : COMMONJS_BANNER]
   await build({
     ...shape,
-    ...(stdin === undefined ? { entryPoints: [mainOf(program)] } : { stdin }),
+    ...(stdin === undefined ? { entryPoints: [entryPointOf(program)] } : { stdin }),
     outfile: outFile,
     // Set at startup instead of with `define`, which doesn't reach code that imports `process` from
     // node:process.
@@ -109,15 +111,15 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
 
 /** Bundles all programs into a folder, under their release file names. */
 export const bundleAll = async (folder: string, version: string): Promise<Programs> => {
-  const made = async (program: Program): Promise<string> => {
-    const outFile = join(folder, FILES[program])
+  const bundleOne = async (program: Program): Promise<string> => {
+    const outFile = join(folder, OUTPUT_FILES[program])
     await bundle({ program, outFile, version })
     return outFile
   }
   return {
-    agent: await made('agent'),
-    children: await made('children'),
-    coordinator: await made('coordinator'),
-    cli: await made('cli'),
+    agent: await bundleOne('agent'),
+    children: await bundleOne('children'),
+    coordinator: await bundleOne('coordinator'),
+    cli: await bundleOne('cli'),
   }
 }

@@ -5,7 +5,7 @@ import type { Plugin } from 'esbuild'
  * Node modules that the agent imports but doesn't use while idle. Each takes up to 0.5 MB once loaded, and
  * HTTP more than 1 MB.
  */
-const LAZY: readonly string[] = ['fs/promises', 'http', 'https', 'timers/promises', 'zlib']
+const LAZY_MODULES: readonly string[] = ['fs/promises', 'http', 'https', 'timers/promises', 'zlib']
 
 /**
  * An esbuild plugin that imports only the used names from Node's modules, instead of creating an object with
@@ -20,11 +20,11 @@ export const lazyBuiltins: Plugin = {
       ({ path, kind }) => {
         const name = path.replace(/^node:/, '')
         if (kind === 'import-statement') return { path: name, namespace: 'imported', sideEffects: false }
-        return LAZY.includes(name) ? { path: name, namespace: 'required' } : { path, external: true }
+        return LAZY_MODULES.includes(name) ? { path: name, namespace: 'required' } : { path, external: true }
       },
     )
     build.onLoad({ filter: /.*/, namespace: 'imported' }, ({ path }) => ({
-      contents: LAZY.includes(path) ? forwarders(path) : names(path),
+      contents: LAZY_MODULES.includes(path) ? forwarders(path) : names(path),
       loader: 'js',
     }))
     build.onLoad({ filter: /.*/, namespace: 'required' }, ({ path }) => ({

@@ -1,13 +1,11 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Programs } from '../bundle/bundle.ts'
-import { archive } from './archive.ts'
-import type { Packing } from './compress.ts'
-import type { Arch, Runtime } from './runtime.ts'
+import { buildCompressedTar } from './archive.ts'
+import type { CompressionMethod } from './compress.ts'
+import type { Arch, NodeRuntime } from './runtime.ts'
 
-/**
- * One entry of agent-bundles.json: an agent archive that the coordinator serves by hash. `size` is in bytes.
- */
+/** One entry of agent-bundles.json: an agent archive that the coordinator serves by hash. `size` is in bytes. */
 export interface AgentBundle {
   readonly arch: Arch
   readonly compression: 'xz' | 'gz'
@@ -17,10 +15,10 @@ export interface AgentBundle {
 }
 
 /** The contents of an agent archive, independent of its compression. */
-export interface AgentParts {
+export interface AgentArchiveInputs {
   readonly arch: Arch
   readonly version: string
-  readonly runtime: Runtime
+  readonly runtime: NodeRuntime
   /** The bundled agent.cjs and children.cjs. */
   readonly programs: Pick<Programs, 'agent' | 'children'>
   /** The unit file. */
@@ -34,23 +32,23 @@ export interface AgentParts {
  * Releases use the best compression. `npm` is for a user who is waiting (2 % larger, in a fifth of the time),
  * and `fast` is for tests and the demo.
  */
-export const AGENT_PACKINGS = {
+export const AGENT_COMPRESSION_PRESETS = {
   xz: { compression: 'xz', amd64: 'xz-x86', arm64: 'xz', text: 'xz' },
   gz: { compression: 'gz', amd64: 'gzip-9', arm64: 'gzip-9', text: 'gzip-9' },
   npm: { compression: 'gz', amd64: 'gzip-6', arm64: 'gzip-6', text: 'gzip-6' },
   fast: { compression: 'gz', amd64: 'gzip-1', arm64: 'gzip-1', text: 'gzip-1' },
 } as const satisfies Record<
   string,
-  { compression: 'xz' | 'gz'; amd64: Packing; arm64: Packing; text: Packing }
+  { compression: 'xz' | 'gz'; amd64: CompressionMethod; arm64: CompressionMethod; text: CompressionMethod }
 >
 
 /** Builds the archive that an agent is installed from, and its entry for agent-bundles.json. */
-export const agentArchive = async (
-  parts: AgentParts,
-  how: keyof typeof AGENT_PACKINGS,
+export const buildAgentArchive = async (
+  parts: AgentArchiveInputs,
+  preset: keyof typeof AGENT_COMPRESSION_PRESETS,
 ): Promise<{ readonly bundle: AgentBundle; readonly bytes: Uint8Array }> => {
   const { arch, version, runtime, programs, unit, installer, cache } = parts
-  const packings = AGENT_PACKINGS[how]
+  const packings = AGENT_COMPRESSION_PRESETS[preset]
   const text = (path: string, from: string) => ({
     path,
     mode: 0o644,
@@ -66,7 +64,7 @@ export const agentArchive = async (
     text('install.sh', installer),
     { path: 'VERSION', mode: 0o644, content: Buffer.from(`${version}\n`), packing: packings.text },
   ]
-  const bytes = await archive(entries, cache)
+  const bytes = await buildCompressedTar(entries, cache)
   const file = `drover-agent-${version}-linux-${arch}.tar.${packings.compression}`
   const sha256 = createHash('sha256').update(bytes).digest('hex')
   return { bundle: { arch, compression: packings.compression, file, size: bytes.byteLength, sha256 }, bytes }

@@ -1,16 +1,19 @@
-import { compress, type Packing } from './compress.ts'
+import { compress, type CompressionMethod } from './compress.ts'
 import { TAR_END, tarEntry, type TarEntry } from './tar.ts'
 
 /** A tar entry and its compression method. */
 export interface PackedEntry extends TarEntry {
-  readonly packing: Packing
+  readonly packing: CompressionMethod
 }
 
 /**
  * Builds a compressed tar by compressing each entry separately and concatenating the results. Large entries
  * that rarely change can then come from the cache, and equal inputs give identical bytes.
  */
-export const archive = async (entries: readonly PackedEntry[], cache: string): Promise<Uint8Array> => {
+export const buildCompressedTar = async (
+  entries: readonly PackedEntry[],
+  cache: string,
+): Promise<Uint8Array> => {
   const pieces: Uint8Array[] = []
   for (const entry of entries) {
     for (const piece of tarEntry(entry))

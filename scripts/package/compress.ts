@@ -8,20 +8,24 @@ import { gzip } from 'node:zlib'
 const gzipped = promisify(gzip)
 
 /** A gzip level (0 stores without compression), xz at its best, or xz with the filter for x86 code. */
-export type Packing = 'gzip-0' | 'gzip-1' | 'gzip-6' | 'gzip-9' | 'xz' | 'xz-x86'
+export type CompressionMethod = 'gzip-0' | 'gzip-1' | 'gzip-6' | 'gzip-9' | 'xz' | 'xz-x86'
 
-const WORTH_KEEPING = 8_000_000
+const MIN_CACHED_BYTES = 8_000_000
 
 // xz also has an arm64 filter, but versions before 5.4 (Debian 11, Ubuntu 22.04) can't read it. The x86
 // filter is as old as the format.
-const XZ: Readonly<Record<'xz' | 'xz-x86', readonly string[]>> = {
+const XZ_ARGS: Readonly<Record<'xz' | 'xz-x86', readonly string[]>> = {
   xz: ['--lzma2=preset=9e'],
   'xz-x86': ['--x86', '--lzma2=preset=9e'],
 }
 
 /** Compresses bytes. Large inputs are cached, because compressing Node with xz takes 80 s. */
-export const compress = async (bytes: Uint8Array, packing: Packing, cache: string): Promise<Uint8Array> => {
-  if (bytes.byteLength < WORTH_KEEPING || packing === 'gzip-0') return pack(bytes, packing)
+export const compress = async (
+  bytes: Uint8Array,
+  packing: CompressionMethod,
+  cache: string,
+): Promise<Uint8Array> => {
+  if (bytes.byteLength < MIN_CACHED_BYTES || packing === 'gzip-0') return pack(bytes, packing)
   const file = join(cache, `${createHash('sha256').update(bytes).digest('hex')}.${packing}`)
   if (existsSync(file)) return readFileSync(file)
   const packed = await pack(bytes, packing)
@@ -31,16 +35,16 @@ export const compress = async (bytes: Uint8Array, packing: Packing, cache: strin
   return packed
 }
 
-const pack = async (bytes: Uint8Array, packing: Packing): Promise<Uint8Array> => {
+const pack = async (bytes: Uint8Array, packing: CompressionMethod): Promise<Uint8Array> => {
   if (packing === 'xz' || packing === 'xz-x86')
-    return piped(['xz', '--compress', '--stdout', '--threads=1', ...XZ[packing]], bytes)
+    return pipeThrough(['xz', '--compress', '--stdout', '--threads=1', ...XZ_ARGS[packing]], bytes)
   // At level 9, the gzip program compresses Node 3 % better than Node's zlib. Other levels use zlib, which
   // needs nothing installed.
-  if (packing === 'gzip-9') return piped(['gzip', '-9', '--no-name'], bytes)
+  if (packing === 'gzip-9') return pipeThrough(['gzip', '-9', '--no-name'], bytes)
   return gzipped(bytes, { level: Number(packing.at(-1)) })
 }
 
-const piped = async (
+const pipeThrough = async (
   [command, ...args]: readonly [string, ...string[]],
   bytes: Uint8Array,
 ): Promise<Uint8Array> => {

@@ -1,43 +1,43 @@
 import { join } from 'node:path'
 import type { Programs } from '../bundle/bundle.ts'
-import { AGENT_PACKINGS, agentArchive, type AgentBundle } from './agent-archive.ts'
-import { runtimeFor, type Arch, type Places } from './runtime.ts'
+import { AGENT_COMPRESSION_PRESETS, buildAgentArchive, type AgentBundle } from './agent-archive.ts'
+import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
 
-export interface AgentsOptions {
-  readonly places: Places
+export interface AgentArchivesOptions {
+  readonly places: BuildPaths
   readonly version: string
   readonly arches: readonly Arch[]
   readonly programs: Programs
   readonly say: (line: string) => void
 }
 
-export const LIMITS = { xz: 30_000_000, gz: 42_000_000 }
+export const MAX_AGENT_ARCHIVE_BYTES = { xz: 30_000_000, gz: 42_000_000 }
 
 /** Builds an agent archive for each architecture and compression preset. */
-export const makeAgents = async (
-  { places, version, arches, programs, say }: AgentsOptions,
-  ways: readonly (keyof typeof AGENT_PACKINGS)[],
+export const buildAgentArchives = async (
+  { places, version, arches, programs, say }: AgentArchivesOptions,
+  presets: readonly (keyof typeof AGENT_COMPRESSION_PRESETS)[],
 ): Promise<readonly { readonly bundle: AgentBundle; readonly bytes: Uint8Array }[]> => {
   const agents = []
   for (const arch of arches) {
-    const runtime = runtimeFor(arch, places)
+    const runtime = nodeRuntimeFor(arch, places)
     const unit = join(places.root, 'deploy/systemd/drover-agent.service')
     const installer = join(places.root, 'deploy/install.sh')
-    for (const how of ways) {
-      const made = await agentArchive(
+    for (const preset of presets) {
+      const built = await buildAgentArchive(
         { arch, version, runtime, programs, unit, installer, cache: places.cache },
-        how,
+        preset,
       )
-      agents.push(made)
-      const limit = LIMITS[made.bundle.compression]
+      agents.push(built)
+      const limit = MAX_AGENT_ARCHIVE_BYTES[built.bundle.compression]
       const verdict =
-        how === 'fast' || how === 'npm'
+        preset === 'fast' || preset === 'npm'
           ? ''
-          : ` (limit ${megabytes(limit)})${made.bundle.size > limit ? ' OVER' : ''}`
-      say(`  ok  ${made.bundle.file}  ${megabytes(made.bundle.size)}${verdict}`)
+          : ` (limit ${formatArchiveSize(limit)})${built.bundle.size > limit ? ' OVER' : ''}`
+      say(`  ok  ${built.bundle.file}  ${formatArchiveSize(built.bundle.size)}${verdict}`)
     }
   }
   return agents
 }
 
-export const megabytes = (size: number): string => `${(size / 1e6).toFixed(1)} MB`
+export const formatArchiveSize = (size: number): string => `${(size / 1e6).toFixed(1)} MB`

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makePackages, type Packages } from './make-packages.ts'
-import { runnerFor } from './prove-archive.ts'
-import { ownArch } from './runtime.ts'
+import { emulatorCommandFor } from './prove-archive.ts'
+import { nativeArch } from './runtime.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'drover-packages-'))
@@ -19,7 +19,7 @@ const program = (name: string): string => {
   return file
 }
 
-const made = async (arch: 'amd64' | 'arm64', said: string[] = []): Promise<Packages> =>
+const buildFor = async (arch: 'amd64' | 'arm64', output: string[] = []): Promise<Packages> =>
   makePackages({
     places: { root, cache: join(root, 'node_modules/.cache/drover-package') },
     out: join(folder, arch),
@@ -32,15 +32,15 @@ const made = async (arch: 'amd64' | 'arm64', said: string[] = []): Promise<Packa
       coordinator: program('coordinator.mjs'),
       cli: program('drover.cjs'),
     },
-    say: (line) => said.push(line),
+    say: (line) => output.push(line),
   })
 
 describe('packages for this machine', () => {
-  const arch = ownArch()
+  const arch = nativeArch()
   const top = `drover-1.2.3-linux-${arch}`
   let packages: Packages
   beforeAll(async () => {
-    packages = await made(arch)
+    packages = await buildFor(arch)
     execFileSync('tar', ['-xzf', packages.archives.get(arch) ?? '', '-C', folder])
   }, 180_000)
 
@@ -78,11 +78,11 @@ describe('packages for this machine', () => {
 })
 
 // The real arm64 binary runs under emulation, which proves nothing about real hardware.
-describe.skipIf(runnerFor('arm64') === undefined)('packages for arm64', () => {
+describe.skipIf(emulatorCommandFor('arm64') === undefined)('packages for arm64', () => {
   test('contains an AArch64 ELF binary that starts under emulation', async () => {
-    const said: string[] = []
-    const { agents } = await made('arm64', said)
+    const output: string[] = []
+    const { agents } = await buildFor('arm64', output)
     expect(agents.map(({ arch, compression }) => `${arch} ${compression}`)).toEqual(['arm64 gz'])
-    expect(said.join('\n')).toContain(`${process.version} arm64 started`)
+    expect(output.join('\n')).toContain(`${process.version} arm64 started`)
   }, 180_000)
 })

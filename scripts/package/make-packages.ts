@@ -2,20 +2,18 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Programs } from '../bundle/bundle.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { LIMITS, makeAgents, megabytes } from './make-agents.ts'
-import { proveArchive } from './prove-archive.ts'
-import { layRelease, packRelease } from './release-folder.ts'
-import { runtimeFor, type Arch, type Places } from './runtime.ts'
+import { MAX_AGENT_ARCHIVE_BYTES, buildAgentArchives, formatArchiveSize } from './make-agents.ts'
+import { verifyAgentArchive } from './prove-archive.ts'
+import { writeReleaseFolder, packRelease } from './release-folder.ts'
+import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
 
 export interface PackageOptions {
-  readonly places: Places
+  readonly places: BuildPaths
   /** The output folder. */
   readonly out: string
   readonly version: string
   readonly arches: readonly Arch[]
-  /**
-   * If true, uses only fast gzip, for tests and the demo. Otherwise uses the best gzip and xz compression.
-   */
+  /** If true, uses only fast gzip, for tests and the demo. Otherwise uses the best gzip and xz compression. */
   readonly fast: boolean
   readonly programs: Programs
   readonly say: (line: string) => void
@@ -37,11 +35,11 @@ export interface Packages {
  */
 export const makePackages = async (options: PackageOptions): Promise<Packages> => {
   mkdirSync(options.out, { recursive: true })
-  const agents = await makeAgents(options, options.fast ? ['fast'] : ['xz', 'gz'])
+  const agents = await buildAgentArchives(options, options.fast ? ['fast'] : ['xz', 'gz'])
   for (const { bundle, bytes } of agents) {
     const file = join(options.out, bundle.file)
     writeFileSync(file, bytes)
-    options.say(`      ${proveArchive(file, bundle.arch)}`)
+    options.say(`      ${verifyAgentArchive(file, bundle.arch)}`)
   }
   writeFileSync(
     join(options.out, 'agent-bundles.json'),
@@ -56,11 +54,11 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
   for (const arch of options.arches) {
     const { out, version, fast, places, programs } = options
     const folder = join(out, `release-linux-${arch}`)
-    await layRelease(folder, {
+    await writeReleaseFolder(folder, {
       root: places.root,
       arches: [arch],
       version,
-      runtime: runtimeFor(arch, places),
+      runtime: nodeRuntimeFor(arch, places),
       coordinator: programs.coordinator,
       cli: programs.cli,
       agents,
@@ -69,12 +67,14 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
     const bytes = await packRelease(folder, { top, level: fast ? 1 : 9, cache: places.cache })
     const file = join(out, `${top}.tar.gz`)
     writeFileSync(file, bytes)
-    options.say(`  ok  ${top}.tar.gz  ${megabytes(bytes.byteLength)}`)
+    options.say(`  ok  ${top}.tar.gz  ${formatArchiveSize(bytes.byteLength)}`)
     archives.set(arch, file)
     folders.set(arch, folder)
   }
   const over = options.fast
     ? []
-    : agents.filter(({ bundle }) => bundle.size > LIMITS[bundle.compression]).map(({ bundle }) => bundle.file)
+    : agents
+        .filter(({ bundle }) => bundle.size > MAX_AGENT_ARCHIVE_BYTES[bundle.compression])
+        .map(({ bundle }) => bundle.file)
   return { agents: agents.map((each) => each.bundle), archives, folders, over }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeNpmFolder } from './npm-folder.ts'
-import { ownArch } from './runtime.ts'
+import { nativeArch } from './runtime.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'drover-npm-'))
@@ -44,7 +44,7 @@ describe('the npm package', () => {
       places: { root, cache: join(root, 'node_modules/.cache/drover-package') },
       out: join(repository, 'dist'),
       version: manifest.version,
-      arches: [ownArch()],
+      arches: [nativeArch()],
       packing: 'fast',
       say: () => undefined,
     })
@@ -82,10 +82,10 @@ describe('the npm package', () => {
   )
 
   test('includes SQLite for the coordinator', () => {
-    const made = run(join(bin, 'drover-coordinator'), ['init', '--advertise', 'https://10.0.0.11:8443'], {
+    const output = run(join(bin, 'drover-coordinator'), ['init', '--advertise', 'https://10.0.0.11:8443'], {
       DROVER_HOME: join(folder, 'home'),
     })
-    expect(JSON.parse(made)).toMatchObject({ url: 'https://10.0.0.11:8443' })
+    expect(JSON.parse(output)).toMatchObject({ url: 'https://10.0.0.11:8443' })
   })
 
   test('explains the fix when it was installed with --ignore-scripts', () => {

@@ -1,31 +1,32 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bundleAll } from '../bundle/bundle.ts'
-import type { AGENT_PACKINGS } from './agent-archive.ts'
-import { makeAgents } from './make-agents.ts'
-import { layRelease } from './release-folder.ts'
-import { lockedNode, type Arch, type Places } from './runtime.ts'
+import type { AGENT_COMPRESSION_PRESETS } from './agent-archive.ts'
+import { buildAgentArchives } from './make-agents.ts'
+import { writeReleaseFolder } from './release-folder.ts'
+import { nodeFromLockfile, type Arch, type BuildPaths } from './runtime.ts'
 
 /** The inputs and target architectures of `dist/npm`. */
 export interface NpmFolderOptions {
-  readonly places: Places
+  readonly places: BuildPaths
   /** The output folder for the programs. npm packs its `npm` subfolder. */
   readonly out: string
   readonly version: string
   readonly arches: readonly Arch[]
-  readonly packing: keyof typeof AGENT_PACKINGS
+  readonly packing: keyof typeof AGENT_COMPRESSION_PRESETS
   readonly say: (line: string) => void
 }
 
 /**
  * Writes the files that npm packs along with `deploy/npm`: the coordinator, the CLI, and SQLite and the agent
- * for every architecture. Node is included only inside the agent archives, from which the commands unpack it.
+ * for every architecture. Node is included only inside the agent archives, from which the commands unpack
+ * it.
  */
 export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> => {
   const { places, out, version, arches, packing } = options
   const programs = await bundleAll(out, version)
-  const agents = await makeAgents({ ...options, programs }, [packing])
-  await layRelease(join(out, 'npm'), {
+  const agents = await buildAgentArchives({ ...options, programs }, [packing])
+  await writeReleaseFolder(join(out, 'npm'), {
     root: places.root,
     arches,
     version,
@@ -34,6 +35,6 @@ export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> =>
     cli: programs.cli,
     agents,
   })
-  const node = lockedNode(readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'), 'amd64')
+  const node = nodeFromLockfile(readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'), 'amd64')
   writeFileSync(join(out, 'npm/NODE_VERSION'), `${node.version}\n`)
 }

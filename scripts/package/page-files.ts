@@ -2,47 +2,49 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { SENTENCES } from '@drover/protocol'
-import { isForPage, ROUTES } from '@drover/protocol/routes'
+import { MESSAGES } from '@drover/protocol'
+import { isAllowedForPage, ROUTES } from '@drover/protocol/routes'
 import { build, type Plugin } from 'esbuild'
-import { ADOPTION_SENTENCES } from '../../packages/protocol/src/say/adoption-sentences.ts'
-import { BACKUP_SENTENCES } from '../../packages/protocol/src/say/backup-sentences.ts'
-import { CHOICE_SENTENCES } from '../../packages/protocol/src/say/choice-sentences.ts'
-import { EVENT_SENTENCES } from '../../packages/protocol/src/say/event-sentences.ts'
-import { LOG_SENTENCES } from '../../packages/protocol/src/say/log-sentences.ts'
+import { ADOPTION_MESSAGES } from '../../packages/protocol/src/say/adoption-sentences.ts'
+import { BACKUP_MESSAGES } from '../../packages/protocol/src/say/backup-sentences.ts'
+import { CHOICE_MESSAGES } from '../../packages/protocol/src/say/choice-sentences.ts'
+import { EVENT_MESSAGES } from '../../packages/protocol/src/say/event-sentences.ts'
+import { LOG_MESSAGES } from '../../packages/protocol/src/say/log-sentences.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
 const CALLS = Object.entries(ROUTES)
-  .filter(([name]) => isForPage(name) || name === 'session.begin')
+  .filter(([name]) => isAllowedForPage(name) || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**
  * These messages would push the page over its 60 kB budget. For them, the page shows the text from the API
  * response.
  */
-const NOT_SHOWN = {
-  ...ADOPTION_SENTENCES,
-  ...BACKUP_SENTENCES,
-  ...EVENT_SENTENCES,
-  ...CHOICE_SENTENCES,
-  ...LOG_SENTENCES,
+const EXCLUDED_MESSAGES = {
+  ...ADOPTION_MESSAGES,
+  ...BACKUP_MESSAGES,
+  ...EVENT_MESSAGES,
+  ...CHOICE_MESSAGES,
+  ...LOG_MESSAGES,
 }
 
-const shownSentences: Plugin = {
+const pageMessagesPlugin: Plugin = {
   name: 'shown-sentences',
   setup: (bundler) => {
-    const shown = Object.fromEntries(Object.entries(SENTENCES).filter(([code]) => !(code in NOT_SHOWN)))
+    const included = Object.fromEntries(
+      Object.entries(MESSAGES).filter(([code]) => !(code in EXCLUDED_MESSAGES)),
+    )
     bundler.onLoad({ filter: /say\/sentences\.ts$/ }, () => ({
-      contents: `export const SENTENCES = ${JSON.stringify(shown)}`,
+      contents: `export const SENTENCES = ${JSON.stringify(included)}`,
     }))
   },
 }
 
 /** Builds the web page's files by name: index.html, and its assets with content hashes in their names. */
-export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
+export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
   const { outputFiles } = await build({
-    plugins: [shownSentences],
+    plugins: [pageMessagesPlugin],
     entryPoints: ['main.tsx', 'styles/page.css', 'icon.svg'].map((name) => join(SOURCES, name)),
     loader: { '.svg': 'copy' },
     entryNames: '[name]',
@@ -75,7 +77,7 @@ export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
 }
 
 /** Writes the web page's files into a coordinator's assets folder. */
-export const layPage = async (assets: string): Promise<void> => {
+export const writePageFiles = async (assets: string): Promise<void> => {
   mkdirSync(join(assets, 'page'), { recursive: true })
-  for (const [name, bytes] of await pageFiles()) writeFileSync(join(assets, 'page', name), bytes)
+  for (const [name, bytes] of await buildPageFiles()) writeFileSync(join(assets, 'page', name), bytes)
 }

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ARCHES, elfMachine, ownArch, type Arch } from './runtime.ts'
+import { ARCHES, elfMachine, nativeArch, type Arch } from './runtime.ts'
 
 /**
  * Returns the command prefix for running another architecture's binaries with qemu and Debian's cross
  * libraries. It is empty for the native architecture, and undefined if qemu or the libraries are missing.
  */
-export const runnerFor = (arch: Arch): readonly string[] | undefined => {
-  if (arch === ownArch()) return []
+export const emulatorCommandFor = (arch: Arch): readonly string[] | undefined => {
+  if (arch === nativeArch()) return []
   const { gnu } = ARCHES[arch]
   const [cpu = ''] = gnu.split('-')
   const qemu = `/usr/bin/qemu-${cpu}-static`
@@ -21,7 +21,7 @@ export const runnerFor = (arch: Arch): readonly string[] | undefined => {
  * what was verified. Throws if the bundled Node is for another architecture or doesn't start. Under
  * emulation, this says nothing about real hardware.
  */
-export const proveArchive = (archive: string, arch: Arch): string => {
+export const verifyAgentArchive = (archive: string, arch: Arch): string => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-prove-'))
   try {
     const unpacked = spawnSync('tar', ['-xf', archive, '-C', folder], { encoding: 'utf8' })
@@ -30,7 +30,7 @@ export const proveArchive = (archive: string, arch: Arch): string => {
     const machine = elfMachine(readFileSync(node))
     if (machine !== ARCHES[arch].elf)
       throw new Error(`${archive}: node is an ELF file for machine ${String(machine)}`)
-    const runner = runnerFor(arch)
+    const runner = emulatorCommandFor(arch)
     if (runner === undefined)
       return `${arch}: an ELF file of the right machine; not started (qemu-user-static or its cross libraries are not here)`
     const start = (...argv: readonly string[]): string => {
@@ -41,8 +41,8 @@ export const proveArchive = (archive: string, arch: Arch): string => {
       return stdout.trim()
     }
     for (const program of ['agent.cjs', 'children.cjs']) start(join(folder, program), '--version')
-    const said = start('-p', 'process.version + " " + process.arch')
-    return `${arch}: an ELF file of the right machine; ${said} started${runner.length > 0 ? ' under qemu-user (emulated, not real hardware)' : ''}`
+    const output = start('-p', 'process.version + " " + process.arch')
+    return `${arch}: an ELF file of the right machine; ${output} started${runner.length > 0 ? ' under qemu-user (emulated, not real hardware)' : ''}`
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -1,19 +1,19 @@
 import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { archive, type PackedEntry } from './archive.ts'
-import { layPage } from './page-files.ts'
-import type { Packing } from './compress.ts'
+import { buildCompressedTar, type PackedEntry } from './archive.ts'
+import { writePageFiles } from './page-files.ts'
+import type { CompressionMethod } from './compress.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { ARCHES, type Arch, type Runtime } from './runtime.ts'
+import { ARCHES, type Arch, type NodeRuntime } from './runtime.ts'
 
 /** The contents of a coordinator's release folder. */
-export interface ReleaseParts {
+export interface ReleaseInputs {
   readonly root: string
   /** The target architectures. A SQLite binding is included for each. */
   readonly arches: readonly Arch[]
   readonly version: string
   /** The bundled Node runtime, or null for the npm package, which provides Node separately. */
-  readonly runtime: Runtime | null
+  readonly runtime: NodeRuntime | null
   /** The bundled coordinator.mjs. */
   readonly coordinator: string
   /** The bundled drover.cjs. */
@@ -23,10 +23,8 @@ export interface ReleaseParts {
 
 const EXECUTABLES = new Set(['node', 'install-coordinator.sh'])
 
-/**
- * Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents.
- */
-export const layRelease = async (folder: string, parts: ReleaseParts): Promise<void> => {
+/** Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents. */
+export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): Promise<void> => {
   const { root, arches, version, runtime, agents } = parts
   rmSync(folder, { recursive: true, force: true })
   const sqlite = arches.map((arch) => `linux-${ARCHES[arch].node}.node`)
@@ -66,7 +64,7 @@ export const layRelease = async (folder: string, parts: ReleaseParts): Promise<v
       2,
     )}\n`,
   )
-  await layPage(join(folder, 'assets'))
+  await writePageFiles(join(folder, 'assets'))
   writeFileSync(join(folder, 'VERSION'), `${version}\n`)
 }
 
@@ -78,7 +76,7 @@ export const packRelease = async (
   folder: string,
   { top, level, cache }: { readonly top: string; readonly level: 1 | 9; readonly cache: string },
 ): Promise<Uint8Array> => {
-  const best: Packing = level === 9 ? 'gzip-9' : 'gzip-1'
+  const best: CompressionMethod = level === 9 ? 'gzip-9' : 'gzip-1'
   const paths = globSync('**/*', { cwd: folder }).sort()
   const entries = paths.map((path): PackedEntry => {
     const isFolder = statSync(join(folder, path)).isDirectory()
@@ -91,7 +89,7 @@ export const packRelease = async (
       packing: path.startsWith('assets/drover-agent-') ? 'gzip-0' : best,
     }
   })
-  return archive(
+  return buildCompressedTar(
     [{ path: `${top}/`, mode: 0o755, content: new Uint8Array(), packing: best }, ...entries],
     cache,
   )

@@ -15,16 +15,16 @@ export const ARCHES: Readonly<
 }
 
 /** The architecture of this machine. */
-export const ownArch = (): Arch => (process.arch === 'arm64' ? 'arm64' : 'amd64')
+export const nativeArch = (): Arch => (process.arch === 'arm64' ? 'arm64' : 'amd64')
 
 /** The repository root, and a cache folder that may be deleted at any time. */
-export interface Places {
+export interface BuildPaths {
   readonly root: string
   readonly cache: string
 }
 
 /** A Node binary without its symbols, and its licence. */
-export interface Runtime {
+export interface NodeRuntime {
   readonly node: string
   readonly license: string
 }
@@ -33,18 +33,21 @@ export interface Runtime {
  * Returns a stripped, cached Node binary for an architecture. It comes from the installed package, or is
  * downloaded and verified against the lock file.
  */
-export const runtimeFor = (arch: Arch, places: Places): Runtime => {
-  const { version, integrity } = lockedNode(readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'), arch)
-  const strip = stripFor(arch)
+export const nodeRuntimeFor = (arch: Arch, places: BuildPaths): NodeRuntime => {
+  const { version, integrity } = nodeFromLockfile(
+    readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'),
+    arch,
+  )
+  const strip = findStripCommand(arch)
   const folder = join(places.cache, `node-${version}-${arch}${strip === undefined ? '-whole' : ''}`)
   const runtime = { node: join(folder, 'node'), license: join(folder, 'LICENSE') }
   if (existsSync(runtime.node)) return runtime
   mkdirSync(places.cache, { recursive: true })
   const work = mkdtempSync(join(places.cache, 'work-'))
   const source =
-    arch === ownArch()
+    arch === nativeArch()
       ? join(places.root, `node_modules/node-linux-${ARCHES[arch].node}`)
-      : fetched({ arch, version, integrity, work })
+      : downloadNode({ arch, version, integrity, work })
   copyFileSync(join(source, 'bin/node'), join(work, 'node'))
   copyFileSync(join(source, 'LICENSE'), join(work, 'LICENSE'))
   if (strip !== undefined) execFileSync(strip, [join(work, 'node')])
@@ -71,7 +74,7 @@ const publish = (work: string, folder: string): void => {
 }
 
 /** Reads the version and integrity hash of a Node package from the lock file. Throws if it isn't listed. */
-export const lockedNode = (
+export const nodeFromLockfile = (
   lock: string,
   arch: Arch,
 ): { readonly version: string; readonly integrity: string } => {
@@ -95,7 +98,7 @@ export const elfMachine = (bytes: Uint8Array): number | undefined => {
   return head.readUInt16LE(18)
 }
 
-interface Wanted {
+interface DownloadOptions {
   readonly arch: Arch
   readonly version: string
   readonly integrity: string
@@ -104,7 +107,7 @@ interface Wanted {
 
 // pnpm installs Node only for the native architecture, so the other one is downloaded with `npm pack` and
 // verified against the lock file.
-const fetched = ({ arch, version, integrity, work }: Wanted): string => {
+const downloadNode = ({ arch, version, integrity, work }: DownloadOptions): string => {
   const name = `node-linux-${ARCHES[arch].node}`
   // npm runs on the repository's Node here, which by default doesn't trust CAs added to the system.
   const env = { NODE_EXTRA_CA_CERTS: '/etc/ssl/certs/ca-certificates.crt', ...process.env }
@@ -124,8 +127,8 @@ const fetched = ({ arch, version, integrity, work }: Wanted): string => {
 
 // The native binutils handle only their own architecture. Without a matching `strip`, the binary stays 18 MB
 // larger.
-const stripFor = (arch: Arch): string | undefined => {
-  const names = arch === ownArch() ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
+const findStripCommand = (arch: Arch): string | undefined => {
+  const names = arch === nativeArch() ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
   return names.find((name) =>
     (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(join(folder, name))),
   )

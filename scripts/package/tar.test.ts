@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { archive } from './archive.ts'
+import { buildCompressedTar } from './archive.ts'
 import { TAR_END, tarEntry } from './tar.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-tar-'))
@@ -42,8 +42,8 @@ test.each([
     ...entry(path, 0o644, path.repeat(1000)),
     packing,
   }))
-  const bytes = await archive(entries, join(folder, 'cache'))
-  expect(Buffer.from(await archive(entries, join(folder, 'cache'))).equals(bytes)).toBe(true)
+  const bytes = await buildCompressedTar(entries, join(folder, 'cache'))
+  expect(Buffer.from(await buildCompressedTar(entries, join(folder, 'cache'))).equals(bytes)).toBe(true)
   writeFileSync(join(folder, 'b'), bytes)
   expect(execFileSync('tar', [flag, '-xOf', 'b', 'three'], { cwd: folder, encoding: 'utf8' })).toBe(
     'three'.repeat(1000),
@@ -53,9 +53,9 @@ test.each([
 test('compresses a large entry once and then reuses it from the cache', async () => {
   const large = [{ path: 'large', mode: 0o644, content: Buffer.alloc(8_000_001), packing: 'gzip-1' as const }]
   const cache = join(folder, 'large-cache')
-  const first = await archive(large, cache)
+  const first = await buildCompressedTar(large, cache)
   const [kept = ''] = execFileSync('ls', [cache], { encoding: 'utf8' }).split('\n')
   writeFileSync(join(cache, kept), 'from the cache')
-  expect(Buffer.from(await archive(large, cache)).includes('from the cache')).toBe(true)
+  expect(Buffer.from(await buildCompressedTar(large, cache)).includes('from the cache')).toBe(true)
   expect(Buffer.from(first).includes('from the cache')).toBe(false)
 })

@@ -1,4 +1,4 @@
-const BLOCK = 512
+const BLOCK_BYTES = 512
 
 /**
  * One file in a tar archive. `mode` holds the Unix permissions, `path` is at most 100 bytes, and a folder's
@@ -11,7 +11,7 @@ export interface TarEntry {
 }
 
 /** The two empty blocks that end an archive. */
-export const TAR_END = new Uint8Array(2 * BLOCK)
+export const TAR_END = new Uint8Array(2 * BLOCK_BYTES)
 
 /**
  * Encodes a ustar entry (POSIX 1003.1-1988) as a header and a padded body. The owner is 0:0 and the time is
@@ -25,7 +25,7 @@ export const tarEntry = ({
 }: TarEntry): readonly [header: Uint8Array, body: Uint8Array] => {
   if (Buffer.byteLength(path) > 100) throw new Error(`${path}: longer than the 100 bytes of a ustar name`)
   const size = content.byteLength
-  const header = Buffer.alloc(BLOCK)
+  const header = Buffer.alloc(BLOCK_BYTES)
   header.write(path, 0)
   header.write(octal(mode, 7), 100)
   header.write(octal(0, 7), 108)
@@ -38,7 +38,7 @@ export const tarEntry = ({
   header.write('root', 265)
   header.write('root', 297)
   header.write(`${octal(sum(header), 6)}\u0000 `, 148)
-  const body = Buffer.alloc(Math.ceil(size / BLOCK) * BLOCK)
+  const body = Buffer.alloc(Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES)
   body.set(content)
   return [header, body]
 }

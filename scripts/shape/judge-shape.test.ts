@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { judgeShape, quantile } from './judge-shape.ts'
+import { checkShapeBudgets, quantile } from './judge-shape.ts'
 import type { FileShape } from './measure-file.ts'
 
 const file = (path: string, over: Partial<FileShape> = {}): FileShape => ({
@@ -14,7 +14,7 @@ const file = (path: string, over: Partial<FileShape> = {}): FileShape => ({
 })
 
 const over = (source: FileShape, scenarios = new Map<string, number>()): readonly string[] =>
-  judgeShape({ sources: [source], support: [], tests: [], scenarios })
+  checkShapeBudgets({ sources: [source], support: [], tests: [], scenarios })
     .filter((verdict) => !verdict.ok)
     .map((verdict) => verdict.measure)
 
@@ -66,7 +66,7 @@ describe('checkShapeBudgets', () => {
   })
 
   test('reports a scenario over the line cap by name', () => {
-    const verdict = judgeShape({
+    const verdict = checkShapeBudgets({
       sources: [],
       support: [],
       tests: [],

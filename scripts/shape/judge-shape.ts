@@ -1,8 +1,8 @@
 import type { FileShape } from './measure-file.ts'
-import { mutualFolders } from './mutual-folders.ts'
+import { findMutualImports } from './mutual-folders.ts'
 
 /** One measurement compared with its budget. `where` lists the offending locations as `file:line`. */
-export interface Verdict {
+export interface BudgetResult {
   readonly measure: string
   readonly found: number
   readonly budget: number
@@ -10,10 +10,8 @@ export interface Verdict {
   readonly where: readonly string[]
 }
 
-/**
- * The measured files, by role. Size budgets apply only to product sources, and hard caps apply to all files.
- */
-export interface Shapes {
+/** The measured files, by role. Size budgets apply only to product sources, and hard caps apply to all files. */
+export interface FilesByRole {
   readonly sources: readonly FileShape[]
   readonly support: readonly FileShape[]
   readonly tests: readonly FileShape[]
@@ -28,19 +26,19 @@ export const quantile = (values: readonly number[], share: number): number => {
 }
 
 /** Checks the budgets for sizes, imports, comments and banned constructs. */
-export const judgeShape = (shapes: Shapes): readonly Verdict[] => {
+export const checkShapeBudgets = (shapes: FilesByRole): readonly BudgetResult[] => {
   const code = [...shapes.sources, ...shapes.support]
   const all = [...code, ...shapes.tests]
-  return [...judgeSizes(shapes, code), ...judgeContents(shapes, all)]
+  return [...checkSizes(shapes, code), ...checkContents(shapes, all)]
 }
 
-const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdict[] => {
+const checkSizes = (shapes: FilesByRole, code: readonly FileShape[]): readonly BudgetResult[] => {
   const lines = shapes.sources.map((file) => file.lines)
   const functions = shapes.sources.flatMap((file) => file.functions.map((each) => each.lines))
   const scenarios = [...shapes.scenarios.values()]
   return [
-    most('source file lines, median', quantile(lines, 0.5), 80),
-    most('source file lines, p90', quantile(lines, 0.9), 180),
+    atMost('source file lines, median', quantile(lines, 0.5), 80),
+    atMost('source file lines, p90', quantile(lines, 0.9), 180),
     cap(
       'file lines, cap',
       450,
@@ -51,7 +49,7 @@ const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdic
       450,
       shapes.tests.map((file) => ({ at: file.path, size: file.lines })),
     ),
-    most('function lines, p90', quantile(functions, 0.9), 30),
+    atMost('function lines, p90', quantile(functions, 0.9), 30),
     cap(
       'function lines, cap',
       80,
@@ -59,7 +57,7 @@ const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdic
         file.functions.map((each) => ({ at: `${file.path}:${String(each.line)}`, size: each.lines })),
       ),
     ),
-    most(
+    atMost(
       'local imports per file, p90',
       quantile(
         shapes.sources.map((file) => file.localImports.length),
@@ -67,7 +65,7 @@ const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdic
       ),
       8,
     ),
-    most('scenario lines, median', quantile(scenarios, 0.5), 80),
+    atMost('scenario lines, median', quantile(scenarios, 0.5), 80),
     cap(
       'scenario lines, cap',
       200,
@@ -77,7 +75,7 @@ const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdic
 }
 
 /** The subfolders of each of these must import each other in one direction only. */
-const ROOMS = [
+const LAYERED_ROOTS = [
   'packages/protocol/src',
   'packages/agent/src',
   'packages/coordinator/src',
@@ -85,13 +83,13 @@ const ROOMS = [
   'packages/cli/src',
 ]
 
-const judgeContents = (shapes: Shapes, all: readonly FileShape[]): readonly Verdict[] => {
-  const mutual = ROOMS.flatMap((root) =>
-    mutualFolders(root, shapes.sources).map((pair) => `${root}: ${pair}`),
+const checkContents = (shapes: FilesByRole, all: readonly FileShape[]): readonly BudgetResult[] => {
+  const mutual = LAYERED_ROOTS.flatMap((root) =>
+    findMutualImports(root, shapes.sources).map((pair) => `${root}: ${pair}`),
   )
   const exports = shapes.sources.flatMap((file) => file.exports.map((each) => ({ ...each, path: file.path })))
-  const bare = exports.filter((each) => !each.commented)
-  const share = exports.length === 0 ? 100 : Math.floor(100 - (100 * bare.length) / exports.length)
+  const uncommented = exports.filter((each) => !each.commented)
+  const share = exports.length === 0 ? 100 : Math.floor(100 - (100 * uncommented.length) / exports.length)
   const banned = all.flatMap((file) =>
     file.banned
       .filter((each) => !(each.what === 'default export' && file.path === 'vitest.config.ts'))
@@ -127,12 +125,12 @@ const judgeContents = (shapes: Shapes, all: readonly FileShape[]): readonly Verd
       found: share,
       budget: 80,
       ok: share >= 80,
-      where: bare.map((each) => `${each.path}:${String(each.line)} ${each.name}`),
+      where: uncommented.map((each) => `${each.path}:${String(each.line)} ${each.name}`),
     },
   ]
 }
 
-const most = (measure: string, found: number, budget: number): Verdict => ({
+const atMost = (measure: string, found: number, budget: number): BudgetResult => ({
   measure,
   found,
   budget,
@@ -144,7 +142,7 @@ const cap = (
   measure: string,
   budget: number,
   sizes: readonly { readonly at: string; readonly size: number }[],
-): Verdict => ({
+): BudgetResult => ({
   measure,
   found: Math.max(0, ...sizes.map((each) => each.size)),
   budget,

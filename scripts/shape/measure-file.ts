@@ -15,7 +15,7 @@ export interface FileShape {
   readonly banned: readonly { readonly what: string; readonly line: number }[]
 }
 
-interface Span {
+interface SourceRange {
   readonly start: number
   readonly end: number
 }
@@ -31,15 +31,15 @@ export const measureFile = (path: string, text: string): FileShape => {
   const options: { name: string; line: number; fields: number }[] = []
   const banned: { what: string; line: number }[] = []
 
-  const span = (node: Span & { readonly body?: { readonly type: string } | null }): void => {
+  const recordFunction = (node: SourceRange & { readonly body?: { readonly type: string } | null }): void => {
     if (node.body?.type !== 'BlockStatement') return
     functions.push({ line: lineOf(node.start), lines: lineOf(node.end) - lineOf(node.start) + 1 })
   }
   const ban =
     (what: string) =>
-    (node: Span): void =>
+    (node: SourceRange): void =>
       void banned.push({ what, line: lineOf(node.start) })
-  const fields = (name: string, node: Span, count: number): void => {
+  const fields = (name: string, node: SourceRange, count: number): void => {
     if (name.endsWith('Options')) options.push({ name, line: lineOf(node.start), fields: count })
   }
   const commentedAt = (start: number): boolean =>
@@ -49,9 +49,9 @@ export const measureFile = (path: string, text: string): FileShape => {
     )
 
   new Visitor({
-    FunctionDeclaration: span,
-    FunctionExpression: span,
-    ArrowFunctionExpression: span,
+    FunctionDeclaration: recordFunction,
+    FunctionExpression: recordFunction,
+    ArrowFunctionExpression: recordFunction,
     TSAnyKeyword: ban('any'),
     TSNonNullExpression: ban('non-null !'),
     TSEnumDeclaration: ban('enum'),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { mutualFolders } from './mutual-folders.ts'
+import { findMutualImports } from './mutual-folders.ts'
 
 const file = (path: string, ...localImports: string[]) => ({ path, localImports })
 
@@ -10,5 +10,5 @@ test('reports folders that import each other, but not one-way imports', () => {
     file('core/c/three.ts'),
     file('core/top.ts', './a/one.ts'),
   ]
-  expect(mutualFolders('core', files)).toEqual(['a and b'])
+  expect(findMutualImports('core', files)).toEqual(['a and b'])
 })

@@ -13,17 +13,17 @@ const folderIn = (root: string, path: string): string | null => {
 }
 
 /** Lists the pairs of subfolders of `root` that import each other, as `a and b`. */
-export const mutualFolders = (root: string, files: readonly Imports[]): readonly string[] => {
-  const arrows = new Set<string>()
+export const findMutualImports = (root: string, files: readonly Imports[]): readonly string[] => {
+  const edges = new Set<string>()
   for (const { path, localImports } of files) {
     const from = folderIn(root, path)
     for (const local of localImports) {
       const to = folderIn(root, join(dirname(path), local))
-      if (from !== null && to !== null && from !== to) arrows.add(`${from} ${to}`)
+      if (from !== null && to !== null && from !== to) edges.add(`${from} ${to}`)
     }
   }
-  return [...arrows].flatMap((arrow) => {
-    const [from = '', to = ''] = arrow.split(' ')
-    return from < to && arrows.has(`${to} ${from}`) ? [`${from} and ${to}`] : []
+  return [...edges].flatMap((edge) => {
+    const [from = '', to = ''] = edge.split(' ')
+    return from < to && edges.has(`${to} ${from}`) ? [`${from} and ${to}`] : []
   })
 }

@@ -1,7 +1,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** The slowest test files, slowest first. Starting one of them last would leave the other cores idle. */
-export const LONGEST = [
+export const SLOWEST_TEST_FILES = [
   'test/kit/sim/every-place.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',
   'test/kit/sim/one-gone.slow.test.ts',
@@ -14,12 +14,12 @@ export const LONGEST = [
 ] as const
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
-  const rank = LONGEST.findIndex((path) => moduleId.endsWith(`/${path}`))
-  return rank < 0 ? LONGEST.length : rank
+  const rank = SLOWEST_TEST_FILES.findIndex((path) => moduleId.endsWith(`/${path}`))
+  return rank < 0 ? SLOWEST_TEST_FILES.length : rank
 }
 
 /** Starts the longest files first also in a fresh clone, where vitest has no durations to sort by. */
-export class LongestFirst extends BaseSequencer {
+export class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b))
   }

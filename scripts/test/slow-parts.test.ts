@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { LONGEST } from './longest-first.ts'
+import { SLOWEST_TEST_FILES } from './longest-first.ts'
 import { RUN_ALONE, SLOW_PARTS, slowFiles } from './slow-parts.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -14,7 +14,7 @@ it('each slow file is in exactly one part of SLOW_PARTS, and no part is empty', 
 })
 
 it('the files that run first or alone exist', () => {
-  expect([...LONGEST, ...RUN_ALONE].filter((path) => !existsSync(join(root, path)))).toEqual([])
+  expect([...SLOWEST_TEST_FILES, ...RUN_ALONE].filter((path) => !existsSync(join(root, path)))).toEqual([])
 })
 
 it('an unknown part is an error that lists the parts, and nothing runs', () => {

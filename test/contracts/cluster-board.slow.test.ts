@@ -3,33 +3,36 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { boardOf, rulesOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
-import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
+import {
+  grafanaDashboardOf,
+  prometheusRulesOf,
+} from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
+import { hasApt, unpackDebianPackage } from '../kit/unpack-package.ts'
 
 /** A series with one sample per minute that is healthy for two hours and then changes to `after`. */
-const turns = (series: string, before: number, after = before): object => ({
+const stepSeries = (series: string, before: number, after = before): object => ({
   series,
   values: `${String(before)}x120 ${String(after)}x1500`,
 })
-const grows = (series: string, by: number): object => ({ series, values: `0+${String(by)}x1620` })
+const counterSeries = (series: string, by: number): object => ({ series, values: `0+${String(by)}x1620` })
 const API = '{job="apiserver",instance="one"}'
 
 const SERIES = [
   ...['one', 'two', 'three'].flatMap((node) => [
-    turns(`kube_node_role{node="${node}",role="control-plane"}`, 1),
-    turns(
+    stepSeries(`kube_node_role{node="${node}",role="control-plane"}`, 1),
+    stepSeries(
       `kube_node_status_condition{node="${node}",condition="Ready",status="true"}`,
       1,
       node === 'two' ? 0 : 1,
     ),
-    turns(`kube_node_info{node="${node}",kubelet_version="new"}`, 1),
+    stepSeries(`kube_node_info{node="${node}",kubelet_version="new"}`, 1),
   ]),
-  turns('kube_node_status_condition{node="agent",condition="Ready",status="true"}', 0),
+  stepSeries('kube_node_status_condition{node="agent",condition="Ready",status="true"}', 0),
   { series: 'kube_node_info{node="agent",kubelet_version="old"}', values: '_x120 1x1500' },
-  turns('k3s_certificate_expiration_seconds{job="kubelet",node="one"}', 31 * 86_400, 29 * 86_400),
-  turns(`apiserver_storage_size_bytes${API}`, 4096),
-  grows(`etcd_request_duration_seconds_sum${API}`, 60),
-  grows(`etcd_request_duration_seconds_count${API}`, 240),
+  stepSeries('k3s_certificate_expiration_seconds{job="kubelet",node="one"}', 31 * 86_400, 29 * 86_400),
+  stepSeries(`apiserver_storage_size_bytes${API}`, 4096),
+  counterSeries(`etcd_request_duration_seconds_sum${API}`, 60),
+  counterSeries(`etcd_request_duration_seconds_count${API}`, 240),
 ]
 
 it.runIf(hasApt)(
@@ -37,10 +40,10 @@ it.runIf(hasApt)(
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-rules-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
-    const { panels } = boardOf('home') as { panels: { targets: { expr: string }[] }[] }
+    const { panels } = grafanaDashboardOf('home') as { panels: { targets: { expr: string }[] }[] }
     const firing = 'count by (alertname) (ALERTS{alertstate="firing"})'
     const all = ['ServerDown', 'QuorumAtRisk', 'CertificatesEnd', 'UpgradeUnfinished']
-    const asked = [
+    const queries = [
       { expr: firing, eval_time: '110m', exp_samples: [] },
       {
         expr: firing,
@@ -53,11 +56,11 @@ it.runIf(hasApt)(
         exp_samples: [{ labels: '{}', value }],
       })),
     ]
-    const tests = [{ interval: '1m', input_series: SERIES, promql_expr_test: asked }]
-    writeFileSync(join(folder, 'rules.json'), JSON.stringify(rulesOf('home')))
+    const tests = [{ interval: '1m', input_series: SERIES, promql_expr_test: queries }]
+    writeFileSync(join(folder, 'rules.json'), JSON.stringify(prometheusRulesOf('home')))
     writeFileSync(join(folder, 'test.json'), JSON.stringify({ rule_files: ['rules.json'], tests }))
     const { status, stderr } = spawnSync(
-      `${unpackPackage('prometheus')}/usr/bin/promtool`,
+      `${unpackDebianPackage('prometheus')}/usr/bin/promtool`,
       ['test', 'rules', 'test.json'],
       {
         cwd: folder,

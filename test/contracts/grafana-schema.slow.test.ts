@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { boardOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
+import { grafanaDashboardOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
 
 /** Grafana Labs generates this SDK from Grafana's dashboard, panel and query schemas. */
 const SDK = 'github.com/grafana/grafana-foundation-sdk/go'
@@ -30,10 +30,10 @@ func main() {
 	fmt.Print(len(board.Panels), " panels")
 }
 `
-const BOARDS = {
+const DASHBOARDS = {
   coordinator: readFileSync(new URL('../../deploy/grafana/drover.json', import.meta.url), 'utf8'),
   // The cluster dashboard has no variables or annotations, and relies on Grafana to default those lists.
-  cluster: JSON.stringify({ templating: {}, annotations: {}, ...boardOf('home') }),
+  cluster: JSON.stringify({ templating: {}, annotations: {}, ...grafanaDashboardOf('home') }),
 }
 
 describe.runIf(spawnSync('go', ['version']).status === 0)('Grafana dashboard schema (requires Go)', () => {
@@ -48,7 +48,7 @@ describe.runIf(spawnSync('go', ['version']).status === 0)('Grafana dashboard sch
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it.each(Object.entries(BOARDS))('accepts the %s dashboard and rejects an unknown field', (_, text) => {
+  it.each(Object.entries(DASHBOARDS))('accepts the %s dashboard and rejects an unknown field', (_, text) => {
     const { panels } = JSON.parse(text) as { panels: unknown[] }
     expect(read(text)).toBe(`${String(panels.length)} panels`)
     expect(read(text.replace('"gridPos"', '"gridPosition"'))).toContain('gridPosition')

@@ -4,31 +4,29 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { GAUGES } from '../../packages/coordinator/src/metrics/gauges.ts'
-import { PageSite, specOf } from '../kit/page/page-site.ts'
-import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
+import { PageSite, pageSiteSpec } from '../kit/page/page-site.ts'
+import { hasApt, unpackDebianPackage } from '../kit/unpack-package.ts'
 import { freePort } from '../kit/free-port.ts'
 
-const deployed = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
-const [RULES, BOARD] = [
-  deployed('prometheus/rules.yaml'),
-  readFileSync(deployed('grafana/drover.json'), 'utf8'),
+const deployPathOf = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
+const [RULES, DASHBOARD] = [
+  deployPathOf('prometheus/rules.yaml'),
+  readFileSync(deployPathOf('grafana/drover.json'), 'utf8'),
 ]
-const { panels } = JSON.parse(BOARD) as {
+const { panels } = JSON.parse(DASHBOARD) as {
   panels: readonly { title: string; targets: readonly [{ expr: string }] }[]
 }
 
-const programOf = (name: string): string => `${unpackPackage('prometheus')}/usr/bin/${name}`
+const programOf = (name: string): string => `${unpackDebianPackage('prometheus')}/usr/bin/${name}`
 
-/**
- * Starts Prometheus with the alert rules, scraping the site as the guide describes. Returns a query function.
- */
-const scrape = async (site: PageSite) => {
+/** Starts Prometheus with the alert rules, scraping the site as the guide describes. Returns a query function. */
+const startPrometheus = async (site: PageSite) => {
   const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
   const job = {
     job_name: 'drover',
     scheme: 'https',
     authorization: { credentials: await site.coordinator.token('viewer') },
-    tls_config: { ca_file: site.coordinator.context.home.tlsCertificate },
+    tls_config: { ca_file: site.coordinator.context.dataDir.tlsCertificate },
     static_configs: [{ targets: [new URL(site.url).host] }],
   }
   const global = { scrape_interval: '1s', evaluation_interval: '1s' }
@@ -54,7 +52,7 @@ const scrape = async (site: PageSite) => {
 }
 
 it('the dashboard and alert rules only reference metrics that exist', () => {
-  const named = `${BOARD}${readFileSync(RULES, 'utf8')}`.match(/drover_\w+/g) ?? []
+  const named = `${DASHBOARD}${readFileSync(RULES, 'utf8')}`.match(/drover_\w+/g) ?? []
   expect([named.length > 20, named.filter((name) => !Object.hasOwn(GAUGES, name))]).toEqual([true, []])
 })
 
@@ -64,25 +62,25 @@ it.runIf(hasApt)(
     const site = await PageSite.open(Date.now())
     onTestFinished(() => site.close())
     await site.enrol(5)
-    await (await site.plan(specOf('node-1', 'node-2', 'node-3'))).approve()
+    await (await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3'))).approve()
     await site.until()
-    await site.ask('POST /api/v1/clusters/home/snapshots')
-    for (const seconds of [1, 1, 1]) await site.pass(seconds)
+    await site.request('POST /api/v1/clusters/home/snapshots')
+    for (const seconds of [1, 1, 1]) await site.advanceSeconds(seconds)
     const lint = spawnSync(programOf('promtool'), ['check', 'metrics'], {
-      input: (await site.ask('GET /metrics')).text,
+      input: (await site.request('GET /metrics')).text,
       encoding: 'utf8',
     })
     expect([lint.status, lint.stdout + lint.stderr]).toEqual([0, ''])
-    const ask = await scrape(site)
+    const runQuery = await startPrometheus(site)
     const alerts = async (): Promise<unknown> =>
-      (await ask('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
-    await expect.poll(() => ask('up == 1'), { timeout: 60_000 }).toHaveLength(1)
+      (await runQuery('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
+    await expect.poll(() => runQuery('up == 1'), { timeout: 60_000 }).toHaveLength(1)
     // Scripted hosts upload no backups.
     await expect.poll(alerts).toEqual(['DroverBackupOld'])
     const empty = new Map(panels.map(({ title, targets }) => [title, targets[0].expr]))
     const stillEmpty = async (): Promise<readonly string[]> => {
       for (const [title, query] of empty)
-        if ((await ask(query.replaceAll('$cluster', 'home'))).length > 0) empty.delete(title)
+        if ((await runQuery(query.replaceAll('$cluster', 'home'))).length > 0) empty.delete(title)
       return [...empty.keys()]
     }
     await stillEmpty()
@@ -91,7 +89,7 @@ it.runIf(hasApt)(
     await expect
       .poll(alerts)
       .toEqual(['DroverBackupOld', 'DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
-    await (await site.plan(specOf('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
+    await (await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
     for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
     // Scripted hosts don't report the data behind these panels.
     await expect

@@ -1,21 +1,23 @@
-import { HostSchema } from '@drover/protocol'
+import { HostResponseSchema } from '@drover/protocol'
 import * as z from 'zod'
 import type { DroverLab } from '../lab/drover/drover-lab.ts'
 import type { Host } from '../lab/host.ts'
 import { until } from '../lab/until.ts'
 import { print } from './print.ts'
-import type { Stage } from './stage.ts'
+import type { DemoContext } from './stage.ts'
 
 /** Waits until every host has reported its inventory, so that the plan can describe the hosts. */
 const awaitInventory = (drover: DroverLab): Promise<true> =>
   until('the inventory of the hosts', async () => {
-    const hosts = z.array(HostSchema).parse(JSON.parse(await drover.must(['get', 'hosts', '-o', 'json'])))
+    const hosts = z
+      .array(HostResponseSchema)
+      .parse(JSON.parse(await drover.must(['get', 'hosts', '-o', 'json'])))
     return hosts.every((host) => Object.keys(host.inventory).length === 3) ? true : null
   })
 
 /** Runs a join command on each host and waits for their inventory. */
-export const enrol = async (
-  { drover, clock }: Stage,
+export const enrolDemoHosts = async (
+  { drover, clock }: DemoContext,
   parts: readonly (readonly [Host, 'server' | 'worker'])[],
 ): Promise<void> => {
   for (const [host, role] of parts) {

@@ -1,27 +1,27 @@
-import { enrol } from './enrol.ts'
-import { print, title } from './print.ts'
-import { applyExample, kubectl, type Stage } from './stage.ts'
+import { enrolDemoHosts } from './enrol.ts'
+import { print, printTitle } from './print.ts'
+import { applyExample, kubectl, type DemoContext } from './stage.ts'
 
 /**
  * Second chapter of the three-servers demo: adds three hosts and grows the single SQLite server into three
  * etcd servers, which tolerate the loss of one.
  */
-export const grow = async (stage: Stage): Promise<void> => {
+export const demoGrowCluster = async (stage: DemoContext): Promise<void> => {
   const {
     drover,
     servers: [, ...servers],
     workers: [, ...workers],
   } = stage
-  title('kubectl create configmap dear: data that must survive')
+  printTitle('kubectl create configmap dear: data that must survive')
   print(await kubectl(stage, '-n', 'default', 'create', 'configmap', 'dear', '--from-literal=word=kept'))
-  title('drover install-line: three more hosts')
-  await enrol(stage, [
+  printTitle('drover install-line: three more hosts')
+  await enrolDemoHosts(stage, [
     ...servers.map((host) => [host, 'server'] as const),
     ...workers.map((host) => [host, 'worker'] as const),
   ])
-  title('drover apply -f deploy/examples/grown.yaml')
+  printTitle('drover apply -f deploy/examples/grown.yaml')
   await applyExample(stage, { file: 'grown.yaml', takes: 'from 1 server and 1 worker to 3 and 2' })
-  title('kubectl get nodes; kubectl get configmap dear; drover get members home')
+  printTitle('kubectl get nodes; kubectl get configmap dear; drover get members home')
   print(await kubectl(stage, 'get', 'nodes'))
   print(await kubectl(stage, '-n', 'default', 'get', 'configmap', 'dear'))
   print(await drover.must(['get', 'members', 'home']))

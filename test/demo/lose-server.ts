@@ -1,16 +1,16 @@
-import { type EtcdShown, EtcdShownSchema } from '@drover/protocol'
+import { type EtcdResponse, EtcdResponseSchema } from '@drover/protocol'
 import type { Host } from '../lab/host.ts'
 import { until } from '../lab/until.ts'
-import { print, title } from './print.ts'
-import { fetchKubeconfig, kubectl, type Stage } from './stage.ts'
+import { print, printTitle } from './print.ts'
+import { fetchKubeconfig, kubectl, type DemoContext } from './stage.ts'
 
-const NAMES = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as const
+const LIST_CONFIGMAPS = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as const
 
-const etcdOf = async ({ drover }: Stage): Promise<EtcdShown> =>
-  EtcdShownSchema.parse(JSON.parse(await drover.must(['get', 'members', 'home', '-o', 'json'])))
+const etcdOf = async ({ drover }: DemoContext): Promise<EtcdResponse> =>
+  EtcdResponseSchema.parse(JSON.parse(await drover.must(['get', 'members', 'home', '-o', 'json'])))
 
 /** Returns the server that is the etcd leader. */
-const leaderOf = async (stage: Stage): Promise<Host> => {
+const leaderOf = async (stage: DemoContext): Promise<Host> => {
   const name = (await etcdOf(stage)).members.find((member) => member.leader)?.host
   const host = stage.servers.find((server) => server.name === name)
   if (host === undefined) throw new Error('etcd has no leader')
@@ -21,12 +21,12 @@ const leaderOf = async (stage: Stage): Promise<Host> => {
  * Third chapter of the three-servers demo: the etcd leader loses power, the API stays available through
  * another server, and the old leader rejoins as the same member.
  */
-export const loseServer = async (stage: Stage): Promise<void> => {
+export const demoServerFailure = async (stage: DemoContext): Promise<void> => {
   const { drover, clock, servers } = stage
   const leader = await leaderOf(stage)
   const through = servers.find((server) => server !== leader)
   if (through === undefined) throw new Error('this chapter needs more than one server')
-  title(
+  printTitle(
     `drover kubeconfig home --server ${through.name} > home.kubeconfig; then ${leader.name}, the etcd leader, loses power`,
   )
   await fetchKubeconfig(stage, through)
@@ -39,15 +39,15 @@ export const loseServer = async (stage: Stage): Promise<void> => {
       { limitMs: 120_000 },
     ),
   )
-  print(await kubectl(stage, ...NAMES))
-  title('drover status')
+  print(await kubectl(stage, ...LIST_CONFIGMAPS))
+  printTitle('drover status')
   await until(
     'the coordinator to notice',
     async () => ((await drover.must(['status'])).includes(' silent ') ? true : null),
     { limitMs: 120_000 },
   )
   print(await drover.must(['status']))
-  title(`${leader.name} has power again`)
+  printTitle(`${leader.name} has power again`)
   await clock.time('from power on until the cluster can lose a server again', async () => {
     await leader.boot()
     const at = Date.now()
@@ -62,11 +62,11 @@ export const loseServer = async (stage: Stage): Promise<void> => {
       { limitMs: 240_000 },
     )
   })
-  print(await kubectl(stage, ...NAMES))
-  const isWell = async (): Promise<true | null> =>
+  print(await kubectl(stage, ...LIST_CONFIGMAPS))
+  const isHealthy = async (): Promise<true | null> =>
     (await drover.must(['status'])).startsWith('All is well') || null
-  await until('all to be well', isWell, { limitMs: 240_000, everyMs: 1_000 })
-  title('drover get members home; drover status')
+  await until('all to be well', isHealthy, { limitMs: 240_000, everyMs: 1_000 })
+  printTitle('drover get members home; drover status')
   print(await drover.must(['get', 'members', 'home']))
   print(await drover.must(['status']))
 }

@@ -3,20 +3,20 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Host } from '../lab/host.ts'
-import { missingForLab } from '../lab/requirements.ts'
+import { missingLabRequirements } from '../lab/requirements.ts'
 import { openDroverLab } from '../lab/drover/drover-lab.ts'
 import { k3sBinaryOrRelease } from '../lab/drover/k3s-binary.ts'
-import { bringUp } from './bring-up.ts'
-import { createClock } from './clock.ts'
-import { closePorts } from './close-ports.ts'
-import { goBack } from './go-back.ts'
-import { grow } from './grow.ts'
-import { loseServer } from './lose-server.ts'
-import { print, title } from './print.ts'
-import { showPage } from './show-page.ts'
-import type { Stage } from './stage.ts'
+import { demoCreateCluster } from './bring-up.ts'
+import { createDemoTimer } from './clock.ts'
+import { demoFirewall } from './close-ports.ts'
+import { demoRestore } from './go-back.ts'
+import { demoGrowCluster } from './grow.ts'
+import { demoServerFailure } from './lose-server.ts'
+import { print, printTitle } from './print.ts'
+import { demoWebPage } from './show-page.ts'
+import type { DemoContext } from './stage.ts'
 
-type Chapter = (stage: Stage) => Promise<void>
+type Chapter = (stage: DemoContext) => Promise<void>
 
 /** The available demos, each with its number of servers and workers and its chapters. */
 const STORIES: Readonly<
@@ -25,8 +25,16 @@ const STORIES: Readonly<
     { readonly servers: number; readonly workers: number; readonly chapters: readonly Chapter[] }
   >
 > = {
-  'three-servers': { servers: 3, workers: 2, chapters: [bringUp, grow, loseServer, showPage] },
-  'two-hosts': { servers: 1, workers: 1, chapters: [bringUp, closePorts, goBack, showPage] },
+  'three-servers': {
+    servers: 3,
+    workers: 2,
+    chapters: [demoCreateCluster, demoGrowCluster, demoServerFailure, demoWebPage],
+  },
+  'two-hosts': {
+    servers: 1,
+    workers: 1,
+    chapters: [demoCreateCluster, demoFirewall, demoRestore, demoWebPage],
+  },
 }
 
 const HELP = `npm run demo [-- --story NAME] [--keep]
@@ -41,7 +49,7 @@ It takes everything down at the end; with --keep the cluster stays, and the last
 const namesFrom = (first: number, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `node-${String(first + at)}`)
 
-const some = (hosts: readonly Host[]): readonly [Host, ...Host[]] => {
+const nonEmpty = (hosts: readonly Host[]): readonly [Host, ...Host[]] => {
   const [first, ...others] = hosts
   if (first === undefined) throw new Error('a story needs at least one server and one worker')
   return [first, ...others]
@@ -50,8 +58,8 @@ const some = (hosts: readonly Host[]): readonly [Host, ...Host[]] => {
 const demo = async (story: (typeof STORIES)[string], keep: boolean): Promise<void> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-demo-'))
   const k3s = await k3sBinaryOrRelease(work)
-  print(`Drover demo, with ${k3s.words}`)
-  const clock = createClock()
+  print(`Drover demo, with ${k3s.description}`)
+  const clock = createDemoTimer()
   const servers = namesFrom(1, story.servers)
   const workers = namesFrom(1 + story.servers, story.workers)
   const drover = await clock.time('lab and coordinator up', () =>
@@ -59,10 +67,10 @@ const demo = async (story: (typeof STORIES)[string], keep: boolean): Promise<voi
   )
   try {
     const hosts = (names: readonly string[]): readonly [Host, ...Host[]] =>
-      some(names.map((name) => drover.lab.host(name)))
+      nonEmpty(names.map((name) => drover.lab.host(name)))
     const stage = { drover, k3s, clock, servers: hosts(servers), workers: hosts(workers) }
     for (const chapter of story.chapters) await chapter(stage)
-    title('How long it took')
+    printTitle('How long it took')
     print(clock.table())
     if (keep) {
       print(`The cluster stays up. To use drover as its admin:\n  ${drover.keep()}`)
@@ -75,7 +83,7 @@ const demo = async (story: (typeof STORIES)[string], keep: boolean): Promise<voi
     }
     rmSync(work, { recursive: true, force: true })
   }
-  print(`Drover demo: done, with ${k3s.words}`)
+  print(`Drover demo: done, with ${k3s.description}`)
 }
 
 const { values } = parseArgs({
@@ -91,7 +99,7 @@ else if (story === undefined) {
   print(`There is no story ${JSON.stringify(values.story)}.\n${HELP}`)
   process.exitCode = 2
 } else {
-  const missing = missingForLab()
+  const missing = missingLabRequirements()
   if (missing.length > 0) {
     print('The demo boots real systemd hosts. For that, this machine lacks:')
     for (const { what, how } of missing) print(`  ${what}: ${how}`)

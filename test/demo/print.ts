@@ -3,4 +3,4 @@ export const print = (text: string): void =>
   void process.stdout.write(text.endsWith('\n') ? text : `${text}\n`)
 
 /** Prints a section heading. */
-export const title = (text: string): void => print(`\n── ${text}`)
+export const printTitle = (text: string): void => print(`\n── ${text}`)

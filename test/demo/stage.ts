@@ -4,14 +4,14 @@ import { fileURLToPath } from 'node:url'
 import type { DroverLab } from '../lab/drover/drover-lab.ts'
 import type { K3sBinary } from '../lab/drover/k3s-binary.ts'
 import type { Host } from '../lab/host.ts'
-import type { createClock } from './clock.ts'
+import type { createDemoTimer } from './clock.ts'
 import { print } from './print.ts'
 
 /** The environment shared by the demo's chapters: a coordinator, hosts, a k3s binary and a timer. */
-export type Stage = {
+export type DemoContext = {
   readonly drover: DroverLab
   readonly k3s: K3sBinary
-  readonly clock: ReturnType<typeof createClock>
+  readonly clock: ReturnType<typeof createDemoTimer>
   /** The first server creates the cluster. Demos that grow the cluster have more than one. */
   readonly servers: readonly [Host, ...Host[]]
   readonly workers: readonly [Host, ...Host[]]
@@ -22,14 +22,14 @@ export type Stage = {
  * run to finish.
  */
 export const applyExample = async (
-  { drover, k3s, clock }: Stage,
+  { drover, k3s, clock }: DemoContext,
   example: { readonly file: string; readonly takes: string },
 ): Promise<void> => {
   const text = readFileSync(
     fileURLToPath(new URL(`../../deploy/examples/${example.file}`, import.meta.url)),
     'utf8',
   )
-  const spec = join(drover.place, example.file)
+  const spec = join(drover.adminDir, example.file)
   writeFileSync(
     spec,
     text.replaceAll('v1.36.2+k3s1', k3s.version).replace('203.0.113.0/24', `${drover.lab.admin.address}/32`),
@@ -45,7 +45,7 @@ export const applyExample = async (
  * Runs the k3s binary's kubectl on the admin machine, with the fetched kubeconfig. The stand-in runs on this
  * process's Node.js.
  */
-export const kubectl = async ({ drover, k3s }: Stage, ...args: readonly string[]): Promise<string> => {
+export const kubectl = async ({ drover, k3s }: DemoContext, ...args: readonly string[]): Promise<string> => {
   const command = k3s.isReal ? [k3s.path] : [process.execPath, k3s.path]
   const done = await drover.lab.admin.exec([
     ...command,
@@ -59,10 +59,10 @@ export const kubectl = async ({ drover, k3s }: Stage, ...args: readonly string[]
 }
 
 /** Returns the path of the demo's kubeconfig. */
-export const kubeconfigOf = (drover: DroverLab): string => join(drover.place, 'home.kubeconfig')
+export const kubeconfigOf = (drover: DroverLab): string => join(drover.adminDir, 'home.kubeconfig')
 
 /** Fetches the kubeconfig. With `through`, the kubeconfig points at that server only. */
-export const fetchKubeconfig = async ({ drover, clock }: Stage, through?: Host): Promise<void> => {
+export const fetchKubeconfig = async ({ drover, clock }: DemoContext, through?: Host): Promise<void> => {
   const named = through === undefined ? [] : ['--server', through.name]
   writeFileSync(
     kubeconfigOf(drover),

@@ -1,17 +1,17 @@
 // Runs on the lab's admin machine. Opens the sign-in link from stdin, saves a screenshot to the file named by
 // the first argument, and prints the page's summary.
 import { text } from 'node:stream/consumers'
-import { openBrowser, sees, textOf } from '../kit/page/browser.ts'
+import { openBrowser, waitForText, pageTextOf } from '../kit/page/browser.ts'
 
 const [link, browser] = [await text(process.stdin), await openBrowser()]
 try {
   const page = await browser.newPage()
   await page.goto(link.trim())
-  await sees(page, /home/, 'tbody')
+  await waitForText(page, /home/, 'tbody')
   await page.goto(new URL('/c/home', link).href)
-  await sees(page, /Changes/, 'main')
+  await waitForText(page, /Changes/, 'main')
   await page.screenshot({ path: process.argv[2] ?? '', fullPage: true })
-  process.stdout.write(await textOf(page))
+  process.stdout.write(await pageTextOf(page))
 } finally {
   await browser.close()
 }

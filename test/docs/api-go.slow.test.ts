@@ -3,23 +3,23 @@ import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ROOT } from './pages.ts'
-import { run, useApi } from './use-api.ts'
+import { execFileAsync, useApiDocsFixture } from './use-api.ts'
 
-const here = useApi()
+const api = useApiDocsFixture()
 const hasGo = spawnSync('go', ['version']).status === 0
-const without = hasGo ? '' : ' (skipped: it needs go, and a proxy for its modules)'
+const skipReason = hasGo ? '' : ' (skipped: it needs go, and a proxy for its modules)'
 
 it.skipIf(!hasGo)(
-  `the Go client from the API docs lists hosts, plans, approves and handles an error response${without}`,
+  `the Go client from the API docs lists hosts, plans, approves and handles an error response${skipReason}`,
   { timeout: 900_000 },
   async () => {
-    const { folder, typed } = here
+    const { folder, typed } = api
     copyFileSync(`${ROOT}openapi/openapi.json`, join(folder, 'openapi.json'))
     writeFileSync(join(folder, 'main.go'), typed('go'))
-    const { stdout } = await run('bash', ['-euc', typed('sh go')], { cwd: folder })
+    const { stdout } = await execFileAsync('bash', ['-euc', typed('sh go')], { cwd: folder })
     expect(stdout).toBe('node-1 true\nnode-2 true\nrunning\n')
     writeFileSync(join(folder, 'cluster.yaml'), 'cluster: home\n')
-    const again = run('go', ['run', '.'], {
+    const again = execFileAsync('go', ['run', '.'], {
       cwd: folder,
       env: { ...process.env, SSL_CERT_FILE: 'drover.crt' },
     })

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import type { Io } from '../../packages/cli/src/io.ts'
-import { blocksOf, codeOf, readPages } from './pages.ts'
+import { codeBlocksOf, inlineCodeOf, readPages } from './pages.ts'
 
 const never = (): never => {
   throw new Error('no command is carried out here')
 }
 
-const silent: Io = {
+const noopIo: Io = {
   out: () => undefined,
   err: () => undefined,
   isTerminal: false,
@@ -28,9 +28,7 @@ const wordsOf = (command: string): readonly string[] =>
     word.replaceAll(/^["']|["']$/g, ''),
   )
 
-/**
- * Returns the arguments of each `drover …` call in a shell line, ignoring other pipeline stages and `sudo`.
- */
+/** Returns the arguments of each `drover …` call in a shell line, ignoring other pipeline stages and `sudo`. */
 const callsOf = (line: string): readonly (readonly string[])[] =>
   line
     .replace(/(?:^|\s)#.*$/, '')
@@ -40,8 +38,8 @@ const callsOf = (line: string): readonly (readonly string[])[] =>
     .flatMap((words) => (words[0] === 'drover' ? [words.slice(1)] : []))
 
 /** Returns the CLI's parse error for these arguments, or null if they are valid. */
-const faultOf = async (args: readonly string[]): Promise<string | null> => {
-  const program = buildProgram(silent)
+const parseErrorOf = async (args: readonly string[]): Promise<string | null> => {
+  const program = buildProgram(noopIo)
   for (const command of program.commands) command.action(() => undefined)
   try {
     await program.parseAsync([...args], { from: 'user' })
@@ -51,8 +49,8 @@ const faultOf = async (args: readonly string[]): Promise<string | null> => {
   }
 }
 
-const typed = readPages().flatMap((page) =>
-  blocksOf(page)
+const documentedCalls = readPages().flatMap((page) =>
+  codeBlocksOf(page)
     .filter((block) => block.info === 'sh' || block.info.startsWith('sh '))
     .flatMap((block) =>
       block.body.flatMap((line, at) =>
@@ -62,25 +60,25 @@ const typed = readPages().flatMap((page) =>
 )
 
 describe('drover commands in the docs', () => {
-  it.each(typed)('the CLI accepts the command at $at: $args', async ({ args }) => {
-    expect(await faultOf(args)).toBeNull()
+  it.each(documentedCalls)('the CLI accepts the command at $at: $args', async ({ args }) => {
+    expect(await parseErrorOf(args)).toBeNull()
   })
 
   it('the check covers more than 30 commands and detects invalid ones', async () => {
-    expect(typed.length).toBeGreaterThan(30)
-    expect(await faultOf(['aply', '-f', 'x'])).toMatch(/unknown command/)
-    expect(await faultOf(['apply', '-f', 'x', '--now'])).toMatch(/unknown option/)
-    expect(await faultOf(['kubeconfig'])).toMatch(/missing required argument/)
-    expect(await faultOf(['get', 'pods'])).toMatch(/invalid/)
+    expect(documentedCalls.length).toBeGreaterThan(30)
+    expect(await parseErrorOf(['aply', '-f', 'x'])).toMatch(/unknown command/)
+    expect(await parseErrorOf(['apply', '-f', 'x', '--now'])).toMatch(/unknown option/)
+    expect(await parseErrorOf(['kubeconfig'])).toMatch(/missing required argument/)
+    expect(await parseErrorOf(['get', 'pods'])).toMatch(/invalid/)
     expect(
       callsOf('sudo drover get hosts > x && ssh h drover-coordinator recover | drover login # drover no'),
     ).toEqual([['get', 'hosts'], ['login']])
   })
 
   it('every subcommand mentioned in the docs exists', () => {
-    const verbs = new Set(buildProgram(silent).commands.map((command) => command.name()))
+    const verbs = new Set(buildProgram(noopIo).commands.map((command) => command.name()))
     const named = readPages().flatMap((page) =>
-      codeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),
+      inlineCodeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),
     )
     expect(named.filter((verb) => !verbs.has(verb))).toEqual([])
   })

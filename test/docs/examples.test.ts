@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { type ClusterSpec, ClusterSpecSchema, type HostView, render } from '@drover/protocol'
+import { type ClusterSpec, ClusterSpecSchema, type HostView, formatMessage } from '@drover/protocol'
 import { parse } from 'yaml'
 import { parseSpec } from '../../packages/coordinator/src/core/spec/parse-spec.ts'
-import { forecast } from '../../packages/coordinator/src/core/loop/forecast.ts'
+import { buildPlan } from '../../packages/coordinator/src/core/loop/forecast.ts'
 import { buildHost, type HostPatch } from '../kit/builders/host.ts'
-import { buildInput } from '../kit/builders/plan-input.ts'
-import { blocksOf, findFiles, readPage, readPages } from './pages.ts'
+import { buildPlannerInput } from '../kit/builders/plan-input.ts'
+import { codeBlocksOf, findFiles, readPage, readPages } from './pages.ts'
 
 /** Returns a name for each server that the spec requires. */
 const serversFor = ({ servers }: ClusterSpec): readonly string[] =>
@@ -19,12 +19,12 @@ const lanOf = ({ network, vip }: ClusterSpec): string =>
 const nicsFor = (spec: ClusterSpec, at: number): Pick<HostPatch, 'measured'> => {
   const networks = [lanOf(spec), spec.network.external?.replace(/\.0\/.*$/, '')]
   const named = /^[a-z]/.test(spec.network.node ?? '') ? spec.network.node : undefined
-  const addresses = networks.flatMap((network, place) =>
+  const addresses = networks.flatMap((network, index) =>
     network === undefined
       ? []
       : [
           {
-            iface: named ?? `eth${String(place)}`,
+            iface: named ?? `eth${String(index)}`,
             ip: `${network}.${String(11 + at)}`,
             prefix: 24,
             dynamic: false,
@@ -57,10 +57,14 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
 
   it('resolves and produces a plan that starts k3s with no warnings or errors', () => {
     if (parsed.spec === null) throw new Error('it does not parse')
-    const { input, ...chosen } = buildInput({ hosts: hostsFor(parsed.spec), spec: parsed.spec })
-    const made = forecast(input, chosen)
-    expect(made.findings.filter(({ level }) => level !== 'note').map(({ said }) => render(said))).toEqual([])
-    expect(made.phases.flatMap((phase) => phase.lines.map(({ action }) => action.kind)).toSorted()).toContain(
+    const { input, ...chosen } = buildPlannerInput({ hosts: hostsFor(parsed.spec), spec: parsed.spec })
+    const plan = buildPlan(input, chosen)
+    expect(
+      plan.findings
+        .filter(({ level }) => level !== 'note')
+        .map(({ said: message }) => formatMessage(message)),
+    ).toEqual([])
+    expect(plan.phases.flatMap((phase) => phase.lines.map(({ action }) => action.kind)).toSorted()).toContain(
       'k3s.start',
     )
   })
@@ -68,17 +72,17 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
 
 describe('spec snippets in the docs', () => {
   const pieces = readPages()
-    .flatMap(blocksOf)
+    .flatMap(codeBlocksOf)
     .filter((block) => block.info === 'yaml')
     .map((block) => [`${block.page}:${String(block.line)}`, block.body.join('\n')] as const)
 
   it.each(pieces)('the snippet at %s matches the spec schema', (_at, text) => {
-    const whole = {
+    const fullSpec = {
       cluster: 'home',
       k3s: { version: 'v1.36.2+k3s1' },
       servers: {},
       ...(parse(text) as object),
     }
-    expect(ClusterSpecSchema.safeParse(whole).error?.issues ?? []).toEqual([])
+    expect(ClusterSpecSchema.safeParse(fullSpec).error?.issues ?? []).toEqual([])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { blocksOf, findFiles, readPage } from './pages.ts'
+import { codeBlocksOf, findFiles, readPage } from './pages.ts'
 
 const adding = findFiles('docs/guides/add-a-*.md')
 const decisions = findFiles('docs/adr/*.md')
@@ -47,7 +47,7 @@ describe('architecture decision records', () => {
 })
 
 describe('the README tour', () => {
-  const blocks = blocksOf(readPage('README.md')).filter((block) => block.info === 'sh tour')
+  const blocks = codeBlocksOf(readPage('README.md')).filter((block) => block.info === 'sh tour')
 
   it('every tour block has a comment above it that says where to run it', () => {
     expect(blocks.length).toBeGreaterThan(8)

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { type Page, proseOf, readPage, readPages, ROOT } from './pages.ts'
+import { type DocPage, proseOf, readPage, readPages, ROOT } from './pages.ts'
 
 const anchorOf = (heading: string): string =>
   heading
@@ -9,11 +9,11 @@ const anchorOf = (heading: string): string =>
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}\s-]/gu, '')
     .replaceAll(/\s/g, '-')
-const anchorsOf = (page: Page): readonly string[] =>
+const anchorsOf = (page: DocPage): readonly string[] =>
   [...proseOf(page).matchAll(/^#{1,6} (.+)$/gm)].map(([, heading = '']) => anchorOf(heading))
 
 /** Returns why a link is broken, or null if it is valid or external. */
-const faultOf = (page: Page, link: string): string | null => {
+const linkErrorOf = (page: DocPage, link: string): string | null => {
   if (/^[a-z]+:/.test(link)) return null
   const [file = '', anchor] = link.split('#')
   const target = file === '' ? page.path : join(dirname(page.path), file)
@@ -22,18 +22,20 @@ const faultOf = (page: Page, link: string): string | null => {
   return `${page.path}: ${link}: no such heading`
 }
 
-const linksOf = (page: Page): readonly string[] =>
+const linksOf = (page: DocPage): readonly string[] =>
   [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link)
 
 describe('links in the docs', () => {
   it.each(readPages().map((page) => [page.path, page] as const))('%s has no broken links', (_path, page) => {
-    expect(linksOf(page).flatMap((link) => faultOf(page, link) ?? [])).toEqual([])
+    expect(linksOf(page).flatMap((link) => linkErrorOf(page, link) ?? [])).toEqual([])
   })
 
   it('the check covers more than 50 links and detects broken ones', () => {
     expect(readPages().flatMap(linksOf).length).toBeGreaterThan(50)
-    expect(faultOf(readPage('README.md'), 'docs/nothing.md')).toBe('README.md: docs/nothing.md: no such file')
-    expect(faultOf(readPage('README.md'), 'docs/README.md#nothing')).toBe(
+    expect(linkErrorOf(readPage('README.md'), 'docs/nothing.md')).toBe(
+      'README.md: docs/nothing.md: no such file',
+    )
+    expect(linkErrorOf(readPage('README.md'), 'docs/README.md#nothing')).toBe(
       'README.md: docs/README.md#nothing: no such heading',
     )
   })

@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { blocksOf, codeOf, findFiles, readPages, ROOT } from './pages.ts'
+import { codeBlocksOf, inlineCodeOf, findFiles, readPages, ROOT } from './pages.ts'
 
-const OURS = /^(?:\.changes|\.ci|bench|deploy|docs|openapi|packages|scripts|test|toolchain)\//
+const REPO_PATH_PATTERN = /^(?:\.changes|\.ci|bench|deploy|docs|openapi|packages|scripts|test|toolchain)\//
 const SOURCE = /^[a-z][a-z0-9.-]*\.(?:ts|mjs)$/
 /** File names that the docs use as placeholders. */
-const PATTERNS = new Set(['x.test.ts'])
+const PLACEHOLDER_NAMES = new Set(['x.test.ts'])
 
 /** The part of a path before the first placeholder, `*` or brace. */
-const solid = (path: string): string => {
+const literalPrefixOf = (path: string): string => {
   const at = path.search(/[<*{…]/)
   return at < 0 ? path : path.slice(0, path.lastIndexOf('/', at))
 }
@@ -22,29 +22,29 @@ const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as {
 }
 
 describe.each(readPages().map((page) => [page.path, page] as const))('%s', (_path, page) => {
-  const codes = codeOf(page)
+  const codes = inlineCodeOf(page)
 
   it('mentions only repository paths that exist', () => {
-    const paths = codes.filter((code) => OURS.test(code) && !code.includes(' '))
-    expect(paths.filter((path) => !existsSync(ROOT + solid(path)))).toEqual([])
+    const paths = codes.filter((code) => REPO_PATH_PATTERN.test(code) && !code.includes(' '))
+    expect(paths.filter((path) => !existsSync(ROOT + literalPrefixOf(path)))).toEqual([])
   })
 
   it('mentions only source files that exist', () => {
     const names = codes.filter(
-      (code) => SOURCE.test(code) && !PATTERNS.has(code) && !code.startsWith('coordinator.'),
+      (code) => SOURCE.test(code) && !PLACEHOLDER_NAMES.has(code) && !code.startsWith('coordinator.'),
     )
     expect(names.filter((name) => !baseNames.has(name))).toEqual([])
   })
 
   it('mentions only npm scripts that exist', () => {
-    const typed = [...codes, ...blocksOf(page).flatMap((block) => block.body)].flatMap((text) => [
+    const typed = [...codes, ...codeBlocksOf(page).flatMap((block) => block.body)].flatMap((text) => [
       ...text.matchAll(/npm run ([a-z:]+)/g),
     ])
     expect(typed.map(([, name = '']) => name).filter((name) => !Object.hasOwn(scripts, name))).toEqual([])
   })
 
   it('mentions only environment variables that the code reads', () => {
-    const texts = [...codes, ...blocksOf(page).flatMap((block) => block.body)]
+    const texts = [...codes, ...codeBlocksOf(page).flatMap((block) => block.body)]
     const names = new Set(texts.flatMap((text) => text.match(/\b(?:DROVER|K3S)_[A-Z0-9_]+\b/g) ?? []))
     const read = [...names].filter((name) =>
       sources.some(

@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url'
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
 /** A Markdown page, with its path relative to the repository root. */
-export type Page = { readonly path: string; readonly text: string }
+export type DocPage = { readonly path: string; readonly text: string }
 
 /** A fenced code block: its info string, the line above it, its body and its 1-based starting line. */
-export type Block = {
+export type CodeBlock = {
   readonly page: string
   readonly line: number
   readonly info: string
@@ -23,15 +23,15 @@ export const findFiles = (pattern: string): readonly string[] =>
     exclude: ['**/node_modules', '**/dist', '**/.git', '**/coverage'],
   }).toSorted()
 
-export const readPage = (path: string): Page => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })
+export const readPage = (path: string): DocPage => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })
 
 /** Reads every Markdown page in the repository. */
-export const readPages = (): readonly Page[] =>
+export const readPages = (): readonly DocPage[] =>
   [...findFiles('**/*.md'), ...findFiles('.changes/*.md')].map(readPage)
 
-export const blocksOf = ({ path, text }: Page): readonly Block[] => {
+export const codeBlocksOf = ({ path, text }: DocPage): readonly CodeBlock[] => {
   const lines = text.split('\n')
-  const blocks: Block[] = []
+  const blocks: CodeBlock[] = []
   for (let at = 0; at < lines.length; at += 1) {
     const info = /^```(.*)$/.exec(lines[at] ?? '')?.[1]
     if (info === undefined) continue
@@ -50,8 +50,8 @@ export const blocksOf = ({ path, text }: Page): readonly Block[] => {
 }
 
 /** A page's text without its fenced blocks. */
-export const proseOf = ({ text }: Page): string => text.replaceAll(/^```[\s\S]*?^```$/gm, '')
+export const proseOf = ({ text }: DocPage): string => text.replaceAll(/^```[\s\S]*?^```$/gm, '')
 
 /** Returns the inline code spans in a page's prose. */
-export const codeOf = (page: Page): readonly string[] =>
+export const inlineCodeOf = (page: DocPage): readonly string[] =>
   [...proseOf(page).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)

@@ -1,8 +1,14 @@
-import { ClusterSpecSchema, DROVER, K3S, TO_AGENT, TO_COORDINATOR } from '@drover/protocol'
-import { CLOSE, FRAME_MAGIC, HANDSHAKE_MAGIC, SUBPROTOCOL } from '@drover/protocol/wire'
+import {
+  ClusterSpecSchema,
+  DROVER_LAYOUT,
+  K3S_LAYOUT,
+  TO_AGENT_SCHEMAS,
+  TO_COORDINATOR_SCHEMAS,
+} from '@drover/protocol'
+import { CLOSE_CODES, FRAME_MAGIC, HANDSHAKE_MAGIC, SUBPROTOCOL } from '@drover/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
-import { codeOf, readPage } from './pages.ts'
+import { inlineCodeOf, readPage } from './pages.ts'
 
 type Schema = {
   readonly properties?: Record<string, Schema>
@@ -32,29 +38,35 @@ const fieldsOf = (path: string): readonly string[] =>
 describe('reference docs', () => {
   it('the spec reference lists exactly the fields of the schema', () => {
     // A schema with an ID is placed under `$defs`, and the root only refers to it.
-    const whole = z.toJSONSchema(ClusterSpecSchema, { io: 'input' }) as Schema
-    const schema = whole.$defs?.['ClusterSpec'] ?? whole
+    const root = z.toJSONSchema(ClusterSpecSchema, { io: 'input' }) as Schema
+    const schema = root.$defs?.['ClusterSpec'] ?? root
     expect(fieldsOf('docs/reference/spec.md').toSorted()).toEqual([...leavesOf(schema)].toSorted())
   })
 
   it('the files reference lists the paths that Drover and k3s use on a host', () => {
     const text = readPage('docs/reference/files.md').text
-    const own = Object.values(DROVER)
-    const k3s = [K3S.binary, K3S.dropIn, K3S.serverToken, K3S.agentToken, K3S.data]
+    const own = Object.values(DROVER_LAYOUT)
+    const k3s = [
+      K3S_LAYOUT.binary,
+      K3S_LAYOUT.dropIn,
+      K3S_LAYOUT.serverToken,
+      K3S_LAYOUT.agentToken,
+      K3S_LAYOUT.data,
+    ]
     expect([...own, ...k3s].filter((path) => !text.includes(path))).toEqual([])
   })
 
   it('the wire reference lists every message, close code and magic prefix', () => {
     const page = readPage('docs/reference/wire.md')
-    const codes = new Set(codeOf(page))
+    const codes = new Set(inlineCodeOf(page))
     const wanted = [
-      ...Object.keys(TO_AGENT),
-      ...Object.keys(TO_COORDINATOR),
+      ...Object.keys(TO_AGENT_SCHEMAS),
+      ...Object.keys(TO_COORDINATOR_SCHEMAS),
       ...Object.values(HANDSHAKE_MAGIC),
       FRAME_MAGIC,
       SUBPROTOCOL,
     ]
     expect(wanted.filter((name) => !codes.has(name))).toEqual([])
-    expect(Object.values(CLOSE).filter((code) => !page.text.includes(String(code)))).toEqual([])
+    expect(Object.values(CLOSE_CODES).filter((code) => !page.text.includes(String(code)))).toEqual([])
   })
 })

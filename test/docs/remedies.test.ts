@@ -1,19 +1,26 @@
-import { ClusterSpecSchema, ERRORS, nextStep, type SaidCode, say, SENTENCES } from '@drover/protocol'
+import {
+  ClusterSpecSchema,
+  ERRORS,
+  remedyFor,
+  type MessageCode,
+  createMessage,
+  MESSAGES,
+} from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { keysAt } from '../../packages/coordinator/src/core/spec/schema-keys.ts'
+import { schemaKeysAt } from '../../packages/coordinator/src/core/spec/schema-keys.ts'
 
 /** Every remedy and next-step text that is shown to users. */
 const ADVICE: readonly string[] = [
   ...Object.values(ERRORS).map(({ remedy }) => remedy),
-  ...Object.keys(SENTENCES).flatMap((code) => nextStep(say(code as SaidCode)) ?? []),
+  ...Object.keys(MESSAGES).flatMap((code) => remedyFor(createMessage(code as MessageCode)) ?? []),
 ]
 
 /** Settings that belong to the coordinator's config.json, not to the spec. */
-const ELSEWHERE = ['releaseBase']
+const NON_SPEC_FIELDS = ['releaseBase']
 
 const isField = (path: string): boolean => {
   const parts = path.split('.')
-  return parts.every((part, at) => keysAt(ClusterSpecSchema, parts.slice(0, at)).includes(part))
+  return parts.every((part, at) => schemaKeysAt(ClusterSpecSchema, parts.slice(0, at)).includes(part))
 }
 
 /**
@@ -28,7 +35,7 @@ const fieldsIn = (text: string): readonly string[] =>
 
 describe('remedies and next steps shown to users', () => {
   it('mention only spec fields that exist', () => {
-    const named = ADVICE.flatMap(fieldsIn).filter((field) => !ELSEWHERE.includes(field))
+    const named = ADVICE.flatMap(fieldsIn).filter((field) => !NON_SPEC_FIELDS.includes(field))
     expect(named.length).toBeGreaterThan(10)
     expect([...new Set(named)].filter((field) => !isField(field))).toEqual([])
   })

@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest'
-import { RETENTION } from '../../packages/coordinator/src/store/retention.ts'
+import { RETENTION_RULES } from '../../packages/coordinator/src/store/retention.ts'
 import { readPage } from './pages.ts'
 
 it("the retention docs match the coordinator's retention periods", () => {
   const rows = readPage('docs/reference/retention.md')
     .text.split('\n')
     .filter((line) => /^\| .* \| \d+ \|/.test(line))
-  expect(rows).toEqual(RETENTION.map(({ what, days, stays }) => `| ${what} | ${String(days)} | ${stays} |`))
+  expect(rows).toEqual(
+    RETENTION_RULES.map(({ what, days, stays }) => `| ${what} | ${String(days)} | ${stays} |`),
+  )
 })

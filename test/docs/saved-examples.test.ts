@@ -4,15 +4,15 @@ import { parseDocument, visit } from 'yaml'
 import { type ParsedSpec, parseSpec } from '../../packages/coordinator/src/core/spec/parse-spec.ts'
 import { findFiles, readPage } from './pages.ts'
 
-type Way = (text: string) => string | Uint8Array
+type Transform = (text: string) => string | Uint8Array
 
 const eachLine =
-  (change: (line: string) => string): Way =>
+  (change: (line: string) => string): Transform =>
   (text) =>
     text.split('\n').map(change).join('\n')
 
 /** Re-serializes a YAML document after applying `change`. */
-const laidOut = (
+const reformat = (
   text: string,
   change: (doc: ReturnType<typeof parseDocument>) => void,
   indent = 2,
@@ -23,9 +23,9 @@ const laidOut = (
 }
 
 const quoted =
-  (type: 'QUOTE_DOUBLE' | 'QUOTE_SINGLE'): Way =>
+  (type: 'QUOTE_DOUBLE' | 'QUOTE_SINGLE'): Transform =>
   (text) =>
-    laidOut(text, (doc) => {
+    reformat(text, (doc) => {
       visit(doc, {
         Scalar: (key, node) => {
           if (key !== 'key') Object.assign(node, { type, value: String(node.value) })
@@ -34,21 +34,21 @@ const quoted =
     })
 
 const flow =
-  (isFlow: boolean): Way =>
+  (isFlow: boolean): Transform =>
   (text) =>
-    laidOut(text, (doc) => {
+    reformat(text, (doc) => {
       visit(doc, { Collection: (_key, node) => void (node.flow = isFlow && node !== doc.contents) })
     })
 
-const turned: Way = (text) =>
-  laidOut(text, (doc) => {
+const reverseKeys: Transform = (text) =>
+  reformat(text, (doc) => {
     visit(doc, { Map: (_key, map) => void map.items.reverse() })
   })
 
 const indent = (line: string, by: string): string => line.replace(/^ +/, (spaces) => by.repeat(spaces.length))
 
 /** Encodings and layouts that don't change a spec's meaning. */
-const SAME: Readonly<Record<string, Way>> = {
+const EQUIVALENT_FORMATS: Readonly<Record<string, Transform>> = {
   'UTF-8 with a byte order mark': (text) => `\uFEFF${text}`,
   'UTF-16 of Windows PowerShell': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
   'UTF-16, the other byte first': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
@@ -61,7 +61,7 @@ const SAME: Readonly<Record<string, Way>> = {
   'spaces at the ends of lines': eachLine((line) => `${line}   `),
   'tabs after values': eachLine((line) => `${line}\t`),
   'tabs before comments': (text) => text.replaceAll(/ +#/g, '\t#'),
-  'indentation by 4': (text) => laidOut(text, () => undefined, 4),
+  'indentation by 4': (text) => reformat(text, () => undefined, 4),
   'indentation by tabs': (text) => flow(true)(text).toString().replaceAll(/^ +/gm, '\t'),
   'indentation by spaces that do not break': eachLine((line) => indent(line, '\u00A0')),
   'only such spaces': (text) => text.replaceAll(' ', '\u00A0'),
@@ -72,7 +72,7 @@ const SAME: Readonly<Record<string, Way>> = {
   'values in curly quotes': (text) => String(quoted('QUOTE_DOUBLE')(text)).replaceAll(/"([^"]*)"/g, '“$1”'),
   'flow style': flow(true),
   'block style': flow(false),
-  'keys in another order': turned,
+  'keys in another order': reverseKeys,
   'a comment after each line': eachLine((line) =>
     line.includes('#') ? line : `${line} # it's "so", [they say`,
   ),
@@ -85,7 +85,7 @@ const SAME: Readonly<Record<string, Way>> = {
 }
 
 /** Ambiguous or forbidden variants. Each must produce exactly one error, with a line number. */
-const TOLD: Readonly<Record<string, readonly [Way, RegExp]>> = {
+const REJECTED_FORMATS: Readonly<Record<string, readonly [Transform, RegExp]>> = {
   'an anchor and its alias': [
     (text) => `${text.replace('agents:\n', 'agents: &w\n')}serverOptions: *w\n`,
     /anchors and aliases aren't allowed/,
@@ -117,11 +117,11 @@ const outcome = (saved: string | Uint8Array): ParsedSpec =>
   parseSpec(decodeText(typeof saved === 'string' ? Buffer.from(saved) : saved))
 
 /** Terms that appear only in raw errors from the YAML and schema libraries. */
-const FOREIGN =
+const LIBRARY_JARGON =
   /expected|received|Invalid|[Ii]mplicit|[Ff]low|scalar|mapping|sequence|Too (?:small|big)|Unexpected|undefined|regex|pattern/
 
 /** Returns a deterministic generator of random integers below `sides`. */
-const dice = (seed: number): ((sides: number) => number) => {
+const seededRandom = (seed: number): ((sides: number) => number) => {
   let state = seed
   return (sides) => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0
@@ -133,37 +133,45 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
   const { text } = readPage(path)
   const { spec } = parseSpec(text)
 
-  it.each(Object.entries(SAME))('parses to the same spec when saved with %s', (_way, save) => {
+  it.each(Object.entries(EQUIVALENT_FORMATS))('parses to the same spec when saved with %s', (_way, save) => {
     const saved = outcome(save(text))
     expect(saved.faults).toEqual([])
     expect(saved.spec).toEqual(spec)
   })
 
-  it.each(Object.entries(TOLD))('reports exactly one error when saved with %s', (_way, [save, reason]) => {
-    const { faults } = outcome(save(text))
-    expect(faults).toEqual([
-      { ...faults[0], line: expect.any(Number) as number, reason: expect.stringMatching(reason) as string },
-    ])
-  })
+  it.each(Object.entries(REJECTED_FORMATS))(
+    'reports exactly one error when saved with %s',
+    (_way, [save, reason]) => {
+      const { faults } = outcome(save(text))
+      expect(faults).toEqual([
+        { ...faults[0], line: expect.any(Number) as number, reason: expect.stringMatching(reason) as string },
+      ])
+    },
+  )
 
   it('parses without errors when several formatting variants are combined', () => {
-    const names = Object.keys(SAME).filter((name) => typeof SAME[name]?.(text) === 'string')
+    const names = Object.keys(EQUIVALENT_FORMATS).filter(
+      (name) => typeof EQUIVALENT_FORMATS[name]?.(text) === 'string',
+    )
     for (let seed = 1; seed <= 10; seed += 1) {
-      const roll = dice(seed)
-      const ways = [names[roll(names.length)] ?? '', Object.keys(SAME)[roll(4)] ?? '']
-      const saved = ways.reduce<string | Uint8Array>((one, way) => SAME[way]?.(String(one)) ?? one, text)
+      const roll = seededRandom(seed)
+      const ways = [names[roll(names.length)] ?? '', Object.keys(EQUIVALENT_FORMATS)[roll(4)] ?? '']
+      const saved = ways.reduce<string | Uint8Array>(
+        (one, way) => EQUIVALENT_FORMATS[way]?.(String(one)) ?? one,
+        text,
+      )
       expect([ways, outcome(saved).faults]).toEqual([ways, []])
     }
   })
 
   it('reports at most three errors, free of library jargon, for a random typo', () => {
     for (let seed = 1; seed <= 60; seed += 1) {
-      const roll = dice(seed)
+      const roll = seededRandom(seed)
       const at = roll(text.length)
-      const slips = ['', '\t', '"', ':', ' ', '\n', '}', '-', 'x', '#', '[', '&', '*', '!', '|', '@']
-      const slip = `${text.slice(0, at)}${slips[roll(slips.length)] ?? ''}${text.slice(at + roll(3))}`
-      const { faults } = outcome(slip)
-      expect([seed, faults.length < 4, faults.filter(({ reason }) => FOREIGN.test(reason))]).toEqual([
+      const typos = ['', '\t', '"', ':', ' ', '\n', '}', '-', 'x', '#', '[', '&', '*', '!', '|', '@']
+      const mistyped = `${text.slice(0, at)}${typos[roll(typos.length)] ?? ''}${text.slice(at + roll(3))}`
+      const { faults } = outcome(mistyped)
+      expect([seed, faults.length < 4, faults.filter(({ reason }) => LIBRARY_JARGON.test(reason))]).toEqual([
         seed,
         true,
         [],

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { SENTENCES } from '@drover/protocol'
+import { MESSAGES } from '@drover/protocol'
 import { expect, it } from 'vitest'
 
 const root = new URL('../../', import.meta.url)
@@ -19,5 +19,5 @@ const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
 
 it('every message code is used in the source', () => {
   const all = sources.join('\n')
-  expect(Object.keys(SENTENCES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
+  expect(Object.keys(MESSAGES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
 })

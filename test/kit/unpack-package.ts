@@ -12,7 +12,7 @@ export const hasApt: boolean = existsSync('/usr/bin/apt-get')
  * Downloads and extracts a Debian package, and returns its directory. The package isn't installed, because
  * that would start its service on this machine.
  */
-export const unpackPackage = (name: string): string => {
+export const unpackDebianPackage = (name: string): string => {
   const [folder, work] = [join(CACHE, name), join(CACHE, `${name}.part`)]
   if (existsSync(folder)) return folder
   rmSync(work, { recursive: true, force: true })

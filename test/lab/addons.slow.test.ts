@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Cluster, ClusterSchema } from '@drover/protocol'
+import { type ClusterResponse, ClusterResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
@@ -40,10 +40,10 @@ describe.skipIf(skipOrFail())('add-ons', () => {
   })
   afterAll(() => site.close())
 
-  const apply = async (addons: string): Promise<Cluster['addons']> => {
+  const apply = async (addons: string): Promise<ClusterResponse['addons']> => {
     await site.must(['apply', '-f', site.spec('home', `${BASE}${addons}`), '--yes', '--wait'], LIMIT)
-    const shown = await site.must(['describe', 'cluster', 'home', '-o', 'json'])
-    return ClusterSchema.parse(JSON.parse(shown)).addons
+    const output = await site.must(['describe', 'cluster', 'home', '-o', 'json'])
+    return ClusterResponseSchema.parse(JSON.parse(output)).addons
   }
   const names = async (what: string): Promise<readonly string[]> =>
     (await one.must(`k3s kubectl get ${what} -o name`))
@@ -51,11 +51,11 @@ describe.skipIf(skipOrFail())('add-ons', () => {
       .flatMap((line) => line.split('/')[1] ?? [])
 
   test('installs an add-on with the cluster, updates it, and removes it with all its resources', async () => {
-    writeFileSync(join(site.place, 'web.yaml'), web('first'))
+    writeFileSync(join(site.adminDir, 'web.yaml'), web('first'))
     const apps = 'addons:\n  - { name: apps, manifest: web.yaml }\n'
     expect(await apply(apps)).toMatchObject([{ name: 'apps', applied: true, ready: true, said: null }])
     expect(await names('deployments')).toEqual(['first'])
-    writeFileSync(join(site.place, 'web.yaml'), web('second'))
+    writeFileSync(join(site.adminDir, 'web.yaml'), web('second'))
     expect(await apply(apps)).toMatchObject([{ ready: true }])
     expect(await names('deployments')).toEqual(['second'])
     expect(await apply('')).toBeUndefined()

@@ -1,13 +1,18 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { startOf } from './drover/installers-k3s.ts'
-import { AGENTS, madeByHand, SERVERS, unitOn } from './drover/made-by-hand.ts'
-import { votersOn } from './drover/members-on.ts'
+import { unitInvocationOf } from './drover/installers-k3s.ts'
+import {
+  UNMANAGED_AGENTS,
+  installUnmanagedCluster,
+  UNMANAGED_SERVERS,
+  k3sUnitOf,
+} from './drover/made-by-hand.ts'
+import { etcdVotersOn } from './drover/members-on.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const NAMES = [...SERVERS, ...AGENTS]
+const NAMES = [...UNMANAGED_SERVERS, ...UNMANAGED_AGENTS]
 
 describe.skipIf(skipOrFail())('adopting three servers and two agents installed by different tools', () => {
   let site: Site
@@ -20,15 +25,15 @@ describe.skipIf(skipOrFail())('adopting three servers and two agents installed b
   afterAll(() => site.close())
 
   const starts = (): Promise<readonly string[]> =>
-    Promise.all(NAMES.map((name) => startOf(site.lab.host(name), unitOn(name))))
+    Promise.all(NAMES.map((name) => unitInvocationOf(site.lab.host(name), k3sUnitOf(name))))
 
   test('adopts and releases the cluster without restarting k3s, and the cluster survives a restart after each', async () => {
     const { lab } = site
-    await madeByHand(site)
+    await installUnmanagedCluster(site)
     await Promise.all(NAMES.map((name) => site.join(lab.host(name))))
     await Promise.all(NAMES.map((name) => site.inventory(name)))
     const before = await starts()
-    const file = join(site.place, 'mine-spec.yaml')
+    const file = join(site.adminDir, 'mine-spec.yaml')
     const adopt = ['adopt', 'mine', '--from', NAMES.join(','), '-f', file, '--yes', '--wait']
     await site.must(adopt, { timeoutMs: 300_000 })
     expect(await starts()).toEqual(before)
@@ -36,17 +41,17 @@ describe.skipIf(skipOrFail())('adopting three servers and two agents installed b
 
     const restart = async (): Promise<void> => {
       for (const name of NAMES)
-        await lab.host(name).must(`systemctl restart ${unitOn(name)}`, { timeoutMs: 300_000 })
+        await lab.host(name).must(`systemctl restart ${k3sUnitOf(name)}`, { timeoutMs: 300_000 })
       await until('all to vote', async () =>
-        (await votersOn(lab.host('one')).catch(() => [])).length === 3 ? true : null,
+        (await etcdVotersOn(lab.host('one')).catch(() => [])).length === 3 ? true : null,
       )
     }
     await restart()
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
 
-    const kept = await starts()
+    const startsBeforeRelease = await starts()
     await site.must(['release', 'cluster', 'mine', '--yes', '--wait'], { timeoutMs: 300_000 })
-    expect(await starts()).toEqual(kept)
+    expect(await starts()).toEqual(startsBeforeRelease)
     for (const name of NAMES) {
       const left = await lab
         .host(name)

@@ -1,16 +1,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { K3S } from '@drover/protocol'
+import { K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { installAsUpstream, startOf } from './drover/installers-k3s.ts'
+import { installUpstreamK3s, unitInvocationOf } from './drover/installers-k3s.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const OFF = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'].flatMap((name) => [
-  '--disable',
-  name,
-])
+const DISABLE_FLAGS = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'].flatMap(
+  (name) => ['--disable', name],
+)
 
 describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s installer', () => {
   let site: Site
@@ -20,7 +19,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
   afterAll(() => site.close())
 
   const kubectl = async (...args: readonly string[]): Promise<string> => {
-    const file = join(site.place, 'mine.yaml')
+    const file = join(site.adminDir, 'mine.yaml')
     if (!existsSync(file)) writeFileSync(file, await site.must(['kubeconfig', 'mine']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
@@ -49,7 +48,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
   const damageAndRepair = async (spec: string): Promise<void> => {
     const one = site.lab.host('one')
     await one.writeFile(
-      K3S.adopted,
+      K3S_LAYOUT.adopted,
       'kubelet-arg: "true"\nmax-pods: "77"\nwrite-kubeconfig-mode: "644"\n',
       0o600,
     )
@@ -87,12 +86,12 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
   test('adopts the cluster without a restart, then snapshots, repairs, grows and releases it like any other', async () => {
     const { lab, k3s } = site
     const [one, two, three] = [lab.host('one'), lab.host('two'), lab.host('three')]
-    await installAsUpstream(one, k3s, {
+    await installUpstreamK3s(one, k3s, {
       role: 'server',
-      flags: [...OFF, '--write-kubeconfig-mode', '644', '--kubelet-arg=--max-pods=77'],
+      flags: [...DISABLE_FLAGS, '--write-kubeconfig-mode', '644', '--kubelet-arg=--max-pods=77'],
     })
     const token = (await one.readFile('/var/lib/rancher/k3s/server/node-token')).trim()
-    await installAsUpstream(two, k3s, {
+    await installUpstreamK3s(two, k3s, {
       role: 'agent',
       flags: ['--node-label', 'tier=web', '--kubelet-arg', '--max-pods=66'],
       env: { K3S_URL: `https://${one.address}:6443`, K3S_TOKEN: token },
@@ -102,17 +101,20 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     )
     await Promise.all([one, two, three].map((host) => site.join(host)))
     await Promise.all(['one', 'two', 'three'].map((name) => site.inventory(name)))
-    const before = [await startOf(one, 'k3s'), await startOf(two, 'k3s-agent')]
+    const before = [await unitInvocationOf(one, 'k3s'), await unitInvocationOf(two, 'k3s-agent')]
 
-    const file = join(site.place, 'mine-spec.yaml')
+    const file = join(site.adminDir, 'mine-spec.yaml')
     const forgotten = await site.drover(['adopt', 'mine', '--from', 'one', '-f', `${file}.half`, '--yes'])
     expect(forgotten.stdout + forgotten.stderr).toContain("aren't in the spec: two")
 
-    const said = await site.must(['adopt', 'mine', '--from', 'one,two', '-f', file, '--yes', '--wait'], {
-      timeoutMs: 300_000,
-    })
-    expect(said).not.toMatch(/restart k3s|restart the k3s/)
-    expect([await startOf(one, 'k3s'), await startOf(two, 'k3s-agent')]).toEqual(before)
+    const adoptOutput = await site.must(
+      ['adopt', 'mine', '--from', 'one,two', '-f', file, '--yes', '--wait'],
+      {
+        timeoutMs: 300_000,
+      },
+    )
+    expect(adoptOutput).not.toMatch(/restart k3s|restart the k3s/)
+    expect([await unitInvocationOf(one, 'k3s'), await unitInvocationOf(two, 'k3s-agent')]).toEqual(before)
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
     expect(await kubectl('get', 'configmap', 'before', '-n', 'default', '-o', 'name')).toContain('before')
     expect(await site.must(['snapshot', 'now', 'mine'], { timeoutMs: 120_000 })).toContain('mine')
@@ -137,9 +139,14 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     await site.must(['apply', '-f', grown, '--yes', '--wait'], { timeoutMs: 600_000 })
     expect(await kubectl('get', 'nodes')).toMatch(/^three +Ready/m)
 
-    const kept = await Promise.all([startOf(one, 'k3s'), startOf(two, 'k3s-agent')])
+    const startsBeforeRelease = await Promise.all([
+      unitInvocationOf(one, 'k3s'),
+      unitInvocationOf(two, 'k3s-agent'),
+    ])
     await site.must(['release', 'cluster', 'mine', '--yes', '--wait'], { timeoutMs: 300_000 })
-    expect(await Promise.all([startOf(one, 'k3s'), startOf(two, 'k3s-agent')])).toEqual(kept)
+    expect(await Promise.all([unitInvocationOf(one, 'k3s'), unitInvocationOf(two, 'k3s-agent')])).toEqual(
+      startsBeforeRelease,
+    )
     expect(await one.readFile('/etc/systemd/system/k3s.service')).not.toContain('Drover')
     await restart()
     expect(await argsOf('one')).toContain('traefik')

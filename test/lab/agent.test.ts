@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { BARE_TOLD, type Inventory, type LogComponent, type LogLine } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type Inventory, type LogComponent, type LogLine } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { bundle } from '../../scripts/bundle/bundle.ts'
-import { ownArch, runtimeFor } from '../../scripts/package/runtime.ts'
-import { openCoordinator, type WatchedCoordinator } from './agent/watched-coordinator.ts'
+import { nativeArch, nodeRuntimeFor } from '../../scripts/package/runtime.ts'
+import { startWatchedCoordinator, type WatchedCoordinator } from './agent/watched-coordinator.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -19,20 +19,23 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   let host: Host
   let coordinator: WatchedCoordinator
 
-  const stateIs = (word: string): Promise<string> =>
+  const waitForAgentState = (state: string): Promise<string> =>
     host.must(
-      `for i in $(seq 300); do grep -q '"state":"${word}"' /run/drover/agent-state.json && break; sleep 0.1; done; cat /run/drover/agent-state.json`,
+      `for i in $(seq 300); do grep -q '"state":"${state}"' /run/drover/agent-state.json && break; sleep 0.1; done; cat /run/drover/agent-state.json`,
     )
   const pid = (): Promise<string> => host.must('systemctl show -p MainPID --value drover-agent')
-  const sections = (said: { body: Readonly<Record<string, unknown>> }): Inventory =>
-    said.body['sections'] as Inventory
+  const sections = (message: { body: Readonly<Record<string, unknown>> }): Inventory =>
+    message.body['sections'] as Inventory
 
   beforeAll(async () => {
     lab = await openLab({ name: `agent-${String(process.pid)}`, hosts: [{ name: 'one' }] })
     host = lab.host('one')
-    const opened = await openCoordinator(lab, join(folder, 'coordinator.json'))
+    const opened = await startWatchedCoordinator(lab, join(folder, 'coordinator.json'))
     coordinator = opened.coordinator
-    const { node } = runtimeFor(ownArch(), { root, cache: join(root, 'node_modules/.cache/drover-package') })
+    const { node } = nodeRuntimeFor(nativeArch(), {
+      root,
+      cache: join(root, 'node_modules/.cache/drover-package'),
+    })
     await host.writeFile('/opt/drover/current/node', readFileSync(node), 0o755)
     for (const program of ['agent', 'children'] as const) {
       const outFile = join(folder, `${program}.cjs`)
@@ -55,7 +58,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   })
 
   test('enrols, stores its keys with private permissions and deletes the join token', async () => {
-    const open = await coordinator.hears((said) => said.t === 'open')
+    const open = await coordinator.waitForMessage((message) => message.t === 'open')
     expect(open.body).toMatchObject({
       agentVersion: '1.2.3',
       bootCount: 1,
@@ -66,7 +69,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
       machineId: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
       macs: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
     })
-    expect(JSON.parse(await stateIs('enrolled'))).toMatchObject({
+    expect(JSON.parse(await waitForAgentState('enrolled'))).toMatchObject({
       state: 'enrolled',
       name: 'one',
       hostKey: expect.stringMatching(/^(?:[0-9a-f]{4}-){3}[0-9a-f]{4}$/) as string,
@@ -80,7 +83,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   })
 
   test('reports the hardware, network and state inventory of a fresh host', async () => {
-    const inventory = sections(await coordinator.hears((said) => said.t === 'inventory'))
+    const inventory = sections(await coordinator.waitForMessage((message) => message.t === 'inventory'))
     expect(inventory.hardware).toMatchObject({ os: { distro: 'Debian GNU/Linux', hostname: 'one' } })
     expect(inventory.network?.defaultRoute).toMatchObject({
       via: lab.gateway,
@@ -95,25 +98,25 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
       foreignK3s: [],
       data: { path: '/var/lib/rancher/k3s', fsyncP99Us: expect.any(Number) as number },
     })
-    const facts = await coordinator.hears((said) => said.t === 'facts')
+    const facts = await coordinator.waitForMessage((message) => message.t === 'facts')
     expect(facts.body['facts']).toEqual({
-      ...BARE_TOLD,
+      ...DEFAULT_REPORTED_FACTS,
       relabels: true,
       installable: ['longhorn'],
-      firewall: { ...BARE_TOLD.firewall, outside: true },
+      firewall: { ...DEFAULT_REPORTED_FACTS.firewall, outside: true },
       vip: { text: null, holds: false, lacks: 'keepalived' },
       sysctls: expect.objectContaining({ kept: {}, before: {} }) as unknown,
     })
   })
 
   test("reports a new address, a port in use and a k3s that Drover didn't install", async () => {
-    const from = coordinator.heard.length
+    const from = coordinator.received.length
     coordinator.send('observe', { everyMs: 500, forMs: 20_000 })
     await host.must(
       'ip addr add 10.0.0.99/24 dev "$(ip -o route show default | sed "s/.* dev \\([^ ]*\\).*/\\1/")"',
     )
-    const moved = await coordinator.hears(
-      (said) => said.t === 'inventory' && JSON.stringify(said.body).includes('10.0.0.99'),
+    const moved = await coordinator.waitForMessage(
+      (message) => message.t === 'inventory' && JSON.stringify(message.body).includes('10.0.0.99'),
       from,
     )
     expect(sections(moved)).not.toHaveProperty('hardware')
@@ -123,8 +126,8 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     )
     await host.must('for i in $(seq 100); do ss -Hltn sport = :6443 | grep -q . && break; sleep 0.1; done')
     coordinator.send('inventory.refresh', {})
-    const seen = await coordinator.hears(
-      (said) => said.t === 'inventory' && JSON.stringify(said.body).includes('tcp/6443'),
+    const seen = await coordinator.waitForMessage(
+      (message) => message.t === 'inventory' && JSON.stringify(message.body).includes('tcp/6443'),
       from,
     )
     expect(sections(seen).state).toMatchObject({
@@ -136,7 +139,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
 
   test("returns a unit's log lines on request", async () => {
     coordinator.send('logs.read', { id: 'q1', unit: 'drover-agent', lines: 50 })
-    const chunk = await coordinator.hears((said) => said.t === 'logs.chunk')
+    const chunk = await coordinator.waitForMessage((message) => message.t === 'logs.chunk')
     expect(chunk.body).toMatchObject({ re: 'q1', end: true })
     expect(JSON.stringify(chunk.body)).toContain('enrolled: h-')
   })
@@ -153,16 +156,16 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     await host.writeFile('/root/lines', `${lines.join('\n')}\n`)
     // On a large disk journald allows six times the burst. It logs the dropped count before the first line
     // after the interval.
-    const said = 'journalctl -q -t systemd-journald | grep -q "from k3s.service"'
+    const message = 'journalctl -q -t systemd-journald | grep -q "from k3s.service"'
     const limit = '-p LogRateLimitIntervalSec=1s -p LogRateLimitBurst=50 -p SyslogIdentifier=k3s'
     await host.must(
-      `systemd-run -q --wait --unit=k3s ${limit} sh -c 'cat /root/lines; until ${said}; do sleep 0.3; echo more; done; echo panic: end'`,
+      `systemd-run -q --wait --unit=k3s ${limit} sh -c 'cat /root/lines; until ${message}; do sleep 0.3; echo more; done; echo panic: end'`,
     )
     const containerd = 'time="2026-11-21T09:38:21.5Z" level=info msg="starting containerd"'
     await host.writeFile('/var/lib/rancher/k3s/agent/containerd/containerd.log', `${containerd}\n`)
     const search = async (component: LogComponent): Promise<readonly LogLine[]> => {
       coordinator.send('logs.search', { id: component, component, sinceS: null, lines: 100, bytes: 100_000 })
-      const found = await coordinator.hears(
+      const found = await coordinator.waitForMessage(
         ({ t, body }) => t === 'logs.found' && body['re'] === component && body['end'] !== null,
       )
       return found.body['lines'] as readonly LogLine[]
@@ -178,7 +181,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   })
 
   test('reconnects with the same identity after SIGKILL and after a power cut', async () => {
-    const first = await coordinator.hears((said) => said.t === 'open')
+    const first = await coordinator.waitForMessage((message) => message.t === 'open')
     for (const [cut, boots] of [
       [() => host.must('systemctl kill -s KILL drover-agent'), 1],
       [
@@ -190,9 +193,9 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
         2,
       ],
     ] as const) {
-      const from = coordinator.heard.length
+      const from = coordinator.received.length
       await cut()
-      const again = await coordinator.hears((said) => said.t === 'open', from)
+      const again = await coordinator.waitForMessage((message) => message.t === 'open', from)
       expect(again.nodeId).toBe(first.nodeId)
       expect(again.body).toMatchObject({ bootCount: boots })
     }
@@ -201,10 +204,10 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   test('keeps running while the coordinator is down and reconnects when it returns', async () => {
     const before = await pid()
     coordinator.stop()
-    await stateIs('connecting')
-    coordinator = (await openCoordinator(lab, join(folder, 'coordinator.json'))).coordinator
-    await coordinator.hears((said) => said.t === 'open')
-    await coordinator.hears((said) => said.t === 'inventory')
+    await waitForAgentState('connecting')
+    coordinator = (await startWatchedCoordinator(lab, join(folder, 'coordinator.json'))).coordinator
+    await coordinator.waitForMessage((message) => message.t === 'open')
+    await coordinator.waitForMessage((message) => message.t === 'inventory')
     expect(await pid()).toBe(before)
   })
 

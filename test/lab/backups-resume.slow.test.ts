@@ -6,7 +6,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const SERVERS = ['one', 'two', 'three']
-const LONG = { timeoutMs: 900_000 }
+const LONG_TIMEOUT = { timeoutMs: 900_000 }
 const SPEC = `cluster: home
 k3s:
   version: VERSION
@@ -39,24 +39,24 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
       name: 'resume',
       hosts: { one: 'server', two: 'server', three: 'server', spare: 'spare' },
     })
-    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG)
+    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
   })
   afterAll(() => site.close())
 
   const takeSnapshot = async (): Promise<{ name: string; host: string }> => {
-    const output = await site.must(['snapshot', 'now', 'home'], LONG)
+    const output = await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
     const [, name = '', host = ''] = /took snapshot (\S+) .* on (\S+)/.exec(output) ?? []
     expect([...SERVERS, 'spare']).toContain(host)
     return { name, host }
   }
-  const backupOf = (name: string): Promise<true> =>
+  const waitForBackup = (name: string): Promise<true> =>
     until(`the backup of ${name}`, async () =>
       new RegExp(`^${name} .*coordinator`, 'm').test(await site.must(['get', 'snapshots', 'home']))
         ? true
         : null,
     )
   const nodes = async (): Promise<string[]> => {
-    const file = join(site.place, 'home.kubeconfig')
+    const file = join(site.adminDir, 'home.kubeconfig')
     writeFileSync(file, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     const names = await site.kubectl(file, 'get', 'nodes', '-o', 'name')
     return names.trim().replaceAll('node/', '').split('\n').toSorted()
@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
   test('backups resume after the dead server is replaced', async () => {
     const { lab } = site
     first = (await takeSnapshot()).name
-    await backupOf(first)
+    await waitForBackup(first)
     for (const name of SERVERS) await lab.host(name).must(STALL_UPLOADS)
     lost = (await takeSnapshot()).host
     await until('the upload to stall', async () =>
@@ -82,18 +82,18 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
       },
       { limitMs: 300_000, everyMs: 2000, saw: () => site.must(['get', 'members', 'home']) },
     )
-    await site.must(['replace', 'host', lost, '--with', 'spare', '--yes', '--wait'], LONG)
+    await site.must(['replace', 'host', lost, '--with', 'spare', '--yes', '--wait'], LONG_TIMEOUT)
     const { name } = await takeSnapshot()
-    await backupOf(name)
+    await waitForBackup(name)
     expect(
-      await site.must(['snapshot', 'download', 'home', name, '--to', join(site.place, 'etcd.db')]),
+      await site.must(['snapshot', 'download', 'home', name, '--to', join(site.adminDir, 'etcd.db')]),
     ).toContain('Saved to')
   })
 
   test("restoring a snapshot from before the replacement deletes the replaced server's Node", async () => {
     const output = await site.must(
       ['restore', 'home', '--snapshot', first, '--confirm', 'home', '--wait'],
-      LONG,
+      LONG_TIMEOUT,
     )
     expect(output).toMatch(new RegExp(`snapshot ${first} is \\d+ (?:s|min) old`))
     expect(output).toMatch(/node\.delete|delete the Node/)

@@ -2,23 +2,23 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import {
-  ClusterSchema,
-  ForecastSchema,
-  type ForecastShown,
+  ClusterResponseSchema,
+  PlanSchema,
+  type PlanResponse,
   type Inventory,
-  RunSchema,
+  RunResponseSchema,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { countsOf } from './drover/ledger-of.ts'
-import { ownWordsOf } from './drover/own-words.ts'
-import { difference, type Picture, pictureOf } from './drover/picture.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { ledgerCountsOf } from './drover/ledger-of.ts'
+import { readSystemInfo } from './drover/own-words.ts'
+import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/picture.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/small.yaml', import.meta.url))
-const OWN = '/etc/rancher/k3s/config.yaml'
+const USER_CONFIG = '/etc/rancher/k3s/config.yaml'
 
 const isIpv4 = ({ ip }: { readonly ip: string }): boolean => !ip.includes(':') && ip !== '127.0.0.1'
 const addressesOf = ({ network }: Inventory): readonly string[] =>
@@ -37,25 +37,25 @@ const isNodePassword = (line: string): boolean =>
  * A host's captured state before the installer ran (`bare`), and after enrolment but before it joined a
  * cluster (`enrolled`).
  */
-type Pictures = { readonly bare: Picture; readonly enrolled: Picture }
+type HostBaselines = { readonly bare: HostFingerprint; readonly enrolled: HostFingerprint }
 
 describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolment to uninstall', () => {
   let site: Site
   let one: Host
   let two: Host
-  let planned: ForecastShown
-  let pasted: readonly string[] = []
-  const pictures = new Map<Host, Pictures>()
+  let planned: PlanResponse
+  let joinOutputs: readonly string[] = []
+  const baselines = new Map<Host, HostBaselines>()
   const text = readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION')
 
   /**
    * Returns how often k3s was initialised and started on each host. A real k3s has no ledger, so its starts
    * are counted from its log.
    */
-  const ledger = async (): Promise<number[][]> =>
+  const startCounts = async (): Promise<number[][]> =>
     Promise.all(
       [one, two].map(async (host) => {
-        const { initialised, start } = countsOf(host)
+        const { initialised, start } = ledgerCountsOf(host)
         if (!site.k3s.isReal) return [initialised, start]
         const starts =
           (await host.journal(host === one ? 'k3s' : 'k3s-agent')).match(/Starting k3s (?:agent )?v/g)
@@ -64,32 +64,33 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       }),
     )
 
-  const picture = (host: Host): Promise<Picture> => pictureOf(host, { without: ['/var/lib/drover'] })
+  const captureState = (host: Host): Promise<HostFingerprint> =>
+    captureHostFingerprint(host, { without: ['/var/lib/drover'] })
 
   beforeAll(async () => {
     site = await openSite({ name: 'bring-up', hosts: { one: null, two: null } })
     one = site.lab.host('one')
     two = site.lab.host('two')
-    await one.writeFile(OWN, '# mine\ndebug: false\n', 0o600)
-    const bare = await Promise.all([pictureOf(one), pictureOf(two)])
-    const said = await Promise.all([
+    await one.writeFile(USER_CONFIG, '# mine\ndebug: false\n', 0o600)
+    const bare = await Promise.all([captureHostFingerprint(one), captureHostFingerprint(two)])
+    const output = await Promise.all([
       site.join(one, '--label', 'role=server'),
       site.join(two, '--label', 'role=worker'),
     ])
-    pasted = said.map(({ stdout }) => stdout)
+    joinOutputs = output.map(({ stdout }) => stdout)
     await Promise.all([site.inventory('one'), site.inventory('two')])
-    const enrolled = await Promise.all([picture(one), picture(two)])
+    const enrolled = await Promise.all([captureState(one), captureState(two)])
     for (const [index, host] of [one, two].entries())
-      pictures.set(host, { bare: bare[index] ?? [], enrolled: enrolled[index] ?? [] })
+      baselines.set(host, { bare: bare[index] ?? [], enrolled: enrolled[index] ?? [] })
   })
   afterAll(() => site.close())
 
   test('the join command prints what it installs and both key fingerprints', () => {
-    for (const said of pasted)
-      expect(said).toMatch(
+    for (const output of joinOutputs)
+      expect(output).toMatch(
         /service +drover-agent.service[^]*this host's key +[0-9a-f-]{19}\n +coordinator's key +[0-9a-f-]{19}\nThis host is enrolled/,
       )
-    expect(pasted).toHaveLength(2)
+    expect(joinOutputs).toHaveLength(2)
   })
 
   test("each host's inventory matches the hardware and network seen on the host", async () => {
@@ -100,7 +101,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
         state: 'active',
         online: true,
       })
-      const own = await ownWordsOf(host)
+      const own = await readSystemInfo(host)
       expect(inventory.hardware).toMatchObject({
         cpu: { cores: own.cores },
         memoryMb: own.memoryMb,
@@ -124,16 +125,16 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
 
   test('plan changes nothing, and a non-interactive apply without --yes waits for approval', async () => {
     const file = site.spec('small', text)
-    planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
-    const asked = await site.drover(['apply', '-f', file])
-    expect(asked.code).toBe(3)
-    expect(asked.stdout).toMatch(/^server +one +\S+ on eth0 +role=server$/m)
+    planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
+    const unapproved = await site.drover(['apply', '-f', file])
+    expect(unapproved.code).toBe(3)
+    expect(unapproved.stdout).toMatch(/^server +one +\S+ on eth0 +role=server$/m)
     const [, id = ''] =
       /plan (fc-[a-z2-7]{16}) is waiting for approval\nApprove it with: drover approve \1/.exec(
-        asked.stderr,
+        unapproved.stderr,
       ) ?? []
     for (const host of [one, two])
-      expect(difference(pictures.get(host)?.enrolled ?? [], await picture(host))).toEqual([])
+      expect(diffFingerprints(baselines.get(host)?.enrolled ?? [], await captureState(host))).toEqual([])
     const approved = await site.must(['approve', id, '--wait'], { timeoutMs: 280_000 })
     expect(approved).toMatch(/WAIT one.*: .*; ends when .*; asks you after \d+ min/)
     expect(approved).toMatch(/run (run-[a-z2-7]{16}) done\n$/)
@@ -163,7 +164,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
         ).toMatchObject({ code: 0, stderr: '' })
       }
       const named = new Set(touched.map(({ name }) => name))
-      const made = difference(pictures.get(host)?.enrolled ?? [], await picture(host)).flatMap(
+      const made = diffFingerprints(baselines.get(host)?.enrolled ?? [], await captureState(host)).flatMap(
         (line) => /^\+ file (\/(?:etc|usr\/local)\/\S+) [fl] /.exec(line)?.[1] ?? [],
       )
       const byK3s = [
@@ -186,14 +187,14 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       expect(status).toMatch(
         new RegExp(`^${host.name} .*${host.address.replaceAll('.', '\\.')} +connected +active +ready`, 'm'),
       )
-    const kubeconfig = join(site.place, 'home.yaml')
+    const kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')
     for (const host of [one, two])
       expect(nodes).toMatch(
         new RegExp(`^${host.name} +Ready .*${site.k3s.version.replaceAll('+', '\\+')}`, 'm'),
       )
-    expect(readFileSync(join(site.place, 'coordinator.log'), 'utf8')).not.toContain('client-key-data')
+    expect(readFileSync(join(site.adminDir, 'coordinator.log'), 'utf8')).not.toContain('client-key-data')
   })
 
   test('both hosts record a checkpoint of the audit log', async () => {
@@ -204,10 +205,10 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
   })
 
   test('reapplying the same spec does nothing, and k3s was initialised and started only once', async () => {
-    const again = await site.drover(['apply', '-f', join(site.place, 'small.yaml')])
+    const again = await site.drover(['apply', '-f', join(site.adminDir, 'small.yaml')])
     expect(again.code).toBe(0)
     expect(again.stdout).toContain('Nothing to do')
-    expect(await ledger()).toEqual([
+    expect(await startCounts()).toEqual([
       [1, 1],
       [0, 1],
     ])
@@ -221,14 +222,14 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       )
       .replace('options:\n  disable: [traefik]', 'options:\n  disable: [traefik, servicelb]')
     const file = site.spec('changed', changed)
-    const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
+    const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const kinds = planned.phases.flatMap((phase) => phase.lines.map((line) => `${line.kind} ${line.host}`))
     expect(kinds.toSorted()).toEqual(['k3s.config one', 'k3s.config two', 'k3s.start one', 'node.label one'])
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 280_000 })
     expect(await one.readFile('/etc/rancher/k3s/config.yaml.d/50-drover.yaml')).toContain('servicelb')
     const labelled = await until('the label on the Node', async () => {
-      const shown = await site.kubectl(
-        join(site.place, 'home.yaml'),
+      const output = await site.kubectl(
+        join(site.adminDir, 'home.yaml'),
         'get',
         'nodes',
         '-l',
@@ -236,11 +237,11 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
         '-o',
         'name',
       )
-      return shown === '' ? null : shown
+      return output === '' ? null : output
     })
     expect(labelled).toBe('node/two\n')
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
-    expect(await ledger()).toEqual([
+    expect(await startCounts()).toEqual([
       [1, 2],
       [0, 1],
     ])
@@ -266,22 +267,22 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
 
   test("deleting the cluster restores the hosts' previous state and keeps the user's own files", async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 280_000 })
-    expect(await list(site, 'clusters', ClusterSchema)).toEqual([])
-    const [last] = await list(site, 'runs', RunSchema)
+    expect(await listResources(site, 'clusters', ClusterResponseSchema)).toEqual([])
+    const [last] = await listResources(site, 'runs', RunResponseSchema)
     expect(last?.state).toBe('done')
     for (const host of [one, two]) {
-      const left = difference(pictures.get(host)?.enrolled ?? [], await picture(host))
+      const left = diffFingerprints(baselines.get(host)?.enrolled ?? [], await captureState(host))
       expect(left.filter((line) => !isNodePassword(line))).toEqual([])
       expect(await host.must('ls /var/lib/drover')).not.toMatch(/claim|k3s|previous/)
     }
-    expect(await one.readFile(OWN)).toBe('# mine\ndebug: false\n')
+    expect(await one.readFile(USER_CONFIG)).toBe('# mine\ndebug: false\n')
   })
 
   test('the coordinator refuses connections from a removed host', async () => {
     await site.must(['remove', 'host', 'one', '--confirm', 'one'])
     const state = await until('the refusal', async () => {
-      const shown = await one.must('cat /run/drover/agent-state.json')
-      return shown.includes('"refused"') ? shown : null
+      const output = await one.must('cat /run/drover/agent-state.json')
+      return output.includes('"refused"') ? output : null
     })
     expect(state).toContain('this host has been removed: install again with a new install line')
     expect(await site.must(['get', 'hosts', '-o', 'name'])).toBe('two\n')
@@ -290,7 +291,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
   test('uninstalling the Drover agent leaves nothing behind', async () => {
     for (const host of [one, two]) {
       expect(await uninstall(host)).toMatchObject({ code: 0, stderr: '' })
-      const left = difference(pictures.get(host)?.bare ?? [], await pictureOf(host))
+      const left = diffFingerprints(baselines.get(host)?.bare ?? [], await captureHostFingerprint(host))
       expect(left.filter((line) => !isNodePassword(line))).toEqual([])
     }
   })

@@ -9,16 +9,16 @@ import { fileURLToPath } from 'node:url'
 import { zstdCompressSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { certificatePair } from '../kit/tls/certificate-pair.ts'
-import { type ExecResult, run } from './command.ts'
-import { addonFiles, canRun, exampleFor } from './drover/example.ts'
+import { type ExecResult, runCommand } from './command.ts'
+import { addonFiles, canRunAddon, loadExampleSpec } from './drover/example.ts'
 import { kubectl } from './drover/pods.ts'
-import { reached, statusAt } from './drover/reach.ts'
+import { reachablePortsFrom, httpStatusAt } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const CLI = fileURLToPath(new URL('../../packages/cli/src/main.ts', import.meta.url))
-const LONG = { timeoutMs: 900_000 }
+const LONG_TIMEOUT = { timeoutMs: 900_000 }
 const hasTools = ['helm', 'skopeo', 'docker-registry'].every(
   (tool) => spawnSync(tool, ['--help']).error === undefined,
 )
@@ -31,9 +31,7 @@ type Origins = {
   readonly close: () => void
 }
 
-/**
- * Builds the files to serve: a k3s release that is identical for both architectures, and the Traefik chart.
- */
+/** Builds the files to serve: a k3s release that is identical for both architectures, and the Traefik chart. */
 const filesOf = ({ k3s }: Site): ReadonlyMap<string, Buffer> => {
   const [binary, images] = [
     readFileSync(k3s.path),
@@ -56,15 +54,15 @@ const filesOf = ({ k3s }: Site): ReadonlyMap<string, Buffer> => {
 
 const openOrigins = async (site: Site): Promise<Origins> => {
   const [pair, files] = [await certificatePair(), filesOf(site)]
-  const [certificate, key] = [join(site.place, 'origin.crt'), join(site.place, 'origin.key')]
+  const [certificate, key] = [join(site.adminDir, 'origin.crt'), join(site.adminDir, 'origin.key')]
   writeFileSync(certificate, pair.cert)
   writeFileSync(key, pair.key)
-  const server = createServer(pair, ({ url = '' }, answer) => {
+  const server = createServer(pair, ({ url = '' }, response) => {
     const bytes = files.get(url.slice(url.lastIndexOf('/') + 1))
-    answer.writeHead(bytes === undefined ? 404 : 200).end(bytes)
+    response.writeHead(bytes === undefined ? 404 : 200).end(bytes)
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  const storage = { filesystem: { rootdirectory: join(site.place, 'registry') } }
+  const storage = { filesystem: { rootdirectory: join(site.adminDir, 'registry') } }
   const settings = site.spec(
     'registry',
     JSON.stringify({ version: '0.1', storage, http: { addr: '127.0.0.1:0', tls: { certificate, key } } }),
@@ -83,65 +81,74 @@ const openOrigins = async (site: Site): Promise<Origins> => {
   }
 }
 
-describe.skipIf(skipOrFail() || !canRun('traefik') || !hasTools)('air-gapped install of the two-vps example from a bundle', () => {
-  let site: Site
-  let origins: Origins
-  const folder = (): string => join(site.place, 'usb')
-  const bundle = async (chart: string, arch = 'amd64'): Promise<ExecResult> => {
-    const { web, registry, env } = origins
-    const example = await exampleFor(site, 'two-vps', ['apps'])
-    const traefik = {
-      name: 'traefik',
-      chart: `${web}/${chart}`,
-      values: { image: { registry, tag: 'v3.7.1' } },
+describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
+  'air-gapped install of the two-vps example from a bundle',
+  () => {
+    let site: Site
+    let origins: Origins
+    const folder = (): string => join(site.adminDir, 'usb')
+    const bundle = async (chart: string, arch = 'amd64'): Promise<ExecResult> => {
+      const { web, registry, env } = origins
+      const example = await loadExampleSpec(site, 'two-vps', ['apps'])
+      const traefik = {
+        name: 'traefik',
+        chart: `${web}/${chart}`,
+        values: { image: { registry, tag: 'v3.7.1' } },
+      }
+      const file = site.spec('two-vps', JSON.stringify({ ...example, addons: [traefik, ...example.addons] }))
+      return runCommand(
+        [process.execPath, CLI, 'bundle', '-f', file, '-o', folder(), '--from', web, '--arch', arch],
+        {
+          ...LONG_TIMEOUT,
+          env,
+        },
+      )
     }
-    const file = site.spec('two-vps', JSON.stringify({ ...example, addons: [traefik, ...example.addons] }))
-    return run([process.execPath, CLI, 'bundle', '-f', file, '-o', folder(), '--from', web, '--arch', arch], {
-      ...LONG,
-      env,
+
+    beforeAll(async () => {
+      site = await openSite({ name: 'bundle', hosts: { master: 'master', worker: 'worker' } })
+      origins = await openOrigins(site)
+      const [from, to] = [
+        `docker-archive:${addonFiles('traefik', '.tar')[0] ?? ''}`,
+        `docker://${origins.registry}/traefik:v3.7.1`,
+      ]
+      const { code, stderr } = await runCommand(['skopeo', 'copy', from, to], {
+        ...LONG_TIMEOUT,
+        env: origins.env,
+      })
+      if (code !== 0) throw new Error(stderr)
     })
-  }
+    afterAll(async () => {
+      await site.close()
+      origins.close()
+    })
 
-  beforeAll(async () => {
-    site = await openSite({ name: 'bundle', hosts: { master: 'master', worker: 'worker' } })
-    origins = await openOrigins(site)
-    const [from, to] = [
-      `docker-archive:${addonFiles('traefik', '.tar')[0] ?? ''}`,
-      `docker://${origins.registry}/traefik:v3.7.1`,
-    ]
-    const { code, stderr } = await run(['skopeo', 'copy', from, to], { ...LONG, env: origins.env })
-    if (code !== 0) throw new Error(stderr)
-  })
-  afterAll(async () => {
-    await site.close()
-    origins.close()
-  })
+    test('drover bundle reports a missing chart and an image for the wrong architecture', async () => {
+      const [none, other] = [await bundle('traefik-9.9.9.tgz'), await bundle('traefik.tgz', 'arm64')]
+      expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/traefik-9\.9\.9\.tgz.*404/s)])
+      expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is for amd64 alone')])
+    })
 
-  test('drover bundle reports a missing chart and an image for the wrong architecture', async () => {
-    const [none, other] = [await bundle('traefik-9.9.9.tgz'), await bundle('traefik.tgz', 'arm64')]
-    expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/traefik-9\.9\.9\.tgz.*404/s)])
-    expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is for amd64 alone')])
-  })
+    test("planning the bundle's spec reports the missing chart until the bundle is imported", async () => {
+      const made = await bundle('traefik.tgz')
+      expect([made.code, made.stderr]).toEqual([0, expect.not.stringContaining('not in it')])
+      const { stdout } = await site.drover(['plan', '-f', join(folder(), 'two-vps.yaml')])
+      expect(stdout).toContain("the chart of add-on traefik isn't in the coordinator's cache")
+    })
 
-  test("planning the bundle's spec reports the missing chart until the bundle is imported", async () => {
-    const made = await bundle('traefik.tgz')
-    expect([made.code, made.stderr]).toEqual([0, expect.not.stringContaining('not in it')])
-    const { stdout } = await site.drover(['plan', '-f', join(folder(), 'two-vps.yaml')])
-    expect(stdout).toContain("the chart of add-on traefik isn't in the coordinator's cache")
-  })
-
-  test('installs with all download servers offline, and Traefik is public on the worker but closed on the server', async () => {
-    origins.close()
-    await site.must(['artifacts', 'import', folder()], LONG)
-    await site.must(['apply', '-f', join(folder(), 'two-vps.yaml'), '--yes', '--wait'], LONG)
-    const { stranger } = site.lab
-    const [master, worker] = [site.lab.host('master'), site.lab.host('worker')]
-    for (const scheme of ['http', 'https'])
-      expect(await statusAt(stranger, `${scheme}://${worker.address}/`)).toBe(404)
-    expect(await reached(stranger, master.address, [22, 80, 443, 6443])).toEqual([])
-    expect(await kubectl(master, ['get', 'services', '-n', 'ingress', '-o', 'jsonpath={..type}'])).toBe(
-      'ClusterIP',
-    )
-    expect(await kubectl(master, ['get', 'namespaces', '-o', 'name'])).toContain('namespace/apps')
-  })
-})
+    test('installs with all download servers offline, and Traefik is public on the worker but closed on the server', async () => {
+      origins.close()
+      await site.must(['artifacts', 'import', folder()], LONG_TIMEOUT)
+      await site.must(['apply', '-f', join(folder(), 'two-vps.yaml'), '--yes', '--wait'], LONG_TIMEOUT)
+      const { stranger } = site.lab
+      const [master, worker] = [site.lab.host('master'), site.lab.host('worker')]
+      for (const scheme of ['http', 'https'])
+        expect(await httpStatusAt(stranger, `${scheme}://${worker.address}/`)).toBe(404)
+      expect(await reachablePortsFrom(stranger, master.address, [22, 80, 443, 6443])).toEqual([])
+      expect(await kubectl(master, ['get', 'services', '-n', 'ingress', '-o', 'jsonpath={..type}'])).toBe(
+        'ClusterIP',
+      )
+      expect(await kubectl(master, ['get', 'namespaces', '-o', 'name'])).toContain('namespace/apps')
+    })
+  },
+)

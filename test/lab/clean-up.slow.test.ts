@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { difference, type Picture, pictureOf } from './drover/picture.ts'
+import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/picture.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -7,7 +7,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 const DATA = '/var/lib/rancher/k3s'
 
 /** Customizations that the user has made to each host before enrolment. */
-const HOSTS = {
+const HOST_SETUP_SCRIPTS = {
   // No iptables, and the k3s data directory is a symlink to another disk that also holds user files.
   linked: `
     rm -f /usr/sbin/iptables* /usr/sbin/ip6tables*
@@ -23,8 +23,8 @@ const HOSTS = {
     iptables-legacy -N MINE; iptables-legacy -A MINE -s 192.0.2.2 -j DROP
     nft add table ip nat-of-mine`,
 } as const
-type Name = keyof typeof HOSTS
-const NAMES = Object.keys(HOSTS) as Name[]
+type Name = keyof typeof HOST_SETUP_SCRIPTS
+const NAMES = Object.keys(HOST_SETUP_SCRIPTS) as Name[]
 
 const spec = (name: string): string =>
   `cluster: ${name}\nk3s: { version: VERSION }\nservers: { count: 1, select: { role: ${name} } }\nnetwork: { node: 10.0.0.0/24 }\noptions: { disable: [traefik] }\n`
@@ -43,19 +43,19 @@ const isSetByK3s = (line: string): boolean =>
   /^[-+] sysctl \S+\/(?:forwarding|ip_forward|route_localnet|accept_redirects|nf_conntrack_tcp_timeout_\w+):/.test(
     line,
   )
-const left = (before: Picture | undefined, now: Picture): readonly string[] =>
-  difference(before ?? [], now).filter((line) => !isNodePassword(line) && !isSetByK3s(line))
+const leftovers = (before: HostFingerprint | undefined, now: HostFingerprint): readonly string[] =>
+  diffFingerprints(before ?? [], now).filter((line) => !isNodePassword(line) && !isSetByK3s(line))
 
 describe.skipIf(skipOrFail())('cleanup on customized hosts', () => {
   let site: Site
-  const bare = new Map<Name, Picture>()
+  const bare = new Map<Name, HostFingerprint>()
   const host = (name: Name): Host => site.lab.host(name)
 
   beforeAll(async () => {
     site = await openSite({ name: 'clean-up', hosts: { linked: null, mounted: null } })
     for (const name of NAMES) {
-      await host(name).must(HOSTS[name])
-      bare.set(name, await pictureOf(host(name)))
+      await host(name).must(HOST_SETUP_SCRIPTS[name])
+      bare.set(name, await captureHostFingerprint(host(name)))
       await site.join(host(name), '--label', `role=${name}`)
       await site.inventory(name)
     }
@@ -64,17 +64,20 @@ describe.skipIf(skipOrFail())('cleanup on customized hosts', () => {
 
   test.each(NAMES)('deleting the cluster restores the previous state of the %s host', async (name) => {
     const without = { without: ['/var/lib/drover'] }
-    const enrolled = await pictureOf(host(name), without)
+    const enrolled = await captureHostFingerprint(host(name), without)
     await site.must(['apply', '-f', site.spec(name, spec(name)), '--yes', '--wait'], { timeoutMs: 280_000 })
     // kube-proxy creates these tables in nftables mode.
     await host(name).must('nft add table ip kube-proxy; nft add table ip6 kube-proxy')
     expect(await host(name).must('nft list ruleset')).toContain('KUBE-')
     await site.must(['delete', 'cluster', name, '--confirm', name, '--wait'], { timeoutMs: 280_000 })
-    expect(left(enrolled, await pictureOf(host(name), without))).toEqual([])
+    expect(leftovers(enrolled, await captureHostFingerprint(host(name), without))).toEqual([])
   })
 
-  test.each(NAMES)('uninstalling the Drover agent restores the original state of the %s host', async (name) => {
-    await host(name).must('sh /opt/drover/current/install.sh --uninstall')
-    expect(left(bare.get(name), await pictureOf(host(name)))).toEqual([])
-  })
+  test.each(NAMES)(
+    'uninstalling the Drover agent restores the original state of the %s host',
+    async (name) => {
+      await host(name).must('sh /opt/drover/current/install.sh --uninstall')
+      expect(leftovers(bare.get(name), await captureHostFingerprint(host(name)))).toEqual([])
+    },
+  )
 })

@@ -1,7 +1,7 @@
-import { HostSchema, RunSchema } from '@drover/protocol'
+import { HostResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { journalsOf } from './drover/moments.ts'
-import { list, openSite, showHost, type Site } from './drover/site.ts'
+import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -24,15 +24,16 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
     const clone = await site.lab.addHost({ name: 'clone', copyOf: 'one' })
     const finding = await until(
       'the clone to be noticed',
-      async () => (await showHost(site, 'one')).findings.find(({ code }) => code === 'host.clone') ?? null,
+      async () =>
+        (await describeHost(site, 'one')).findings.find(({ code }) => code === 'host.clone') ?? null,
       { limitMs: 120_000, everyMs: 500 },
     )
     expect(finding.args).toEqual({ host: 'one' })
     expect(await site.must(['describe', 'host', 'one'])).toContain('another machine is using the key of one')
-    expect((await list(site, 'hosts', HostSchema)).map(({ name }) => name)).toEqual(['one'])
+    expect((await listResources(site, 'hosts', HostResponseSchema)).map(({ name }) => name)).toEqual(['one'])
     const since = Date.now()
-    const begun = await site.drover(['apply', '-f', site.spec('home', SPEC), '--yes'])
-    expect(begun).toMatchObject({
+    const applied = await site.drover(['apply', '-f', site.spec('home', SPEC), '--yes'])
+    expect(applied).toMatchObject({
       code: 0,
       stdout: expect.stringContaining(
         'WARNING  another machine is using the key of one, so neither gets any steps',
@@ -57,10 +58,10 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
       async () => ((await site.drover(['approve', 'host', 'one'])).code === 0 ? true : null),
       { limitMs: 300_000, everyMs: 2_000 },
     )
-    expect((await showHost(site, 'one')).findings.map(({ code }) => code)).not.toContain('host.clone')
+    expect((await describeHost(site, 'one')).findings.map(({ code }) => code)).not.toContain('host.clone')
     await until(
       'the cluster',
-      async () => ((await list(site, 'runs', RunSchema))[0]?.state === 'done' ? true : null),
+      async () => ((await listResources(site, 'runs', RunResponseSchema))[0]?.state === 'done' ? true : null),
       { limitMs: 200_000 },
     )
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 200_000 })

@@ -18,11 +18,11 @@ export interface ExecOptions {
   readonly cwd?: string
 }
 
-const killed = 128 + 9
-const outOfTime = 124
+const EXIT_KILLED = 128 + 9
+const EXIT_TIMEOUT = 124
 
 /** Runs a command on this machine and waits for it to exit. A non-zero exit code doesn't throw. */
-export function run(argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
+export function runCommand(argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
   const [file = 'false', ...rest] = argv
   const child = spawn(file, rest, {
     detached: true,
@@ -32,34 +32,34 @@ export function run(argv: readonly string[], options: ExecOptions = {}): Promise
   })
   child.stdin.on('error', () => {}) // ignore EPIPE from a command that doesn't read its input
   child.stdin.end(options.stdin ?? '')
-  return ended(child, options.timeoutMs ?? 120_000)
+  return waitForExit(child, options.timeoutMs ?? 120_000)
 }
 
 /** Runs a command on this machine and returns its stdout. Throws with the command's output if it fails. */
 export async function runOrThrow(argv: readonly string[], options: ExecOptions = {}): Promise<string> {
-  const result = await run(argv, options)
-  return outputOf(argv, result)
+  const result = await runCommand(argv, options)
+  return stdoutOrThrow(argv, result)
 }
 
 /**
  * Returns the stdout of a successful result. Otherwise throws with the command, its exit code and the end of
  * its output.
  */
-export function outputOf(argv: readonly string[], result: ExecResult): string {
+export function stdoutOrThrow(argv: readonly string[], result: ExecResult): string {
   if (result.code === 0) return result.stdout
-  const said = (result.stderr.trim() || result.stdout.trim()).slice(-2000)
-  throw new Error(`${argv.join(' ').slice(0, 300)}: exit ${result.code}: ${said}`)
+  const output = (result.stderr.trim() || result.stdout.trim()).slice(-2000)
+  throw new Error(`${argv.join(' ').slice(0, 300)}: exit ${result.code}: ${output}`)
 }
 
-function ended(child: ChildProcess, timeoutMs: number): Promise<ExecResult> {
+function waitForExit(child: ChildProcess, timeoutMs: number): Promise<ExecResult> {
   const out: Buffer[] = []
   const err: Buffer[] = []
   child.stdout?.on('data', (chunk: Buffer) => out.push(chunk))
   child.stderr?.on('data', (chunk: Buffer) => err.push(chunk))
   return new Promise((resolve, reject) => {
-    let late = false
+    let timedOut = false
     const timer = setTimeout(() => {
-      late = true
+      timedOut = true
       killProcessGroup(child)
     }, timeoutMs)
     child.on('error', (error) => {
@@ -69,7 +69,7 @@ function ended(child: ChildProcess, timeoutMs: number): Promise<ExecResult> {
     child.on('close', (code) => {
       clearTimeout(timer)
       const text = (chunks: Buffer[]): string => Buffer.concat(chunks).toString('utf8')
-      resolve({ code: late ? outOfTime : (code ?? killed), stdout: text(out), stderr: text(err) })
+      resolve({ code: timedOut ? EXIT_TIMEOUT : (code ?? EXIT_KILLED), stdout: text(out), stderr: text(err) })
     })
   })
 }

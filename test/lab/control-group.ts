@@ -2,73 +2,71 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync } from 'nod
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 
-const top = '/sys/fs/cgroup'
-const folderOfLabs = 'drover-lab'
+const CGROUP_ROOT = '/sys/fs/cgroup'
+const LABS_CGROUP = 'drover-lab'
 
 /** Lists this machine's cgroup hierarchies: one with cgroup v2, or one per controller with v1. */
-export function hierarchies(): string[] {
-  if (existsSync(join(top, 'cgroup.controllers'))) return [top]
-  return readdirSync(top)
-    .map((name) => join(top, name))
+export function cgroupHierarchies(): string[] {
+  if (existsSync(join(CGROUP_ROOT, 'cgroup.controllers'))) return [CGROUP_ROOT]
+  return readdirSync(CGROUP_ROOT)
+    .map((name) => join(CGROUP_ROOT, name))
     .filter((path) => existsSync(join(path, 'cgroup.procs')))
 }
 
 /** Returns the cgroup hierarchy that is used to find a lab's processes, which always stay in their cgroup. */
 export function trackingHierarchy(): string {
   const named = ['systemd', 'unified']
-    .map((name) => join(top, name))
-    .find((path) => hierarchies().includes(path))
-  return named ?? hierarchies()[0] ?? top
+    .map((name) => join(CGROUP_ROOT, name))
+    .find((path) => cgroupHierarchies().includes(path))
+  return named ?? cgroupHierarchies()[0] ?? CGROUP_ROOT
 }
 
 /** Returns the path of a lab's cgroup in a hierarchy, or of a child cgroup. */
-export function groupFolder(hierarchy: string, lab: string, group = ''): string {
-  return join(hierarchy, folderOfLabs, lab, group)
+export function cgroupPath(hierarchy: string, lab: string, group = ''): string {
+  return join(hierarchy, LABS_CGROUP, lab, group)
 }
 
 /**
  * Creates a cgroup for processes that are started inside a host or a vantage point. Returns the path of its
  * `cgroup.procs`.
  */
-export function joinableGroup(lab: string, group: string): string {
-  const folder = groupFolder(trackingHierarchy(), lab, group)
+export function createJoinableCgroup(lab: string, group: string): string {
+  const folder = cgroupPath(trackingHierarchy(), lab, group)
   mkdirSync(folder, { recursive: true })
   return join(folder, 'cgroup.procs')
 }
 
 /** Lists the PIDs in one of a lab's cgroups and its descendants. Without `group`, covers the whole lab. */
-export function groupMembers(lab: string, group = ''): number[] {
-  return foldersBelow(groupFolder(trackingHierarchy(), lab, group)).flatMap(membersOf)
+export function cgroupPids(lab: string, group = ''): number[] {
+  return walkFolders(cgroupPath(trackingHierarchy(), lab, group)).flatMap(membersOf)
 }
 
 /** Kills processes until the cgroup is empty. Throws if any remain after 15 s. */
-export async function killGroup(lab: string, group = ''): Promise<void> {
+export async function killCgroup(lab: string, group = ''): Promise<void> {
   const limit = Date.now() + 15_000
-  for (let pids = groupMembers(lab, group); pids.length > 0; pids = groupMembers(lab, group)) {
+  for (let pids = cgroupPids(lab, group); pids.length > 0; pids = cgroupPids(lab, group)) {
     if (Date.now() > limit) throw new Error(`processes of lab ${lab} do not end: ${pids.join(' ')}`)
-    for (const pid of pids) killNow(pid)
+    for (const pid of pids) signalProcess(pid)
     await delay(10)
   }
 }
 
-/**
- * Removes a lab's empty cgroups from every hierarchy, and the shared parent cgroup if this was the last lab.
- */
-export async function removeGroups(lab: string): Promise<void> {
-  for (const hierarchy of hierarchies()) {
-    for (const folder of foldersBelow(groupFolder(hierarchy, lab)).reverse()) await removeFolder(folder)
-    const labs = join(hierarchy, folderOfLabs)
-    if (existsSync(labs) && foldersBelow(labs).length === 1) await removeFolder(labs)
+/** Removes a lab's empty cgroups from every hierarchy, and the shared parent cgroup if this was the last lab. */
+export async function removeLabCgroups(lab: string): Promise<void> {
+  for (const hierarchy of cgroupHierarchies()) {
+    for (const folder of walkFolders(cgroupPath(hierarchy, lab)).reverse()) await removeFolder(folder)
+    const labs = join(hierarchy, LABS_CGROUP)
+    if (existsSync(labs) && walkFolders(labs).length === 1) await removeFolder(labs)
   }
 }
 
 /** Lists the paths of a lab's existing cgroups in all hierarchies. */
-export function groupFolders(lab: string): string[] {
-  return hierarchies().flatMap((hierarchy) => foldersBelow(groupFolder(hierarchy, lab)))
+export function labCgroupPaths(lab: string): string[] {
+  return cgroupHierarchies().flatMap((hierarchy) => walkFolders(cgroupPath(hierarchy, lab)))
 }
 
 /** Sends a signal, SIGKILL by default, to one process. Ignores a process that has already exited. */
-export function killNow(pid: number, signal: 'SIGKILL' | 'SIGCONT' = 'SIGKILL'): void {
+export function signalProcess(pid: number, signal: 'SIGKILL' | 'SIGCONT' = 'SIGKILL'): void {
   try {
     process.kill(pid, signal)
   } catch {
@@ -89,14 +87,14 @@ async function removeFolder(folder: string): Promise<void> {
   }
 }
 
-function foldersBelow(folder: string): string[] {
+function walkFolders(folder: string): string[] {
   try {
     const entries = readdirSync(folder, { withFileTypes: true })
     return [
       folder,
       ...entries
         .filter((entry) => entry.isDirectory())
-        .flatMap((entry) => foldersBelow(join(folder, entry.name))),
+        .flatMap((entry) => walkFolders(join(folder, entry.name))),
     ]
   } catch {
     return []

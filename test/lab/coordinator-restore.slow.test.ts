@@ -11,14 +11,14 @@ k3s: { version: VERSION }
 servers: { names: [one] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik], kubelet-arg: [max-pods=${String(maxPods)}] }
 `
-const LONG = { timeoutMs: 600_000 }
+const LONG_TIMEOUT = { timeoutMs: 600_000 }
 
 describe.skipIf(skipOrFail())('a coordinator whose database is older than its cluster', () => {
   let site: Site
   let rotated = ''
-  const file = (name: string): string => join(site.place, name)
+  const file = (name: string): string => join(site.adminDir, name)
   const apply = (maxPods: number) =>
-    site.must(['apply', '-f', site.spec('home', spec(maxPods)), '--yes', '--wait'], LONG)
+    site.must(['apply', '-f', site.spec('home', spec(maxPods)), '--yes', '--wait'], LONG_TIMEOUT)
   const tokens = () => site.lab.host('one').must('cat /etc/rancher/k3s/drover-*-token')
   /**
    * Stops the coordinator, changes its data directory and starts it again. Returns the recovery report once
@@ -34,14 +34,14 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
     }
     return until('the report of the host', reported, { limitMs: 180_000, everyMs: 2000 })
   }
-  const restore = (name: string) => restartWith(() => site.atCoordinator('restore', file(name), '--yes'))
+  const restore = (name: string) => restartWith(() => site.coordinatorCli('restore', file(name), '--yes'))
 
   beforeAll(async () => {
     site = await openSite({ name: 'restored', hosts: { one: 'server' } })
-    await site.atCoordinator('backup', file('before-cluster.db'))
+    await site.coordinatorCli('backup', file('before-cluster.db'))
     await apply(101)
-    await site.atCoordinator('backup', file('before-rotation.db'))
-    await site.must(['rotate', 'server-token', 'home', '--yes', '--wait'], LONG)
+    await site.coordinatorCli('backup', file('before-rotation.db'))
+    await site.must(['rotate', 'server-token', 'home', '--yes', '--wait'], LONG_TIMEOUT)
     rotated = await tokens()
   }, 1_200_000)
   afterAll(() => site.close())
@@ -73,12 +73,12 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
   }, 900_000)
 
   test("detects a manually restored data directory from the host's report", async () => {
-    const [home, copy] = [file('coordinator'), file('copy')]
-    cpSync(home, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
-    await site.must(['snapshot', 'now', 'home'], LONG)
+    const [dataDir, copy] = [file('coordinator'), file('copy')]
+    cpSync(dataDir, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
+    await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
     const report = await restartWith(() => {
-      rmSync(join(home, 'drover.db-wal'), { force: true })
-      cpSync(copy, home, { recursive: true })
+      rmSync(join(dataDir, 'drover.db-wal'), { force: true })
+      cpSync(copy, dataDir, { recursive: true })
     })
     expect(report).toMatchObject({ detectedBy: 'one' })
   }, 900_000)

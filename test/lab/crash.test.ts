@@ -3,22 +3,22 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
-import { run, runOrThrow } from './command.ts'
+import { runCommand, runOrThrow } from './command.ts'
 import { skipOrFail } from './skip-or-fail.ts'
-import { leftoversOf, tearDown } from './teardown.ts'
+import { leftoversOf, tearDownLab } from './teardown.ts'
 
 const main = fileURLToPath(new URL('main.ts', import.meta.url))
 const name = `test-crash-${process.pid}`
-const command = (...words: string[]) =>
-  run([process.execPath, main, ...words, '--lab', name], { timeoutMs: 240_000 })
-const cut = (...words: string[]) =>
-  spawn(process.execPath, [main, 'up', ...words, '--lab', name], { stdio: 'ignore' })
+const command = (...args: string[]) =>
+  runCommand([process.execPath, main, ...args, '--lab', name], { timeoutMs: 240_000 })
+const spawnUp = (...args: string[]) =>
+  spawn(process.execPath, [main, 'up', ...args, '--lab', name], { stdio: 'ignore' })
 
 describe.skipIf(skipOrFail())('npm run lab', () => {
-  afterEach(() => tearDown(name))
+  afterEach(() => tearDownLab(name))
 
   it('up succeeds after an earlier up was killed with SIGKILL, and down leaves nothing behind', async () => {
-    const first = cut('2')
+    const first = spawnUp('2')
     // Kill it while its hosts are booting: they already have processes, but the lab isn't marked as up yet.
     while (leftoversOf(name).processes.length < 8) await delay(10)
     first.kill('SIGKILL')
@@ -35,7 +35,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     await command('up', '1')
     const listed: unknown = JSON.parse((await command('list', '-o', 'json')).stdout)
     expect(listed).toMatchObject([{ name: 'node-1', address: '10.0.0.11', state: 'on' }])
-    const ran = await run([
+    const ran = await runCommand([
       process.execPath,
       main,
       '--lab',
@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
 })
 
 describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
-  afterEach(() => tearDown(name))
+  afterEach(() => tearDownLab(name))
 
   it('are restored when the last lab goes down, even if a lab host changed them', async () => {
     const values = () =>
@@ -78,7 +78,7 @@ describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
     const alone = await isAlone()
     const before = await values()
     await command('up', '1')
-    await run([
+    await runCommand([
       process.execPath,
       main,
       '--lab',
@@ -92,7 +92,7 @@ describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
     expect(await values()).toMatch(/^8192\n11\n$/)
     await command('down')
     // Skip the comparison if another lab on this machine was or is using these sysctls.
-    const held = alone && (await isAlone()) ? await values() : before
-    expect(held).toBe(before)
+    const after = alone && (await isAlone()) ? await values() : before
+    expect(after).toBe(before)
   })
 })

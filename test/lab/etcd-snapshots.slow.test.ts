@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
-  type FiringShown,
-  FiringShownSchema,
-  type SnapshotShown,
-  SnapshotShownSchema,
+  type ScheduledJobResponse,
+  ScheduledJobResponseSchema,
+  type SnapshotResponse,
+  SnapshotResponseSchema,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { list, openSite, type Site } from './drover/site.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -23,24 +23,27 @@ options: { disable: [traefik, servicelb, metrics-server, local-storage, coredns]
 `
 const NAMES = ['one', 'two', 'three'] as const
 const FOLDER = '/var/lib/drover/snapshots'
-const LONG = { timeoutMs: 280_000 }
+const LONG_TIMEOUT = { timeoutMs: 280_000 }
 const TAKEN =
   /^took snapshot (manual-[a-z2-7]{16}) of home: .*, \d+ objects, consistent, on (one|two|three)\n$/
 
 /** Checks the SHA-256 that etcd appends after a snapshot's pages. */
-const isSealed = (copy: Buffer): boolean =>
-  copy.length % 512 === 32 &&
-  createHash('sha256').update(copy.subarray(0, -32)).digest().equals(copy.subarray(-32))
+const hasValidChecksum = (snapshot: Buffer): boolean =>
+  snapshot.length % 512 === 32 &&
+  createHash('sha256').update(snapshot.subarray(0, -32)).digest().equals(snapshot.subarray(-32))
 
 describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => {
   let site: Site
   let kubeconfig = ''
   const host = (name: string): Host => site.lab.host(name)
-  const snapshots = (): Promise<SnapshotShown[]> => list(site, 'snapshots', SnapshotShownSchema)
-  const firings = (): Promise<FiringShown[]> => list(site, 'firings', FiringShownSchema)
+  const snapshots = (): Promise<SnapshotResponse[]> =>
+    listResources(site, 'snapshots', SnapshotResponseSchema)
+  const scheduledJobs = (): Promise<ScheduledJobResponse[]> =>
+    listResources(site, 'firings', ScheduledJobResponseSchema)
   /** Takes a snapshot, and returns its name and the server that holds it. */
   const take = async (): Promise<{ readonly name: string; readonly on: string }> => {
-    const [, name = '', on = ''] = TAKEN.exec(await site.must(['snapshot', 'now', 'home'], LONG)) ?? []
+    const [, name = '', on = ''] =
+      TAKEN.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)) ?? []
     expect(on).not.toBe('')
     return { name, on }
   }
@@ -58,8 +61,8 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
       name: 'etcd-snapshots',
       hosts: { one: 'server', two: 'server', three: 'server' },
     })
-    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'home.yaml')
+    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
   })
   afterAll(() => site.close())
@@ -70,9 +73,12 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     const taken = await take()
     expect(taken.on).not.toBe(leads)
     const bytes = fileOf(taken)
-    expect([isSealed(bytes), bytes.includes('/registry/configmaps/default/dear')]).toEqual([true, true])
-    const shown = (await snapshots()).find(({ name }) => name === taken.name)
-    expect(shown).toMatchObject({
+    expect([hasValidChecksum(bytes), bytes.includes('/registry/configmaps/default/dear')]).toEqual([
+      true,
+      true,
+    ])
+    const listed = (await snapshots()).find(({ name }) => name === taken.name)
+    expect(listed).toMatchObject({
       datastore: 'etcd',
       host: taken.on,
       bytes: bytes.length,
@@ -80,9 +86,9 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
       version: site.k3s.version,
       opens: true,
     })
-    expect(shown?.etcd?.leader.before).toBe(shown?.etcd?.leader.after)
-    expect(shown?.etcd?.members).toHaveLength(3)
-    expect(shown?.objects).toBeGreaterThan(10)
+    expect(listed?.etcd?.leader.before).toBe(listed?.etcd?.leader.after)
+    expect(listed?.etcd?.members).toHaveLength(3)
+    expect(listed?.objects).toBeGreaterThan(10)
     expect(
       await host(taken.on).must(
         `stat -c %a ${FOLDER} ${FOLDER}/${taken.name}/etcd.db; ls ${FOLDER}/${taken.name}`,
@@ -94,7 +100,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     const done = await until(
       'a planned time that all three have done',
       async () => {
-        const all = (await firings()).filter(({ state }) => state === 'done')
+        const all = (await scheduledJobs()).filter(({ state }) => state === 'done')
         return (
           all
             .map(({ planned }) => all.filter((one) => one.planned === planned))
@@ -121,8 +127,8 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     const before = (await snapshots()).filter(({ name }) => name.startsWith('manual-'))
     for (const name of NAMES) await host(name).must(`mount -t tmpfs -o size=20m tmpfs ${FOLDER}`)
     try {
-      const said = await site.drover(['snapshot', 'now', 'home'], LONG)
-      expect([said.code === 0, said.stdout + said.stderr]).toEqual([
+      const result = await site.drover(['snapshot', 'now', 'home'], LONG_TIMEOUT)
+      expect([result.code === 0, result.stdout + result.stderr]).toEqual([
         false,
         expect.stringContaining(`${FOLDER} has `),
       ])
@@ -131,7 +137,8 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     } finally {
       for (const name of NAMES) await host(name).must(`umount ${FOLDER}`)
     }
-    for (const one of before) expect(isSealed(fileOf({ name: one.name, on: one.host ?? '' }))).toBe(true)
+    for (const one of before)
+      expect(hasValidChecksum(fileOf({ name: one.name, on: one.host ?? '' }))).toBe(true)
   })
 
   test('takes the snapshot on another server while one is powered off', async () => {
@@ -141,7 +148,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     )
     const taken = await take()
     expect(taken.on).not.toBe('two')
-    expect(isSealed(fileOf(taken))).toBe(true)
+    expect(hasValidChecksum(fileOf(taken))).toBe(true)
     await host('two').boot()
   })
 })

@@ -1,13 +1,13 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import { HostSchema } from '@drover/protocol'
+import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { ExecResult } from './command.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
 import { journalsOf } from './drover/moments.ts'
-import { difference, pictureOf } from './drover/picture.ts'
-import { list, openSite, showHost, type Site } from './drover/site.ts'
+import { diffFingerprints, captureHostFingerprint } from './drover/picture.ts'
+import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -16,7 +16,7 @@ import { until } from './until.ts'
 const specOf = ({ cluster = 'home', k3s = 'version: VERSION', server = 'one' }): string =>
   `cluster: ${cluster}\nk3s: { ${k3s} }\nservers: { names: [${server}] }\nnetwork: { node: 10.0.0.0/24 }\n`
 const REMEDY = 'drover: the plan has errors; nothing was changed\nFix them, then plan again.\n'
-const WRONG = 'b'.repeat(64)
+const WRONG_SHA256 = 'b'.repeat(64)
 
 // Runs only with the stand-in, because every error here is reported before k3s would start.
 describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad input and faults', () => {
@@ -33,26 +33,28 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
   })
   afterAll(() => site.close())
 
-  const planned = (about: Parameters<typeof specOf>[0]) =>
-    site.drover(['plan', '-f', site.spec('fault', specOf(about))])
-  const applied = (about: Parameters<typeof specOf>[0]) =>
-    site.drover(['apply', '-f', site.spec('fault', specOf(about)), '--yes', '--wait'], { timeoutMs: 200_000 })
-  const picture = (): ReturnType<typeof pictureOf> =>
-    pictureOf(one, { without: ['/var/lib/drover', '/etc/drover'] })
+  const planned = (options: Parameters<typeof specOf>[0]) =>
+    site.drover(['plan', '-f', site.spec('fault', specOf(options))])
+  const applied = (options: Parameters<typeof specOf>[0]) =>
+    site.drover(['apply', '-f', site.spec('fault', specOf(options)), '--yes', '--wait'], {
+      timeoutMs: 200_000,
+    })
+  const captureState = (): ReturnType<typeof captureHostFingerprint> =>
+    captureHostFingerprint(one, { without: ['/var/lib/drover', '/etc/drover'] })
   /** Captures the host's state without transient units, such as those of the inventory. */
-  const quiet = async (): Promise<string[]> =>
-    (await picture()).filter(
+  const stableState = async (): Promise<string[]> =>
+    (await captureState()).filter(
       (line) => !/^unit (?:run-|drover-step-)|^process |^service (?:run-|drover-step-)|^unit k3s/.test(line),
     )
   const idIn = (text: string, prefix: string): string =>
     new RegExp(`${prefix}-[a-z2-7]{16}`).exec(text)?.[0] ?? `no ${prefix} in ${text}`
   /** Runs `work` and returns what changed on host `one`. */
   const changesOf = async (work: () => Promise<unknown>): Promise<string[]> => {
-    const before = await quiet()
+    const before = await stableState()
     await work()
-    return difference(before, await quiet())
+    return diffFingerprints(before, await stableState())
   }
-  const forget = (cluster: string): Promise<string> =>
+  const deleteCluster = (cluster: string): Promise<string> =>
     site.must(['delete', 'cluster', cluster, '--confirm', cluster, '--wait'], { timeoutMs: 200_000 })
 
   describe('errors reported in the plan', () => {
@@ -65,19 +67,19 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       ],
       [
         'a hash that the cache does not hold',
-        { k3s: `version: VERSION, origin: cache, sha256: { amd64: ${WRONG} }` },
+        { k3s: `version: VERSION, origin: cache, sha256: { amd64: ${WRONG_SHA256} }` },
         'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64',
       ],
     ] as const
-    test.each(CASES)('rejects %s and changes nothing', async (_what, about, finding) => {
-      const said: string[] = []
+    test.each(CASES)('rejects %s and changes nothing', async (_what, options, finding) => {
+      const output: string[] = []
       expect(
         await changesOf(async () => {
-          for (const done of [await planned(about), await applied(about)])
-            said.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
+          for (const done of [await planned(options), await applied(options)])
+            output.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
         }),
       ).toEqual([])
-      for (const one of said)
+      for (const one of output)
         expect(one).toMatch(
           new RegExp(`^3 Plan for cluster home[^]*ERROR +${finding.replaceAll('+', '\\+')}[^]*${REMEDY}$`),
         )
@@ -107,22 +109,25 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
           "one has a k3s that Drover didn't install: /usr/local/bin/k3s, /etc/systemd/system/k3s.service",
       },
     ] as const
-    test.each(HOST_CASES)('rejects a host with $what, and accepts it once that is fixed', async ({ spoil, mend, finding }) => {
-      await one.must(spoil)
-      const said: string[] = []
-      expect(
-        await changesOf(async () => {
-          const done = await applied({})
-          said.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
-        }),
-      ).toEqual([])
-      expect(said[0]).toMatch(new RegExp(`^3 Plan for cluster home[^]*ERROR +${finding}[^]*${REMEDY}$`))
-      await one.must(mend)
-      expect(await planned({})).toMatchObject({
-        code: 0,
-        stdout: expect.not.stringContaining('ERROR') as string,
-      })
-    })
+    test.each(HOST_CASES)(
+      'rejects a host with $what, and accepts it once that is fixed',
+      async ({ spoil, mend, finding }) => {
+        await one.must(spoil)
+        const output: string[] = []
+        expect(
+          await changesOf(async () => {
+            const done = await applied({})
+            output.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
+          }),
+        ).toEqual([])
+        expect(output[0]).toMatch(new RegExp(`^3 Plan for cluster home[^]*ERROR +${finding}[^]*${REMEDY}$`))
+        await one.must(mend)
+        expect(await planned({})).toMatchObject({
+          code: 0,
+          stdout: expect.not.stringContaining('ERROR') as string,
+        })
+      },
+    )
   })
 
   describe('errors reported by the host', () => {
@@ -130,48 +135,50 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
      * Runs a command that is expected to fail. Checks that the host is unchanged, both afterwards and after
      * the cluster is deleted.
      */
-    const failing = async (work: () => Promise<ExecResult>): Promise<string> => {
-      const before = await quiet()
+    const runFailing = async (work: () => Promise<ExecResult>): Promise<string> => {
+      const before = await stableState()
       const { code, stdout, stderr } = await work()
-      expect(difference(before, await quiet())).toEqual([])
+      expect(diffFingerprints(before, await stableState())).toEqual([])
       expect(ledgerOf(one)).toEqual([])
       const status = await site.must(['status', 'home'])
-      await forget('home')
-      expect(difference(before, await quiet())).toEqual([])
+      await deleteCluster('home')
+      expect(diffFingerprints(before, await stableState())).toEqual([])
       return `${String(code)} ${stdout}${stderr}\n${status}`
     }
 
     test('detects a corrupted binary in the cache by its checksum', async () => {
-      const file = join(site.place, 'coordinator', 'artifacts', sha256)
+      const file = join(site.adminDir, 'coordinator', 'artifacts', sha256)
       const good = readFileSync(file)
       appendFileSync(file, '\n')
-      const said = await failing(() => applied({ k3s: 'version: VERSION, origin: cache' })).finally(() =>
+      const output = await runFailing(() => applied({ k3s: 'version: VERSION, origin: cache' })).finally(() =>
         writeFileSync(file, good),
       )
-      expect(said).toMatch(
+      expect(output).toMatch(
         /^3 [^]*drover: run run-[a-z2-7]{16} asks you what to do: .*k3s from 10\.0\.0\.2:8443 has the wrong SHA-256\nSee why with drover status home, then continue with drover retry run-/,
       )
-      expect(said).toContain('Correct the hash in the spec, or replace the file at its origin.')
+      expect(output).toContain('Correct the hash in the spec, or replace the file at its origin.')
     })
 
     test("reports that no file in the import directory matches the spec's checksum", async () => {
       await one.writeFile('/var/lib/drover/import/k3s', readFileSync(site.k3s.path))
-      const said = await failing(() =>
-        applied({ k3s: `version: VERSION, origin: file, sha256: { amd64: ${WRONG} }` }),
+      const output = await runFailing(() =>
+        applied({ k3s: `version: VERSION, origin: file, sha256: { amd64: ${WRONG_SHA256} }` }),
       )
-      expect(said).toMatch(
+      expect(output).toMatch(
         /^3 [^]*asks you what to do: .*no file in \/var\/lib\/drover\/import with the SHA-256 b{64}\nSee why with/,
       )
     })
 
     test('pauses the run when the disk fills up between plan and approval', async () => {
-      const shown = await site.drover(['apply', '-f', site.spec('fault', specOf({}))])
+      const pending = await site.drover(['apply', '-f', site.spec('fault', specOf({}))])
       await one.must('mount -t tmpfs -o size=300m tmpfs /var/lib/rancher')
-      const asked = await site.drover(['approve', idIn(shown.stderr, 'fc'), '--wait'], { timeoutMs: 200_000 })
+      const result = await site.drover(['approve', idIn(pending.stderr, 'fc'), '--wait'], {
+        timeoutMs: 200_000,
+      })
       expect(await one.sh('ls /usr/local/bin/k3s')).toMatchObject({ stdout: '' })
       await one.must('umount -l /var/lib/rancher')
-      await forget('home')
-      expect(asked).toMatchObject({
+      await deleteCluster('home')
+      expect(result).toMatchObject({
         code: 3,
         stderr: expect.stringMatching(
           /asks you what to do: .*(?:MB free and needs 1024 MB|300 MB free for k3s and needs 2048 MB.*)\nSee why/,
@@ -190,17 +197,17 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     test('a VETO file blocks every step, and status explains why', async () => {
       await one.writeFile('/var/lib/drover/import/images-of-any-name', 'an image')
       await one.must('touch /etc/drover/VETO')
-      const asked = await site.drover(['apply', '-f', site.spec('other', specOf({ cluster: 'other' }))])
-      other = idIn(asked.stderr, 'fc')
-      let said = ''
+      const result = await site.drover(['apply', '-f', site.spec('other', specOf({ cluster: 'other' }))])
+      other = idIn(result.stderr, 'fc')
+      let output = ''
       expect(
         await changesOf(async () => {
           const done = await applied(fromFile())
-          said = `${String(done.code)} ${done.stdout}${done.stderr}`
+          output = `${String(done.code)} ${done.stdout}${done.stderr}`
         }),
       ).toEqual([])
-      run = idIn(said, 'run')
-      expect(said).toMatch(/^3 [^]*asks you what to do: .*\/etc\/drover\/VETO exists\nSee why with/)
+      run = idIn(output, 'run')
+      expect(output).toMatch(/^3 [^]*asks you what to do: .*\/etc\/drover\/VETO exists\nSee why with/)
       expect(await site.must(['status', 'home'])).toContain(
         'Delete that file on the host, then run `drover retry`.',
       )
@@ -247,7 +254,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(install?.records.find(({ type }) => type === 'DONE')).toMatchObject({ result: { from: 'file' } })
       expect(await one.readFile('/var/lib/rancher/k3s/agent/images/extra.tar')).toBe('an image')
       expect(ledgerOf(one).filter(({ event }) => event === 'start')).toHaveLength(1)
-      await forget('home')
+      await deleteCluster('home')
     })
   })
 
@@ -258,7 +265,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(await site.must(['describe', 'host', 'twin'])).toContain(
         'twin has the same machine-id as two, so it was cloned from a template; give it its own with systemd-machine-id-setup',
       )
-      expect((await showHost(site, 'twin')).id).not.toBe((await showHost(site, 'two')).id)
+      expect((await describeHost(site, 'twin')).id).not.toBe((await describeHost(site, 'two')).id)
     })
 
     test('refuses to replace a host that is online or unknown', async () => {
@@ -273,10 +280,10 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     })
 
     test('a reinstalled host takes over its old name and labels, and the old installation is refused', async () => {
-      const before = await showHost(site, 'two')
+      const before = await describeHost(site, 'two')
       const mac = (await two.must('cat /sys/class/net/eth0/address')).trim()
       await two.shutdown()
-      await until('two to be away', async () => ((await showHost(site, 'two')).online ? null : true), {
+      await until('two to be away', async () => ((await describeHost(site, 'two')).online ? null : true), {
         limitMs: 90_000,
       })
       const fresh = await site.lab.addHost({
@@ -291,7 +298,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       await fresh.must(`curl -fsSk ${site.url}/install.sh -o /root/i.sh; sh /root/i.sh --uninstall`)
       await site.must(['remove', 'host', 'fresh', '--confirm', 'fresh'])
       await site.join(fresh, '--replace', 'two')
-      const after = await showHost(site, 'two')
+      const after = await describeHost(site, 'two')
       expect(after).toMatchObject({
         labels: { role: 'worker' },
         state: 'active',
@@ -306,11 +313,9 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
           ? true
           : null,
       )
-      expect((await list(site, 'hosts', HostSchema)).map(({ name }) => name).toSorted()).toEqual([
-        'one',
-        'twin',
-        'two',
-      ])
+      expect(
+        (await listResources(site, 'hosts', HostResponseSchema)).map(({ name }) => name).toSorted(),
+      ).toEqual(['one', 'twin', 'two'])
     })
   })
 })

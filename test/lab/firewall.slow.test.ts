@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { ClusterSchema, ForecastSchema, RunSchema } from '@drover/protocol'
+import { ClusterResponseSchema, PlanSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { kubectl, openPod, type Pod, POD_PORT } from './drover/pods.ts'
-import { dialTcp, type Place, reached, sendUdp, watchUdp } from './drover/reach.ts'
-import { list, openSite, showHost, type Site } from './drover/site.ts'
+import { kubectl, startTestPod, type TestPod, POD_PORT } from './drover/pods.ts'
+import { dialTcp, type CommandRunner, reachablePortsFrom, sendUdp, watchUdp } from './drover/reach.ts'
+import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -26,26 +26,26 @@ const CLUSTER = 'two-vps'
 const PORTS = [22, 80, 443, 2379, 5001, 6443, 9345, 10_250, 30_080]
 const VXLAN = 8472
 /** A host port that forwards to the workload but isn't exposed in the spec. */
-const CLOSED = 8081
+const UNEXPOSED_PORT = 8081
 
 describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   let site: Site
   let [one, two, three] = [] as unknown as [Host, Host, Host]
 
   /** Returns the ports of a host that each source can connect to. */
-  const table = async (
+  const reachablePorts = async (
     of: Host,
-    from: Readonly<Record<string, Place>>,
+    from: Readonly<Record<string, CommandRunner>>,
   ): Promise<Record<string, readonly number[]>> =>
     Object.fromEntries(
       await Promise.all(
         Object.entries(from).map(
-          async ([name, place]) => [name, await reached(place, of.address, PORTS)] as const,
+          async ([name, place]) => [name, await reachablePortsFrom(place, of.address, PORTS)] as const,
         ),
       ),
     )
 
-  const vxlanFrom = async (of: Host, from: readonly Place[]): Promise<readonly string[]> => {
+  const vxlanFrom = async (of: Host, from: readonly CommandRunner[]): Promise<readonly string[]> => {
     const watch = await watchUdp(of, VXLAN)
     await Promise.all(from.map((place) => sendUdp(place, of.address, VXLAN)))
     const sources = (await watch.sources()).toSorted()
@@ -60,12 +60,12 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   afterAll(() => site.close())
 
   test('without a firewall, an outside machine reaches every port', async () => {
-    expect(await table(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })
+    expect(await reachablePorts(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })
     expect(await vxlanFrom(one, [site.lab.stranger])).toEqual([site.lab.stranger.address])
   })
 
   test('the plan names the probers for the new rules and commits the firewall before k3s starts', async () => {
-    const planned = ForecastSchema.parse(
+    const planned = PlanSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('two', SPEC), '-o', 'json'])),
     )
     const kinds = planned.phases.flatMap(({ lines }) => lines.map(({ kind, host }) => `${kind} ${host}`))
@@ -106,13 +106,13 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   })
 
   test('the cluster comes up with the firewall on', async () => {
-    const shown = await site.must(['apply', '-f', site.spec('two', SPEC), '--yes', '--wait'], {
+    const output = await site.must(['apply', '-f', site.spec('two', SPEC), '--yes', '--wait'], {
       timeoutMs: 280_000,
     })
-    expect(shown).toMatch(/run run-\S+ done\n$/)
-    const [run] = await list(site, 'runs', RunSchema)
+    expect(output).toMatch(/run run-\S+ done\n$/)
+    const [run] = await listResources(site, 'runs', RunResponseSchema)
     expect(run?.orders.filter(({ kind, attempt }) => kind.startsWith('firewall') && attempt > 1)).toEqual([])
-    const [, worker] = await Promise.all([showHost(site, 'one'), showHost(site, 'two')])
+    const [, worker] = await Promise.all([describeHost(site, 'one'), describeHost(site, 'two')])
     expect(worker.firewall).toMatchObject({ state: 'on', inCharge: null })
     expect(await site.must(['describe', 'host', 'one'])).toMatch(/Firewall[^]*on, rules [0-9a-f]{12}/)
     expect(await site.must(['status', CLUSTER])).toMatch(/FIREWALL/)
@@ -120,12 +120,12 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
 
   test('every source reaches exactly the documented ports', async () => {
     const { admin, stranger } = site.lab
-    expect(await table(one, { stranger, admin, worker: two })).toEqual({
+    expect(await reachablePorts(one, { stranger, admin, worker: two })).toEqual({
       stranger: [],
       admin: [22],
       worker: [6443, 10_250],
     })
-    expect(await table(two, { stranger, admin, server: one })).toEqual({
+    expect(await reachablePorts(two, { stranger, admin, server: one })).toEqual({
       stranger: [80, 443],
       admin: [22, 80, 443],
       server: [80, 443, 10_250],
@@ -137,31 +137,37 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   test('a workload is reachable only on exposed ports 80 and 443, and pods get no admin access, even on their own host', async () => {
     const { admin, stranger, router } = site.lab
     const { isReal } = site.k3s
-    const web = await openPod({ on: two, server: one, isReal, index: 1, hostPorts: [80, 443, CLOSED] })
-    const other = await openPod({ on: one, server: one, isReal, index: 0, hostPorts: [] })
+    const web = await startTestPod({
+      on: two,
+      server: one,
+      isReal,
+      index: 1,
+      hostPorts: [80, 443, UNEXPOSED_PORT],
+    })
+    const other = await startTestPod({ on: one, server: one, isReal, index: 0, hostPorts: [] })
     await router.exec(['ip', 'route', 'replace', `${web.ip}/32`, 'via', two.address])
-    const http = (from: Place): Promise<readonly string[]> =>
-      Promise.all([80, 443, CLOSED].map((port) => dialTcp(from, two.address, port)))
+    const http = (from: CommandRunner): Promise<readonly string[]> =>
+      Promise.all([80, 443, UNEXPOSED_PORT].map((port) => dialTcp(from, two.address, port)))
     await until('the way to the workload', async () => ((await http(stranger))[0] === 'open' ? true : null))
     for (const from of [stranger, admin, one, other])
       expect(await http(from)).toEqual(['open', 'open', 'filtered'])
     expect(await dialTcp(stranger, web.ip, POD_PORT)).toBe('filtered')
-    expect(await table(one, { 'a pod of the worker': web, 'a pod of the server': other })).toEqual({
+    expect(await reachablePorts(one, { 'a pod of the worker': web, 'a pod of the server': other })).toEqual({
       'a pod of the worker': [6443, 10_250],
       'a pod of the server': PORTS.filter((port) => port !== 22),
     })
-    expect(await table(two, { 'a pod of the worker': web, 'a pod of the server': other })).toEqual({
+    expect(await reachablePorts(two, { 'a pod of the worker': web, 'a pod of the server': other })).toEqual({
       'a pod of the worker': PORTS.filter((port) => port !== 22),
       'a pod of the server': [80, 443, 10_250],
     })
-    if (isReal) await talksAsPodsDo(web, other)
+    if (isReal) await expectPodNetworking(web, other)
   })
 
   /**
    * Checks pod-to-pod traffic over VXLAN, pod access to the API's Service address, and that a NodePort not
    * exposed in the spec is closed from outside.
    */
-  const talksAsPodsDo = async (web: Pod, other: Pod): Promise<void> => {
+  const expectPodNetworking = async (web: TestPod, other: TestPod): Promise<void> => {
     expect(await dialTcp(web, other.ip, POD_PORT)).toBe('open')
     expect(await dialTcp(other, web.ip, POD_PORT)).toBe('open')
     for (const pod of [web, other]) expect(await dialTcp(pod, '10.43.0.1', 443)).toBe('open')
@@ -186,24 +192,24 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
 
   test('an enrolled host is blocked like any outsider until it joins the cluster', async () => {
     await site.join(three, '--label', 'role=worker')
-    expect(await table(one, { three })).toEqual({ three: [] })
+    expect(await reachablePorts(one, { three })).toEqual({ three: [] })
     await site.inventory('three')
     await site.must(['apply', '-f', site.spec('two', SPEC), '--yes', '--wait'], { timeoutMs: 280_000 })
-    expect(await table(one, { three })).toEqual({ three: [6443, 10_250] })
-    expect(await reached(two, three.address, PORTS)).toEqual([80, 443, 10_250])
+    expect(await reachablePorts(one, { three })).toEqual({ three: [6443, 10_250] })
+    expect(await reachablePortsFrom(two, three.address, PORTS)).toEqual([80, 443, 10_250])
   })
 
   test('the rules are restored automatically after a flush', async () => {
     await one.must('nft flush ruleset')
     await until('the rules', async () =>
-      (await reached(site.lab.stranger, one.address, [22])).length === 0 ? true : null,
+      (await reachablePortsFrom(site.lab.stranger, one.address, [22])).length === 0 ? true : null,
     )
-    expect(await reached(site.lab.admin, one.address, [22])).toEqual([22])
+    expect(await reachablePortsFrom(site.lab.admin, one.address, [22])).toEqual([22])
   })
 
   test('deleting the cluster removes the firewall completely', async () => {
     await site.must(['delete', 'cluster', CLUSTER, '--confirm', CLUSTER, '--wait'], { timeoutMs: 280_000 })
-    expect(await list(site, 'clusters', ClusterSchema)).toEqual([])
+    expect(await listResources(site, 'clusters', ClusterResponseSchema)).toEqual([])
     for (const host of [one, two]) {
       expect(
         await host.must('nft list ruleset; systemctl list-units --all --no-legend "drover-firewall*"'),
@@ -216,6 +222,6 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
         ).stdout,
       ).toBe('')
     }
-    expect(await table(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })
+    expect(await reachablePorts(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })
   })
 })

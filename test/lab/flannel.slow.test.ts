@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { openPod, type Pod, POD_PORT } from './drover/pods.ts'
+import { startTestPod, type TestPod, POD_PORT } from './drover/pods.ts'
 import { openSite, type Site } from './drover/site.ts'
-import { inUrl } from './network.ts'
+import { toUrlHost } from './network.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -41,7 +41,7 @@ describe.skipIf(skipOrFail()).each([
       NAMES.map((name) => site.lab.host(name).must("systemctl show -p InvocationID 'k3s*.service'")),
     )
   /** Returns a host's flannel interfaces, and its direct routes over eth0 to another host's pods. */
-  const left = async (name: string): Promise<object> => {
+  const flannelState = async (name: string): Promise<object> => {
     const host = site.lab.host(name)
     const routes = `{ ip -4 route; ip -6 route; } | sed -n 's/^${pods}.* dev \\(eth0\\) .*/\\1/p'`
     return {
@@ -49,11 +49,11 @@ describe.skipIf(skipOrFail()).each([
       routes: await host.must(routes),
     }
   }
-  const answers = async (pod: Pod): Promise<true> =>
+  const waitForPod = async (pod: TestPod): Promise<true> =>
     until('the pod to answer the other host', async () => {
-      const url = `http://${inUrl(pod.ip)}:${String(POD_PORT)}/`
-      const asked = await site.lab.host('one').sh(`curl -gs -o /dev/null -m 2 ${url}`)
-      return asked.code === 0 ? true : null
+      const url = `http://${toUrlHost(pod.ip)}:${String(POD_PORT)}/`
+      const result = await site.lab.host('one').sh(`curl -gs -o /dev/null -m 2 ${url}`)
+      return result.code === 0 ? true : null
     })
 
   test('warns in the plan, restarts server and agent, and cleans up the old backend when switching in either direction', async () => {
@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail()).each([
     )
     const { isReal } = site.k3s
     const [one, two] = [site.lab.host('one'), site.lab.host('two')]
-    const pod = isReal ? await openPod({ on: two, server: one, isReal, index: 1, hostPorts: [] }) : null
+    const pod = isReal ? await startTestPod({ on: two, server: one, isReal, index: 1, hostPorts: [] }) : null
     await apply('host-gw')
     const after = await starts()
     expect(after.map((start, at) => start === before[at])).toEqual([false, false])
@@ -73,13 +73,13 @@ describe.skipIf(skipOrFail()).each([
       (await site.drover(['apply', '-f', site.spec('again', specWith('host-gw', network))])).stdout,
     ).toContain('Nothing to do')
     if (pod === null) return
-    for (const name of NAMES) expect(await left(name)).toEqual({ links: '', routes: 'eth0\n' })
-    expect(await answers(pod)).toBe(true)
+    for (const name of NAMES) expect(await flannelState(name)).toEqual({ links: '', routes: 'eth0\n' })
+    expect(await waitForPod(pod)).toBe(true)
     await apply('vxlan')
-    for (const name of NAMES) expect(await left(name)).toEqual({ links: `${link}\n`, routes: '' })
-    expect(await answers(pod)).toBe(true)
+    for (const name of NAMES) expect(await flannelState(name)).toEqual({ links: `${link}\n`, routes: '' })
+    expect(await waitForPod(pod)).toBe(true)
     await apply('host-gw')
     await site.must(['delete', 'cluster', 'net', '--confirm', 'net', '--wait'], { timeoutMs: 280_000 })
-    for (const name of NAMES) expect(await left(name)).toEqual({ links: '', routes: '' })
+    for (const name of NAMES) expect(await flannelState(name)).toEqual({ links: '', routes: '' })
   })
 })

@@ -1,15 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { applySpec, planSpec } from './drover/example.ts'
-import { openPod } from './drover/pods.ts'
-import { dialTcp, reached } from './drover/reach.ts'
+import { startTestPod } from './drover/pods.ts'
+import { dialTcp, reachablePortsFrom } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-/**
- * Commands to operate each firewall front end. The setup opens SSH and one custom port, and bans one address.
- */
+/** Commands to operate each firewall front end. The setup opens SSH and one custom port, and bans one address. */
 const FRONT_ENDS = {
   ufw: {
     installed: ['ufw'],
@@ -58,10 +56,10 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
         'the nodes to reach each other',
         async () => (await site.drover(['check', 'network', 'beside'])).code === 0 || null,
       )
-    const planned = (wanted: object, words: string): Promise<true> =>
+    const waitForPlanText = (wanted: object, expected: string): Promise<true> =>
       until(
-        `a plan that says "${words}"`,
-        async () => (await planSpec(site, wanted)).text.includes(words) || null,
+        `a plan that says "${expected}"`,
+        async () => (await planSpec(site, wanted)).text.includes(expected) || null,
         { limitMs: 120_000, everyMs: 5_000 },
       )
 
@@ -89,21 +87,23 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
     test("with a firewall in the spec, only its ports are open and the admin's own ban still applies", async () => {
       expect(await applySpec(site, spec(['worker']))).toContain(`${name} stays on`)
       await server.must(isOn)
-      expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
-      expect(await reached(site.lab.admin, server.address, PORTS)).toEqual([22, 80])
-      expect(await reached(worker, server.address, PORTS)).toEqual([80, 6443, 10_250])
-      expect(await reached(site.lab.router, server.address, PORTS)).toEqual([])
+      expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
+      expect(await reachablePortsFrom(site.lab.admin, server.address, PORTS)).toEqual([22, 80])
+      expect(await reachablePortsFrom(worker, server.address, PORTS)).toEqual([80, 6443, 10_250])
+      expect(await reachablePortsFrom(site.lab.router, server.address, PORTS)).toEqual([])
       await nodesReachEachOther()
     })
 
     test('a host that joins later is allowed through', async () => {
       await applySpec(site, spec(['worker', 'later']))
-      expect(await reached(site.lab.host('later'), server.address, PORTS)).toEqual([80, 6443, 10_250])
+      expect(await reachablePortsFrom(site.lab.host('later'), server.address, PORTS)).toEqual([
+        80, 6443, 10_250,
+      ])
       await nodesReachEachOther()
     })
 
     test.runIf(IS_REAL)("host ports and Services recover after the host's firewall is reloaded", async () => {
-      await openPod({ on: worker, server, isReal: true, index: 1, hostPorts: [80] })
+      await startTestPod({ on: worker, server, isReal: true, index: 1, hostPorts: [80] })
       await server.must('k3s kubectl expose pod web-worker --name web --port 8080 --cluster-ip 10.43.0.99')
       const answer = (): Promise<true> =>
         until('the host port and the Service', async () => {
@@ -115,12 +115,12 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
         })
       await answer()
       await Promise.all([server, worker].map((host) => host.must(reload)))
-      const began = performance.now()
+      const startedAt = performance.now()
       await answer()
       process.stdout.write(
-        `${name}: answers ${((performance.now() - began) / 1000).toFixed(1)} s after the reload\n`,
+        `${name}: answers ${((performance.now() - startedAt) / 1000).toFixed(1)} s after the reload\n`,
       )
-      expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
+      expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
       await nodesReachEachOther()
     })
 
@@ -128,14 +128,14 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await server.powerCut()
       await server.boot()
       await until('the API', async () => (await dialTcp(worker, server.address, 6443)) === 'open' || null)
-      expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
+      expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
       await server.must(isOn)
     })
 
     test("`existing: replace` turns the host's firewall off, and removing it turns it back on", async () => {
       await applySpec(site, spec(['worker', 'later'], { existing: 'replace' }))
       expect((await server.sh(isOn)).code).not.toBe(0)
-      expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
+      expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
       await applySpec(site, spec(['worker', 'later']))
       await server.must(isOn)
       await nodesReachEachOther()
@@ -149,7 +149,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
         'the new port',
         async () => (await dialTcp(site.lab.stranger, worker.address, 81)) === 'refused' || null,
       )
-      expect(await reached(server, worker.address, [10_250])).toEqual([10_250])
+      expect(await reachablePortsFrom(server, worker.address, [10_250])).toEqual([10_250])
     })
 
     test('the plan is rejected when a second firewall is active, and names both', async () => {
@@ -157,7 +157,10 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
         "nft 'table inet own { chain in { type filter hook input priority 5; policy drop; accept; }; }'",
       )
       await worker.must('systemctl restart drover-agent')
-      await planned(spec(['worker', 'later']), 'and nftables: table inet own, chain in has policy drop')
+      await waitForPlanText(
+        spec(['worker', 'later']),
+        'and nftables: table inet own, chain in has policy drop',
+      )
       expect((await planSpec(site, spec(['worker', 'later']))).code).toBe(3)
       await worker.must('nft delete table inet own; systemctl restart drover-agent')
     })
@@ -167,7 +170,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
         timeoutMs: 600_000,
       })
       expect(await files(server)).toBe(before)
-      expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([22, 9999])
+      expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([22, 9999])
     })
   },
 )

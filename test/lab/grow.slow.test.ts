@@ -1,23 +1,23 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ForecastSchema } from '@drover/protocol'
+import { PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { ledgerOf } from './drover/ledger-of.ts'
-import { journalsOf, killAgent, moment } from './drover/moments.ts'
+import { journalsOf, killAgent, waitForJournalRecord } from './drover/moments.ts'
 import { openSite, type Site } from './drover/site.ts'
-import { threeByName } from './drover/three-under-fire.ts'
+import { haSpecWithServers } from './drover/three-under-fire.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', import.meta.url))
-const LONG = { timeoutMs: 290_000 }
+const LONG_TIMEOUT = { timeoutMs: 290_000 }
 const SERVER = '/var/lib/rancher/k3s/server'
 const CONFIG_MAPS = 12
 
 /** Script that occupies etcd's peer port as soon as k3s has been stopped for the migration. */
-const HOLDER = `const fs = require('node:fs')
+const PORT_BLOCKER_SCRIPT = `const fs = require('node:fs')
 const look = setInterval(() => {
   if (!fs.existsSync('${SERVER}/before-etcd-1.copying') && !fs.existsSync('${SERVER}/before-etcd-1')) return
   clearInterval(look)
@@ -30,7 +30,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
   let one: Host
   let kubeconfig = ''
   const three = readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION')
-  const alone = threeByName(['one'])
+  const alone = haSpecWithServers(['one'])
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
   const configMaps = async (): Promise<number> =>
     (await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name'))
@@ -47,8 +47,8 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
   afterAll(() => site.close())
 
   test('starts with one SQLite server and one worker', async () => {
-    await site.must(['apply', '-f', site.spec('alone', alone), '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'grown.yaml')
+    await site.must(['apply', '-f', site.spec('alone', alone), '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'grown.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
     for (let index = 0; index < CONFIG_MAPS; index += 1)
       await kubectl('create', 'configmap', `dear-${String(index)}`, '--from-literal=a=b', '-n', 'default')
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
   })
 
   test('the plan takes a snapshot, migrates to etcd and joins the new servers one at a time', async () => {
-    const planned = ForecastSchema.parse(
+    const planned = PlanSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('three', three), '-o', 'json'])),
     )
     const lines = planned.phases
@@ -75,16 +75,16 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
       expect.stringMatching(/^k3s\.start (?:two|three) 3 1$/),
       'etcd.promote one 3 1',
     ])
-    expect(planned.findings.map(({ said }) => said.code)).toContain('finding.to-etcd')
+    expect(planned.findings.map(({ said: message }) => message.code)).toContain('finding.to-etcd')
   })
 
   test('a failed migration rolls back to SQLite with all data intact', async () => {
-    await one.writeFile('/root/holder.cjs', HOLDER)
+    await one.writeFile('/root/holder.cjs', PORT_BLOCKER_SCRIPT)
     await one.must('systemd-run --quiet --unit=holder /opt/drover/current/node /root/holder.cjs')
     const since = Date.now()
     const applied = await site.drover(
-      ['apply', '-f', join(site.place, 'three.yaml'), '--yes', '--wait'],
-      LONG,
+      ['apply', '-f', join(site.adminDir, 'three.yaml'), '--yes', '--wait'],
+      LONG_TIMEOUT,
     )
     await one.must('systemctl stop holder')
     expect(applied.code).not.toBe(0)
@@ -106,8 +106,11 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
 
   test('the migration resumes after its step process is killed, and ends with three servers', async () => {
     const since = Date.now()
-    const applied = site.drover(['apply', '-f', join(site.place, 'three.yaml'), '--yes', '--wait'], LONG)
-    await moment({ host: one, kind: 'k3s.to-etcd', type: 'APPLYING', since })
+    const applied = site.drover(
+      ['apply', '-f', join(site.adminDir, 'three.yaml'), '--yes', '--wait'],
+      LONG_TIMEOUT,
+    )
+    await waitForJournalRecord({ host: one, kind: 'k3s.to-etcd', type: 'APPLYING', since })
     await until(
       'etcd to begin',
       async () => ((await one.sh(`test -e ${SERVER}/db/etcd`)).code === 0 ? true : null),
@@ -141,10 +144,10 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
         .flatMap((name) => ledgerOf(site.lab.host(name)))
         .filter(({ event }) => event === 'wiped'),
     ).toHaveLength(0)
-    expect((await site.drover(['apply', '-f', join(site.place, 'three.yaml')])).stdout).toContain(
+    expect((await site.drover(['apply', '-f', join(site.adminDir, 'three.yaml')])).stdout).toContain(
       'Nothing to do',
     )
-    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG)
+    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
     for (const name of ['one', 'two', 'three', 'four'])
       expect(await site.lab.host(name).sh('test -e /usr/local/bin/k3s')).toMatchObject({ code: 1 })
   })

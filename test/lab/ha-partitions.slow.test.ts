@@ -1,11 +1,11 @@
-import { EtcdShownSchema, RunSchema } from '@drover/protocol'
+import { EtcdResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { outputOf } from './command.ts'
-import { cutBetween, type Way } from './drover/cut-between.ts'
+import { stdoutOrThrow } from './command.ts'
+import { partitionHost, type PartitionDirection } from './drover/cut-between.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
-import { membersOn, votersOn } from './drover/members-on.ts'
-import { moment } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { etcdMembersOn, etcdVotersOn } from './drover/members-on.ts'
+import { waitForJournalRecord } from './drover/moments.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -15,20 +15,24 @@ const specOf = (servers: string): string =>
 
 const LEDGER = '/var/lib/k3s-double/ledger.jsonl'
 /** Duration of the partition, long enough for the loss of every connection to be noticed. */
-const CUT_MS = 20_000
+const PARTITION_MS = 20_000
 const LIMIT = { limitMs: 240_000, everyMs: 50 } as const
 
 /**
  * Stages of a join, in order: k3s is told to start, the member is a learner, and the member votes but the
  * join hasn't finished.
  */
-const PLACES = ['a quarter', 'half', 'three quarters'] as const
-type Place = (typeof PLACES)[number]
-type From = 'the cluster' | 'the coordinator'
+const JOIN_STAGES = ['a quarter', 'half', 'three quarters'] as const
+type JoinStage = (typeof JOIN_STAGES)[number]
+type PartitionedFrom = 'the cluster' | 'the coordinator'
 
-const CASES: readonly [Place, From, Way][] = PLACES.flatMap((place) =>
+const CASES: readonly [JoinStage, PartitionedFrom, PartitionDirection][] = JOIN_STAGES.flatMap((stage) =>
   (['the cluster', 'the coordinator'] as const).flatMap((from) =>
-    (['in', 'out', 'both'] as const).map((way): [Place, From, Way] => [place, from, way]),
+    (['in', 'out', 'both'] as const).map((direction): [JoinStage, PartitionedFrom, PartitionDirection] => [
+      stage,
+      from,
+      direction,
+    ]),
   ),
 )
 
@@ -36,7 +40,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
   let site: Site
   const host = (name: string): Host => site.lab.host(name)
   const apply = async (servers: string): Promise<string> =>
-    outputOf(
+    stdoutOrThrow(
       ['drover apply'],
       await site.drover(['apply', '-f', site.spec('parted', specOf(servers)), '--yes', '--wait'], {
         timeoutMs: 400_000,
@@ -45,17 +49,23 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
 
   /** Returns the joining server's entry in the first server's etcd member list. */
   const joiner = async () =>
-    (await membersOn(host('one')).catch(() => [])).find(({ node }) => node === 'three')
+    (await etcdMembersOn(host('one')).catch(() => [])).find(({ node }) => node === 'three')
 
-  const reach = async (place: Place, since: number): Promise<void> => {
-    if (place === 'a quarter')
-      await moment({ host: host('three'), kind: 'k3s.start', type: 'APPLYING', since, ...LIMIT })
+  const waitForStage = async (stage: JoinStage, since: number): Promise<void> => {
+    if (stage === 'a quarter')
+      await waitForJournalRecord({
+        host: host('three'),
+        kind: 'k3s.start',
+        type: 'APPLYING',
+        since,
+        ...LIMIT,
+      })
     else
       await until(
-        place,
+        stage,
         async () => {
           const member = await joiner()
-          return member !== undefined && (place === 'half' || !member.isLearner) ? true : null
+          return member !== undefined && (stage === 'half' || !member.isLearner) ? true : null
         },
         LIMIT,
       )
@@ -71,28 +81,28 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
 
   test.each(CASES)(
     'the join completes when partitioned at %s of the way from %s (direction: %s)',
-    async (place, from, way) => {
+    async (stage, from, direction) => {
       const since = Date.now()
       const applied = apply('one, two, three')
       applied.catch(() => undefined) // awaited below, after the partition
-      await reach(place, since)
+      await waitForStage(stage, since)
       const others =
         from === 'the coordinator' ? [site.lab.admin.address] : [host('one').address, host('two').address]
-      const heal = await cutBetween(site, { one: host('three').address, others, way })
-      const seen = await crowd(host('one'), CUT_MS)
+      const heal = await partitionHost(site, { one: host('three').address, others, way: direction })
+      const seen = await sampleMemberCounts(host('one'), PARTITION_MS)
       await heal()
       await applied
-      expect((await list(site, 'runs', RunSchema))[0]?.state).toBe('done')
+      expect((await listResources(site, 'runs', RunResponseSchema))[0]?.state).toBe('done')
       for (const name of ['one', 'two', 'three'])
-        expect(await votersOn(host(name))).toEqual(['one', 'three', 'two'])
+        expect(await etcdVotersOn(host(name))).toEqual(['one', 'three', 'two'])
       // There is never more than one learner, and never two members joining at once.
       expect(Math.max(...seen.map(({ learners }) => learners))).toBeLessThanOrEqual(1)
       expect(Math.max(...seen.map(({ members }) => members))).toBeLessThanOrEqual(3)
       const etcd = await until('three healthy voters', async () => {
-        const shown = EtcdShownSchema.parse(
+        const status = EtcdResponseSchema.parse(
           JSON.parse(await site.must(['get', 'members', 'parted', '-o', 'json'])),
         )
-        return shown.healthy === 3 ? shown : null
+        return status.healthy === 3 ? status : null
       })
       expect(etcd).toMatchObject({ voters: 3, tolerates: 1 })
       // Only the stand-in keeps a ledger.
@@ -105,7 +115,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
 })
 
 /** Samples a server's etcd member and learner counts every 500 ms for `forMs`. */
-const crowd = async (
+const sampleMemberCounts = async (
   server: Host,
   forMs: number,
 ): Promise<readonly { readonly members: number; readonly learners: number }[]> => {
@@ -114,7 +124,7 @@ const crowd = async (
   await until(
     'the end of the cut',
     async () => {
-      const members = await membersOn(server).catch(() => [])
+      const members = await etcdMembersOn(server).catch(() => [])
       if (members.length > 0)
         seen.push({ members: members.length, learners: members.filter(({ isLearner }) => isLearner).length })
       return Date.now() >= end ? true : null

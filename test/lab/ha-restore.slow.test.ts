@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ClusterSchema } from '@drover/protocol'
-import { tokenPrint } from '@drover/protocol/node'
+import { ClusterResponseSchema } from '@drover/protocol'
+import { serverTokenFingerprint } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { saveSnapshot } from '../contracts/k3s/save-snapshot.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
-import { votersOn } from './drover/members-on.ts'
+import { etcdVotersOn } from './drover/members-on.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -15,26 +15,28 @@ import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', import.meta.url))
 const SERVERS = ['one', 'three', 'two'] as const
-const LONG = { timeoutMs: 290_000 }
+const LONG_TIMEOUT = { timeoutMs: 290_000 }
 const FOLDER = '/var/lib/drover/snapshots/dear'
 
 describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot', () => {
   let site: Site
   let kubeconfig = ''
-  let seed = ''
+  let firstServer = ''
   const host = (name: string): Host => site.lab.host(name)
-  const others = (): readonly string[] => SERVERS.filter((name) => name !== seed)
+  const others = (): readonly string[] => SERVERS.filter((name) => name !== firstServer)
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
   const status = (): Promise<string> => site.must(['status', 'ha-three'])
   const cluster = async () =>
-    ClusterSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'ha-three', '-o', 'json'])))
+    ClusterResponseSchema.parse(
+      JSON.parse(await site.must(['describe', 'cluster', 'ha-three', '-o', 'json'])),
+    )
 
   /** Takes an etcd snapshot on the first server and stores it in Drover's layout. */
   const takeSnapshot = async (): Promise<void> => {
-    const at = host(seed)
+    const at = host(firstServer)
     mkdirSync(join(at.root, FOLDER), { recursive: true, mode: 0o700 })
     const bytes = await saveSnapshot(at, `${FOLDER}/etcd.db`)
-    const token = tokenPrint(
+    const token = serverTokenFingerprint(
       (await at.readFile('/etc/rancher/k3s/drover-server-token')).trim().replace(/^.*:/, ''),
     )
     const meta = {
@@ -61,15 +63,15 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
         .replace('v1.36.2+k3s1', 'VERSION')
         .replace(/^agents:\n.*\n/m, ''),
     )
-    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'ha-three.yaml')
+    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'ha-three.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
     const claim = JSON.parse(await host('one').readFile('/var/lib/drover/claim.json')) as { seed: string }
-    const shown = JSON.parse(await site.must(['get', 'hosts', '-o', 'json'])) as {
+    const hosts = JSON.parse(await site.must(['get', 'hosts', '-o', 'json'])) as {
       id: string
       name: string
     }[]
-    seed = shown.find(({ id }) => id === claim.seed)?.name ?? ''
+    firstServer = hosts.find(({ id }) => id === claim.seed)?.name ?? ''
   })
   afterAll(() => site.close())
 
@@ -78,7 +80,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     await takeSnapshot()
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
     await kubectl('create', 'configmap', 'later', '--from-literal=a=b', '-n', 'default')
-    const [there = '', late = ''] = others()
+    const [onlinePeer = '', late = ''] = others()
     await host(late).powerCut()
     await until('the third to be missed', async () => ((await status()).includes(' silent ') ? true : null), {
       limitMs: 90_000,
@@ -86,21 +88,22 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     await until('the snapshot to be told', async () =>
       (await site.must(['get', 'snapshots', 'ha-three'])).includes('dear') ? true : null,
     )
-    const began = performance.now()
-    const said = await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three'], LONG)
-    expect(said).toMatch(
+    const startedAt = performance.now()
+    const output = await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three'], LONG_TIMEOUT)
+    expect(output).toMatch(
       new RegExp(
-        `^ *\\d+ +${there} +stop k3s and set its data aside, so that the host can join incarnation 2 of cluster ha-three$`,
+        `^ *\\d+ +${onlinePeer} +stop k3s and set its data aside, so that the host can join incarnation 2 of cluster ha-three$`,
         'm',
       ),
     )
-    expect(said).toContain(
+    expect(output).toContain(
       `can't reach ${late}: too few of the 3 etcd members to keep the old cluster running`,
     )
     await until(
       'two voters in the new incarnation',
       async () =>
-        (await votersOn(host(there)).catch(() => [])).length === 2 && (await cluster()).incarnation === 2
+        (await etcdVotersOn(host(onlinePeer)).catch(() => [])).length === 2 &&
+        (await cluster()).incarnation === 2
           ? true
           : null,
       { limitMs: 200_000, saw: status },
@@ -114,7 +117,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
       { limitMs: 60_000 },
     )
     process.stdout.write(
-      `ha-restore: back with two servers after ${String(Math.round((performance.now() - began) / 100) / 10)} s\n`,
+      `ha-restore: back with two servers after ${String(Math.round((performance.now() - startedAt) / 100) / 10)} s\n`,
     )
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).not.toContain('configmap/later')
   })
@@ -125,13 +128,13 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     await until(
       'the third to vote, and the run to be done',
       async () =>
-        (await votersOn(late).catch(() => [])).length === 3 && /Run \S+ +done/.test(await status())
+        (await etcdVotersOn(late).catch(() => [])).length === 3 && /Run \S+ +done/.test(await status())
           ? true
           : null,
       { limitMs: 200_000, saw: status },
     )
     for (const name of SERVERS) {
-      expect(await votersOn(host(name))).toEqual([...SERVERS])
+      expect(await etcdVotersOn(host(name))).toEqual([...SERVERS])
       expect(JSON.parse(await host(name).readFile('/var/lib/drover/claim.json'))).toMatchObject({
         incarnation: 2,
       })
@@ -146,7 +149,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
   })
 
   test('etcd was initialised once and reset once, and reapplying the spec does nothing', async () => {
-    expect((await site.drover(['apply', '-f', join(site.place, 'ha.yaml')])).stdout).toContain(
+    expect((await site.drover(['apply', '-f', join(site.adminDir, 'ha.yaml')])).stdout).toContain(
       'Nothing to do',
     )
     if (site.k3s.isReal) return

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ForecastSchema } from '@drover/protocol'
+import { PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { votersOn } from './drover/members-on.ts'
-import { type JournalOf, journalsOf } from './drover/moments.ts'
+import { etcdVotersOn } from './drover/members-on.ts'
+import { type OrderJournal, journalsOf } from './drover/moments.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -13,7 +13,7 @@ const specOf = (servers: string, agents = ''): string =>
   `cluster: shrink\nk3s: { version: VERSION, origin: cache }\ndatastore: etcd\nservers: { names: [${servers}], accept: { even: for a while } }\n${agents === '' ? '' : `agents: { names: [${agents}] }\n`}`
 
 /** Returns the earliest time at which a step can have ended: when it was received plus its duration. */
-const endOf = ({ at, records }: JournalOf): number =>
+const earliestEndOf = ({ at, records }: OrderJournal): number =>
   at + Math.max(0, ...records.map((record) => (record.type === 'DONE' ? record.elapsedMs : 0)))
 
 describe.skipIf(skipOrFail())('shrinking a cluster', () => {
@@ -28,7 +28,7 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
       .split('\n')
       .map((line) => line.replace('node/', ''))
       .toSorted()
-  const isBare = async (name: string): Promise<boolean> =>
+  const isK3sRemoved = async (name: string): Promise<boolean> =>
     (
       await host(name).sh(
         'test -e /usr/local/bin/k3s -o -e /var/lib/rancher/k3s -o -e /etc/systemd/system/k3s.service',
@@ -41,14 +41,14 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
       hosts: { one: 'server', two: 'server', three: 'server', four: 'worker' },
     })
     await apply(specOf('one, two, three', 'four'))
-    kubeconfig = join(site.place, 'shrink.kubeconfig')
+    kubeconfig = join(site.adminDir, 'shrink.kubeconfig')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'shrink']), { mode: 0o600 })
   }, 320_000)
   afterAll(() => site.close())
 
   test('drains and uninstalls a removed server and worker, and deletes their Nodes and the etcd member', async () => {
     const file = site.spec('shrink', specOf('one, two'))
-    const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
+    const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     expect(
       planned.phases
         .flatMap(({ lines }) => lines)
@@ -61,7 +61,7 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
     // k3s must be uninstalled only after the drain, because the kubelet has to stop the evicted pods.
     const drained = journalsOf(host('one'), since)
       .filter(({ kind }) => kind === 'node.drain')
-      .map(endOf)
+      .map(earliestEndOf)
       .toSorted((a, b) => a - b)
     const uninstalled = ['three', 'four']
       .map((name) => journalsOf(host(name), since).find(({ kind }) => kind === 'k3s.uninstall')?.at ?? 0)
@@ -70,8 +70,8 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
       2,
       [true, true],
     ])
-    for (const name of ['one', 'two']) expect(await votersOn(host(name))).toEqual(['one', 'two'])
-    expect([await isBare('three'), await isBare('four')]).toEqual([true, true])
+    for (const name of ['one', 'two']) expect(await etcdVotersOn(host(name))).toEqual(['one', 'two'])
+    expect([await isK3sRemoved('three'), await isK3sRemoved('four')]).toEqual([true, true])
   })
 
   test('going from two servers to one removes the etcd member before k3s, so the cluster stays available', async () => {
@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
     await until('an answer of the API', async () =>
       site.kubectl(kubeconfig, 'create', 'configmap', 'after', '-n', 'default').catch(() => null),
     )
-    expect([await nodes(), await votersOn(host('one')), await isBare('two')]).toEqual([
+    expect([await nodes(), await etcdVotersOn(host('one')), await isK3sRemoved('two')]).toEqual([
       ['one'],
       ['one'],
       true,
@@ -88,9 +88,9 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
 
   test('a removed server can rejoin and take over from the first server, keeping all data across a reboot', async () => {
     await apply(specOf('one, two'))
-    expect(await votersOn(host('two'))).toEqual(['one', 'two'])
+    expect(await etcdVotersOn(host('two'))).toEqual(['one', 'two'])
     await apply(specOf('two'))
-    expect([await votersOn(host('two')), await isBare('one')]).toEqual([['two'], true])
+    expect([await etcdVotersOn(host('two')), await isK3sRemoved('one')]).toEqual([['two'], true])
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'shrink']), { mode: 0o600 })
     expect(await nodes()).toEqual(['two'])
     await host('two').powerCut()
@@ -98,6 +98,6 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
     const after = await until('what was written before', async () =>
       site.kubectl(kubeconfig, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name').catch(() => null),
     )
-    expect([after, await votersOn(host('two'))]).toEqual(['configmap/after\n', ['two']])
+    expect([after, await etcdVotersOn(host('two'))]).toEqual(['configmap/after\n', ['two']])
   })
 })

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { EtcdShownSchema, ForecastSchema } from '@drover/protocol'
+import { EtcdResponseSchema, PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
-import { membersOn, votersOn } from './drover/members-on.ts'
+import { etcdMembersOn, etcdVotersOn } from './drover/members-on.ts'
 import { journalsOf } from './drover/moments.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
@@ -16,19 +16,20 @@ const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', imp
 const SERVERS = ['one', 'three', 'two'] as const
 const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
 const HAS_NEXT = (process.env['K3S_NEXT_BIN'] ?? '') !== ''
-const LONG = { timeoutMs: 580_000 }
+const LONG_TIMEOUT = { timeoutMs: 580_000 }
 
 describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   let site: Site
   let kubeconfig = ''
-  let seed = ''
+  let firstServer = ''
   const text = readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION')
   const host = (name: string): Host => site.lab.host(name)
   const members = async () =>
-    EtcdShownSchema.parse(JSON.parse(await site.must(['get', 'members', 'ha-three', '-o', 'json']))).members
+    EtcdResponseSchema.parse(JSON.parse(await site.must(['get', 'members', 'ha-three', '-o', 'json'])))
+      .members
   /** Runs kubectl against one specific server. */
-  const through = (name: string, ...args: readonly string[]): Promise<string> => {
-    const file = join(site.place, `through-${name}.yaml`)
+  const kubectlVia = (name: string, ...args: readonly string[]): Promise<string> => {
+    const file = join(site.adminDir, `through-${name}.yaml`)
     writeFileSync(
       file,
       readFileSync(kubeconfig, 'utf8').replaceAll(
@@ -59,25 +60,25 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
 
   test('comes up after one approval, and the plan shows the fault tolerance after each step', async () => {
     const file = site.spec('ha', text)
-    const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
+    const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const joins = planned.phases
       .flatMap(({ lines }) => lines)
       .filter(({ kind }) => kind === 'k3s.start' || kind === 'etcd.promote')
-    seed = joins[0]?.host ?? ''
-    const [second, third] = SERVERS.filter((name) => name !== seed)
+    firstServer = joins[0]?.host ?? ''
+    const [second, third] = SERVERS.filter((name) => name !== firstServer)
     expect(
       joins
         .filter(({ host }) => host !== 'four')
         .map((line) => `${line.kind} ${line.host} ${String(line.voters)} ${String(line.tolerates)}`),
     ).toEqual([
-      `k3s.start ${seed} 1 0`,
+      `k3s.start ${firstServer} 1 0`,
       `k3s.start ${second} 2 0`,
-      `etcd.promote ${seed} 2 0`,
+      `etcd.promote ${firstServer} 2 0`,
       `k3s.start ${third} 3 1`,
-      `etcd.promote ${seed} 3 1`,
+      `etcd.promote ${firstServer} 3 1`,
     ])
-    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'ha-three.yaml')
+    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'ha-three.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')
     for (const name of SERVERS)
@@ -86,7 +87,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   })
 
   test('every server sees three voters, and only one initialised etcd', async () => {
-    for (const name of SERVERS) expect(await votersOn(host(name))).toEqual(['one', 'three', 'two'])
+    for (const name of SERVERS) expect(await etcdVotersOn(host(name))).toEqual(['one', 'three', 'two'])
     if (site.k3s.isReal) return
     expect(
       SERVERS.flatMap((name) => ledgerOf(host(name))).filter(({ event }) => event === 'initialised'),
@@ -98,38 +99,40 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   })
 
   test('when the first server loses power, the API and kubeconfig stay available and it rejoins as the same member', async () => {
-    const [second = '', third = ''] = SERVERS.filter((name) => name !== seed)
-    const named = await host(seed).must(
+    const [second = '', third = ''] = SERVERS.filter((name) => name !== firstServer)
+    const named = await host(firstServer).must(
       'sed -n "s/^server: //p" /etc/rancher/k3s/config.yaml.d/50-drover.yaml',
     )
     expect([`"https://${host(second).address}:6443"\n`, `"https://${host(third).address}:6443"\n`]).toContain(
       named,
     )
-    const before = await membersOn(host(second))
-    const lost = (await members()).find((member) => member.host === seed)?.name
-    await host(seed).powerCut()
+    const before = await etcdMembersOn(host(second))
+    const lost = (await members()).find((member) => member.host === firstServer)?.name
+    await host(firstServer).powerCut()
     await until('a write through another server', async () =>
-      through(second, 'create', 'configmap', 'after', '-n', 'default').catch(() => null),
+      kubectlVia(second, 'create', 'configmap', 'after', '-n', 'default').catch(() => null),
     )
-    const fresh = join(site.place, 'through-another.yaml')
+    const fresh = join(site.adminDir, 'through-another.yaml')
     writeFileSync(fresh, await site.must(['kubeconfig', 'ha-three', '--server', third]), { mode: 0o600 })
     expect(readFileSync(fresh, 'utf8')).toContain(`server: https://${host(third).address}:6443\n`)
     expect(await site.kubectl(fresh, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name')).toBe(
       'configmap/after\n',
     )
     await until('the others to miss it', async () =>
-      (await members()).filter((member) => member.host !== seed).every(({ apart }) => apart?.join() === lost)
+      (await members())
+        .filter((member) => member.host !== firstServer)
+        .every(({ apart }) => apart?.join() === lost)
         ? true
         : null,
     )
-    await host(seed).boot()
+    await host(firstServer).boot()
     await until('all to be connected again', async () =>
       (await members()).every(({ apart }) => apart?.length === 0) ? true : null,
     )
     await until('it answers again', async () =>
-      through(seed, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name').catch(() => null),
+      kubectlVia(firstServer, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name').catch(() => null),
     )
-    expect((await membersOn(host(second))).map(({ id }) => id).toSorted()).toEqual(
+    expect((await etcdMembersOn(host(second))).map(({ id }) => id).toSorted()).toEqual(
       before.map(({ id }) => id).toSorted(),
     )
   })
@@ -139,13 +142,13 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
       (await site.must(['status', 'ha-three'])).includes(' silent ') ? null : true,
     )
     await kubectl('create', 'configmap', 'kept', '-n', 'default')
-    await site.must(['snapshot', 'now', 'ha-three'], LONG)
+    await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
     await kubectl('delete', 'configmap', 'kept', '-n', 'default')
     await kubectl('create', 'configmap', 'later', '-n', 'default')
-    await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG)
+    await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
     for (const name of SERVERS) {
-      expect(await votersOn(host(name))).toEqual([...SERVERS])
-      const configMaps = await through(name, 'get', 'configmaps', '-n', 'default', '-o', 'name')
+      expect(await etcdVotersOn(host(name))).toEqual([...SERVERS])
+      const configMaps = await kubectlVia(name, 'get', 'configmaps', '-n', 'default', '-o', 'name')
       expect(configMaps).toContain('configmap/kept\n')
       expect(configMaps).not.toContain('configmap/later\n')
     }
@@ -158,12 +161,12 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   test.skipIf(IS_REAL && !HAS_NEXT)(
     'an upgrade restarts the servers before the agent, and keeps the members and the objects',
     async () => {
-      const next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+      const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
       await site.must(['artifacts', 'import', next.path, '--version', next.version])
-      const memberIds = async () => (await membersOn(host('one'))).map(({ id }) => id).toSorted()
+      const memberIds = async () => (await etcdMembersOn(host('one'))).map(({ id }) => id).toSorted()
       const [before, since] = [await memberIds(), Date.now()]
       const file = site.spec('next', text.replace('VERSION', next.version))
-      await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
+      await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
       await allReady(next.version)
       const restartOf = (name: string): number =>
         journalsOf(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
@@ -175,7 +178,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   )
 
   test('deleting the cluster uninstalls k3s from every host', async () => {
-    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG)
+    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
     for (const name of [...SERVERS, 'four'])
       expect(await host(name).sh('test -e /usr/local/bin/k3s')).toMatchObject({ code: 1 })
   })

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import type { HostState, PluggedNic } from './lab-state.ts'
-import { bare } from './network.ts'
+import { stripPrefixLength } from './network.ts'
 
 /** The requested setup of a lab host. The lab adds only what `hostExtras` lists. */
-export interface HostNeeds {
+export interface HostRequirements {
   readonly state: HostState
   /** The lab router's address on the host's first network, or null for no default route. */
   readonly gateway: string | null
@@ -23,7 +23,7 @@ export interface HostExtra {
   readonly what: string
   readonly why: string
   readonly when: 'always' | 'node' | 'k3sReal'
-  readonly files?: (needs: HostNeeds) => ExtraFile[]
+  readonly files?: (needs: HostRequirements) => ExtraFile[]
   /** Symlinks to create, as a map from the path in the host to the target. */
   readonly links?: Readonly<Record<string, string>>
   /**
@@ -169,7 +169,7 @@ export const hostExtras: readonly HostExtra[] = [
 ]
 
 /** Selects the additions that apply to a host. */
-export function extrasFor(needs: HostNeeds): HostExtra[] {
+export function extrasFor(needs: HostRequirements): HostExtra[] {
   return hostExtras.filter(
     ({ when }) =>
       when === 'always' || (when === 'node' && needs.node) || (when === 'k3sReal' && needs.k3sReal),
@@ -177,7 +177,7 @@ export function extrasFor(needs: HostNeeds): HostExtra[] {
 }
 
 function networkFile(nic: PluggedNic, gateway: string | null): ExtraFile {
-  const route = gateway === null ? [] : [`Gateway=${bare(gateway)}`]
+  const route = gateway === null ? [] : [`Gateway=${stripPrefixLength(gateway)}`]
   const lines = ['[Match]', `Name=${nic.name}`, '', '[Network]', `Address=${nic.address}`, ...route]
   return {
     path: join('/etc/systemd/network', `10-${nic.name}.network`),

@@ -1,26 +1,24 @@
 import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { outputOf, run, runOrThrow } from './command.ts'
-import { extrasFor, type ExtraFile, type HostExtra, type HostNeeds } from './host-extras.ts'
+import { stdoutOrThrow, runCommand, runOrThrow } from './command.ts'
+import { extrasFor, type ExtraFile, type HostExtra, type HostRequirements } from './host-extras.ts'
 import { writeHostState } from './lab-state.ts'
 import { hostFolder } from './paths.ts'
-import { etcdOf } from './root-image.ts'
+import { etcdBinaryOf } from './root-image.ts'
 
 /** Inputs for building a lab host's filesystem. */
-export interface HostFolderPlan {
+export interface HostFilesystemSpec {
   readonly lab: string
   readonly image: string
-  readonly needs: HostNeeds
+  readonly needs: HostRequirements
   /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without: readonly string[]
   /** A host to clone. The clone gets its files, including its identity and all changes made on it. */
   readonly copyOf?: string
 }
 
-/**
- * Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer.
- */
-export async function makeHostFolder(plan: HostFolderPlan): Promise<void> {
+/** Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer. */
+export async function createHostFilesystem(plan: HostFilesystemSpec): Promise<void> {
   const { name } = plan.needs.state
   const folder = hostFolder(plan.lab, name)
   for (const part of ['upper', 'work', 'root', 'folders']) {
@@ -34,16 +32,16 @@ export async function makeHostFolder(plan: HostFolderPlan): Promise<void> {
   for (const extra of extrasFor(plan.needs)) await addExtra(folder, extra, plan)
 }
 
-const COPIES = 5
+const COPY_ATTEMPTS = 5
 
 /** Copies a host's layers. The host may be running, so the copy restarts if a file disappears midway. */
 async function copyLayers(from: string, to: string): Promise<void> {
   for (const part of ['upper', 'folders']) {
     const copy = ['cp', '-a', `${join(from, part)}/.`, join(to, part)]
-    for (let left = COPIES - 1; ; left -= 1) {
-      const done = await run(copy)
+    for (let left = COPY_ATTEMPTS - 1; ; left -= 1) {
+      const done = await runCommand(copy)
       if (left === 0 || !done.stderr.includes('No such file')) {
-        outputOf(copy, done)
+        stdoutOrThrow(copy, done)
         break
       }
       rmSync(join(to, part), { recursive: true })
@@ -52,13 +50,17 @@ async function copyLayers(from: string, to: string): Promise<void> {
   }
 }
 
-async function addExtra(folder: string, extra: HostExtra, { image, needs }: HostFolderPlan): Promise<void> {
+async function addExtra(
+  folder: string,
+  extra: HostExtra,
+  { image, needs }: HostFilesystemSpec,
+): Promise<void> {
   const root = join(folder, 'root')
-  for (const bind of extra.binds ?? []) await bindInto(folder, bind, etcdOf(image))
+  for (const bind of extra.binds ?? []) await bindInto(folder, bind, etcdBinaryOf(image))
   await copyInto(root, extra.copies ?? [])
   for (const file of extra.files?.(needs) ?? []) addFile(root, file)
   for (const [path, target] of Object.entries(extra.links ?? {}))
-    symlinkSync(target, cleared(join(root, path)))
+    symlinkSync(target, clearPath(join(root, path)))
   await runIn(root, extra.commands ?? [])
 }
 
@@ -77,12 +79,12 @@ async function copyInto(root: string, copies: NonNullable<HostExtra['copies']>):
 }
 
 function addFile(root: string, { path, text, mode }: ExtraFile): void {
-  writeFileSync(cleared(join(root, path)), text)
+  writeFileSync(clearPath(join(root, path)), text)
   chmodSync(join(root, path), mode ?? 0o644)
 }
 
 // Creates the parent directory, removes any existing file at `path` and returns the path.
-function cleared(path: string): string {
+function clearPath(path: string): string {
   mkdirSync(dirname(path), { recursive: true })
   rmSync(path, { force: true })
   return path

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { runOrThrow, type ExecOptions, type ExecResult } from './command.ts'
-import { groupMembers, killGroup, killNow } from './control-group.ts'
+import { cgroupPids, killCgroup, signalProcess } from './control-group.ts'
 import type { HostState } from './lab-state.ts'
 import { hostFolder, labFolder } from './paths.ts'
 
 /** Power controls of a lab host. */
-export interface Power {
+export interface PowerControl {
   /** Simulates a power cut. Every process in the host is dead when this resolves. */
   powerCut(): Promise<void>
   /**
@@ -24,82 +24,82 @@ export interface Power {
 }
 
 /** The parts of a lab host that its power controls need. */
-export interface Powered {
+export interface PowerTarget {
   readonly lab: string
   readonly state: HostState
   readonly leader: () => number | undefined
   readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult>
 }
 
-const keeper = fileURLToPath(new URL('keep-host.sh', import.meta.url))
-const bootLimitMs = 120_000
+const SUPERVISOR_SCRIPT = fileURLToPath(new URL('keep-host.sh', import.meta.url))
+const BOOT_TIMEOUT_MS = 120_000
 
 // A host counts as booted once systemd's basic.target is active and every NIC has an address.
-const booted = `up() {
+const WAIT_FOR_BOOT_SCRIPT = `up() {
   systemctl -q is-active basic.target || return 1
   for nic; do ip -o address show "$nic" scope global -tentative | grep -q inet || return 1; done
 }
 until up "$@"; do sleep 0.03; done`
 
-export function powerOf(host: Powered): Power {
-  const kept = `${host.state.name}.keeper`
-  const isOn = (): boolean => groupMembers(host.lab, kept).length > 0
+export function createPowerControl(host: PowerTarget): PowerControl {
+  const supervisorGroup = `${host.state.name}.keeper`
+  const isOn = (): boolean => cgroupPids(host.lab, supervisorGroup).length > 0
   return {
     powerCut: async () => {
       const leader = host.leader()
       // Kill parents before children, and init last. Otherwise a step would see its subprocesses fail and
       // journal that before dying.
-      const others = groupMembers(host.lab, host.state.name)
+      const others = cgroupPids(host.lab, host.state.name)
         .filter((pid) => pid !== leader)
         .toSorted((a, b) => a - b)
-      for (const pid of others) killNow(pid)
-      if (leader !== undefined) killNow(leader)
-      await end(host)
+      for (const pid of others) signalProcess(pid)
+      if (leader !== undefined) signalProcess(leader)
+      await killHost(host)
     },
     boot: async () => {
       if (isOn()) throw new Error(`host ${host.state.name} is on`)
-      const begun = performance.now()
-      await ready(host, startKeeper(host))
-      return Math.round(performance.now() - begun)
+      const startedAt = performance.now()
+      await waitForBoot(host, startSupervisor(host))
+      return Math.round(performance.now() - startedAt)
     },
     reboot: async () => {
       const before = host.leader()
-      const begun = performance.now()
+      const startedAt = performance.now()
       await host.exec(['systemctl', 'reboot'])
       const over = (): boolean => {
-        wakeCommands(host)
+        resumeStoppedCommands(host)
         return !isOn()
       }
-      await ready(host, over, before)
-      return Math.round(performance.now() - begun)
+      await waitForBoot(host, over, before)
+      return Math.round(performance.now() - startedAt)
     },
     shutdown: async () => {
       await host.exec(['systemctl', 'poweroff'])
-      for (const limit = Date.now() + bootLimitMs; isOn() && Date.now() < limit;) {
-        wakeCommands(host)
+      for (const limit = Date.now() + BOOT_TIMEOUT_MS; isOn() && Date.now() < limit;) {
+        resumeStoppedCommands(host)
         await delay(20)
       }
-      await end(host)
+      await killHost(host)
     },
   }
 }
 
 // During shutdown, systemd stops all processes before killing them, and nsenter stops along with its child.
 // Without SIGCONT, nsenter would never reap the child and the shutdown would wait 90 s.
-function wakeCommands({ lab, state }: Powered): void {
-  for (const pid of groupMembers(lab, `${state.name}.exec`)) killNow(pid, 'SIGCONT')
+function resumeStoppedCommands({ lab, state }: PowerTarget): void {
+  for (const pid of cgroupPids(lab, `${state.name}.exec`)) signalProcess(pid, 'SIGCONT')
 }
 
-async function ready(host: Powered, ended: () => boolean, not?: number): Promise<void> {
+async function waitForBoot(host: PowerTarget, ended: () => boolean, previousInitPid?: number): Promise<void> {
   const { name, nics } = host.state
-  const argv = ['sh', '-c', booted, 'sh', ...nics.map((nic) => nic.name)]
-  for (const limit = Date.now() + bootLimitMs; ; await delay(20)) {
+  const argv = ['sh', '-c', WAIT_FOR_BOOT_SCRIPT, 'sh', ...nics.map((nic) => nic.name)]
+  for (const limit = Date.now() + BOOT_TIMEOUT_MS; ; await delay(20)) {
     if (Date.now() > limit)
       throw new Error(`host ${name} does not boot; its console says:\n${consoleTail(host)}`)
     if (ended())
       throw new Error(`host ${name} ended while it booted; its console says:\n${consoleTail(host)}`)
     const pid = host.leader()
-    if (pid === undefined || pid === not) continue
+    if (pid === undefined || pid === previousInitPid) continue
     try {
       if ((await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })).code === 0) return
     } catch (error) {
@@ -109,16 +109,16 @@ async function ready(host: Powered, ended: () => boolean, not?: number): Promise
   }
 }
 
-async function end({ lab, state }: Powered): Promise<void> {
-  for (const group of [state.name, `${state.name}.keeper`, `${state.name}.exec`]) await killGroup(lab, group)
-  await runOrThrow(['sh', keeper, 'unplug', labFolder(lab), state.name])
+async function killHost({ lab, state }: PowerTarget): Promise<void> {
+  for (const group of [state.name, `${state.name}.keeper`, `${state.name}.exec`]) await killCgroup(lab, group)
+  await runOrThrow(['sh', SUPERVISOR_SCRIPT, 'unplug', labFolder(lab), state.name])
 }
 
 // Starts the host's supervisor script, detached because a lab may outlive this process. Returns a function
 // that reports whether it has exited.
-function startKeeper({ lab, state }: Powered): () => boolean {
+function startSupervisor({ lab, state }: PowerTarget): () => boolean {
   const log = openSync(join(hostFolder(lab, state.name), 'console.log'), 'a')
-  const child = spawn('sh', [keeper, 'keep', labFolder(lab), state.name], {
+  const child = spawn('sh', [SUPERVISOR_SCRIPT, 'keep', labFolder(lab), state.name], {
     detached: true,
     stdio: ['ignore', log, log],
     cwd: '/',
@@ -129,7 +129,7 @@ function startKeeper({ lab, state }: Powered): () => boolean {
   return () => child.exitCode !== null || child.signalCode !== null
 }
 
-function consoleTail({ lab, state }: Powered): string {
+function consoleTail({ lab, state }: PowerTarget): string {
   return readFileSync(join(hostFolder(lab, state.name), 'console.log'), 'utf8')
     .trim()
     .split('\n')

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { Bridge, HostState, PluggedNic } from './lab-state.ts'
-import { firstBridge, hostPart } from './network.ts'
-import type { Suite } from './root-image.ts'
+import { firstBridge, withHostNumber } from './network.ts'
+import type { DebianSuite } from './root-image.ts'
 
 /** A lab host's NIC. By default, addresses are numbered from 11 and the MAC is generated and stable. */
 export interface NicSpec {
@@ -25,7 +25,7 @@ export interface HostSpec {
   /** Adds what a real k3s needs in a lab host. */
   readonly k3sReal?: boolean
   /** The Debian release. Defaults to bookworm. */
-  readonly suite?: Suite
+  readonly suite?: DebianSuite
   /** Extra Debian packages to preinstall, e.g. `keepalived`. */
   readonly installed?: readonly string[]
   /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
@@ -35,7 +35,7 @@ export interface HostSpec {
 }
 
 /** The lab that a host is added to: its name, bridges and existing hosts. */
-export interface Surroundings {
+export interface LabTopology {
   readonly lab: string
   readonly bridges: readonly Bridge[]
   readonly others: readonly HostState[]
@@ -44,19 +44,19 @@ export interface Surroundings {
 const firstNumber = 11
 
 /** Fills in the defaults of a host spec. `index` numbers the lab's hosts from 1 and is never reused. */
-export function hostStateOf(
+export function resolveHostSpec(
   spec: HostSpec,
   index: number,
-  { lab, bridges, others }: Surroundings,
+  { lab, bridges, others }: LabTopology,
 ): HostState {
   const copied = others.find((state) => state.name === spec.copyOf)?.machineId
   const nics = spec.nics ?? [{ bridge: firstBridge(bridges).name }]
-  const plug = (nic: NicSpec, place: number): PluggedNic => ({
+  const plug = (nic: NicSpec, position: number): PluggedNic => ({
     bridge: nic.bridge,
     address: addressOf(nic, bridges, index),
-    port: `h${index}n${place}`,
-    name: `eth${place}`,
-    mac: nic.mac ?? steadyMac(`${lab} ${index} ${place}`),
+    port: `h${index}n${position}`,
+    name: `eth${position}`,
+    mac: nic.mac ?? stableMac(`${lab} ${index} ${position}`),
   })
   const machineId = spec.machineId ?? copied ?? randomBytes(16).toString('hex')
   return { name: spec.name, index, machineId, nics: nics.map(plug) }
@@ -65,12 +65,12 @@ export function hostStateOf(
 function addressOf(nic: NicSpec, bridges: readonly Bridge[], index: number): string {
   const bridge = bridges.find((candidate) => candidate.name === nic.bridge)
   if (bridge === undefined) throw new Error(`the lab has no bridge "${nic.bridge}"`)
-  if (nic.address === undefined) return hostPart(bridge.address, firstNumber - 1 + index)
+  if (nic.address === undefined) return withHostNumber(bridge.address, firstNumber - 1 + index)
   return nic.address.includes('/') ? nic.address : `${nic.address}/${bridge.address.split('/')[1] ?? ''}`
 }
 
 // Derives a locally administered MAC address that is the same on every boot, like a real NIC's.
-function steadyMac(of: string): string {
+function stableMac(of: string): string {
   const bytes = createHash('sha256').update(of).digest().subarray(0, 5)
   return ['02', ...[...bytes].map((byte) => byte.toString(16).padStart(2, '0'))].join(':')
 }

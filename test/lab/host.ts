@@ -1,16 +1,16 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { outputOf, run, type ExecOptions, type ExecResult } from './command.ts'
-import { groupMembers, joinableGroup } from './control-group.ts'
-import { powerOf, type Power } from './host-power.ts'
+import { stdoutOrThrow, runCommand, type ExecOptions, type ExecResult } from './command.ts'
+import { cgroupPids, createJoinableCgroup } from './control-group.ts'
+import { createPowerControl, type PowerControl } from './host-power.ts'
 import type { HostState } from './lab-state.ts'
-import { bare, inNamespace } from './network.ts'
+import { stripPrefixLength, runInNamespace } from './network.ts'
 import { hostFolder } from './paths.ts'
-import { inGroup } from './vantage.ts'
+import { cgroupExecPrefix } from './vantage.ts'
 
 /** A lab host: a container with its own systemd, filesystem and NICs. */
-export interface Host extends Power {
+export interface Host extends PowerControl {
   readonly name: string
   /** Address of the first NIC, without prefix. */
   readonly address: string
@@ -46,41 +46,43 @@ export interface Host extends Power {
 
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 /** Creates the handle for a lab host whose directory already exists. */
-export function hostOf(lab: string, state: HostState): Host {
+export function createHostHandle(lab: string, state: HostState): Host {
   const folder = hostFolder(lab, state.name)
   const root = join(folder, 'root')
-  const leader = leaderFinder(lab, state.name)
+  const leader = initPidFinder(lab, state.name)
   const enter = (argv: readonly string[], options: ExecOptions = {}): string[] => {
     const pid = leader()
     if (pid === undefined) throw new Error(`host ${state.name} is off`)
     const env = Object.entries(options.env ?? {}).map(([key, value]) => `${key}=${value}`)
     const inside = ['env', '-i', '-C', options.cwd ?? '/root', path, 'HOME=/root', 'LANG=C.UTF-8', ...env]
-    const group = inGroup(joinableGroup(lab, `${state.name}.exec`))
+    const group = cgroupExecPrefix(createJoinableCgroup(lab, `${state.name}.exec`))
     return [...group, 'nsenter', '-t', String(pid), '-a', '--', ...inside, ...argv]
   }
   const exec = async (argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> => {
     const { env: _env, cwd: _cwd, ...others } = options
-    return run(enter(argv, options), others)
+    return runCommand(enter(argv, options), others)
   }
   const sh = (script: string, options?: ExecOptions): Promise<ExecResult> =>
     exec(['sh', '-euc', script], options)
   // Runs a command in the host, or in a chroot of its filesystem if the host is off.
-  const onFiles = async (argv: readonly string[], options?: ExecOptions): Promise<string> => {
+  const execOrChroot = async (argv: readonly string[], options?: ExecOptions): Promise<string> => {
     const result =
-      leader() === undefined ? await run(['chroot', root, ...argv], options) : await exec(argv, options)
-    return outputOf(argv, result)
+      leader() === undefined
+        ? await runCommand(['chroot', root, ...argv], options)
+        : await exec(argv, options)
+    return stdoutOrThrow(argv, result)
   }
-  const power = powerOf({ lab, state, leader, exec })
+  const power = createPowerControl({ lab, state, leader, exec })
   return {
     name: state.name,
-    address: bare(state.nics[0]?.address ?? ''),
+    address: stripPrefixLength(state.nics[0]?.address ?? ''),
     machineId: state.machineId,
     root,
     console: join(folder, 'console.log'),
     leader,
     exec,
     sh,
-    must: async (script, options) => outputOf([script], await sh(script, options)),
+    must: async (script, options) => stdoutOrThrow([script], await sh(script, options)),
     spawn: (argv, options = {}) => {
       const [file = 'false', ...rest] = enter(argv)
       return spawn(file, rest, options)
@@ -88,10 +90,11 @@ export function hostOf(lab: string, state: HostState): Host {
     writeFile: async (file, data, mode = 0o644) => {
       const script =
         'mkdir -p "${1%/*}/" && umask 077 && cat >"$1.lab" && chmod "$2" "$1.lab" && mv -f "$1.lab" "$1"'
-      await onFiles(['sh', '-euc', script, 'sh', file, mode.toString(8)], { stdin: data })
+      await execOrChroot(['sh', '-euc', script, 'sh', file, mode.toString(8)], { stdin: data })
     },
-    readFile: (file) => onFiles(['cat', file]),
-    journal: (unit) => onFiles(['journalctl', '--no-pager', '-q', '-o', 'short-iso-precise', '-u', unit]),
+    readFile: (file) => execOrChroot(['cat', file]),
+    journal: (unit) =>
+      execOrChroot(['journalctl', '--no-pager', '-q', '-o', 'short-iso-precise', '-u', unit]),
     ...power,
     linkDown: (bridge) => setCable(lab, state, { bridge, plugged: false }),
     linkUp: (bridge) => setCable(lab, state, { bridge, plugged: true }),
@@ -102,12 +105,12 @@ export function hostOf(lab: string, state: HostState): Host {
  * Returns a function that finds the host's init: the process with PID 1 in a PID namespace directly below
  * ours.
  */
-function leaderFinder(lab: string, host: string): () => number | undefined {
+function initPidFinder(lab: string, host: string): () => number | undefined {
   const isLeader = (pid: number): boolean => {
     const [, ids = ''] = /^NSpid:\t(.*)$/m.exec(statusOf(pid)) ?? []
     return /^\d+\t1$/.test(ids) && /^Name:\tsystemd$/m.test(statusOf(pid))
   }
-  return () => groupMembers(lab, host).find(isLeader)
+  return () => cgroupPids(lab, host).find(isLeader)
 }
 
 function statusOf(pid: number): string {
@@ -126,10 +129,10 @@ interface Cable {
 async function setCable(lab: string, state: HostState, { bridge, plugged }: Cable): Promise<void> {
   const nic = state.nics.find((candidate) => candidate.bridge === bridge)
   if (nic === undefined) throw new Error(`host ${state.name} has no NIC on ${bridge}`)
-  const mark = join(hostFolder(lab, state.name), `cable-out-${bridge}`)
-  if (plugged) rmSync(mark, { force: true })
-  else writeFileSync(mark, '')
+  const marker = join(hostFolder(lab, state.name), `cable-out-${bridge}`)
+  if (plugged) rmSync(marker, { force: true })
+  else writeFileSync(marker, '')
   // A powered-off host has no bridge port. The marker file sets the link state at its next boot.
   const set = `ip link set ${nic.port} ${plugged ? 'up' : 'down'}`
-  await inNamespace(lab, 'router', [`if ip link show ${nic.port} >/dev/null 2>&1; then ${set}; fi`])
+  await runInNamespace(lab, 'router', [`if ip link show ${nic.port} >/dev/null 2>&1; then ${set}; fi`])
 }

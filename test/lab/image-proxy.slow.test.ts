@@ -37,41 +37,44 @@ const POD = JSON.stringify({
 })
 
 // Needs a real k3s, because the stand-in has no containerd.
-describe.skipIf(skipOrFail() || IMAGES === '')('a host that can reach registries only through a proxy', () => {
-  let site: Site
-  let asked = ''
-  beforeAll(async () => {
-    site = await openSite({ name: 'behind', hosts: { one: 'server' } })
-    const { keyPem, certificatePem } = await makeTestCertificate()
-    const [key, certificate] = [join(site.place, 'registry.key'), join(site.place, 'registry.crt')]
-    writeFileSync(key, keyPem, { mode: 0o600 })
-    writeFileSync(certificate, certificatePem)
-    const argv = [process.execPath, PROGRAM, join(IMAGES, 'busybox.tar'), key, certificate, PORT]
-    const proxy = site.lab.stranger.spawn(argv, { stdio: ['ignore', 'pipe', 'inherit'] })
-    proxy.stdout?.on('data', (data: Buffer) => (asked += data.toString()))
-    await until('the proxy', async () => (asked.includes('listening') ? true : null))
-  })
-  afterAll(() => site.close())
-
-  test("pulls a pod's image through the proxy configured for the Drover agent", async () => {
-    const { stranger, admin } = site.lab
-    const host = site.lab.host('one')
-    await host.writeFile(
-      '/etc/drover/proxy.env',
-      `HTTPS_PROXY=http://${stranger.address}:${PORT}\nHTTP_PROXY=\nNO_PROXY=${admin.address}\n`,
-    )
-    await host.must('mkdir -p /etc/rancher/k3s')
-    const insecure = `configs:\n  ${REGISTRY}:\n    tls: { insecure_skip_verify: true }\n`
-    await host.writeFile('/etc/rancher/k3s/registries.yaml', insecure)
-    await site.must(['apply', '-f', site.spec('behind', SPEC), '--yes', '--wait'], { timeoutMs: 600_000 })
-    await until('the default service account', async () =>
-      (await host.sh('k3s kubectl get serviceaccount default')).code === 0 ? true : null,
-    )
-    await kubectl(host, ['apply', '-f', '-'], POD)
-    await until('the pod to run', async () => {
-      const phase = await kubectl(host, ['get', 'pod', 'pulled', '-o', 'jsonpath={.status.phase}'])
-      return phase === 'Running' ? true : null
+describe.skipIf(skipOrFail() || IMAGES === '')(
+  'a host that can reach registries only through a proxy',
+  () => {
+    let site: Site
+    let proxyLog = ''
+    beforeAll(async () => {
+      site = await openSite({ name: 'behind', hosts: { one: 'server' } })
+      const { keyPem, certificatePem } = await makeTestCertificate()
+      const [key, certificate] = [join(site.adminDir, 'registry.key'), join(site.adminDir, 'registry.crt')]
+      writeFileSync(key, keyPem, { mode: 0o600 })
+      writeFileSync(certificate, certificatePem)
+      const argv = [process.execPath, PROGRAM, join(IMAGES, 'busybox.tar'), key, certificate, PORT]
+      const proxy = site.lab.stranger.spawn(argv, { stdio: ['ignore', 'pipe', 'inherit'] })
+      proxy.stdout?.on('data', (data: Buffer) => (proxyLog += data.toString()))
+      await until('the proxy', async () => (proxyLog.includes('listening') ? true : null))
     })
-    expect(asked).toContain(`asked for ${REGISTRY}:443`)
-  })
-})
+    afterAll(() => site.close())
+
+    test("pulls a pod's image through the proxy configured for the Drover agent", async () => {
+      const { stranger, admin } = site.lab
+      const host = site.lab.host('one')
+      await host.writeFile(
+        '/etc/drover/proxy.env',
+        `HTTPS_PROXY=http://${stranger.address}:${PORT}\nHTTP_PROXY=\nNO_PROXY=${admin.address}\n`,
+      )
+      await host.must('mkdir -p /etc/rancher/k3s')
+      const insecure = `configs:\n  ${REGISTRY}:\n    tls: { insecure_skip_verify: true }\n`
+      await host.writeFile('/etc/rancher/k3s/registries.yaml', insecure)
+      await site.must(['apply', '-f', site.spec('behind', SPEC), '--yes', '--wait'], { timeoutMs: 600_000 })
+      await until('the default service account', async () =>
+        (await host.sh('k3s kubectl get serviceaccount default')).code === 0 ? true : null,
+      )
+      await kubectl(host, ['apply', '-f', '-'], POD)
+      await until('the pod to run', async () => {
+        const phase = await kubectl(host, ['get', 'pod', 'pulled', '-o', 'jsonpath={.status.phase}'])
+        return phase === 'Running' ? true : null
+      })
+      expect(proxyLog).toContain(`asked for ${REGISTRY}:443`)
+    })
+  },
+)

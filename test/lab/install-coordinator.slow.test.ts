@@ -5,13 +5,13 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { bundleAll } from '../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../scripts/package/make-packages.ts'
-import { ownArch } from '../../scripts/package/runtime.ts'
+import { nativeArch } from '../../scripts/package/runtime.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const arch = ownArch()
+const arch = nativeArch()
 const DATA = '/var/lib/drover-coordinator'
 
 describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => {
@@ -20,14 +20,14 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
   let host: Host
   let untouched = ''
 
-  const install = (version: string, more = '') =>
-    host.sh(`/root/drover-${version}-linux-${arch}/install-coordinator.sh ${more}`)
-  const traces = (): Promise<string> =>
+  const install = (version: string, args = '') =>
+    host.sh(`/root/drover-${version}-linux-${arch}/install-coordinator.sh ${args}`)
+  const installedFiles = (): Promise<string> =>
     host.must(
       'find /opt /usr/local /etc/systemd/system /var/lib/drover* -printf "%p %m %u\\n" 2>/dev/null | sort; getent passwd drover || true',
     )
   const pid = (): Promise<string> => host.must('systemctl show -p MainPID --value drover-coordinator')
-  const answers = (path: string) =>
+  const fetchWhenUp = (path: string) =>
     host.sh(
       `for i in $(seq 100); do curl -fsk https://127.0.0.1:8443${path} && exit; sleep 0.1; done; exit 1`,
     )
@@ -51,7 +51,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
   beforeAll(async () => {
     lab = await openLab({ name: `coordinator-${String(process.pid)}`, hosts: [{ name: 'host' }] })
     host = lab.host('host')
-    untouched = await traces()
+    untouched = await installedFiles()
     await unpack('1.0.0')
   })
 
@@ -69,7 +69,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
       1,
       expect.stringMatching(/drover\.cjs is missing[^]*does not start here/),
     ])
-    expect(await traces()).toBe(untouched)
+    expect(await installedFiles()).toBe(untouched)
   })
 
   test('installs, prints the init command and leaves the service inactive, not failed', async () => {
@@ -89,7 +89,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
       await host.must(`drover-coordinator init --advertise https://${host.address}:8443`),
     ) as { pin: string }
     await host.must('systemctl start drover-coordinator')
-    const { stdout } = await answers('/install.sh')
+    const { stdout } = await fetchWhenUp('/install.sh')
     expect(stdout).toContain(`PIN='${answer.pin}'`)
     const [, sha256, size] =
       new RegExp(`^BUNDLES='${arch} gz ([0-9a-f]{64}) ([0-9]+)'`, 'm').exec(stdout) ?? []
@@ -137,7 +137,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
       'SQLite format 3\n600 drover\n',
     )
     expect(await host.must(`cat ${DATA}/keys/* | sha256sum`)).toBe(keys)
-    expect((await answers('/install.sh')).stdout).toContain("VERSION='1.1.0'")
+    expect((await fetchWhenUp('/install.sh')).stdout).toContain("VERSION='1.1.0'")
     expect(await host.must('ls /opt/drover-coordinator/releases | cut -d- -f1')).toBe('1.0.0\n1.1.0\n')
   })
 
@@ -151,7 +151,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
       expect.stringMatching(/cannot go on[^]*Database backup[^]*releases\/1\.1\.0-/),
     ])
     await host.must('/opt/drover-coordinator/releases/1.1.0-*/install-coordinator.sh')
-    expect((await answers('/install.sh')).stdout).toContain("VERSION='1.1.0'")
+    expect((await fetchWhenUp('/install.sh')).stdout).toContain("VERSION='1.1.0'")
   })
 
   test("makes the commands available when sudo's PATH lacks /usr/local/bin, and keeps proxy settings", async () => {
@@ -179,8 +179,8 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
       ),
     ).toBe(`/opt:\n\n/usr/local/bin:\n${DATA}/drover.db\ninactive\n`)
     expect((await install('1.1.0')).stdout).toContain('is running.')
-    expect((await answers('/install.sh')).code).toBe(0)
+    expect((await fetchWhenUp('/install.sh')).code).toBe(0)
     expect((await install('1.1.0', '--uninstall --purge')).code).toBe(0)
-    expect(await traces()).toBe(untouched)
+    expect(await installedFiles()).toBe(untouched)
   })
 })

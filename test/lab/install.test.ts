@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ownArch, runtimeFor } from '../../scripts/package/runtime.ts'
+import { nativeArch, nodeRuntimeFor } from '../../scripts/package/runtime.ts'
 import type { ExecResult } from './command.ts'
 import type { Host } from './host.ts'
-import { openDownloadSite, type DownloadSite, type Offer } from './install/download-site.ts'
+import { openDownloadSite, type DownloadSite, type AgentRelease } from './install/download-site.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
@@ -32,16 +32,16 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   let host: Host
   let bare: Host
 
-  const stub = (version: string, over: Partial<Offer> = {}): Offer => ({
+  const stub = (version: string, overrides: Partial<AgentRelease> = {}): AgentRelease => ({
     version,
     program: '',
     node: stubNode,
     compressions: ['xz', 'gz'],
-    ...over,
+    ...overrides,
   })
 
   // Runs the join command as a user would paste it.
-  const paste = (
+  const runJoinCommand = (
     on: Host,
     { arguments: more = '', key = KEY, pin = site.pin, word = 'good' } = {},
   ): Promise<ExecResult> =>
@@ -53,7 +53,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     on.sh(`curl -fsSk ${site.url}/install.sh -o /tmp/install.sh && sh /tmp/install.sh ${more}`, { stdin })
 
   // Lists every file that an installation touches, with modes and config contents.
-  const traces = (on: Host): Promise<string> =>
+  const installedFiles = (on: Host): Promise<string> =>
     on.must(`for f in /opt /etc/drover /etc/systemd/system /var/lib/drover; do [ ! -e $f ] || find $f ! -type d -printf '%p %m %l\\n' -o -name '.*' -print; done | sort
       for f in /etc/drover/agent.json /var/lib/drover/enrolment.json; do [ ! -f $f ] || cat $f; done`)
 
@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
 
   describe('with the bundled Node.js', () => {
     beforeAll(async () => {
-      const { node } = runtimeFor(ownArch(), {
+      const { node } = nodeRuntimeFor(nativeArch(), {
         root,
         cache: join(root, 'node_modules/.cache/drover-package'),
       })
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
 
     test('the join command installs the agent, enrols the host and reports success', async () => {
-      const { code, stdout, stderr } = await paste(host)
+      const { code, stdout, stderr } = await runJoinCommand(host)
       expect([code, stderr]).toEqual([0, ''])
       expect(stdout).toContain('Installing Drover agent 1.0.0 on host')
       expect(stdout).toMatch(
@@ -121,11 +121,11 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
 
     test("a second run without a token changes nothing and doesn't restart the agent", async () => {
-      const before = [await traces(host), await pidOf(host)]
+      const before = [await installedFiles(host), await pidOf(host)]
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('repairing whatever is missing or changed')])
       expect(stdout).toContain('It was already enrolled, so the install line has not been used up')
-      expect([await traces(host), await pidOf(host)]).toEqual(before)
+      expect([await installedFiles(host), await pidOf(host)]).toEqual(before)
     })
 
     test('a second run cleans up after an interrupted one', async () => {
@@ -210,22 +210,22 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
 
     test("refuses another coordinator's join command, and requires confirmation for --re-enrol", async () => {
       await site.offer(stub('1.1.0'))
-      const before = await traces(host)
-      expect(await paste(host, { key: OTHER_KEY })).toMatchObject({
+      const before = await installedFiles(host)
+      expect(await runJoinCommand(host, { key: OTHER_KEY })).toMatchObject({
         code: 3,
         stderr: expect.stringContaining(`belongs to another coordinator (${site.url})`) as string,
       })
-      expect(await paste(host, { key: OTHER_KEY, arguments: '--re-enrol' })).toMatchObject({
+      expect(await runJoinCommand(host, { key: OTHER_KEY, arguments: '--re-enrol' })).toMatchObject({
         code: 3,
         stderr: expect.stringContaining('--yes') as string,
       })
       await host.must('echo {} >/var/lib/drover/claim.json')
-      expect(await paste(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).toMatchObject({
+      expect(await runJoinCommand(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).toMatchObject({
         code: 3,
         stderr: expect.stringContaining('manages k3s') as string,
       })
       await host.must('rm /var/lib/drover/claim.json')
-      expect(await traces(host)).toBe(before)
+      expect(await installedFiles(host)).toBe(before)
     })
 
     test("rewrites a config file emptied by a power cut and keeps the host's identity", async () => {
@@ -236,7 +236,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
 
     test('--re-enrol moves the old keys aside and enrols again', async () => {
       await host.must('mkdir -p /var/lib/drover/keys && echo old >/var/lib/drover/keys/node.key')
-      expect((await paste(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).code).toBe(0)
+      expect((await runJoinCommand(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).code).toBe(0)
       expect(
         await host.must('cat /var/lib/drover/keys.before-*/node.key; ls /var/lib/drover/enrolment.json'),
       ).toBe('old\n/var/lib/drover/enrolment.json\n')
@@ -280,7 +280,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     let untouched = ''
     beforeAll(async () => {
       await site.offer(stub('2.0.0'))
-      untouched = await traces(bare)
+      untouched = await installedFiles(bare)
     })
 
     const LINE = (): string => `--url ${site.url} --key ${KEY}`
@@ -328,12 +328,12 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { code: 1, said: 'could not be downloaded' },
         { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
       ],
-    ])('exits without changes when given %s', async (_, { code, said }, { line, stdin }) => {
+    ])('exits without changes when given %s', async (_, { code, said: message }, { line, stdin }) => {
       expect(await script(bare, line(), stdin)).toMatchObject({
         code,
-        stderr: expect.stringContaining(said) as string,
+        stderr: expect.stringContaining(message) as string,
       })
-      expect(await traces(bare)).toBe(untouched)
+      expect(await installedFiles(bare)).toBe(untouched)
     })
 
     test('reports all unmet host requirements together', async () => {
@@ -352,17 +352,17 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         'needs xz or gzip, and neither is installed',
       ])
         expect(stderr).toContain(fault)
-      expect(await traces(bare)).toBe(untouched)
+      expect(await installedFiles(bare)).toBe(untouched)
     })
 
     test('refuses an archive with the wrong checksum', async () => {
-      site.spoil()
+      site.corruptArchives()
       expect(await script(bare, LINE(), token('good'))).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('wrong SHA-256') as string,
       })
       await site.offer(stub('2.0.0'))
-      expect(await traces(bare)).toBe(untouched)
+      expect(await installedFiles(bare)).toBe(untouched)
     })
 
     test('does nothing when the script is truncated or run without root', async () => {
@@ -377,14 +377,20 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(
         await bare.sh(`runuser -u nobody -- sh /tmp/whole.sh ${LINE()}`, { stdin: token('good') }),
       ).toMatchObject({ code: 1, stderr: expect.stringContaining('sudo is not installed') as string })
-      expect(await traces(bare)).toBe(untouched)
+      expect(await installedFiles(bare)).toBe(untouched)
     })
   })
 
   test('downloads the xz archive if the host has xz, and gzip otherwise', async () => {
     await site.offer(stub('2.0.0'))
-    expect(await paste(bare)).toMatchObject({ code: 0, stdout: expect.stringContaining(' gz).') as string })
-    expect(await paste(host)).toMatchObject({ code: 0, stdout: expect.stringContaining(' xz).') as string })
+    expect(await runJoinCommand(bare)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(' gz).') as string,
+    })
+    expect(await runJoinCommand(host)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(' xz).') as string,
+    })
   })
 
   test('reports when the coordinator holds the enrolment for approval or refuses it', async () => {
@@ -393,16 +399,16 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     )
     await site.offer(stub('3.0.0', { node }))
     for (const on of [host, bare]) expect((await script(on, '--uninstall')).code).toBe(0)
-    expect(await paste(host, { word: 'pending' })).toMatchObject({
+    expect(await runJoinCommand(host, { word: 'pending' })).toMatchObject({
       code: 0,
       stdout: expect.stringContaining('drover approve host edge-01') as string,
     })
-    expect(await paste(bare, { word: 'used' })).toMatchObject({
+    expect(await runJoinCommand(bare, { word: 'used' })).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('this host was refused: the token was used up') as string,
     })
     await bare.must('echo {} >/var/lib/drover/enrolment.json')
-    expect(await paste(bare, { word: 'used' })).toMatchObject({
+    expect(await runJoinCommand(bare, { word: 'used' })).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('run a new install line with --re-enrol at the end') as string,
     })

@@ -2,23 +2,23 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CHAPTERS } from '../contracts/k3s/chapters.ts'
+import { K3S_CHAPTERS } from '../contracts/k3s/chapters.ts'
 import { installBinary } from '../contracts/k3s/install.ts'
-import type { Site, Subject } from '../contracts/k3s/site.ts'
-import { subjects } from '../contracts/k3s/subjects.ts'
+import type { K3sContractSite, K3sUnderTest } from '../contracts/k3s/site.ts'
+import { prepareK3sBinaries } from '../contracts/k3s/subjects.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const skipped = skipOrFail()
 const folder = skipped ? '' : await mkdtemp(join(tmpdir(), 'k3s-contract-'))
-const held = skipped ? [] : await subjects(folder, process.env)
+const contractSubjects = skipped ? [] : await prepareK3sBinaries(folder, process.env)
 
-async function openSite(subject: Subject, lab: Lab): Promise<Site> {
+async function openSite(subject: K3sUnderTest, lab: Lab): Promise<K3sContractSite> {
   const need = subject.kind === 'k3s' ? { k3sReal: true } : { node: true }
   const host = async (name: string) => {
-    const made = await lab.addHost({ name, ...need })
-    await installBinary(subject, made)
-    return made
+    const added = await lab.addHost({ name, ...need })
+    await installBinary(subject, added)
+    return added
   }
   const [server, agent, spare] = await Promise.all([host('one'), host('two'), host('three')])
   return { subject, server, agent, spare }
@@ -27,9 +27,9 @@ async function openSite(subject: Subject, lab: Lab): Promise<Site> {
 describe.skipIf(skipped)('k3s behaviour that Drover relies on', () => {
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
-  describe.each(held)('checked against the $kind', (subject) => {
+  describe.each(contractSubjects)('checked against the $kind', (subject) => {
     let lab: Lab
-    let site: Site
+    let site: K3sContractSite
 
     beforeAll(async () => {
       process.stdout.write(`k3s contract: held against the ${subject.kind} (${subject.binary})\n`)
@@ -38,7 +38,7 @@ describe.skipIf(skipped)('k3s behaviour that Drover relies on', () => {
     })
     afterAll(() => lab.close())
 
-    describe.each(CHAPTERS)('$title', (chapter) => {
+    describe.each(K3S_CHAPTERS)('$title', (chapter) => {
       beforeAll(() => chapter.prepare?.(site))
       it.each(chapter.facts)('$name', async (fact) => {
         await expect(fact.check(site)).resolves.toBeUndefined()

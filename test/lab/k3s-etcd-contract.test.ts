@@ -5,21 +5,21 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ETCD_CHAPTERS } from '../contracts/k3s/etcd-chapters.ts'
 import type { EtcdSite } from '../contracts/k3s/etcd-site.ts'
 import { installBinary } from '../contracts/k3s/install.ts'
-import type { Subject } from '../contracts/k3s/site.ts'
-import { subjects } from '../contracts/k3s/subjects.ts'
+import type { K3sUnderTest } from '../contracts/k3s/site.ts'
+import { prepareK3sBinaries } from '../contracts/k3s/subjects.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const skipped = skipOrFail()
 const folder = skipped ? '' : await mkdtemp(join(tmpdir(), 'k3s-etcd-contract-'))
-const held = skipped ? [] : await subjects(folder, process.env)
+const contractSubjects = skipped ? [] : await prepareK3sBinaries(folder, process.env)
 
-async function openSite(subject: Subject, lab: Lab): Promise<EtcdSite> {
+async function openSite(subject: K3sUnderTest, lab: Lab): Promise<EtcdSite> {
   const need = subject.kind === 'k3s' ? { k3sReal: true } : { node: true }
   const host = async (name: string) => {
-    const made = await lab.addHost({ name, ...need })
-    await installBinary(subject, made)
-    return made
+    const added = await lab.addHost({ name, ...need })
+    await installBinary(subject, added)
+    return added
   }
   const [first, second, third, agent] = await Promise.all([
     host('one'),
@@ -33,7 +33,7 @@ async function openSite(subject: Subject, lab: Lab): Promise<EtcdSite> {
 describe.skipIf(skipped)('k3s behaviour with embedded etcd that Drover relies on', () => {
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
-  describe.each(held)('checked against the $kind', (subject) => {
+  describe.each(contractSubjects)('checked against the $kind', (subject) => {
     let lab: Lab
     let site: EtcdSite
 

@@ -1,12 +1,19 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { RunSchema } from '@drover/protocol'
+import { RunResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { type ExecResult, outputOf } from './command.ts'
-import { countsOf, ledgerOf } from './drover/ledger-of.ts'
-import { journalsOf, killAgent, moment, type Moment, runsK3s, type Victim } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { type ExecResult, stdoutOrThrow } from './command.ts'
+import { ledgerCountsOf, ledgerOf } from './drover/ledger-of.ts'
+import {
+  journalsOf,
+  killAgent,
+  waitForJournalRecord,
+  type JournalTrigger,
+  runsK3s,
+  type AgentProcess,
+} from './drover/moments.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -43,41 +50,44 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
   })
   beforeEach(async () => {
     for (const host of [one, two]) await host.must(`rm -f ${LEDGER}`)
-    await settings({ apiMs: 2500 })
+    await configureStandIn({ apiMs: 2500 })
     since = Date.now()
   })
   afterEach(async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 200_000 })
   })
 
-  const settings = (turned: Readonly<Record<string, unknown>>): Promise<void> =>
-    one.writeFile(SETTINGS, JSON.stringify(turned))
+  const configureStandIn = (values: Readonly<Record<string, unknown>>): Promise<void> =>
+    one.writeFile(SETTINGS, JSON.stringify(values))
   const apply = (): Promise<ExecResult> =>
     site.drover(['apply', '-f', spec, '--yes', '--wait'], { timeoutMs: 280_000 })
-  const when = (host: Host, kind: Moment['kind'], type: Moment['type']): ReturnType<typeof moment> =>
-    moment({ host, kind, type, since })
-  const kill = (host: Host, victim: Victim): void => {
+  const waitForRecord = (
+    host: Host,
+    kind: JournalTrigger['kind'],
+    type: JournalTrigger['type'],
+  ): ReturnType<typeof waitForJournalRecord> => waitForJournalRecord({ host, kind, type, since })
+  const kill = (host: Host, victim: AgentProcess): void => {
     if (killAgent(site.lab.name, host, victim) === 0)
       throw new Error(`there was no ${victim} on ${host.name} to kill`)
   }
-  const hasBegun = (host: Host): boolean =>
+  const hasK3sStarted = (host: Host): boolean =>
     site.k3s.isReal ? runsK3s(site.lab.name, host) : ledgerOf(host).some((line) => line.event === 'start')
-  const starting = (host: Host): Promise<true> =>
-    until(`k3s to begin on ${host.name}`, () => (hasBegun(host) ? true : null), {
+  const waitForK3sStart = (host: Host): Promise<true> =>
+    until(`k3s to begin on ${host.name}`, () => (hasK3sStarted(host) ? true : null), {
       everyMs: 3,
       limitMs: 120_000,
     })
   /** Returns each host's start counts from the stand-in's ledger. A real k3s has no ledger. */
-  const starts = (): ReturnType<typeof countsOf>[] | 'no ledger' =>
-    site.k3s.isReal ? 'no ledger' : [countsOf(one), countsOf(two)]
+  const starts = (): ReturnType<typeof ledgerCountsOf>[] | 'no ledger' =>
+    site.k3s.isReal ? 'no ledger' : [ledgerCountsOf(one), ledgerCountsOf(two)]
 
   /**
    * Checks for the same result as without faults: one initialisation, every step done exactly once and both
    * nodes Ready.
    */
-  const sameEnd = async (applied: ExecResult): Promise<void> => {
-    outputOf(['drover apply'], applied)
-    const [run] = await list(site, 'runs', RunSchema)
+  const expectConverged = async (applied: ExecResult): Promise<void> => {
+    stdoutOrThrow(['drover apply'], applied)
+    const [run] = await listResources(site, 'runs', RunResponseSchema)
     expect(run?.state).toBe('done')
     expect(
       run?.orders
@@ -88,7 +98,8 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
         .flatMap(([host, kinds]) => kinds.map((kind) => `${kind} ${host} 1 done`))
         .toSorted(),
     )
-    if (!site.k3s.isReal) expect([countsOf(one).initialised, countsOf(two).initialised]).toEqual([1, 0])
+    if (!site.k3s.isReal)
+      expect([ledgerCountsOf(one).initialised, ledgerCountsOf(two).initialised]).toEqual([1, 0])
     for (const [host, kinds] of [
       [one, STEPS_OF.one],
       [two, STEPS_OF.two],
@@ -100,7 +111,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
         ),
       ).toEqual(kinds.map((kind) => `${kind} 1`))
     }
-    const kubeconfig = join(site.place, 'home.yaml')
+    const kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     expect((await site.kubectl(kubeconfig, 'get', 'nodes')).match(/^(?:one|two) +Ready/gm)).toHaveLength(2)
     expect((await site.drover(['apply', '-f', spec])).stdout).toContain('Nothing to do')
@@ -108,34 +119,34 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
 
   test('completes when the agent is killed on receiving an order, mid-change, during k3s startup and after a step', async () => {
     const applied = apply()
-    await when(one, 'binary.install', 'RECEIVED')
+    await waitForRecord(one, 'binary.install', 'RECEIVED')
     kill(one, 'run')
-    await when(two, 'k3s.config', 'APPLYING')
+    await waitForRecord(two, 'k3s.config', 'APPLYING')
     kill(two, 'run')
-    await starting(one)
+    await waitForK3sStart(one)
     kill(one, 'run')
-    await when(two, 'k3s.start', 'DONE')
+    await waitForRecord(two, 'k3s.start', 'DONE')
     kill(two, 'run')
-    await sameEnd(await applied)
+    await expectConverged(await applied)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
   test('completes when the step process is killed in each kind of step, and twice while the server starts', async () => {
     const applied = apply()
-    await when(one, 'binary.install', 'RECEIVED')
+    await waitForRecord(one, 'binary.install', 'RECEIVED')
     await until('the first child', () => (killAgent(site.lab.name, one, 'run-step') > 0 ? true : null), {
       everyMs: 3,
     })
-    await when(two, 'k3s.config', 'APPLYING')
+    await waitForRecord(two, 'k3s.config', 'APPLYING')
     killAgent(site.lab.name, two, 'run-step')
-    const { records } = await when(one, 'k3s.start', 'APPLYING')
+    const { records } = await waitForRecord(one, 'k3s.start', 'APPLYING')
     expect(records.map(({ type }) => type)).toEqual(['RECEIVED', 'CHECKED', 'APPLYING'])
     kill(one, 'run-step')
-    await starting(one)
+    await waitForK3sStart(one)
     await until('the next child', () => (killAgent(site.lab.name, one, 'run-step') > 0 ? true : null), {
       everyMs: 3,
     })
-    await sameEnd(await applied)
+    await expectConverged(await applied)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
     const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.filter(({ type }) => type === 'CHECKED').length).toBeGreaterThan(1)
@@ -146,19 +157,19 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
 
   test('completes when the coordinator is killed after approval and before acknowledging a result', async () => {
     const applied = apply()
-    await when(one, 'binary.install', 'RECEIVED')
-    await again()
-    await when(two, 'k3s.config', 'DONE')
-    await again()
-    await sameEnd(await applied)
+    await waitForRecord(one, 'binary.install', 'RECEIVED')
+    await restartCoordinator()
+    await waitForRecord(two, 'k3s.config', 'DONE')
+    await restartCoordinator()
+    await expectConverged(await applied)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
   test('steps and k3s keep running while the coordinator is down, and the run resumes when it returns', async () => {
     const applied = apply()
-    await starting(one)
+    await waitForK3sStart(one)
     await site.killCoordinator()
-    await when(one, 'k3s.start', 'DONE')
+    await waitForRecord(one, 'k3s.start', 'DONE')
     await until('the agent to notice', async () =>
       (await one.must('cat /run/drover/agent-state.json')).includes('"connecting"') ? true : null,
     )
@@ -166,12 +177,12 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     await site.startCoordinator()
     const ended = await applied
     expect(ended.stderr).toContain('the hosts carry on, and this command retries every second')
-    await sameEnd(ended)
+    await expectConverged(ended)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
   test("recovers from a power cut during the server's first start and initialises only once", async () => {
-    await settings({ apiMs: 500, firstStart: 'etcd', dieAt: 'before-bootstrap-save' })
+    await configureStandIn({ apiMs: 500, firstStart: 'etcd', dieAt: 'before-bootstrap-save' })
     const applied = apply()
     const isCut = (): boolean =>
       site.k3s.isReal
@@ -180,7 +191,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     await until('the database to be begun', () => (isCut() ? true : null), { everyMs: 3, limitMs: 120_000 })
     await one.powerCut()
     await one.boot()
-    await sameEnd(await applied)
+    await expectConverged(await applied)
     const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ recovered: true })
     if (site.k3s.isReal) return // a real k3s on SQLite recovers without a repair
@@ -191,7 +202,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     )
   })
 
-  const again = async (): Promise<void> => {
+  const restartCoordinator = async (): Promise<void> => {
     await site.killCoordinator()
     await site.startCoordinator()
   }

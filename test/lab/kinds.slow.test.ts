@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { openPod, POD_PORT } from './drover/pods.ts'
-import { reached } from './drover/reach.ts'
+import { startTestPod, POD_PORT } from './drover/pods.ts'
+import { reachablePortsFrom } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { HOST_KINDS, type HostKindName } from './host-kinds.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
-import { inUrl, isSix } from './network.ts'
+import { toUrlHost, isIpv6 } from './network.ts'
 
 const NAMES = Object.keys(HOST_KINDS) as HostKindName[]
 
@@ -21,8 +21,8 @@ agents:
   names: [two]
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 network:
-  pods: ${isSix(admin) ? 'fd42::/48' : '10.42.0.0/16'}
-  services: ${isSix(admin) ? 'fd43::/112' : '10.43.0.0/16'}
+  pods: ${isIpv6(admin) ? 'fd42::/48' : '10.42.0.0/16'}
+  services: ${isIpv6(admin) ? 'fd43::/112' : '10.43.0.0/16'}
 firewall:
   admins: [${admin}]
   expose:
@@ -41,21 +41,21 @@ describe.skipIf(skipOrFail()).each(NAMES)('hosts of type %s', (kind) => {
     const { lab } = site
     const file = site.spec('kind', specFor(lab.admin.address))
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 290_000 })
-    const kubeconfig = join(site.place, 'kubeconfig')
+    const kubeconfig = join(site.adminDir, 'kubeconfig')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'kind']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes', '-o', 'wide')
     for (const host of lab.hosts())
       expect(nodes).toMatch(new RegExp(`^${host.name} +Ready .* ${host.address} `, 'm'))
     const [one, two] = [lab.host('one'), lab.host('two')]
-    expect(await reached(lab.admin, one.address, [22, 6443])).toEqual([22, 6443])
-    expect(await reached(lab.stranger, one.address, [22, 6443, 10250])).toEqual([])
-    expect(await site.must(['status', 'kind'])).toContain(`API up   https://${inUrl(one.address)}:6443`)
+    expect(await reachablePortsFrom(lab.admin, one.address, [22, 6443])).toEqual([22, 6443])
+    expect(await reachablePortsFrom(lab.stranger, one.address, [22, 6443, 10250])).toEqual([])
+    expect(await site.must(['status', 'kind'])).toContain(`API up   https://${toUrlHost(one.address)}:6443`)
     expect(await site.must(['apply', '-f', file])).toContain('Nothing to do')
     await site.must(['snapshot', 'now', 'kind', '--wait'])
     if (!site.k3s.isReal) return
-    const pod = await openPod({ on: two, server: one, isReal: true, index: 1, hostPorts: [] })
+    const pod = await startTestPod({ on: two, server: one, isReal: true, index: 1, hostPorts: [] })
     await until('the pod to answer the other host', async () =>
-      (await one.sh(`curl -gs -o /dev/null -m 2 http://${inUrl(pod.ip)}:${String(POD_PORT)}/`)).code === 0
+      (await one.sh(`curl -gs -o /dev/null -m 2 http://${toUrlHost(pod.ip)}:${String(POD_PORT)}/`)).code === 0
         ? true
         : null,
     )

@@ -13,7 +13,7 @@ export interface Bridge {
  * The process that owns a lab. Its start time, in clock ticks since boot, distinguishes it from a later
  * process with the same PID.
  */
-export interface Owner {
+export interface LabOwner {
   readonly pid: number
   readonly started: string
 }
@@ -22,7 +22,7 @@ export interface Owner {
 export interface LabState {
   readonly name: string
   readonly bridges: readonly Bridge[]
-  readonly owner: Owner | null
+  readonly owner: LabOwner | null
 }
 
 /** A lab host's NIC, attached to a bridge. */
@@ -44,9 +44,12 @@ export interface HostState {
   readonly nics: readonly PluggedNic[]
 }
 
-export const ownOwner = (): Owner => ({ pid: process.pid, started: startTime(process.pid) ?? '' })
+export const currentProcessOwner = (): LabOwner => ({
+  pid: process.pid,
+  started: startTime(process.pid) ?? '',
+})
 
-export const isAlive = (owner: Owner): boolean => startTime(owner.pid) === owner.started
+export const isOwnerAlive = (owner: LabOwner): boolean => startTime(owner.pid) === owner.started
 
 /** Lists the names of all labs on this machine. */
 export function labNames(): string[] {

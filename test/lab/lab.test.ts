@@ -7,13 +7,13 @@ import { runOrThrow } from './command.ts'
 import { openLab, type Lab } from './lab.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
-import type { Leftovers } from './teardown.ts'
+import type { LabLeftovers } from './teardown.ts'
 
-const nothing: Leftovers = { processes: [], mounts: [], groups: [], folders: [] }
+const nothing: LabLeftovers = { processes: [], mounts: [], groups: [], folders: [] }
 const name = `test-lab-${process.pid}`
 
 /** Captures the links, routes and firewall of this machine, which a lab must not change. */
-async function machine(): Promise<Record<string, string>> {
+async function machineNetworkState(): Promise<Record<string, string>> {
   return {
     links: await runOrThrow(['ip', '-j', 'link']),
     addresses: (await runOrThrow(['ip', '-o', 'address'])).replaceAll(/valid_lft \S+|preferred_lft \S+/g, ''),
@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
   let before: Record<string, string>
 
   beforeAll(async () => {
-    before = await machine()
+    before = await machineNetworkState()
     lab = await openLab({
       name,
       bridges: [
@@ -60,8 +60,8 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
   })
 
   it('boots minimal hosts, each with its own systemd, hostname and identity', async () => {
-    const said = await one.must('systemctl is-system-running --wait; hostname; cat /etc/machine-id')
-    expect(said.trim().split('\n')).toEqual(['running', 'one', 'a'.repeat(32)])
+    const output = await one.must('systemctl is-system-running --wait; hostname; cat /etc/machine-id')
+    expect(output.trim().split('\n')).toEqual(['running', 'one', 'a'.repeat(32)])
     expect(two.machineId).toMatch(/^[0-9a-f]{32}$/)
     expect(await one.must('cat /etc/ssh/*.pub')).not.toBe(await two.must('cat /etc/ssh/*.pub'))
     expect((await two.sh('command -v node nodejs npm k3s xz')).code).not.toBe(0)
@@ -70,13 +70,16 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     )
   })
 
-  it.each(['k3s', 'k3s-agent'])("allows %s to be restarted repeatedly without hitting systemd's start limit", async (unit) => {
-    const file = `/run/systemd/system/${unit}.service`
-    await two.writeFile(file, '[Service]\nExecStart=/bin/sleep 600\n')
-    const restarts = `for _ in $(seq 10); do systemctl restart ${unit}; done`
-    expect(await two.sh(`systemctl daemon-reload; ${restarts}`)).toMatchObject({ code: 0, stderr: '' })
-    await two.must(`systemctl stop ${unit}; rm ${file}`)
-  })
+  it.each(['k3s', 'k3s-agent'])(
+    "allows %s to be restarted repeatedly without hitting systemd's start limit",
+    async (unit) => {
+      const file = `/run/systemd/system/${unit}.service`
+      await two.writeFile(file, '[Service]\nExecStart=/bin/sleep 600\n')
+      const restarts = `for _ in $(seq 10); do systemctl restart ${unit}; done`
+      expect(await two.sh(`systemctl daemon-reload; ${restarts}`)).toMatchObject({ code: 0, stderr: '' })
+      await two.must(`systemctl stop ${unit}; rm ${file}`)
+    },
+  )
 
   it('passes stdin to a command and returns its output and exit code', async () => {
     expect(await one.sh('cat; echo bad >&2; exit 7', { stdin: 'good' })).toEqual({
@@ -124,11 +127,14 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     })
     if (server.stdout !== null) await once(server.stdout, 'data')
     const tunnel = await lab.tunnel({ address: one.address, port: 8080 })
-    const said = await new Promise((resolve, reject) => {
-      get({ socketPath: tunnel.socketPath, path: '/' }, (answer) => resolve(text(answer))).on('error', reject)
+    const output = await new Promise((resolve, reject) => {
+      get({ socketPath: tunnel.socketPath, path: '/' }, (response) => resolve(text(response))).on(
+        'error',
+        reject,
+      )
     })
-    expect(said).toContain(lab.admin.address)
-    expect(await (await fetch(`http://127.0.0.1:${tunnel.port}/`)).text()).toBe(said)
+    expect(output).toContain(lab.admin.address)
+    expect(await (await fetch(`http://127.0.0.1:${tunnel.port}/`)).text()).toBe(output)
     await tunnel.close()
   })
 
@@ -206,9 +212,9 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
   })
 
   it("close leaves nothing behind, and the machine's own network is never changed", async () => {
-    expect(await machine()).toEqual(before)
+    expect(await machineNetworkState()).toEqual(before)
     lab.spawnAdmin(['sleep', '600'])
     expect(await lab.close()).toEqual(nothing)
-    expect(await machine()).toEqual(before)
+    expect(await machineNetworkState()).toEqual(before)
   })
 })

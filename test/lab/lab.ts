@@ -1,17 +1,24 @@
 import type { ChildProcess, SpawnOptions } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { withFileLock } from './file-lock.ts'
-import { makeHostFolder } from './host-folder.ts'
-import { hostOf, type Host } from './host.ts'
-import { hostStateOf, type HostSpec } from './host-spec.ts'
-import { isAlive, ownOwner, readHostStates, readLabState, writeLabState, type Bridge } from './lab-state.ts'
-import { borrowSysctls } from './machine-sysctls.ts'
-import { adminAddress, bare, firstBridge, makeNetwork, strangerNetwork } from './network.ts'
-import { checkedName, hostFolder, labFolder, labsFolder, labsLock } from './paths.ts'
-import { rootImage } from './root-image.ts'
-import { sweepAbandoned, tearDown, tearDownLocked, type Leftovers } from './teardown.ts'
+import { createHostFilesystem } from './host-folder.ts'
+import { createHostHandle, type Host } from './host.ts'
+import { resolveHostSpec, type HostSpec } from './host-spec.ts'
+import {
+  isOwnerAlive,
+  currentProcessOwner,
+  readHostStates,
+  readLabState,
+  writeLabState,
+  type Bridge,
+} from './lab-state.ts'
+import { saveMachineSysctls } from './machine-sysctls.ts'
+import { adminAddress, stripPrefixLength, firstBridge, createLabNetwork, strangerNetwork } from './network.ts'
+import { validateLabName, hostFolder, labFolder, labsFolder, labsLockFile } from './paths.ts'
+import { ensureRootImage } from './root-image.ts'
+import { removeAbandonedLabs, tearDownLab, tearDownLabLocked, type LabLeftovers } from './teardown.ts'
 import { openTunnel, type Tunnel } from './tunnel.ts'
-import { vantageOf, type Vantage } from './vantage.ts'
+import { createVantagePoint, type VantagePoint } from './vantage.ts'
 
 /** Options for creating a lab. */
 export interface LabSpec {
@@ -30,11 +37,11 @@ export interface Lab {
   /** The router's address on the first bridge. */
   readonly gateway: string
   /** The admin's machine, at address 2 of the hosts' network. */
-  readonly admin: Vantage
+  readonly admin: VantagePoint
   /** An outside machine on its own network behind the router: 198.51.100.9, or 2001:db8:51::9 with IPv6. */
-  readonly stranger: Vantage
+  readonly stranger: VantagePoint
   /** The lab's router. Its interfaces and firewall belong to the lab, so tests may add rules there. */
-  readonly router: Vantage
+  readonly router: VantagePoint
   /** Returns the created hosts in the order they were requested. */
   hosts(): Host[]
   /** Returns a host by name. Throws if there is none. */
@@ -51,7 +58,7 @@ export interface Lab {
   /** Leaves the lab running after this process exits, until it is torn down explicitly. */
   keep(): void
   /** Stops and removes the lab. Returns anything that couldn't be removed. */
-  close(): Promise<Leftovers>
+  close(): Promise<LabLeftovers>
 }
 
 const defaultBridges: readonly Bridge[] = [{ name: 'br0', address: '10.0.0.1/24' }]
@@ -61,53 +68,53 @@ const defaultBridges: readonly Bridge[] = [{ name: 'br0', address: '10.0.0.1/24'
  * it is still in use.
  */
 export async function openLab(spec: LabSpec): Promise<Lab> {
-  const name = checkedName(spec.name)
+  const name = validateLabName(spec.name)
   const bridges = spec.bridges ?? defaultBridges
-  for (const host of spec.hosts ?? []) await rootImage(host, spec.say)
-  await withFileLock(labsLock(), () => claim(name, bridges))
+  for (const host of spec.hosts ?? []) await ensureRootImage(host, spec.say)
+  await withFileLock(labsLockFile(), () => claimLab(name, bridges))
   try {
-    await makeNetwork(name, bridges)
-    const lab = handleOf(name, bridges)
+    await createLabNetwork(name, bridges)
+    const lab = createLabHandle(name, bridges)
     await Promise.all((spec.hosts ?? []).map((host) => lab.addHost(host)))
     return lab
   } catch (error) {
-    await tearDown(name)
+    await tearDownLab(name)
     throw error
   }
 }
 
 /** Attaches to a lab that another process created and left running. */
 export async function attachLab(name: string): Promise<Lab> {
-  const state = readLabState(checkedName(name))
+  const state = readLabState(validateLabName(name))
   if (state === undefined) throw new Error(`there is no lab "${name}"`)
-  return handleOf(name, state.bridges)
+  return createLabHandle(name, state.bridges)
 }
 
-async function claim(name: string, bridges: readonly Bridge[]): Promise<void> {
+async function claimLab(name: string, bridges: readonly Bridge[]): Promise<void> {
   const owner = readLabState(name)?.owner
   if (owner === null) throw new Error(`lab "${name}" is up already: npm run lab -- down --lab ${name}`)
-  if (owner !== undefined && isAlive(owner))
+  if (owner !== undefined && isOwnerAlive(owner))
     throw new Error(`lab "${name}" is in use by process ${owner.pid}`)
-  await sweepAbandoned()
-  await tearDownLocked(name)
+  await removeAbandonedLabs()
+  await tearDownLabLocked(name)
   mkdirSync(labsFolder(), { recursive: true, mode: 0o755 })
-  borrowSysctls()
-  writeLabState({ name, bridges, owner: ownOwner() })
+  saveMachineSysctls()
+  writeLabState({ name, bridges, owner: currentProcessOwner() })
 }
 
-function handleOf(name: string, bridges: readonly Bridge[]): Lab {
+function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
   const states = readHostStates(name)
-  const hosts = new Map(states.map((state) => [state.name, hostOf(name, state)]))
+  const hosts = new Map(states.map((state) => [state.name, createHostHandle(name, state)]))
   let number = Math.max(0, ...states.map((state) => state.index))
-  const admin = vantageOf(name, 'admin', bare(adminAddress(bridges)))
+  const admin = createVantagePoint(name, 'admin', stripPrefixLength(adminAddress(bridges)))
   const gateway = firstBridge(bridges).address
   return {
     name,
     folder: labFolder(name),
-    gateway: bare(gateway),
+    gateway: stripPrefixLength(gateway),
     admin,
-    stranger: vantageOf(name, 'stranger', bare(strangerNetwork(bridges).address)),
-    router: vantageOf(name, 'router', bare(gateway)),
+    stranger: createVantagePoint(name, 'stranger', stripPrefixLength(strangerNetwork(bridges).address)),
+    router: createVantagePoint(name, 'router', stripPrefixLength(gateway)),
     hosts: () => readHostStates(name).flatMap((state) => hosts.get(state.name) ?? []),
     host: (host) => {
       const found = hosts.get(host)
@@ -115,10 +122,10 @@ function handleOf(name: string, bridges: readonly Bridge[]): Lab {
       return found
     },
     addHost: async (spec) => {
-      if (existsSync(hostFolder(name, checkedName(spec.name))))
+      if (existsSync(hostFolder(name, validateLabName(spec.name))))
         throw new Error(`lab "${name}" has a host "${spec.name}"`)
       number += 1
-      const state = hostStateOf(spec, number, { lab: name, bridges, others: readHostStates(name) })
+      const state = resolveHostSpec(spec, number, { lab: name, bridges, others: readHostStates(name) })
       const needs = {
         state,
         gateway: spec.defaultRoute === false ? null : gateway,
@@ -126,9 +133,9 @@ function handleOf(name: string, bridges: readonly Bridge[]): Lab {
         k3sReal: spec.k3sReal === true,
       }
       const copy = spec.copyOf === undefined ? {} : { copyOf: spec.copyOf }
-      const image = await rootImage(spec)
-      await makeHostFolder({ lab: name, image, needs, without: spec.without ?? [], ...copy })
-      const host = hostOf(name, state)
+      const image = await ensureRootImage(spec)
+      await createHostFilesystem({ lab: name, image, needs, without: spec.without ?? [], ...copy })
+      const host = createHostHandle(name, state)
       await host.boot()
       hosts.set(spec.name, host)
       return host
@@ -136,6 +143,6 @@ function handleOf(name: string, bridges: readonly Bridge[]): Lab {
     spawnAdmin: (argv, options) => admin.spawn(argv, options),
     tunnel: (to) => openTunnel(name, admin, to),
     keep: () => writeLabState({ name, bridges, owner: null }),
-    close: () => tearDown(name),
+    close: () => tearDownLab(name),
   }
 }

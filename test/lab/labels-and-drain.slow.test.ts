@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { guardedPod } from '../kit/builders/guarded-pod.ts'
+import { podWithDisruptionBudget } from '../kit/builders/guarded-pod.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -11,9 +11,9 @@ const NodeSchema = z.object({
   metadata: z.object({ labels: z.record(z.string(), z.string()) }),
   spec: z.object({ taints: z.array(z.object({ key: z.string(), effect: z.string() })).default([]) }),
 })
-const LONG = { timeoutMs: 290_000 }
+const LONG_TIMEOUT = { timeoutMs: 290_000 }
 /** Matches the label and taint keys that Kubernetes, k3s and Drover set themselves. */
-const THEIRS = /(?:^|\.)kubernetes\.io\/|^(?:k3s|drover)\//
+const SYSTEM_KEY_PATTERN = /(?:^|\.)kubernetes\.io\/|^(?:k3s|drover)\//
 
 const specOf = (agents: string): string => `cluster: labels
 k3s: { version: VERSION, origin: cache }
@@ -27,37 +27,40 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
   let site: Site
   let kubeconfig = ''
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
-  const shown = async (): Promise<{ labels: object; taints: readonly string[] }> => {
+  const nodeLabelsAndTaints = async (): Promise<{ labels: object; taints: readonly string[] }> => {
     const node = NodeSchema.parse(JSON.parse(await kubectl('get', 'node', 'two', '-o', 'json')))
-    const labels = Object.entries(node.metadata.labels).filter(([key]) => !THEIRS.test(key))
-    const taints = node.spec.taints.filter(({ key }) => !THEIRS.test(key))
+    const labels = Object.entries(node.metadata.labels).filter(([key]) => !SYSTEM_KEY_PATTERN.test(key))
+    const taints = node.spec.taints.filter(({ key }) => !SYSTEM_KEY_PATTERN.test(key))
     return {
       labels: Object.fromEntries(labels),
       taints: taints.map(({ key, effect }) => `${key}:${effect}`),
     }
   }
-  const runs = (): Promise<string[]> =>
+  const invocationIds = (): Promise<string[]> =>
     Promise.all([
       site.lab.host('one').must('systemctl show -p InvocationID k3s'),
       site.lab.host('two').must('systemctl show -p InvocationID k3s-agent'),
     ])
   const apply = (agents: string): Promise<string> =>
-    site.must(['apply', '-f', site.spec('labels', specOf(agents)), '--yes', '--wait'], LONG)
+    site.must(['apply', '-f', site.spec('labels', specOf(agents)), '--yes', '--wait'], LONG_TIMEOUT)
 
   beforeAll(async () => {
     site = await openSite({ name: 'labels', hosts: { one: 'server', two: 'worker' } })
     await apply(
       'names: [two], labels: { tier: web, disk: ssd }, taints: [{ key: own, effect: PreferNoSchedule }]',
     )
-    kubeconfig = join(site.place, 'labels.kubeconfig')
+    kubeconfig = join(site.adminDir, 'labels.kubeconfig')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'labels']), { mode: 0o600 })
   })
   afterAll(() => site.close())
 
   test('updates labels and taints without restarting k3s, and keeps labels that the user set', async () => {
-    expect(await shown()).toEqual({ labels: { tier: 'web', disk: 'ssd' }, taints: ['own:PreferNoSchedule'] })
+    expect(await nodeLabelsAndTaints()).toEqual({
+      labels: { tier: 'web', disk: 'ssd' },
+      taints: ['own:PreferNoSchedule'],
+    })
     await kubectl('label', 'node', 'two', 'mine=1')
-    const before = await runs()
+    const before = await invocationIds()
     const agents = 'names: [two], labels: { tier: db, site: cellar }'
     const plan = await site.must(['plan', '-f', site.spec('labels', specOf(agents))])
     expect(plan).toContain(
@@ -65,8 +68,11 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
     )
     expect(plan).not.toMatch(/restart the k3s/)
     await apply(agents)
-    expect(await shown()).toEqual({ labels: { mine: '1', tier: 'db', site: 'cellar' }, taints: [] })
-    expect(await runs()).toEqual(before)
+    expect(await nodeLabelsAndTaints()).toEqual({
+      labels: { mine: '1', tier: 'db', site: 'cellar' },
+      taints: [],
+    })
+    expect(await invocationIds()).toEqual(before)
     await until('nothing to do', async () =>
       (await site.drover(['apply', '-f', site.spec('labels', specOf(agents))])).stdout.includes(
         'Nothing to do',
@@ -76,13 +82,13 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
 
   test('labels survive a k3s restart and are reapplied when the host rejoins', async () => {
     await site.lab.host('two').must('systemctl restart k3s-agent')
-    expect((await shown()).labels).toEqual({ mine: '1', tier: 'db', site: 'cellar' })
-    await site.must(['apply', '-f', site.spec('labels', WITHOUT_AGENTS), '--yes', '--wait'], LONG)
+    expect((await nodeLabelsAndTaints()).labels).toEqual({ mine: '1', tier: 'db', site: 'cellar' })
+    await site.must(['apply', '-f', site.spec('labels', WITHOUT_AGENTS), '--yes', '--wait'], LONG_TIMEOUT)
     expect(await kubectl('get', 'nodes', '-o', 'name')).not.toContain('node/two')
     await apply('names: [two], labels: { tier: db, site: cellar }')
-    expect((await shown()).labels).toEqual({ tier: 'db', site: 'cellar' })
+    expect((await nodeLabelsAndTaints()).labels).toEqual({ tier: 'db', site: 'cellar' })
     await apply('names: [two], labels: { tier: db }')
-    expect((await shown()).labels).toEqual({ tier: 'db' })
+    expect((await nodeLabelsAndTaints()).labels).toEqual({ tier: 'db' })
   })
 
   test("a PodDisruptionBudget blocks a host's removal and is named in status, and --force-drain deletes the pod", async () => {
@@ -97,8 +103,8 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
         'jsonpath={.metadata.uid}',
       ).catch(() => null),
     )
-    const list = join(site.place, 'pod.json')
-    writeFileSync(list, guardedPod('two', owner))
+    const list = join(site.adminDir, 'pod.json')
+    writeFileSync(list, podWithDisruptionBudget('two', owner))
     await kubectl('apply', '-f', list)
     if (site.k3s.isReal)
       await until('the budget to count the pod', async () =>

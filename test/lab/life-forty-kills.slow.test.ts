@@ -1,31 +1,43 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import type { Accident } from './drover/faults-of-run.ts'
+import type { InjectedFault } from './drover/faults-of-run.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { openSite, type Site } from './drover/site.ts'
-import { type End, endOf, forgetLedgers, runAmid, SERVERS } from './drover/three-under-fire.ts'
+import {
+  type ClusterEndState,
+  waitForEndState,
+  clearLedgers,
+  runWithInjectedFaults,
+  HA_SERVERS,
+} from './drover/three-under-fire.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const CLUSTER = 'lasting'
 
 const specOf = (version: string): string => `cluster: ${CLUSTER}
 k3s: { version: ${version}, origin: cache }
-servers: { names: [${SERVERS.join(', ')}] }
+servers: { names: [${HA_SERVERS.join(', ')}] }
 agents: { names: [four] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
 /** The expected end state: the same three voters, with no reinitialisation and no new member. */
-const SAME: End = { voters: 3, healthy: 3, hosts: [...SERVERS].toSorted(), initialised: 0, added: 0 }
+const UNCHANGED_CLUSTER: ClusterEndState = {
+  voters: 3,
+  healthy: 3,
+  hosts: [...HA_SERVERS].toSorted(),
+  initialised: 0,
+  added: 0,
+}
 
-type Dies = readonly [
+type Fault = readonly [
   host: string,
-  kind: Accident['kind'],
-  type: Accident['type'],
-  victim: Accident['victim'],
+  kind: InjectedFault['kind'],
+  type: InjectedFault['type'],
+  victim: InjectedFault['victim'],
 ]
 
-const UPGRADE: readonly Dies[] = [
+const UPGRADE: readonly Fault[] = [
   ['one', 'binary.install', 'APPLYING', 'power'],
   ['two', 'binary.install', 'RECEIVED', 'agent'],
   ['four', 'binary.install', 'APPLYING', 'step'],
@@ -36,7 +48,7 @@ const UPGRADE: readonly Dies[] = [
   ['four', 'k3s.start', 'APPLYING', 'power'],
 ]
 
-const BACK: readonly Dies[] = [
+const DOWNGRADE: readonly Fault[] = [
   ['three', 'binary.install', 'APPLIED', 'coordinator'],
   ['one', 'k3s.start', 'RECEIVED', 'agent'],
   ['one', 'k3s.start', 'APPLYING', 'power'],
@@ -47,7 +59,7 @@ const BACK: readonly Dies[] = [
   ['four', 'k3s.start', 'APPLYING', 'step'],
 ]
 
-const CERTIFICATES: readonly Dies[] = [
+const CERTIFICATES: readonly Fault[] = [
   ['one', 'k3s.start', 'APPLYING', 'agent'],
   ['one', 'k3s.start', 'APPLIED', 'coordinator'],
   ['two', 'k3s.start', 'APPLYING', 'power'],
@@ -57,7 +69,7 @@ const CERTIFICATES: readonly Dies[] = [
   ['four', 'k3s.start', 'APPLYING', 'coordinator'],
 ]
 
-const AUTHORITY: readonly Dies[] = [
+const CA_ROTATION: readonly Fault[] = [
   ['one', 'k3s.rotate', 'RECEIVED', 'agent'],
   ['one', 'k3s.rotate', 'APPLYING', 'step'],
   ['two', 'k3s.config', 'APPLYING', 'power'],
@@ -69,7 +81,7 @@ const AUTHORITY: readonly Dies[] = [
   ['four', 'k3s.start', 'DONE', 'coordinator'],
 ]
 
-const SERVER_TOKEN: readonly Dies[] = [
+const SERVER_TOKEN: readonly Fault[] = [
   ['one', 'k3s.rotate', 'APPLYING', 'agent'],
   ['one', 'k3s.rotate', 'DONE', 'coordinator'],
   ['two', 'k3s.config', 'RECEIVED', 'agent'],
@@ -90,38 +102,38 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
       name: 'life-forty',
       hosts: { one: 'server', two: 'server', three: 'server', four: 'worker' },
     })
-    const newer = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+    const newer = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.must(['artifacts', 'import', newer.path, '--version', newer.version])
     now = site.spec('now', specOf(site.k3s.version))
     next = site.spec('next', specOf(newer.version))
     await site.must(['apply', '-f', now, '--yes', '--wait'], { timeoutMs: 600_000 })
   }, 900_000)
   afterAll(() => site.close())
-  beforeEach(() => forgetLedgers(site))
+  beforeEach(() => clearLedgers(site))
 
-  const amid = (command: readonly string[], dying: readonly Dies[]): Promise<string> =>
-    runAmid(
+  const runWithFaults = (command: readonly string[], faults: readonly Fault[]): Promise<string> =>
+    runWithInjectedFaults(
       site,
       [...command, '--yes', '--wait'],
-      dying.map(([host, kind, type, victim]) => ({ host: site.lab.host(host), kind, type, victim })),
+      faults.map(([host, kind, type, victim]) => ({ host: site.lab.host(host), kind, type, victim })),
     )
 
   test('an upgrade and a downgrade complete despite kills and power cuts', async () => {
-    expect(await amid(['apply', '-f', next], UPGRADE)).toBe('done')
-    expect(await endOf(site, CLUSTER, next)).toEqual(SAME)
-    expect(await amid(['apply', '-f', now], BACK)).toBe('done')
-    expect(await endOf(site, CLUSTER, now)).toEqual(SAME)
+    expect(await runWithFaults(['apply', '-f', next], UPGRADE)).toBe('done')
+    expect(await waitForEndState(site, CLUSTER, next)).toEqual(UNCHANGED_CLUSTER)
+    expect(await runWithFaults(['apply', '-f', now], DOWNGRADE)).toBe('done')
+    expect(await waitForEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
   }, 900_000)
 
   test.each([
     ['certificates', CERTIFICATES],
-    ['ca', AUTHORITY],
+    ['ca', CA_ROTATION],
     ['server-token', SERVER_TOKEN],
   ])(
     'rotating %s completes despite kills and power cuts',
-    async (what, dying) => {
-      expect(await amid(['rotate', what, CLUSTER], dying)).toBe('done')
-      expect(await endOf(site, CLUSTER, now)).toEqual(SAME)
+    async (what, faults) => {
+      expect(await runWithFaults(['rotate', what, CLUSTER], faults)).toBe('done')
+      expect(await waitForEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
     },
     600_000,
   )

@@ -5,7 +5,7 @@ import { labsFolder } from './paths.ts'
 // Sysctls that aren't namespaced. k3s writes these four, the ones that `protect-kernel-defaults` covers, from
 // inside a host. The inotify limit below matters because each k3s host uses about thirty instances and the
 // kernel allows 128 in total.
-const watched = ['vm.overcommit_memory', 'vm.panic_on_oom', 'kernel.panic', 'kernel.panic_on_oops']
+const K3S_SYSCTLS = ['vm.overcommit_memory', 'vm.panic_on_oom', 'kernel.panic', 'kernel.panic_on_oops']
 const inotify = 'fs.inotify.max_user_instances'
 const inotifyInstances = 8192
 
@@ -16,10 +16,10 @@ const saved = (): string => join(labsFolder(), 'sysctl.json')
  * Saves this machine's sysctls before the first lab starts, and raises the inotify limit. The caller must
  * hold the labs lock.
  */
-export function borrowSysctls(): void {
+export function saveMachineSysctls(): void {
   if (existsSync(saved())) return
   const values = Object.fromEntries(
-    [...watched, inotify].map((key) => [key, readFileSync(file(key), 'utf8').trim()]),
+    [...K3S_SYSCTLS, inotify].map((key) => [key, readFileSync(file(key), 'utf8').trim()]),
   )
   writeFileSync(`${saved()}.new`, JSON.stringify(values))
   renameSync(`${saved()}.new`, saved())
@@ -30,7 +30,7 @@ export function borrowSysctls(): void {
  * Restores the sysctls that were saved before the first lab. The caller must hold the labs lock, and no lab
  * may remain.
  */
-export function returnSysctls(): void {
+export function restoreMachineSysctls(): void {
   if (!existsSync(saved())) return
   const values = JSON.parse(readFileSync(saved(), 'utf8')) as Record<string, string>
   for (const [key, value] of Object.entries(values)) {

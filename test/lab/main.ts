@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { attachLab, openLab, type Lab } from './lab.ts'
 import { labNames } from './lab-state.ts'
-import { missingForLab } from './requirements.ts'
-import { leftoversOf, tearDown, type Leftovers } from './teardown.ts'
+import { missingLabRequirements } from './requirements.ts'
+import { leftoversOf, tearDownLab, type LabLeftovers } from './teardown.ts'
 
 const help = `Real systemd hosts on this machine, in network namespaces of their own.
 
@@ -33,12 +33,12 @@ const options = {
 
 class UsageError extends Error {}
 
-const say = (line: string): void => {
+const printLine = (line: string): void => {
   process.stdout.write(`${line}\n`)
 }
 
 /** Parses the flags, the subcommand and its arguments. Everything after `exec` is passed through unparsed. */
-function asked(argv: string[]) {
+function parseCommandLine(argv: string[]) {
   const at = argv.indexOf('exec')
   const [own, passed] = at < 0 ? [argv, []] : [argv.slice(0, at + 1), argv.slice(at + 1)]
   try {
@@ -50,37 +50,43 @@ function asked(argv: string[]) {
   }
 }
 
-type Asked = ReturnType<typeof asked>
+type CommandLine = ReturnType<typeof parseCommandLine>
 
-const commands: Readonly<Record<string, (asked: Asked) => Promise<number>>> = {
+const commands: Readonly<Record<string, (parseCommandLine: CommandLine) => Promise<number>>> = {
   up: async ({ values, words }) => {
     const count = Number(words[0] ?? '2')
     if (!Number.isInteger(count) || count < 0 || count > 50)
       throw new UsageError('up COUNT: a number from 0 to 50')
-    const begun = performance.now()
+    const startedAt = performance.now()
     const names = Array.from({ length: count }, (_, place) => `node-${place + 1}`)
     const needs = { node: values.node, k3sReal: values['k3s-real'] }
-    const lab = await openLab({ name: values.lab, hosts: names.map((name) => ({ name, ...needs })), say })
+    const lab = await openLab({
+      name: values.lab,
+      hosts: names.map((name) => ({ name, ...needs })),
+      say: printLine,
+    })
     lab.keep()
-    say(`lab "${lab.name}": ${count} hosts up in ${((performance.now() - begun) / 1000).toFixed(1)} s`)
+    printLine(
+      `lab "${lab.name}": ${count} hosts up in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
+    )
     return list(lab, values.output)
   },
   down: async ({ values }) => {
     let left = 0
     for (const name of values.all ? labNames() : [values.lab]) {
       const before = leftoversOf(name)
-      say(`lab "${name}" had ${counted(before)}`)
-      left += sayLeft(await tearDown(name))
+      printLine(`lab "${name}" had ${formatCounts(before)}`)
+      left += printLeftovers(await tearDownLab(name))
     }
     return left === 0 ? 0 : 1
   },
   list: async ({ values }) => list(await attachLab(values.lab), values.output),
   status: async ({ values }) => {
     const found = leftoversOf(values.lab)
-    if (values.output === 'json') say(JSON.stringify(found, null, 2))
+    if (values.output === 'json') printLine(JSON.stringify(found, null, 2))
     else
-      say(
-        `lab "${values.lab}" has ${counted(found)}; labs of this machine: ${labNames().join(', ') || 'none'}`,
+      printLine(
+        `lab "${values.lab}" has ${formatCounts(found)}; labs of this machine: ${labNames().join(', ') || 'none'}`,
       )
     return 0
   },
@@ -88,19 +94,19 @@ const commands: Readonly<Record<string, (asked: Asked) => Promise<number>>> = {
     if (place === undefined || argv.length === 0) throw new UsageError('exec HOST CMD...')
     const lab = await attachLab(values.lab)
     const from = { admin: lab.admin, stranger: lab.stranger, router: lab.router }[place] ?? lab.host(place)
-    return codeOf(from.spawn(argv, { stdio: 'inherit' }))
+    return exitCodeOf(from.spawn(argv, { stdio: 'inherit' }))
   },
   'power-cut': async ({ values, words }) => {
-    await (await attachLab(values.lab)).host(hostOfWords(words)).powerCut()
+    await (await attachLab(values.lab)).host(hostArgumentOf(words)).powerCut()
     return 0
   },
   boot: async ({ values, words }) => {
-    say(`booted in ${await (await attachLab(values.lab)).host(hostOfWords(words)).boot()} ms`)
+    printLine(`booted in ${await (await attachLab(values.lab)).host(hostArgumentOf(words)).boot()} ms`)
     return 0
   },
 }
 
-function hostOfWords([host]: string[]): string {
+function hostArgumentOf([host]: string[]): string {
   if (host === undefined) throw new UsageError('which HOST?')
   return host
 }
@@ -113,29 +119,29 @@ function list(lab: Lab, output: string): number {
     leader: host.leader() ?? null,
     root: host.root,
   }))
-  if (output === 'json') say(JSON.stringify(rows, null, 2))
+  if (output === 'json') printLine(JSON.stringify(rows, null, 2))
   else
     for (const row of rows)
-      say([row.name.padEnd(12), row.address.padEnd(15), row.state.padEnd(4), row.root].join(' '))
+      printLine([row.name.padEnd(12), row.address.padEnd(15), row.state.padEnd(4), row.root].join(' '))
   return 0
 }
 
-const counted = ({ processes, mounts, groups, folders }: Leftovers): string =>
+const formatCounts = ({ processes, mounts, groups, folders }: LabLeftovers): string =>
   `${processes.length} processes, ${mounts.length} mounts, ${groups.length} control groups, ${folders.length} folders`
 
-function sayLeft(left: Leftovers): number {
-  say(`left behind: ${counted(left)}`)
+function printLeftovers(left: LabLeftovers): number {
+  printLine(`left behind: ${formatCounts(left)}`)
   const all = [
     ...left.processes.map((pid) => `process ${pid}`),
     ...left.mounts,
     ...left.groups,
     ...left.folders,
   ]
-  for (const one of all) say(`  ${one}`)
+  for (const one of all) printLine(`  ${one}`)
   return all.length
 }
 
-function codeOf(child: ReturnType<typeof spawn>): Promise<number> {
+function exitCodeOf(child: ReturnType<typeof spawn>): Promise<number> {
   return new Promise((resolve, reject) => {
     child.on('error', reject)
     child.on('close', (code) => resolve(code ?? 137))
@@ -143,14 +149,14 @@ function codeOf(child: ReturnType<typeof spawn>): Promise<number> {
 }
 
 async function main(argv: string[]): Promise<number> {
-  const request = asked(argv)
+  const request = parseCommandLine(argv)
   if (request.values.help || request.command === 'help') {
     process.stdout.write(help)
     return 0
   }
   const command = commands[request.command]
   if (command === undefined) throw new UsageError(`unknown command "${request.command}"\n\n${help}`)
-  const missing = missingForLab()
+  const missing = missingLabRequirements()
   if (missing.length === 0) return command(request)
   for (const { what, how } of missing) process.stderr.write(`missing: ${what} (${how})\n`)
   return 1

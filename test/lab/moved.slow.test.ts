@@ -18,7 +18,7 @@ const specOf = ({ k3s }: Site, servers: readonly string[]) => ({
  * Changes a host's IP address, as a new DHCP lease or an admin would. Resolves once `drover status` reports
  * it.
  */
-const move = async (
+const changeAddress = async (
   site: Site,
   host: Host,
   { to, boots }: { readonly to: string; readonly boots: boolean },
@@ -28,16 +28,16 @@ const move = async (
     await host.powerCut()
     await host.boot()
   } else await host.must('networkctl reload')
-  const words = new RegExp(`${host.name} no longer has .* it has ${to} on eth0`)
+  const pattern = new RegExp(`${host.name} no longer has .* it has ${to} on eth0`)
   const status = async (): Promise<string> =>
     (await site.drover(['status', 'moving'])).stdout.replaceAll(/\s+/g, ' ')
-  await until('the status to name the address', async () => words.test(await status()) || null, {
+  await until('the status to name the address', async () => pattern.test(await status()) || null, {
     limitMs: 180_000,
     everyMs: 2_000,
   })
 }
 
-const allIsWell = async (site: Site, server: Host, addresses: readonly string[]): Promise<void> => {
+const expectHealthy = async (site: Site, server: Host, addresses: readonly string[]): Promise<void> => {
   const path = '{.items[*].status.addresses[?(@.type=="InternalIP")].address}'
   if (site.k3s.isReal)
     await until('the Nodes to have their addresses', async () => {
@@ -70,22 +70,25 @@ describe.skipIf(skipOrFail())('hosts whose IP address changes', () => {
     const one = site.lab.host('one')
     await applySpec(site, specOf(site, ['one']))
     await Promise.all([
-      move(site, one, { to: '10.0.0.51', boots: true }),
-      move(site, site.lab.host('worker'), { to: '10.0.0.54', boots: false }),
+      changeAddress(site, one, { to: '10.0.0.51', boots: true }),
+      changeAddress(site, site.lab.host('worker'), { to: '10.0.0.54', boots: false }),
     ])
     expect(await applySpec(site, specOf(site, ['one']))).toContain('the API is at 10.0.0.51 from now on')
-    await allIsWell(site, one, ['10.0.0.51', '10.0.0.54'])
+    await expectHealthy(site, one, ['10.0.0.51', '10.0.0.54'])
   })
 
   test.each([
     ['one', { to: '10.0.0.61', boots: false }, ['10.0.0.12', '10.0.0.13', '10.0.0.54', '10.0.0.61']],
     ['three', { to: '10.0.0.63', boots: true }, ['10.0.0.12', '10.0.0.54', '10.0.0.61', '10.0.0.63']],
-  ])('server %s of three leaves and rejoins etcd after its address changes: %j', async (name, how, addresses) => {
-    const spec = specOf(site, ['one', 'two', 'three'])
-    await applySpec(site, spec)
-    await move(site, site.lab.host(name), how)
-    await applySpec(site, spec)
-    expect(await site.must(['get', 'members', 'moving'])).toMatch(/(?:voter[^]*){3}/)
-    await allIsWell(site, site.lab.host('two'), addresses)
-  })
+  ])(
+    'server %s of three leaves and rejoins etcd after its address changes: %j',
+    async (name, how, addresses) => {
+      const spec = specOf(site, ['one', 'two', 'three'])
+      await applySpec(site, spec)
+      await changeAddress(site, site.lab.host(name), how)
+      await applySpec(site, spec)
+      expect(await site.must(['get', 'members', 'moving'])).toMatch(/(?:voter[^]*){3}/)
+      await expectHealthy(site, site.lab.host('two'), addresses)
+    },
+  )
 })

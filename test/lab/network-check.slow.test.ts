@@ -1,7 +1,7 @@
 import { NetworkCheckSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { applySpec, planSpec } from './drover/example.ts'
-import { openPod } from './drover/pods.ts'
+import { startTestPod } from './drover/pods.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -18,7 +18,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
     options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
   })
   /** Adds a stray nftables rule to a host, in a chain that Drover doesn't treat as a firewall. */
-  const harm = (host: string, hook: string, rule: string): Promise<string> =>
+  const injectRule = (host: string, hook: string, rule: string): Promise<string> =>
     site.lab
       .host(host)
       .must(`nft 'table inet harm { chain ${hook} { type filter hook ${hook} priority -450; ${rule}; }; }'`)
@@ -37,9 +37,9 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   afterAll(() => site.close())
 
   test('the plan distinguishes refused from dropped ports, and fails if no node could join', async () => {
-    await harm('one', 'input', 'tcp dport 6443 reject with tcp reset')
-    await harm('two', 'input', 'udp dport 8472 drop')
-    await harm('three', 'input', 'udp dport 8472 reject')
+    await injectRule('one', 'input', 'tcp dport 6443 reject with tcp reset')
+    await injectRule('two', 'input', 'udp dport 8472 drop')
+    await injectRule('three', 'input', 'udp dport 8472 reject')
     const { code, text } = await planSpec(site, spec())
     expect(text).toContain('ERROR 6443/tcp (Kubernetes API) on one is closed to three, two')
     expect(text).toContain('8472/udp (pod network (vxlan)) on two is silent to one, three')
@@ -48,8 +48,8 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   })
 
   test('the plan reports a path MTU below the interface MTU, and packet loss', async () => {
-    await harm('two', 'prerouting', 'udp dport 8472 meta length gt 1400 drop')
-    await harm('three', 'input', 'udp dport 8472 meta length lt 200 numgen inc mod 5 0 drop')
+    await injectRule('two', 'prerouting', 'udp dport 8472 meta length gt 1400 drop')
+    await injectRule('three', 'input', 'udp dport 8472 meta length lt 200 numgen inc mod 5 0 drop')
     const { text } = await planSpec(site, spec())
     expect(text).toContain("packets above 1400 bytes don't reach two from one, three")
     expect(text).toMatch(/% of the packets from .* to three were lost/)
@@ -64,7 +64,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   })
 
   test.runIf(IS_REAL)('full-size packets reach a pod over the pod network', async () => {
-    await openPod({
+    await startTestPod({
       on: site.lab.host('two'),
       server: site.lab.host('one'),
       isReal: true,
@@ -86,13 +86,13 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
       "packets above 1350 bytes don't get through the pod network",
     ],
     ['forward', 'drop', "two doesn't pass it on to its pods"],
-  ])('the pod network check detects a fault in the %s hook: %s', async (hook, rule, words) => {
-    await harm('two', hook, rule)
-    expect(await check()).toEqual({ code: 3, text: expect.stringContaining(words) as string })
+  ])('the pod network check detects a fault in the %s hook: %s', async (hook, rule, expected) => {
+    await injectRule('two', hook, rule)
+    expect(await check()).toEqual({ code: 3, text: expect.stringContaining(expected) as string })
   })
 
   test("status shows the last check's findings until a later check finds them fixed", async () => {
-    await harm('two', 'input', 'tcp dport 10250 drop')
+    await injectRule('two', 'input', 'tcp dport 10250 drop')
     expect((await check()).text).toMatch(/^one .* 10250\/tcp SILENT/m)
     const status = async (): Promise<string> =>
       (await site.drover(['status', 'paths'])).stdout.replaceAll(/\s+/g, ' ')

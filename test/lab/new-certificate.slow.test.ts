@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { openSite, showHost, type Site } from './drover/site.ts'
+import { openSite, describeHost, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -20,18 +20,18 @@ describe.skipIf(skipOrFail())("rotating the coordinator's TLS key", () => {
   afterAll(() => site.close())
 
   const isConnected = async (name: string): Promise<true | null> =>
-    (await showHost(site, name)).online ? true : null
+    (await describeHost(site, name)).online ? true : null
   const pinIn = (file: string): string => /sha256\/\/[^"]+/.exec(readFileSync(file, 'utf8'))?.[0] ?? ''
 
   test('the CLI and all hosts reconnect, including a host that was off during the rotation', async () => {
     const { lab } = site
-    const profile = join(site.place, 'profile.json')
+    const profile = join(site.adminDir, 'profile.json')
     const before = pinIn(profile)
     await lab.host('two').powerCut()
-    const said = await site.atCoordinator('rotate', 'tls')
+    const output = await site.coordinatorCli('rotate', 'tls')
     await site.killCoordinator()
     await site.startCoordinator()
-    expect(said).toContain(pinIn(profile))
+    expect(output).toContain(pinIn(profile))
     expect(pinIn(profile)).not.toBe(before)
     await until('the server to be connected', () => isConnected('one'))
     await lab.host('two').boot()

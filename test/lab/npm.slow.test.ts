@@ -2,17 +2,17 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { HostSchema } from '@drover/protocol'
+import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { outputOf, runOrThrow } from './command.ts'
+import { stdoutOrThrow, runOrThrow } from './command.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const MINUTE = 60_000
+const MINUTE_MS = 60_000
 
 describe.skipIf(skipOrFail())('installing Drover with npm', () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-by-npm-'))
@@ -26,7 +26,7 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     const env = Object.entries({ ...process.env, PATH: path.join(':'), HOME: join(work, home) })
       .filter(([name]) => !/^(?:npm_|INIT_CWD$|NODE$|NODE_ENV$|VITEST)/i.test(name))
       .map(([name, value]) => `${name}=${String(value)}`)
-    return runOrThrow(['env', '-i', ...env, 'npm', ...args], { cwd: work, timeoutMs: 20 * MINUTE })
+    return runOrThrow(['env', '-i', ...env, 'npm', ...args], { cwd: work, timeoutMs: 20 * MINUTE_MS })
   }
 
   /**
@@ -43,9 +43,9 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     host: Host,
     drover: (...args: readonly string[]) => Promise<string>,
   ): Promise<void> => {
-    await host.must(await drover('install-line', '--quiet'), { timeoutMs: 5 * MINUTE })
+    await host.must(await drover('install-line', '--quiet'), { timeoutMs: 5 * MINUTE_MS })
     await until(`${host.name} to be connected`, async () => {
-      const hosts = z.array(HostSchema).parse(JSON.parse(await drover('get', 'hosts', '-o', 'json')))
+      const hosts = z.array(HostResponseSchema).parse(JSON.parse(await drover('get', 'hosts', '-o', 'json')))
       return hosts.some(({ name, state, online }) => name === host.name && state === 'active' && online)
         ? true
         : null
@@ -70,18 +70,21 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     await npm('home-git', 'install', '--global', '--prefix', fromGit, `git+file://${repository}`)
 
     const env = { DROVER_HOME: join(work, 'coordinator'), DROVER_PROFILE: join(work, 'profile.json') }
-    const typed = async (argv: readonly [string, ...string[]], stdin = ''): Promise<string> =>
-      outputOf(argv, await lab.admin.exec([join(fromGit, 'bin', argv[0]), ...argv.slice(1)], { env, stdin }))
+    const runInstalled = async (argv: readonly [string, ...string[]], stdin = ''): Promise<string> =>
+      stdoutOrThrow(
+        argv,
+        await lab.admin.exec([join(fromGit, 'bin', argv[0]), ...argv.slice(1)], { env, stdin }),
+      )
     const url = `https://${lab.admin.address}:8443`
-    const answer = await typed(['drover-coordinator', 'init', '--advertise', url])
+    const answer = await runInstalled(['drover-coordinator', 'init', '--advertise', url])
     lab.spawnAdmin([join(fromGit, 'bin/drover-coordinator'), 'serve'], {
       env: { ...process.env, ...env },
       stdio: 'ignore',
     })
-    await typed(['drover', 'login'], answer)
-    await enrol(lab.host('two'), (...args) => typed(['drover', ...args]))
+    await runInstalled(['drover', 'login'], answer)
+    await enrol(lab.host('two'), (...args) => runInstalled(['drover', ...args]))
     expect(await lab.host('two').must('cat /opt/drover/current/VERSION')).toBe(
-      await typed(['drover', '--version']),
+      await runInstalled(['drover', '--version']),
     )
   })
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { manifestPath, PACKAGE_SETS, packagesMark, RunSchema } from '@drover/protocol'
+import { manifestPath, PACKAGE_SETS, packagesMarkerPath, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { run } from './command.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { runCommand } from './command.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -20,7 +20,7 @@ addons: [{ name: longhorn }]
  * Lab hosts can't reach a mirror. This downloads the missing packages with this machine's apt and sets them
  * up as a local repository on the host.
  */
-const giveSource = async (host: Host, folder: string): Promise<void> => {
+const createLocalAptRepo = async (host: Host, folder: string): Promise<void> => {
   mkdirSync(join(folder, 'partial'), { recursive: true })
   const asHost = [
     `-oDir::State::status=${host.root}/var/lib/dpkg/status`,
@@ -28,7 +28,7 @@ const giveSource = async (host: Host, folder: string): Promise<void> => {
     `-oDir::Cache::archives=${folder}`,
   ]
   expect(
-    await run(
+    await runCommand(
       ['apt-get', ...asHost, 'install', '-y', '--download-only', '--no-install-recommends', ...PACKAGES],
       { timeoutMs: 300_000 },
     ),
@@ -38,7 +38,7 @@ const giveSource = async (host: Host, folder: string): Promise<void> => {
     .filter((one) => one.endsWith('.deb'))
     .entries()) {
     const [bytes, file] = [readFileSync(join(folder, name)), `${String(at)}.deb`]
-    const { stdout } = await run(['dpkg-deb', '--field', join(folder, name)])
+    const { stdout } = await runCommand(['dpkg-deb', '--field', join(folder, name)])
     await host.writeFile(`/srv/debs/${file}`, bytes)
     entries.push(
       `${stdout}Filename: ./${file}\nSize: ${String(bytes.length)}\nSHA256: ${createHash('sha256').update(bytes).digest('hex')}\n`,
@@ -72,8 +72,8 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
   })
 
   test('completes the installation after a power cut interrupts dpkg', async () => {
-    await giveSource(one, join(site.place, 'debs'))
-    const [stopped] = await list(site, 'runs', RunSchema)
+    await createLocalAptRepo(one, join(site.adminDir, 'debs'))
+    const [stopped] = await listResources(site, 'runs', RunResponseSchema)
     await site.must(['retry', stopped?.id ?? ''])
     await until('dpkg to be at it', async () => (await has('/usr/sbin/mount.nfs')) || null, {
       limitMs: 180_000,
@@ -89,8 +89,8 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
     expect(
       await one.must(`dpkg-query -W -f '\${db:Status-Abbrev}' ${PACKAGES.join(' ')}; dpkg --audit`),
     ).toMatch(/^ii ii\s*$/)
-    expect(await one.must(`systemctl is-enabled iscsid; tail -n 1 ${packagesMark('longhorn')}`)).toMatch(
-      /^enabled\niscsi_tcp\s*$/,
-    )
+    expect(
+      await one.must(`systemctl is-enabled iscsid; tail -n 1 ${packagesMarkerPath('longhorn')}`),
+    ).toMatch(/^enabled\niscsi_tcp\s*$/)
   })
 })

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 export const labsFolder = (): string => process.env['DROVER_LAB_DIR'] ?? '/var/lib/drover-lab'
 
 /** The directory for root images and lock files. `DROVER_LAB_CACHE` overrides it. */
-export const cacheFolder = (): string => process.env['DROVER_LAB_CACHE'] ?? '/var/cache/drover-lab'
+export const labCacheFolder = (): string => process.env['DROVER_LAB_CACHE'] ?? '/var/cache/drover-lab'
 
 export const labFolder = (lab: string): string => join(labsFolder(), lab)
 
@@ -16,16 +16,16 @@ export const labFolder = (lab: string): string => join(labsFolder(), lab)
 export const hostFolder = (lab: string, host: string): string => join(labFolder(lab), 'hosts', host)
 
 /** The mount point of one of a lab's network namespaces (`router`, `admin`, `stranger` or `host-<name>`). */
-export const netFile = (lab: string, namespace: string): string => join(labFolder(lab), 'net', namespace)
+export const netnsFile = (lab: string, namespace: string): string => join(labFolder(lab), 'net', namespace)
 
 /** The lock file that guards the list of labs and the sysctls they share. */
-export const labsLock = (): string => join(cacheFolder(), 'labs.lock')
+export const labsLockFile = (): string => join(labCacheFolder(), 'labs.lock')
 
 /**
  * Returns a lab or host name if it is valid, and throws otherwise. The name is used for files, cgroups and
  * hostnames.
  */
-export function checkedName(name: string): string {
+export function validateLabName(name: string): string {
   if (/^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$/.test(name)) return name
   throw new Error(`"${name}" is not a name: lower-case letters, digits and dashes, at most 32`)
 }

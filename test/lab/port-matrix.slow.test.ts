@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { PortsShownSchema, TopologySchema } from '@drover/protocol'
+import { PortsResponseSchema, TopologySchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { heardBy, type Place, reached } from './drover/reach.ts'
+import { udpSourcesReaching, type CommandRunner, reachablePortsFrom } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -15,7 +15,7 @@ const exampleOf = (name: string, changes: Readonly<Record<string, string>>): str
     '203.0.113.0/24': '10.0.0.2/32',
     ...changes,
   }).reduce(
-    (text, [from, to]) => text.replace(from, to),
+    (text, [openPortsFrom, to]) => text.replace(openPortsFrom, to),
     readFileSync(fileURLToPath(new URL(`../../deploy/examples/${name}.yaml`, import.meta.url)), 'utf8'),
   )
 
@@ -24,7 +24,8 @@ const FOR_ANYONE = [80, 443, 6379, 8125, 9095]
 const FOR_NODES = [80, 443, 5001, 6379, 6443, 8086, 8125, 9093, 9095, 10_250]
 const FOR_ADMINS = [22, 80, 443, 6379, 6443, 8125, 9095]
 
-const from = (place: Place, address: string): Promise<readonly number[]> => reached(place, address, PORTS)
+const openPortsFrom = (place: CommandRunner, address: string): Promise<readonly number[]> =>
+  reachablePortsFrom(place, address, PORTS)
 
 describe.skipIf(skipOrFail())('hosts with separate internal and external networks', () => {
   let site: Site
@@ -44,25 +45,29 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
   afterAll(() => site.close())
 
   test("nodes reach each other's cluster ports on the internal network", async () => {
-    expect(await from(worker, inside(server))).toEqual(FOR_NODES)
-    expect(await from(server, inside(worker))).toEqual(FOR_NODES)
+    expect(await openPortsFrom(worker, inside(server))).toEqual(FOR_NODES)
+    expect(await openPortsFrom(server, inside(worker))).toEqual(FOR_NODES)
   })
 
   test('cluster ports are closed on the external network, even to a node or a spoofed node address', async () => {
-    expect(await from(site.lab.stranger, server.address)).toEqual(FOR_ANYONE)
-    expect(await from(site.lab.admin, server.address)).toEqual(FOR_ADMINS)
-    expect(await from(worker, server.address)).toEqual(FOR_ANYONE)
+    expect(await openPortsFrom(site.lab.stranger, server.address)).toEqual(FOR_ANYONE)
+    expect(await openPortsFrom(site.lab.admin, server.address)).toEqual(FOR_ADMINS)
+    expect(await openPortsFrom(worker, server.address)).toEqual(FOR_ANYONE)
     await worker.must(`ip route add ${server.address}/32 dev eth0 src ${inside(worker)}`)
-    expect(await from(worker, server.address)).toEqual(FOR_ANYONE)
+    expect(await openPortsFrom(worker, server.address)).toEqual(FOR_ANYONE)
     await worker.must(`ip route del ${server.address}/32`)
   })
 
   test("VXLAN datagrams are accepted only internally, and Telegraf's also externally", async () => {
-    const places = [worker, site.lab.admin, site.lab.stranger]
+    const sources = [worker, site.lab.admin, site.lab.stranger]
     const within = { ...server, address: inside(server) }
-    expect(await heardBy(within, 8472, [worker])).toEqual([inside(worker)])
-    expect((await heardBy(server, 8472, places)).filter((ip) => ip !== inside(worker))).toEqual([])
-    expect(await heardBy(server, 8125, places)).toEqual(places.map(({ address }) => address).toSorted())
+    expect(await udpSourcesReaching(within, 8472, [worker])).toEqual([inside(worker)])
+    expect((await udpSourcesReaching(server, 8472, sources)).filter((ip) => ip !== inside(worker))).toEqual(
+      [],
+    )
+    expect(await udpSourcesReaching(server, 8125, sources)).toEqual(
+      sources.map(({ address }) => address).toSorted(),
+    )
     expect(await site.must(['check', 'network', 'segregated'])).toContain('2 of 2 paths')
   })
 
@@ -87,15 +92,15 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
 
   test('drover get ports matches the ports that are really reachable', async () => {
     const listed = async (address: string): Promise<readonly number[]> => {
-      const shown = await site.must(['get', 'ports', 'segregated', '--from', address, '-o', 'json'])
-      const { openings } = PortsShownSchema.parse(JSON.parse(shown))
+      const output = await site.must(['get', 'ports', 'segregated', '--from', address, '-o', 'json'])
+      const { openings } = PortsResponseSchema.parse(JSON.parse(output))
       const open = openings.filter(({ proto, on }) => proto === 'tcp' && on !== 'agents')
       const numbers = new Set(open.flatMap(({ ports }) => ports.map(Number)))
       return PORTS.filter((port) => numbers.has(port))
     }
     expect(await listed(site.lab.stranger.address)).toEqual(FOR_ANYONE)
-    expect(await listed(site.lab.admin.address)).toEqual(await from(site.lab.admin, server.address))
-    expect(await listed(inside(worker))).toEqual(await from(worker, inside(server)))
+    expect(await listed(site.lab.admin.address)).toEqual(await openPortsFrom(site.lab.admin, server.address))
+    expect(await listed(inside(worker))).toEqual(await openPortsFrom(worker, inside(server)))
     expect(await site.must(['get', 'ports', 'segregated'])).toContain('All other ports are closed.')
   })
 })
@@ -113,14 +118,19 @@ describe.skipIf(skipOrFail())('hosts with one NIC', () => {
   test.each([
     ['server', 'worker', FOR_ADMINS],
     ['worker', 'server', FOR_ADMINS.filter((port) => port !== 6443)],
-  ])('nodes, admins and outsiders each reach only their allowed ports on the %s', async (name, other, forAdmins) => {
-    const [host, node, { admin, stranger }] = [site.lab.host(name), site.lab.host(other), site.lab]
-    expect(await from(node, host.address)).toEqual(FOR_NODES)
-    expect(await from(admin, host.address)).toEqual(forAdmins)
-    expect(await from(stranger, host.address)).toEqual(FOR_ANYONE)
-    const places = [node, admin, stranger]
-    expect(await heardBy(host, 8472, places)).toEqual([node.address])
-    expect(await heardBy(host, 8125, places)).toEqual(places.map(({ address }) => address).toSorted())
-    expect(await heardBy(host, 8126, places)).toEqual([])
-  })
+  ])(
+    'nodes, admins and outsiders each reach only their allowed ports on the %s',
+    async (name, other, forAdmins) => {
+      const [host, node, { admin, stranger }] = [site.lab.host(name), site.lab.host(other), site.lab]
+      expect(await openPortsFrom(node, host.address)).toEqual(FOR_NODES)
+      expect(await openPortsFrom(admin, host.address)).toEqual(forAdmins)
+      expect(await openPortsFrom(stranger, host.address)).toEqual(FOR_ANYONE)
+      const sources = [node, admin, stranger]
+      expect(await udpSourcesReaching(host, 8472, sources)).toEqual([node.address])
+      expect(await udpSourcesReaching(host, 8125, sources)).toEqual(
+        sources.map(({ address }) => address).toSorted(),
+      )
+      expect(await udpSourcesReaching(host, 8126, sources)).toEqual([])
+    },
+  )
 })

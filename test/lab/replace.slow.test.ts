@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { votersOn } from './drover/members-on.ts'
+import { etcdVotersOn } from './drover/members-on.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -30,7 +30,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
   afterAll(() => site.close())
 
   const kubectl = async (...args: readonly string[]): Promise<string> => {
-    const file = join(site.place, 'lasting.yaml')
+    const file = join(site.adminDir, 'lasting.yaml')
     writeFileSync(file, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
       return code === 3 && !/is connected|still runs/.test(stderr) ? true : null
     })
     await site.must(replace, { timeoutMs: 900_000 })
-    expect(await votersOn(lab.host('one'))).toEqual(['one', 'spare', 'two'])
+    expect(await etcdVotersOn(lab.host('one'))).toEqual(['one', 'spare', 'two'])
     const nodes = await kubectl('get', 'nodes')
     for (const name of ['one', 'two', 'spare', 'worker'])
       expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
       (await lab.host('three').sh('nft list table inet drover')).code === 0 ? null : true,
     )
     expect(await site.must(['get', 'hosts'])).toMatch(/^three +active +connected +- /m)
-    expect(await votersOn(lab.host('one'))).toEqual(['one', 'spare', 'two'])
+    expect(await etcdVotersOn(lab.host('one'))).toEqual(['one', 'spare', 'two'])
     const after = site.spec('after', specOf(lab.admin.address, ['one', 'two', 'spare']))
     expect((await site.drover(['apply', '-f', after])).stdout).toContain('Nothing to do')
   })

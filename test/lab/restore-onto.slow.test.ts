@@ -27,7 +27,7 @@ describe.skipIf(skipOrFail()).each([
   afterAll(() => site.close())
 
   const kubectl = async (...args: readonly string[]): Promise<string> => {
-    const file = join(site.place, 'moved.yaml')
+    const file = join(site.adminDir, 'moved.yaml')
     writeFileSync(file, await site.must(['kubeconfig', 'moved']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }

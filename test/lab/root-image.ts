@@ -11,12 +11,12 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { aptMirror } from './apt-mirror.ts'
-import { run, runOrThrow } from './command.ts'
+import { runCommand, runOrThrow } from './command.ts'
 import { withFileLock } from './file-lock.ts'
-import { cacheFolder } from './paths.ts'
+import { labCacheFolder } from './paths.ts'
 
 /** The Debian releases available for lab hosts. */
-export type Suite = 'bookworm' | 'trixie'
+export type DebianSuite = 'bookworm' | 'trixie'
 
 /** Packages added to Debian's minimal base. They resemble a small server and don't include Node.js. */
 const packages = [
@@ -43,17 +43,17 @@ const packages = [
  * Installed only to get the etcd binary for the stand-in. The binary is stored next to the image root and the
  * package is then purged.
  */
-const besideRoot = 'etcd-server'
+const ETCD_PACKAGE = 'etcd-server'
 
 /** Returns the path of the etcd binary that is stored next to an image's root. */
-export const etcdOf = (root: string): string => join(root, '../etcd')
+export const etcdBinaryOf = (root: string): string => join(root, '../etcd')
 
 /** Part of the image's cache key. Bump it when `generalizeImage` changes. */
-const recipe = 2
+const RECIPE_VERSION = 2
 
 /** Selects a root image by Debian release and extra packages. */
 export interface ImageSpec {
-  readonly suite?: Suite
+  readonly suite?: DebianSuite
   readonly installed?: readonly string[]
 }
 
@@ -61,34 +61,34 @@ export interface ImageSpec {
  * Returns the path of the root filesystem that all hosts of one type share. The first call builds it, which
  * takes about a minute, and later calls use the cache.
  */
-export async function rootImage(
+export async function ensureRootImage(
   { suite = 'bookworm', installed = [] }: ImageSpec = {},
-  say: (line: string) => void = () => {},
+  log: (line: string) => void = () => {},
 ): Promise<string> {
   const all = [...packages, ...installed]
   const hash = createHash('sha256')
-    .update(JSON.stringify({ suite, packages: all, besideRoot, recipe }))
+    .update(JSON.stringify({ suite, packages: all, besideRoot: ETCD_PACKAGE, recipe: RECIPE_VERSION }))
     .digest('hex')
     .slice(0, 16)
-  const image = join(cacheFolder(), hash)
+  const image = join(labCacheFolder(), hash)
   if (existsSync(image)) return join(image, 'root')
-  await withFileLock(join(cacheFolder(), 'image.lock'), async () => {
+  await withFileLock(join(labCacheFolder(), 'image.lock'), async () => {
     if (existsSync(image)) return
-    say(`building the root image of the lab hosts, ${suite} (once, a minute or two)`)
+    log(`building the root image of the lab hosts, ${suite} (once, a minute or two)`)
     removeUnfinished()
-    const unfinished = join(cacheFolder(), `unfinished-${process.pid}`)
+    const unfinished = join(labCacheFolder(), `unfinished-${process.pid}`)
     await debootstrap(unfinished, suite, all)
-    await setAside(join(unfinished, 'root'))
-    finish(join(unfinished, 'root'))
+    await extractEtcd(join(unfinished, 'root'))
+    generalizeImage(join(unfinished, 'root'))
     renameSync(unfinished, image)
   })
   return join(image, 'root')
 }
 
-async function debootstrap(folder: string, suite: Suite, all: readonly string[]): Promise<void> {
+async function debootstrap(folder: string, suite: DebianSuite, all: readonly string[]): Promise<void> {
   mkdirSync(folder, { recursive: true, mode: 0o755 })
-  const argv = ['debootstrap', '--variant=minbase', `--include=${[...all, besideRoot].join(',')}`]
-  const result = await run([...argv, suite, join(folder, 'root'), aptMirror(suite)], {
+  const argv = ['debootstrap', '--variant=minbase', `--include=${[...all, ETCD_PACKAGE].join(',')}`]
+  const result = await runCommand([...argv, suite, join(folder, 'root'), aptMirror(suite)], {
     timeoutMs: 15 * 60_000,
   })
   if (result.code === 0) return
@@ -99,32 +99,35 @@ async function debootstrap(folder: string, suite: Suite, all: readonly string[])
 
 // Only the lock holder gets here, so any unfinished image was abandoned.
 function removeUnfinished(): void {
-  const names = readdirSync(cacheFolder()).filter((name) => name.startsWith('unfinished-'))
-  for (const name of names) rmSync(join(cacheFolder(), name), { recursive: true, force: true })
+  const names = readdirSync(labCacheFolder()).filter((name) => name.startsWith('unfinished-'))
+  for (const name of names) rmSync(join(labCacheFolder(), name), { recursive: true, force: true })
 }
 
 /** Copies the etcd binary out of the image and purges its package. */
-async function setAside(root: string): Promise<void> {
-  copyFileSync(join(root, 'usr/bin/etcd'), etcdOf(root))
+async function extractEtcd(root: string): Promise<void> {
+  copyFileSync(join(root, 'usr/bin/etcd'), etcdBinaryOf(root))
   // Without this policy, the package's removal script would call the init system, which isn't running.
   const policy = join(root, 'usr/sbin/policy-rc.d')
   writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 })
-  await runOrThrow(['chroot', root, 'dpkg', '--purge', besideRoot])
+  await runOrThrow(['chroot', root, 'dpkg', '--purge', ETCD_PACKAGE])
   rmSync(policy)
 }
 
 /** Removes per-host identity and keys from the image, along with settings copied from this machine. */
-function finish(root: string): void {
+function generalizeImage(root: string): void {
   const ssh = join(root, 'etc/ssh')
   const keys = readdirSync(ssh).filter((name) => name.startsWith('ssh_host_'))
-  const own = [
+  const machineSpecific = [
     'etc/hostname',
     'etc/resolv.conf',
     'etc/machine-id',
     'var/lib/dbus/machine-id',
     'etc/apt/sources.list',
   ]
-  for (const path of [...own.map((name) => join(root, name)), ...keys.map((key) => join(ssh, key))]) {
+  for (const path of [
+    ...machineSpecific.map((name) => join(root, name)),
+    ...keys.map((key) => join(ssh, key)),
+  ]) {
     rmSync(path, { force: true })
   }
   for (const folder of ['var/cache/apt/archives', 'var/lib/apt/lists', 'var/log/journal']) {

@@ -11,10 +11,10 @@ servers: { names: [one] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 serverOptions: { secrets-encryption: true }
 `
-const LONG = { timeoutMs: 600_000 }
+const LONG_TIMEOUT = { timeoutMs: 600_000 }
 const isReal = process.env['K3S_BIN'] !== undefined
 /** The stand-in has no Secrets. */
-const KEPT = isReal ? ['secret', 'generic'] : ['configmap']
+const PROBE_RESOURCE = isReal ? ['secret', 'generic'] : ['configmap']
 
 describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
   let site: Site
@@ -22,21 +22,19 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
 
   beforeAll(async () => {
     site = await openSite({ name: 'alone', hosts: { one: 'server' } })
-    await site.must(['apply', '-f', site.spec('alone', SPEC), '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'alone.yaml')
+    await site.must(['apply', '-f', site.spec('alone', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'alone.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'alone']), { mode: 0o600 })
-    await site.kubectl(kubeconfig, 'create', ...KEPT, 'kept', '--from-literal=word=still-here')
+    await site.kubectl(kubeconfig, 'create', ...PROBE_RESOURCE, 'kept', '--from-literal=word=still-here')
   }, 900_000)
   afterAll(() => site.close())
 
   const token = (user: 'server' | 'agent'): Promise<string> =>
     site.lab.host('one').must(`sed 's/.*:://; s/^[a-z]*://' /etc/rancher/k3s/drover-${user}-token`)
-  /**
-   * Restarts k3s, as a reboot would, and returns the test Secret's value to prove that it is still readable.
-   */
-  const wordAfterRestart = async (): Promise<string> => {
+  /** Restarts k3s, as a reboot would, and returns the test Secret's value to prove that it is still readable. */
+  const readValueAfterRestart = async (): Promise<string> => {
     await site.lab.host('one').must('systemctl restart k3s')
-    const read = ['get', ...KEPT.slice(0, 1), 'kept', '-o', 'json']
+    const read = ['get', ...PROBE_RESOURCE.slice(0, 1), 'kept', '-o', 'json']
     const kept = await until('the Secret', () => site.kubectl(kubeconfig, ...read).catch(() => null), {
       limitMs: 120_000,
       everyMs: 1000,
@@ -47,18 +45,18 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
 
   test('rotates the server and agent tokens, and data stays readable after a restart', async () => {
     const before = [await token('server'), await token('agent')]
-    await site.must(['rotate', 'server-token', 'alone', '--yes', '--wait'], LONG)
-    await site.must(['rotate', 'agent-token', 'alone', '--yes', '--wait'], LONG)
+    await site.must(['rotate', 'server-token', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
+    await site.must(['rotate', 'agent-token', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
     const after = [await token('server'), await token('agent')]
     expect(after.filter((one) => before.includes(one))).toEqual([])
-    expect(await wordAfterRestart()).toBe('still-here')
+    expect(await readValueAfterRestart()).toBe('still-here')
   }, 900_000)
 
   test.runIf(isReal)(
     'rotates the encryption keys, and Secrets stay readable after a restart',
     async () => {
-      await site.must(['rotate', 'encryption-keys', 'alone', '--yes', '--wait'], LONG)
-      expect(await wordAfterRestart()).toBe('still-here')
+      await site.must(['rotate', 'encryption-keys', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
+      expect(await readValueAfterRestart()).toBe('still-here')
     },
     900_000,
   )
@@ -66,8 +64,11 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
   test('restores a snapshot taken before the rotations', async () => {
     const now = await token('server')
     const snapshot = 'before-server-token-1-1'
-    await site.must(['restore', 'alone', '--snapshot', snapshot, '--confirm', 'alone', '--wait'], LONG)
+    await site.must(
+      ['restore', 'alone', '--snapshot', snapshot, '--confirm', 'alone', '--wait'],
+      LONG_TIMEOUT,
+    )
     expect(await token('server')).not.toBe(now)
-    expect(await wordAfterRestart()).toBe('still-here')
+    expect(await readValueAfterRestart()).toBe('still-here')
   }, 900_000)
 })

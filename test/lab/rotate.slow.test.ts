@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { RunSchema, SnapshotShownSchema } from '@drover/protocol'
+import { RunResponseSchema, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { journalsOf, killAgent, moment } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { journalsOf, killAgent, waitForJournalRecord } from './drover/moments.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -15,12 +15,12 @@ agents: { names: [worker] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 serverOptions: { secrets-encryption: true }
 `
-const LONG = { timeoutMs: 900_000 }
-const PATIENT = { limitMs: 600_000, everyMs: 2000 }
+const LONG_TIMEOUT = { timeoutMs: 900_000 }
+const LONG_POLL = { limitMs: 600_000, everyMs: 2000 }
 const SERVERS = ['one', 'two', 'three'] as const
 const ALL = [...SERVERS, 'worker'] as const
 
-const EndsSchema = z.array(
+const CertificateListSchema = z.array(
   z.object({
     cluster: z.string().nullable(),
     host: z.string().nullable(),
@@ -39,8 +39,8 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
       name: 'rotate',
       hosts: { one: 'server', two: 'server', three: 'server', worker: 'worker' },
     })
-    await site.must(['apply', '-f', site.spec('lasting', SPEC), '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'lasting.yaml')
+    await site.must(['apply', '-f', site.spec('lasting', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'lasting.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
   }, 900_000)
   afterAll(() => site.close())
@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
         const nodes = await site.kubectl(kubeconfig, 'get', 'nodes').catch(() => '')
         return ALL.every((name) => new RegExp(`^${name} +Ready`, 'm').test(nodes)) ? nodes : null
       },
-      PATIENT,
+      LONG_POLL,
     )
   /** Restarts every server, as a reboot would, to prove that its files still match the datastore. */
   const restartServers = async (): Promise<void> => {
@@ -73,30 +73,30 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await allReady()
   }
 
-  /**
-   * Starts a rotation. Retries while it is refused because a server that has just restarted isn't voting yet.
-   */
-  const rotate = (what: string, ...more: readonly string[]): Promise<string> =>
+  /** Starts a rotation. Retries while it is refused because a server that has just restarted isn't voting yet. */
+  const rotate = (what: string, ...args: readonly string[]): Promise<string> =>
     until(
       `a plan for ${what}`,
       async () => {
-        const asked = site.must(['rotate', what, 'lasting', '--yes', ...more], LONG)
-        return asked.catch((error: unknown) => {
+        const rotation = site.must(['rotate', what, 'lasting', '--yes', ...args], LONG_TIMEOUT)
+        return rotation.catch((error: unknown) => {
           if (String(error).includes("while a server isn't up and connected")) return null
           throw error
         })
       },
-      PATIENT,
+      LONG_POLL,
     )
 
   /**
    * Returns the expiry time of each certificate that the hosts report, keyed by host and file. CAs are
    * excluded.
    */
-  const ends = async (): Promise<ReadonlyMap<string, number>> => {
-    const shown = EndsSchema.parse(JSON.parse(await site.must(['get', 'certificates', '-o', 'json'])))
+  const certificateExpiries = async (): Promise<ReadonlyMap<string, number>> => {
+    const certificateList = CertificateListSchema.parse(
+      JSON.parse(await site.must(['get', 'certificates', '-o', 'json'])),
+    )
     return new Map(
-      shown
+      certificateList
         .filter(({ host, use }) => host !== null && use === 'k3s')
         .flatMap(({ host, certificates }) =>
           certificates.map(({ file, endsAt }): [string, number] => [`${String(host)} ${file}`, endsAt]),
@@ -112,20 +112,27 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
 
   test('renews certificates on every host, one at a time, even when a step process is killed', async () => {
     const before = await until('the dates of every host', async () => {
-      const now = await ends()
+      const now = await certificateExpiries()
       return ALL.every((name) => [...now.keys()].some((key) => key.startsWith(`${name} `))) ? now : null
     })
     const cas = await authorities()
     const since = Date.now()
     const [two] = [site.lab.host('two')]
     const killed = (async () => {
-      await moment({ host: two, kind: 'k3s.start', type: 'APPLYING', since, limitMs: 280_000, everyMs: 20 })
+      await waitForJournalRecord({
+        host: two,
+        kind: 'k3s.start',
+        type: 'APPLYING',
+        since,
+        limitMs: 280_000,
+        everyMs: 20,
+      })
       killAgent(site.lab.name, two, 'run-step')
     })()
-    const rotating = site.must(['rotate', 'certificates', 'lasting', '--yes', '--wait'], LONG)
+    const rotating = site.must(['rotate', 'certificates', 'lasting', '--yes', '--wait'], LONG_TIMEOUT)
     await Promise.all([rotating, killed])
     const after = await until('the new dates', async () => {
-      const now = await ends()
+      const now = await certificateExpiries()
       return [...before].every(([key, end]) => (now.get(key) ?? 0) > end) ? now : null
     })
     expect([...after.keys()].toSorted()).toEqual([...before.keys()].toSorted())
@@ -141,42 +148,45 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }, 900_000)
 
   /** Runs a command on several hosts and returns the distinct outputs. */
-  const onAll = async (hosts: readonly string[], command: string): Promise<readonly string[]> => {
-    const told = await Promise.all(hosts.map((name) => site.lab.host(name).must(command)))
-    return [...new Set(told.map((text) => text.trim()))]
+  const distinctOutputs = async (hosts: readonly string[], command: string): Promise<readonly string[]> => {
+    const outputs = await Promise.all(hosts.map((name) => site.lab.host(name).must(command)))
+    return [...new Set(outputs.map((text) => text.trim()))]
   }
-  const served = (): Promise<readonly string[]> => onAll(SERVERS, 'curl -sk https://127.0.0.1:6443/cacerts')
+  const servedCas = (): Promise<readonly string[]> =>
+    distinctOutputs(SERVERS, 'curl -sk https://127.0.0.1:6443/cacerts')
 
   test('rotates the CA even when the first server loses power during the datastore update', async () => {
-    const before = await served()
+    const before = await servedCas()
     expect(before).toHaveLength(1)
     const since = Date.now()
     const one = site.lab.host('one')
     const cut = (async () => {
-      await moment({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
+      await waitForJournalRecord({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
       await one.powerCut()
       await one.boot()
     })()
     await Promise.all([rotate('ca', '--wait'), cut])
-    const after = await served()
+    const after = await servedCas()
     expect(after).toHaveLength(1)
     expect(after).not.toEqual(before)
     const named = 'cut -d: -f1 /var/lib/rancher/k3s/server/token'
     const pinned = 'cut -d: -f1 /etc/rancher/k3s/drover-agent-token'
-    const hashes = await onAll(SERVERS, named)
+    const hashes = await distinctOutputs(SERVERS, named)
     await until('the tokens of all hosts to name it', async () =>
-      (await onAll(ALL, pinned)).join(' ') === hashes.join(' ') ? true : null,
+      (await distinctOutputs(ALL, pinned)).join(' ') === hashes.join(' ') ? true : null,
     )
-    expect(await onAll(SERVERS, 'ls /var/lib/rancher/k3s/server | grep next-ca || true')).toEqual([''])
+    expect(await distinctOutputs(SERVERS, 'ls /var/lib/rancher/k3s/server | grep next-ca || true')).toEqual([
+      '',
+    ])
     await allReady()
   }, 900_000)
 
   test('every host starts with the new CA after a restart', async () => {
-    const now = await served()
+    const now = await servedCas()
     for (const name of SERVERS) await site.lab.host(name).must('systemctl restart k3s')
     await site.lab.host('worker').must('systemctl restart k3s-agent')
     await allReady()
-    expect(await served()).toEqual(now)
+    expect(await servedCas()).toEqual(now)
   }, 900_000)
 
   test('rotates the server token even when the first server loses power during the datastore update', async () => {
@@ -185,7 +195,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     const since = Date.now()
     const one = site.lab.host('one')
     const cut = (async () => {
-      await moment({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
+      await waitForJournalRecord({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
       await one.powerCut()
       await one.boot()
     })()
@@ -204,15 +214,15 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await rotate('agent-token')
     const haveAll = async (): Promise<true | null> =>
       (await startedWith('agent', before[0] ?? '')).length === 0 ? true : null
-    await until('the new token on all servers', haveAll, PATIENT)
+    await until('the new token on all servers', haveAll, LONG_POLL)
     await until('the Node to be gone', () =>
       site.kubectl(kubeconfig, 'delete', 'node', 'worker').catch(() => null),
     )
     await worker.boot()
     await until(
       'the worker with the new token',
-      async () => ((await list(site, 'runs', RunSchema))[0]?.state === 'done' ? true : null),
-      PATIENT,
+      async () => ((await listResources(site, 'runs', RunResponseSchema))[0]?.state === 'done' ? true : null),
+      LONG_POLL,
     )
     expect(await tokens('agent', ALL)).toHaveLength(1)
     await allReady()
@@ -242,7 +252,10 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   test('restoring a snapshot from before the token rotation brings back the old server token', async () => {
     const now = await tokens('server', SERVERS)
     const snapshot = 'before-server-token-1-1'
-    await site.must(['restore', 'lasting', '--snapshot', snapshot, '--confirm', 'lasting', '--wait'], LONG)
+    await site.must(
+      ['restore', 'lasting', '--snapshot', snapshot, '--confirm', 'lasting', '--wait'],
+      LONG_TIMEOUT,
+    )
     const back = await tokens('server', SERVERS)
     expect(back).toHaveLength(1)
     expect(back).not.toEqual(now)
@@ -250,17 +263,17 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }, 900_000)
 
   test('restoring a snapshot from before the CA rotation brings back the old CA on all hosts', async () => {
-    const replaced = await served()
-    const snapshots = await list(site, 'snapshots', SnapshotShownSchema)
+    const replaced = await servedCas()
+    const snapshots = await listResources(site, 'snapshots', SnapshotResponseSchema)
     const [first] = snapshots
       .filter(({ name }) => name.startsWith('before-ca-'))
       .toSorted((a, b) => a.at - b.at)
     await site.must(
       ['restore', 'lasting', '--snapshot', first?.name ?? '', '--confirm', 'lasting', '--wait'],
-      LONG,
+      LONG_TIMEOUT,
     )
-    expect(await served()).toHaveLength(1)
-    expect(await served()).not.toEqual(replaced)
+    expect(await servedCas()).toHaveLength(1)
+    expect(await servedCas()).not.toEqual(replaced)
     await allReady()
   }, 900_000)
 })

@@ -2,16 +2,22 @@ import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
-  type FiringShown,
-  FiringShownSchema,
-  type SnapshotShown,
-  SnapshotShownSchema,
+  type ScheduledJobResponse,
+  ScheduledJobResponseSchema,
+  type SnapshotResponse,
+  SnapshotResponseSchema,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { outputOf } from './command.ts'
-import { endOf, endsOf, EVERY_MINUTE, MINUTES, takesOf } from './drover/firings.ts'
-import { type JournalOf, journalsOf, moment } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { stdoutOrThrow } from './command.ts'
+import {
+  finalRecordOf,
+  finalRecordTypesOf,
+  SNAPSHOT_EVERY_MINUTE_SPEC,
+  SCHEDULE_POLL_OPTIONS,
+  snapshotJournalsOf,
+} from './drover/firings.ts'
+import { type OrderJournal, journalsOf, waitForJournalRecord } from './drover/moments.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -19,9 +25,9 @@ import { until } from './until.ts'
 /** Makes k3s take over a minute to stop, so that a scheduled snapshot comes due during the restore. */
 const SLOW_STOP = '[Service]\nExecStop=/bin/sleep 62\n'
 const DROP_IN = '/etc/systemd/system/k3s.service.d'
-const MINUTES_CLI = { timeoutMs: 280_000 }
+const LONG_TIMEOUT = { timeoutMs: 280_000 }
 
-const sumOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
+const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 
 describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a restore', () => {
   let site: Site
@@ -30,24 +36,26 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
   let manual = ''
 
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
-  const snapshots = (): Promise<readonly SnapshotShown[]> => list(site, 'snapshots', SnapshotShownSchema)
-  const firings = (): Promise<readonly FiringShown[]> => list(site, 'firings', FiringShownSchema)
-  const restoreOf = (since: number): JournalOf | undefined =>
+  const snapshots = (): Promise<readonly SnapshotResponse[]> =>
+    listResources(site, 'snapshots', SnapshotResponseSchema)
+  const scheduledJobs = (): Promise<readonly ScheduledJobResponse[]> =>
+    listResources(site, 'firings', ScheduledJobResponseSchema)
+  const restoreOf = (since: number): OrderJournal | undefined =>
     journalsOf(one, since).find(({ kind }) => kind === 'k3s.restore')
-  const incarnationOf = ({ records: [first] }: JournalOf): number =>
+  const incarnationOf = ({ records: [first] }: OrderJournal): number =>
     first?.type === 'FIRED' ? first.incarnation : 0
 
   beforeAll(async () => {
     site = await openSite({ name: 'firing-restore', hosts: { one: 'server' } })
     one = site.lab.host('one')
-    await site.must(['apply', '-f', site.spec('home', EVERY_MINUTE), '--yes', '--wait'], {
+    await site.must(['apply', '-f', site.spec('home', SNAPSHOT_EVERY_MINUTE_SPEC), '--yes', '--wait'], {
       timeoutMs: 280_000,
     })
-    kubeconfig = join(site.place, 'home.yaml')
+    kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     manual =
-      /snapshot (manual-\S+) of/.exec(await site.must(['snapshot', 'now', 'home'], MINUTES_CLI))?.[1] ?? ''
+      /snapshot (manual-\S+) of/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT))?.[1] ?? ''
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
     await one.must(`mkdir -p ${DROP_IN}`)
     await one.writeFile(`${DROP_IN}/slow.conf`, SLOW_STOP)
@@ -59,43 +67,46 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     const since = Date.now()
     const restored = site.drover(
       ['restore', 'home', '--snapshot', manual, '--confirm', 'home', '--wait'],
-      MINUTES_CLI,
+      LONG_TIMEOUT,
     )
-    await moment({ host: one, kind: 'k3s.restore', type: 'APPLYING', since })
+    await waitForJournalRecord({ host: one, kind: 'k3s.restore', type: 'APPLYING', since })
     const early: string[] = []
     await until(
       'the end of the restore',
       () => {
         const restore = restoreOf(since)
-        if (restore !== undefined && endOf(restore) !== undefined) return true
-        const waiting = takesOf(one, restore?.at ?? since)
+        if (restore !== undefined && finalRecordOf(restore) !== undefined) return true
+        const waiting = snapshotJournalsOf(one, restore?.at ?? since)
         early.push(...waiting.filter(({ records }) => records.length > 1).map(({ kind }) => kind))
         return null
       },
-      MINUTES,
+      SCHEDULE_POLL_OPTIONS,
     )
     expect(early).toEqual([])
-    const ofLifeBefore = (): readonly JournalOf[] =>
-      takesOf(one, restoreOf(since)?.at ?? since).filter((journal) => incarnationOf(journal) === 1)
-    expect(ofLifeBefore().length).toBeGreaterThan(0)
-    outputOf(['drover restore'], await restored)
+    const jobsOfOldIncarnation = (): readonly OrderJournal[] =>
+      snapshotJournalsOf(one, restoreOf(since)?.at ?? since).filter((journal) => incarnationOf(journal) === 1)
+    expect(jobsOfOldIncarnation().length).toBeGreaterThan(0)
+    stdoutOrThrow(['drover restore'], await restored)
     const ended = await until(
       'the firings to end',
-      () => (endsOf(ofLifeBefore()).length === ofLifeBefore().length ? ofLifeBefore() : null),
-      MINUTES,
+      () =>
+        finalRecordTypesOf(jobsOfOldIncarnation()).length === jobsOfOldIncarnation().length
+          ? jobsOfOldIncarnation()
+          : null,
+      SCHEDULE_POLL_OPTIONS,
     )
-    expect(ended.map((journal) => endOf(journal))).toMatchObject(
+    expect(ended.map((journal) => finalRecordOf(journal))).toMatchObject(
       ended.map(() => ({ type: 'FAILED', code: 'order.claim', undone: 'nothing-to-undo' })),
     )
     const good = await until(
       'a firing of the new life',
       () =>
-        takesOf(one, since).find(
-          (journal) => incarnationOf(journal) === 2 && endOf(journal)?.type === 'DONE',
+        snapshotJournalsOf(one, since).find(
+          (journal) => incarnationOf(journal) === 2 && finalRecordOf(journal)?.type === 'DONE',
         ) ?? null,
-      MINUTES,
+      SCHEDULE_POLL_OPTIONS,
     )
-    expect(endOf(good)).toMatchObject({ result: { incarnation: 2 } })
+    expect(finalRecordOf(good)).toMatchObject({ result: { incarnation: 2 } })
   })
 
   test('keeps the restored data, the rollback copy and the snapshots from before and after', async () => {
@@ -104,17 +115,19 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     const all = await until(
       'the list',
       async () => {
-        const shown = await snapshots()
-        return shown.some(({ name }) => name === 'restored-2') &&
-          shown.some(({ name, incarnation }) => name.startsWith('snapshot-') && incarnation === 2)
-          ? shown
+        const listed = await snapshots()
+        return listed.some(({ name }) => name === 'restored-2') &&
+          listed.some(({ name, incarnation }) => name.startsWith('snapshot-') && incarnation === 2)
+          ? listed
           : null
       },
-      MINUTES,
+      SCHEDULE_POLL_OPTIONS,
     )
     expect(all.map(({ name }) => name)).toContain(manual)
     for (const { name, sha256 } of all)
-      expect(sumOf(readFileSync(join(one.root, 'var/lib/drover/snapshots', name, 'state.db')))).toBe(sha256)
+      expect(sha256Of(readFileSync(join(one.root, 'var/lib/drover/snapshots', name, 'state.db')))).toBe(
+        sha256,
+      )
   })
 
   test('the next successful snapshot prunes old pre-change snapshots and reports their names', async () => {
@@ -129,35 +142,35 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     await until(
       'the oldest to go',
       async () => ((await one.sh(`ls ${folder}/before-v1.31.0-1`)).code === 0 ? null : true),
-      MINUTES,
+      SCHEDULE_POLL_OPTIONS,
     )
     expect(await one.must(`ls -d ${folder}/before-* | wc -l`)).toBe('2\n')
     const tidy = await until(
       'its end',
       () =>
         journalsOf(one, 0).find(
-          ({ kind, records }) => kind === 'snapshot.tidy' && endOf({ records })?.type === 'DONE',
+          ({ kind, records }) => kind === 'snapshot.tidy' && finalRecordOf({ records })?.type === 'DONE',
         ) ?? null,
     )
-    expect(endOf(tidy)).toMatchObject({
+    expect(finalRecordOf(tidy)).toMatchObject({
       result: { snapshots: ['before-v1.32.0-1', 'before-v1.31.0-1'], folders: [] },
     })
   })
 
   test('the failed job is listed, and its warning clears after the next successful one', async () => {
-    const shown = await until(
+    const listed = await until(
       'the firings',
       async () => {
-        const all = await firings()
+        const all = await scheduledJobs()
         return all.some(({ state }) => state === 'failed') &&
           all.find(({ state }) => state !== 'due')?.state === 'done'
           ? all
           : null
       },
-      MINUTES,
+      SCHEDULE_POLL_OPTIONS,
     )
-    expect(shown.find(({ state }) => state === 'failed')?.message).toContain('the order is for 1')
-    expect(shown[0]).toMatchObject({ cluster: 'home', host: 'one', state: 'due', schedule: 'snapshot' })
+    expect(listed.find(({ state }) => state === 'failed')?.message).toContain('the order is for 1')
+    expect(listed[0]).toMatchObject({ cluster: 'home', host: 'one', state: 'due', schedule: 'snapshot' })
     expect(await site.must(['describe', 'cluster', 'home'])).not.toContain("didn't take the snapshot")
   })
 })

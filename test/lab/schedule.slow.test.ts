@@ -1,11 +1,18 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Cluster, ClusterSchema, RunSchema } from '@drover/protocol'
+import { type ClusterResponse, ClusterResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { outputOf } from './command.ts'
-import { endOf, endsOf, EVERY_MINUTE, MINUTES, resultsOf, takesOf } from './drover/firings.ts'
-import { journalsOf, killAgent, moment } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { stdoutOrThrow } from './command.ts'
+import {
+  finalRecordOf,
+  finalRecordTypesOf,
+  SNAPSHOT_EVERY_MINUTE_SPEC,
+  SCHEDULE_POLL_OPTIONS,
+  snapshotResultsOf,
+  snapshotJournalsOf,
+} from './drover/firings.ts'
+import { journalsOf, killAgent, waitForJournalRecord } from './drover/moments.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -13,26 +20,29 @@ import { until } from './until.ts'
 describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
   let site: Site
   let one: Host
-  let began = 0
+  let startedAt = 0
 
   beforeAll(async () => {
     site = await openSite({ name: 'schedule', hosts: { one: 'server' } })
     one = site.lab.host('one')
-    began = Date.now()
-    await site.must(['apply', '-f', site.spec('home', EVERY_MINUTE), '--yes', '--wait'], {
+    startedAt = Date.now()
+    await site.must(['apply', '-f', site.spec('home', SNAPSHOT_EVERY_MINUTE_SPEC), '--yes', '--wait'], {
       timeoutMs: 280_000,
     })
   })
   afterAll(() => site.close())
 
   const names = (): readonly string[] => readdirSync(join(one.root, 'var/lib/drover/snapshots'))
-  const shown = async (): Promise<Cluster['schedules']> =>
-    ClusterSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json']))).schedules
+  const schedules = async (): Promise<ClusterResponse['schedules']> =>
+    ClusterResponseSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json'])))
+      .schedules
 
   test('the schedule is installed with the cluster and shown by describe', async () => {
-    const [run] = await list(site, 'runs', RunSchema)
+    const [run] = await listResources(site, 'runs', RunResponseSchema)
     expect(run?.orders.map(({ kind, state }) => `${kind} ${state}`)).toContain('schedule.set done')
-    const [schedule] = await until('the facts', async () => ((await shown()).length > 0 ? shown() : null))
+    const [schedule] = await until('the facts', async () =>
+      (await schedules()).length > 0 ? schedules() : null,
+    )
     expect(schedule).toMatchObject({
       host: 'one',
       name: 'snapshot',
@@ -48,38 +58,42 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
   test('takes three snapshots, each exactly once, while the coordinator is down', async () => {
     await site.killCoordinator()
     const since = Date.now()
-    await until('three firings', () => (endsOf(takesOf(one, since)).length >= 3 ? true : null), MINUTES)
-    const three = takesOf(one, since).slice(0, 3)
-    expect(endsOf(three)).toEqual(['DONE', 'DONE', 'DONE'])
-    const made = resultsOf(three)
-    expect(new Set(made.map(({ name }) => name)).size).toBe(3)
-    expect(made.map(({ grade }) => grade)).toEqual(['consistent', 'consistent', 'consistent'])
+    await until(
+      'three firings',
+      () => (finalRecordTypesOf(snapshotJournalsOf(one, since)).length >= 3 ? true : null),
+      SCHEDULE_POLL_OPTIONS,
+    )
+    const three = snapshotJournalsOf(one, since).slice(0, 3)
+    expect(finalRecordTypesOf(three)).toEqual(['DONE', 'DONE', 'DONE'])
+    const results = snapshotResultsOf(three)
+    expect(new Set(results.map(({ name }) => name)).size).toBe(3)
+    expect(results.map(({ grade }) => grade)).toEqual(['consistent', 'consistent', 'consistent'])
     // Only two snapshots are retained, so the third replaced the first.
     await until('what is too old to go', () => (names().length === 2 ? true : null))
-    expect(names()).toContain(made[2]?.name)
+    expect(names()).toContain(results[2]?.name)
   })
 
   test('reports the results once the coordinator is back', async () => {
     await site.startCoordinator()
-    const known = (): boolean =>
-      journalsOf(one, began)
+    const areAcked = (): boolean =>
+      journalsOf(one, startedAt)
         .filter(({ records }) => records[0]?.type === 'FIRED')
         .slice(0, 3)
         .every(({ records }) => records.some(({ type }) => type === 'ACKED'))
-    await until('the ends to be taken', () => (known() ? true : null))
+    await until('the ends to be taken', () => (areAcked() ? true : null))
     const [schedule] = await until('the facts', async () =>
-      (await shown())[0]?.lastAt === null ? null : shown(),
+      (await schedules())[0]?.lastAt === null ? null : schedules(),
     )
-    expect(schedule?.lastAt).toBeGreaterThan(began)
+    expect(schedule?.lastAt).toBeGreaterThan(startedAt)
     expect((schedule?.nextAt ?? 0) - (schedule?.lastAt ?? 0)).toBeGreaterThan(0)
   })
 
   describe('an interrupted scheduled snapshot', () => {
-    const ended = (since: number, count: number): Promise<true> =>
+    const waitForJobs = (since: number, count: number): Promise<true> =>
       until(
         `${String(count)} firings`,
-        () => (endsOf(takesOf(one, since)).length >= count ? true : null),
-        MINUTES,
+        () => (finalRecordTypesOf(snapshotJournalsOf(one, since)).length >= count ? true : null),
+        SCHEDULE_POLL_OPTIONS,
       )
 
     test.each([
@@ -88,61 +102,65 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
       ['child', 'CHECKED', 'run-step'],
     ] as const)('completes exactly once when the %s process is killed at %s', async (_name, type, victim) => {
       const since = Date.now()
-      await moment({ host: one, kind: 'snapshot.take', type, since })
+      await waitForJournalRecord({ host: one, kind: 'snapshot.take', type, since })
       killAgent(site.lab.name, one, victim)
-      await ended(since, 2)
-      const two = takesOf(one, since).slice(0, 2)
-      expect(endsOf(two)).toEqual(['DONE', 'DONE'])
-      expect(new Set(resultsOf(two).map(({ name }) => name)).size).toBe(2)
+      await waitForJobs(since, 2)
+      const two = snapshotJournalsOf(one, since).slice(0, 2)
+      expect(finalRecordTypesOf(two)).toEqual(['DONE', 'DONE'])
+      expect(new Set(snapshotResultsOf(two).map(({ name }) => name)).size).toBe(2)
       for (const { records } of two)
         expect(records.filter((record) => record.type === 'FIRED' || record.type === 'DONE')).toHaveLength(2)
     })
 
     test('leaves no partial or duplicate snapshot after a power cut, and the next one succeeds', async () => {
       const since = Date.now()
-      await moment({ host: one, kind: 'snapshot.take', type: 'APPLYING', since })
+      await waitForJournalRecord({ host: one, kind: 'snapshot.take', type: 'APPLYING', since })
       await one.powerCut()
       await one.boot()
-      await ended(since, 2)
-      const [cut, next] = takesOf(one, since)
+      await waitForJobs(since, 2)
+      const [cut, next] = snapshotJournalsOf(one, since)
       expect(cut?.records.filter(({ type }) => type === 'FIRED')).toHaveLength(1)
-      expect(next === undefined ? [] : resultsOf([next])).toMatchObject([{ grade: 'consistent' }])
+      expect(next === undefined ? [] : snapshotResultsOf([next])).toMatchObject([{ grade: 'consistent' }])
       for (const name of readdirSync(join(one.root, 'var/lib/drover/snapshots')))
         expect(await one.must(`ls /var/lib/drover/snapshots/${name}`)).toBe('meta.json\nstate.db\n')
     })
 
     test('waits for a running order to finish and then succeeds', async () => {
       if (!site.k3s.isReal) await one.writeFile('/etc/k3s-double.json', JSON.stringify({ apiMs: 65_000 }))
-      const began = Date.now()
+      const startedAt = Date.now()
       const applied = site.drover(
         [
           'apply',
           '-f',
-          site.spec('changed', `${EVERY_MINUTE}options: { disable: [traefik] }\n`),
+          site.spec('changed', `${SNAPSHOT_EVERY_MINUTE_SPEC}options: { disable: [traefik] }\n`),
           '--yes',
           '--wait',
         ],
         { timeoutMs: 280_000 },
       )
-      await moment({ host: one, kind: 'k3s.start', type: 'APPLYING', since: began })
+      await waitForJournalRecord({ host: one, kind: 'k3s.start', type: 'APPLYING', since: startedAt })
       const since = Date.now()
       const isStarting = (): boolean =>
-        journalsOf(one, began).some((journal) => journal.kind === 'k3s.start' && endOf(journal) === undefined)
+        journalsOf(one, startedAt).some(
+          (journal) => journal.kind === 'k3s.start' && finalRecordOf(journal) === undefined,
+        )
       const early: string[] = []
       await until(
         'the start',
         () => {
-          const begun = takesOf(one, since).filter(({ records }) => records.length > 1)
+          const begun = snapshotJournalsOf(one, since).filter(({ records }) => records.length > 1)
           if (!isStarting()) return true
           early.push(...begun.map(({ kind }) => kind))
           return null
         },
-        MINUTES,
+        SCHEDULE_POLL_OPTIONS,
       )
       expect(early).toEqual([])
-      outputOf(['drover apply'], await applied)
-      await ended(since, 1)
-      expect(resultsOf(takesOf(one, since).slice(0, 1))).toMatchObject([{ grade: 'consistent' }])
+      stdoutOrThrow(['drover apply'], await applied)
+      await waitForJobs(since, 1)
+      expect(snapshotResultsOf(snapshotJournalsOf(one, since).slice(0, 1))).toMatchObject([
+        { grade: 'consistent' },
+      ])
     })
   })
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { run } from './command.ts'
+import { runCommand } from './command.ts'
 
 const STORIES = `
 describe('first lab', () => {
@@ -29,7 +29,7 @@ it('skips the tests that follow a failure on the same hosts, cleans up, and runs
   }
   writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify({ test })}`)
   writeFileSync(join(folder, 'stories.test.mjs'), STORIES)
-  const { code, stdout } = await run(['vitest', 'run'], { cwd: folder, env: { NO_COLOR: '1' } })
+  const { code, stdout } = await runCommand(['vitest', 'run'], { cwd: folder, env: { NO_COLOR: '1' } })
   expect(stdout.match(/^ran: .*/gm)).toEqual(['ran: before', 'ran: clean-up', 'ran: second lab'])
   expect([code, stdout]).toEqual([1, expect.stringContaining('1 failed | 2 passed')])
 })

@@ -1,22 +1,25 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { run } from './command.ts'
+import { runCommand } from './command.ts'
 
 const file = fileURLToPath(new URL('skip-or-fail.ts', import.meta.url))
-const asked = (env: Record<string, string>) =>
-  run([process.execPath, '-e', `import(${JSON.stringify(file)}).then((m) => console.log(m.skipOrFail()))`], {
-    env,
-  })
+const runWithEnv = (env: Record<string, string>) =>
+  runCommand(
+    [process.execPath, '-e', `import(${JSON.stringify(file)}).then((m) => console.log(m.skipOrFail()))`],
+    {
+      env,
+    },
+  )
 
 describe('skipOrFail', () => {
   it('returns true and prints install instructions when required commands are missing', async () => {
-    const { code, stdout, stderr } = await asked({ PATH: '/nowhere', CI: '' })
+    const { code, stdout, stderr } = await runWithEnv({ PATH: '/nowhere', CI: '' })
     expect({ code, stdout }).toEqual({ code: 0, stdout: 'true\n' })
     expect(stderr).toContain('systemd-nspawn: apt-get install systemd-container')
   })
 
   it('throws when required commands are missing and CI is set', async () => {
-    const { code, stderr } = await asked({ PATH: '/nowhere', CI: 'true' })
+    const { code, stderr } = await runWithEnv({ PATH: '/nowhere', CI: 'true' })
     expect(code).not.toBe(0)
     expect(stderr).toContain('debootstrap: apt-get install debootstrap')
   })

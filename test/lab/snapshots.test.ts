@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ClusterSchema, type SnapshotShown, SnapshotShownSchema } from '@drover/protocol'
+import { ClusterResponseSchema, type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { openSite, type Site } from './drover/site.ts'
@@ -10,7 +10,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/small.yaml', import.meta.url))
-const LONG = { timeoutMs: 280_000 }
+const LONG_TIMEOUT = { timeoutMs: 280_000 }
 
 describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => {
   let site: Site
@@ -22,14 +22,14 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     (await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name'))
       .split('\n')
       .filter((name) => name !== '' && !name.endsWith('kube-root-ca.crt'))
-  const snapshots = async (): Promise<SnapshotShown[]> =>
+  const snapshots = async (): Promise<SnapshotResponse[]> =>
     z
-      .array(SnapshotShownSchema)
+      .array(SnapshotResponseSchema)
       .parse(JSON.parse(await site.must(['get', 'snapshots', 'home', '-o', 'json'])))
   const invocation = (host: Host, unit: string): Promise<string> =>
     host.must(`systemctl show -p InvocationID --value ${unit}`)
   const incarnation = async (): Promise<number> =>
-    ClusterSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json'])))
+    ClusterResponseSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json'])))
       .incarnation
 
   beforeAll(async () => {
@@ -41,8 +41,8 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
 
   test('creates a cluster with one server and one worker', async () => {
     const file = site.spec('small', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
-    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
-    kubeconfig = join(site.place, 'home.yaml')
+    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
+    kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     expect(await kubectl('get', 'nodes')).toContain('two')
   })
@@ -53,9 +53,11 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
       for (let index = 0; index < 10; index += 1)
         await kubectl('create', 'configmap', `busy-${String(index)}`, '--from-literal=a=b', '-n', 'default')
     })()
-    const said = await site.must(['snapshot', 'now', 'home'], LONG)
+    const output = await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
     await writing
-    expect(said).toMatch(/^took snapshot manual-[a-z2-7]{16} of home: .*, \d+ objects, consistent, on one\n$/)
+    expect(output).toMatch(
+      /^took snapshot manual-[a-z2-7]{16} of home: .*, \d+ objects, consistent, on one\n$/,
+    )
     const [taken] = await snapshots()
     expect(taken).toMatchObject({
       cluster: 'home',
@@ -83,11 +85,14 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
       3,
       expect.stringContaining(`restore cluster home from snapshot ${taken?.name ?? ''}`),
     ])
-    const began = performance.now()
-    const said = await site.must(['restore', 'home', '--latest', '--confirm', 'home', '--wait'], LONG)
-    expect(said).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    const startedAt = performance.now()
+    const output = await site.must(
+      ['restore', 'home', '--latest', '--confirm', 'home', '--wait'],
+      LONG_TIMEOUT,
+    )
+    expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
     process.stdout.write(
-      `snapshots: restored in ${String(Math.round((performance.now() - began) / 100) / 10)} s\n`,
+      `snapshots: restored in ${String(Math.round((performance.now() - startedAt) / 100) / 10)} s\n`,
     )
     expect(await configMaps()).toContain('configmap/dear')
     expect(await configMaps()).not.toContain('configmap/later')
@@ -96,8 +101,8 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     for (const host of [one, two])
       expect(JSON.parse(await host.readFile('/var/lib/drover/claim.json'))).toMatchObject({ incarnation: 2 })
     const nodes = await until('both nodes Ready', async () => {
-      const shown = await kubectl('get', 'nodes')
-      return (shown.match(/ Ready /g)?.length ?? 0) === 2 ? shown : null
+      const listing = await kubectl('get', 'nodes')
+      return (listing.match(/ Ready /g)?.length ?? 0) === 2 ? listing : null
     })
     expect(nodes).toContain('two')
     expect(
@@ -111,7 +116,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     process.stdout.write(
       `snapshots: ${String(before?.objects)} objects in the snapshot, ${String(after?.objects)} after the restore\n`,
     )
-    expect((await site.drover(['apply', '-f', join(site.place, 'small.yaml')])).stdout).toContain(
+    expect((await site.drover(['apply', '-f', join(site.adminDir, 'small.yaml')])).stdout).toContain(
       'Nothing to do',
     )
     await kubectl('create', 'configmap', 'works', '--from-literal=a=b', '-n', 'default')
@@ -126,15 +131,15 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     const path = `/var/lib/drover/snapshots/${after.name}/state.db`
     await one.must(`printf '\\377' | dd of=${path} bs=1 seek=4100 conv=notrunc 2>/dev/null`)
     const server = await invocation(one, 'k3s')
-    const said = await site.drover(
+    const output = await site.drover(
       ['restore', 'home', '--snapshot', after.name, '--confirm', 'home', '--wait'],
-      LONG,
+      LONG_TIMEOUT,
     )
-    expect(said.code).not.toBe(0)
-    expect(said.stdout + said.stderr).toContain("isn't the file that was taken")
+    expect(output.code).not.toBe(0)
+    expect(output.stdout + output.stderr).toContain("isn't the file that was taken")
     expect(await invocation(one, 'k3s')).toBe(server)
     expect(await configMaps()).toContain('configmap/works')
-    await site.must(['apply', '-f', join(site.place, 'small.yaml'), '--yes', '--wait'], LONG)
+    await site.must(['apply', '-f', join(site.adminDir, 'small.yaml'), '--yes', '--wait'], LONG_TIMEOUT)
     expect(await invocation(one, 'k3s')).toBe(server)
     await until('only the backup to be listed', async () =>
       (await snapshots())[0]?.host === null ? true : null,
@@ -143,9 +148,9 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
 
   test('deletes a snapshot after confirmation, but never the last good one', async () => {
     const [, before] = await snapshots()
-    await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG)
-    const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG)) ?? []
-    await site.must(['snapshot', 'delete', 'home', extra, '--confirm', extra, '--wait'], LONG)
+    await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG_TIMEOUT)
+    const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)) ?? []
+    await site.must(['snapshot', 'delete', 'home', extra, '--confirm', extra, '--wait'], LONG_TIMEOUT)
     const left = await until('the list without it', async () => {
       const all = await snapshots()
       return all.length === 1 ? all : null
@@ -153,7 +158,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     expect(left.map(({ name }) => name)).toEqual([before?.name])
     const last = await site.drover(
       ['snapshot', 'delete', 'home', before?.name ?? '', '--confirm', before?.name ?? '', '--wait'],
-      LONG,
+      LONG_TIMEOUT,
     )
     expect(last.stdout + last.stderr).toContain('last good snapshot')
     expect(await snapshots()).toHaveLength(1)

@@ -2,20 +2,20 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { HostSchema } from '@drover/protocol'
+import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { bundleAll } from '../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../scripts/package/make-packages.ts'
-import { ownArch } from '../../scripts/package/runtime.ts'
+import { nativeArch } from '../../scripts/package/runtime.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const arch = ownArch()
-const MINUTE = 60_000
+const arch = nativeArch()
+const MINUTE_MS = 60_000
 
 describe.skipIf(skipOrFail())('recovery from damaged state files on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-state-'))
@@ -38,9 +38,9 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     await main.writeFile('/root/archive.tar.gz', readFileSync(archives.get(arch) ?? ''))
     await main.must(
       `tar -xzf archive.tar.gz && ./drover-1.0.0-linux-${arch}/install-coordinator.sh && drover init --advertise https://${main.address}:8443`,
-      { timeoutMs: 5 * MINUTE },
+      { timeoutMs: 5 * MINUTE_MS },
     )
-    await one.must(await main.must('drover install-line --quiet'), { timeoutMs: 5 * MINUTE })
+    await one.must(await main.must('drover install-line --quiet'), { timeoutMs: 5 * MINUTE_MS })
   })
   afterAll(async () => {
     await lab.close()
@@ -49,25 +49,25 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
 
   const BACKUP = '/var/lib/drover-coordinator/backups/by-hand.db'
   const pid = (): Promise<string> => main.must('systemctl show -p MainPID --value drover-coordinator')
-  const isBack = (): Promise<true> =>
+  const waitForHostOnline = (): Promise<true> =>
     until('the host to be connected', async () => {
       const { code, stdout } = await main.sh('drover get hosts -o json')
-      const hosts = code === 0 ? z.array(HostSchema).parse(JSON.parse(stdout)) : []
+      const hosts = code === 0 ? z.array(HostResponseSchema).parse(JSON.parse(stdout)) : []
       return hosts.some(({ name, state, online }) => name === 'one' && state === 'active' && online) || null
     })
-  const agentSays = (state: string): Promise<string> =>
+  const waitForAgentState = (state: string): Promise<string> =>
     until(`the agent to be ${state}`, async () => {
       const { stdout } = await one.sh('cat /run/drover/agent-state.json')
       return stdout.includes(`"state":"${state}"`) ? stdout : null
     })
 
   test('the agent recovers from state files emptied by a power cut and logs each repair', async () => {
-    await isBack()
+    await waitForHostOnline()
     const files = ['boot.json', 'enrolment.json', 'fences.json', 'keys/seal.json']
     await one.must(`cd /var/lib/drover; for f in ${files.join(' ')}; do : >$f; done`)
     await one.powerCut()
     await one.boot()
-    await agentSays('enrolled')
+    await waitForAgentState('enrolled')
     const log = await one.must('journalctl --sync; journalctl -u drover-agent -o cat --no-pager')
     for (const file of files) expect(log).toMatch(new RegExp(`^/var/lib/drover/${file}:? is .*; .*$`, 'm'))
   })
@@ -75,26 +75,28 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
   test('an agent with an empty config asks for a join command, which restores it with the same identity', async () => {
     const before = await one.must('cat /var/lib/drover/enrolment.json')
     await one.must('systemctl stop drover-agent; : >/etc/drover/agent.json; systemctl start drover-agent')
-    expect(await agentSays('refused')).toContain(
+    expect(await waitForAgentState('refused')).toContain(
       "agent.json: is empty. If you can't fix it, run an install line again",
     )
-    const said = await one.must(await main.must('drover install-line --quiet'), { timeoutMs: 5 * MINUTE })
-    expect(said).toContain('It was already enrolled, so the install line has not been used up')
+    const output = await one.must(await main.must('drover install-line --quiet'), {
+      timeoutMs: 5 * MINUTE_MS,
+    })
+    expect(output).toContain('It was already enrolled, so the install line has not been used up')
     expect(await one.must('cat /var/lib/drover/enrolment.json')).toBe(before)
   })
 
   test('drover-coordinator restore stops the service, restores the backup and restarts it, and hosts reconnect', async () => {
-    await isBack()
+    await waitForHostOnline()
     await main.must(`drover-coordinator backup ${BACKUP}`)
     await main.must('drover install-line')
     const tokens = async (): Promise<number> =>
       (JSON.parse(await main.must('drover get tokens -o json')) as unknown[]).length
     const [before, had] = [await pid(), await tokens()]
-    const said = await main.must(`drover-coordinator restore ${BACKUP} --yes`)
-    expect(said).toMatch(
+    const output = await main.must(`drover-coordinator restore ${BACKUP} --yes`)
+    expect(output).toMatch(
       /hosts +1\n[^]*The one from before is now \/[^]*The coordinator is running again\.\n$/,
     )
-    await isBack()
+    await waitForHostOnline()
     expect([await pid(), await tokens()]).toEqual([expect.not.stringMatching(before), had - 1])
     expect(await main.must('find /var/lib/drover-coordinator ! -user drover')).toBe('')
   })
@@ -105,11 +107,11 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     await main.must(
       'systemctl stop drover-coordinator; cd /var/lib/drover-coordinator; : >drover.db; rm -f drover.db-*; systemctl start drover-coordinator || true',
     )
-    const told = await until('the message', async () => {
+    const match = await until('the message', async () => {
       const { stdout } = await main.sh('journalctl -u drover-coordinator -o cat --no-pager')
       return /drover\.db is empty\.\n[^]*?: sudo (drover-coordinator restore \S+)/.exec(stdout)
     })
-    expect(await main.must(`${told[1] ?? ''} --yes`)).toContain('The coordinator is running again.')
-    await isBack()
+    expect(await main.must(`${match[1] ?? ''} --yes`)).toContain('The coordinator is running again.')
+    await waitForHostOnline()
   })
 })

@@ -1,17 +1,17 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from './command.ts'
-import { groupFolders, groupMembers, killGroup, removeGroups } from './control-group.ts'
+import { runCommand } from './command.ts'
+import { labCgroupPaths, cgroupPids, killCgroup, removeLabCgroups } from './control-group.ts'
 import { withFileLock } from './file-lock.ts'
-import { isAlive, labNames, readLabState } from './lab-state.ts'
-import { returnSysctls } from './machine-sysctls.ts'
-import { labFolder, labsFolder, labsLock, mountsUnder } from './paths.ts'
+import { isOwnerAlive, labNames, readLabState } from './lab-state.ts'
+import { restoreMachineSysctls } from './machine-sysctls.ts'
+import { labFolder, labsFolder, labsLockFile, mountsUnder } from './paths.ts'
 
 /**
  * A lab's resources that still exist on this machine: PIDs, mount points (including network namespaces),
  * cgroups and directories.
  */
-export interface Leftovers {
+export interface LabLeftovers {
   readonly processes: number[]
   readonly mounts: string[]
   readonly groups: string[]
@@ -19,39 +19,39 @@ export interface Leftovers {
 }
 
 /** Finds all of a lab's resources on this machine. */
-export function leftoversOf(lab: string): Leftovers {
+export function leftoversOf(lab: string): LabLeftovers {
   const folder = labFolder(lab)
   return {
-    processes: groupMembers(lab),
+    processes: cgroupPids(lab),
     mounts: mountsUnder(folder),
-    groups: groupFolders(lab),
+    groups: labCgroupPaths(lab),
     folders: existsSync(folder) ? [folder] : [],
   }
 }
 
 /** Stops and removes a lab in any state. Returns anything that couldn't be removed. */
-export function tearDown(lab: string): Promise<Leftovers> {
-  return withFileLock(labsLock(), () => tearDownLocked(lab))
+export function tearDownLab(lab: string): Promise<LabLeftovers> {
+  return withFileLock(labsLockFile(), () => tearDownLabLocked(lab))
 }
 
 /** Like `tearDownLab`, for a caller that already holds the labs lock. */
-export async function tearDownLocked(lab: string): Promise<Leftovers> {
-  await killGroup(lab)
+export async function tearDownLabLocked(lab: string): Promise<LabLeftovers> {
+  await killCgroup(lab)
   await unmountAll(labFolder(lab))
-  await removeGroups(lab)
+  await removeLabCgroups(lab)
   removeLabFolder(lab)
   if (labNames().length === 0 && existsSync(labsFolder())) {
-    returnSysctls()
+    restoreMachineSysctls()
     if (readdirSync(labsFolder()).length === 0) rmdirSync(labsFolder())
   }
   return leftoversOf(lab)
 }
 
 /** Removes labs whose owner died without closing them. The caller must hold the labs lock. */
-export async function sweepAbandoned(): Promise<void> {
+export async function removeAbandonedLabs(): Promise<void> {
   for (const lab of labNames()) {
     const owner = readLabState(lab)?.owner
-    if (owner !== undefined && owner !== null && !isAlive(owner)) await tearDownLocked(lab)
+    if (owner !== undefined && owner !== null && !isOwnerAlive(owner)) await tearDownLabLocked(lab)
   }
 }
 
@@ -70,7 +70,7 @@ function removeLabFolder(lab: string): void {
 /** Unmounts everything under a directory, in reverse mount order. */
 export async function unmountAll(folder: string): Promise<void> {
   for (const point of mountsUnder(folder)) {
-    const gone = await run(['umount', point])
-    if (gone.code !== 0) await run(['umount', '--lazy', point])
+    const gone = await runCommand(['umount', point])
+    if (gone.code !== 0) await runCommand(['umount', '--lazy', point])
   }
 }

@@ -1,7 +1,7 @@
 import { TopologySchema } from '@drover/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { applySpec } from './drover/example.ts'
-import { reached } from './drover/reach.ts'
+import { reachablePortsFrom } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -20,7 +20,7 @@ const open = async (name: string): Promise<readonly [Site, Host, Host]> => {
 }
 
 /** Creates a cluster with the given node network, and returns the server's links from the topology. */
-const found = async (site: Site, node: string): Promise<unknown> => {
+const createCluster = async (site: Site, node: string): Promise<unknown> => {
   for (const name of ['server', 'worker']) await site.join(site.lab.host(name))
   await Promise.all(['server', 'worker'].map(site.inventory))
   await applySpec(site, {
@@ -32,22 +32,22 @@ const found = async (site: Site, node: string): Promise<unknown> => {
     firewall: { admins: [`${site.lab.admin.address}/32`], expose: [{ ports: [80], to: 'anyone' }] },
     options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
   })
-  const shown = await site.must(['get', 'topology', 'three', '-o', 'json'])
-  return TopologySchema.parse(JSON.parse(shown)).hosts[0]?.links
+  const output = await site.must(['get', 'topology', 'three', '-o', 'json'])
+  return TopologySchema.parse(JSON.parse(output)).hosts[0]?.links
 }
 
 describe.skipIf(skipOrFail())('hosts with three NICs', () => {
   test('nodes use the network named in the spec, even when another one has a second default route', async () => {
     const [site, server, worker] = await open('three')
     for (const host of [server, worker]) await host.must('ip route add default via 10.10.0.1 metric 200')
-    expect(await found(site, '10.20.0.0/24')).toMatchObject([
+    expect(await createCluster(site, '10.20.0.0/24')).toMatchObject([
       { use: 'node', iface: 'eth2', gateway: null, rejected: [{ iface: 'eth0' }, { iface: 'eth1' }] },
       { use: 'external', iface: 'eth0', gateway: '10.0.0.1' },
     ])
-    expect(await reached(worker, inNetwork(20, server), PORTS)).toEqual([80, 6443, 10_250])
-    expect(await reached(worker, inNetwork(10, server), PORTS)).toEqual([80])
-    expect(await reached(worker, server.address, PORTS)).toEqual([80])
-    expect(await reached(site.lab.admin, server.address, PORTS)).toEqual([22, 80])
+    expect(await reachablePortsFrom(worker, inNetwork(20, server), PORTS)).toEqual([80, 6443, 10_250])
+    expect(await reachablePortsFrom(worker, inNetwork(10, server), PORTS)).toEqual([80])
+    expect(await reachablePortsFrom(worker, server.address, PORTS)).toEqual([80])
+    expect(await reachablePortsFrom(site.lab.admin, server.address, PORTS)).toEqual([22, 80])
     expect(await site.must(['check', 'network', 'three'])).toContain('2 of 2 paths')
   })
 
@@ -62,12 +62,12 @@ describe.skipIf(skipOrFail())('hosts with three NICs', () => {
         ip link add link bond0 name bond0.7 type vlan id 7
         ip addr add ${inNetwork(10, host)}/24 dev bond0; ip link set bond0 up
         ip addr add ${inNetwork(7, host)}/24 dev bond0.7; ip link set bond0.7 up`)
-    expect(await found(site, 'bond0.7')).toMatchObject([
+    expect(await createCluster(site, 'bond0.7')).toMatchObject([
       { iface: 'bond0.7', kind: 'vlan', mtu: 1500, rejected: [{ iface: 'eth0' }, { iface: 'bond0' }] },
       { use: 'external', iface: 'eth0' },
     ])
-    expect(await reached(worker, inNetwork(7, server), PORTS)).toEqual([80, 6443, 10_250])
-    expect(await reached(worker, inNetwork(10, server), PORTS)).toEqual([80])
+    expect(await reachablePortsFrom(worker, inNetwork(7, server), PORTS)).toEqual([80, 6443, 10_250])
+    expect(await reachablePortsFrom(worker, inNetwork(10, server), PORTS)).toEqual([80])
     expect(await site.must(['check', 'network', 'three'])).toContain('2 of 2 paths')
   })
 })

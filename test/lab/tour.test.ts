@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { HostSchema, RunSchema } from '@drover/protocol'
+import { HostResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { run, runOrThrow, type ExecResult } from './command.ts'
+import { runCommand, runOrThrow, type ExecResult } from './command.ts'
 import { k3sBinary, type K3sBinary } from './drover/k3s-binary.ts'
-import { moment } from './drover/moments.ts'
-import { difference, type Picture, pictureOf } from './drover/picture.ts'
-import { type Block, readTour } from './drover/read-tour.ts'
+import { waitForJournalRecord } from './drover/moments.ts'
+import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/picture.ts'
+import { type TourBlock, readTour } from './drover/read-tour.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -24,38 +24,38 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   let lab: Lab
   let k3s: K3sBinary
   let one: Host
-  let bare: Readonly<Record<string, Picture>> = {}
-  const said = new Map<string, string>()
+  let bare: Readonly<Record<string, HostFingerprint>> = {}
+  const outputsByBlock = new Map<string, string>()
 
-  const block = (words: string): Block => {
-    const found = blocks.filter(({ text }) => text.includes(words))
+  const block = (snippet: string): TourBlock => {
+    const found = blocks.filter(({ text }) => text.includes(snippet))
     if (found.length !== 1 || found[0] === undefined)
-      throw new Error(`${String(found.length)} blocks hold ${words}`)
+      throw new Error(`${String(found.length)} blocks hold ${snippet}`)
     return found[0]
   }
-  const hostsOf = ({ on }: Block): Host[] =>
+  const hostsOf = ({ on }: TourBlock): Host[] =>
     on === 'each host' ? NAMES.map((name) => lab.host(name)) : [lab.host(on)]
-  const typed = (host: Host, text: string): Promise<ExecResult> => host.sh(text, { timeoutMs: 280_000 })
+  const runOn = (host: Host, text: string): Promise<ExecResult> => host.sh(text, { timeoutMs: 280_000 })
   const must = (host: Host, text: string): Promise<string> => host.must(text, { timeoutMs: 280_000 })
 
-  const type = async (words: string): Promise<string> => {
-    const { text, paste, needsK3s, ...where } = block(words)
+  const runBlock = async (snippet: string): Promise<string> => {
+    const { text, paste, needsK3s, ...where } = block(snippet)
     if (needsK3s) await one.writeFile('/root/k3s', readFileSync(k3s.path), 0o755)
     const outputs: string[] = []
     for (const host of hostsOf({ text, paste, needsK3s, ...where })) outputs.push(await must(host, text))
     for (const name of paste) outputs.push(await must(lab.host(name), outputs[0] ?? ''))
     const output = outputs.join('')
-    said.set(words, output)
+    outputsByBlock.set(snippet, output)
     return output
   }
-  const runs = async (): Promise<z.infer<typeof RunSchema>[]> => {
+  const runs = async (): Promise<z.infer<typeof RunResponseSchema>[]> => {
     const answer = await one.sh('drover get runs -o json')
-    return answer.code === 0 ? z.array(RunSchema).parse(JSON.parse(answer.stdout)) : []
+    return answer.code === 0 ? z.array(RunResponseSchema).parse(JSON.parse(answer.stdout)) : []
   }
 
   beforeAll(async () => {
     k3s = await k3sBinary(work)
-    process.stdout.write(`tour: on ${k3s.words}\n`)
+    process.stdout.write(`tour: on ${k3s.description}\n`)
     lab = await openLab({
       name: `tour-${String(process.pid)}`,
       hosts: NAMES.map((name) => ({ name, node: !k3s.isReal, k3sReal: k3s.isReal })),
@@ -63,13 +63,16 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     one = lab.host('one')
     bare = Object.fromEntries(
       await Promise.all(
-        NAMES.map(async (name) => [name, await pictureOf(lab.host(name), { without: ['/root'] })] as const),
+        NAMES.map(
+          async (name) =>
+            [name, await captureHostFingerprint(lab.host(name), { without: ['/root'] })] as const,
+        ),
       ),
     )
   })
   afterAll(async () => {
     await lab.close()
-    await run(['rm', '-rf', work])
+    await runCommand(['rm', '-rf', work])
   })
 
   test('the tour has exactly the blocks that this test runs, each on the expected host', () => {
@@ -96,30 +99,30 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
       timeoutMs: 280_000,
     })
     await one.writeFile(`/root/${ARCHIVE}`, readFileSync(`${root}dist/${ARCHIVE}`))
-    expect(await type('tar xf')).toContain('drover init --advertise https://10.0.0.11:8443')
-    expect(await type('drover init')).toContain('drover install-line --count 2')
+    expect(await runBlock('tar xf')).toContain('drover init --advertise https://10.0.0.11:8443')
+    expect(await runBlock('drover init')).toContain('drover install-line --count 2')
   })
 
   test('the join commands enrol three hosts', async () => {
-    expect(await type('role=server')).toContain('This host is enrolled')
-    expect((await type('role=worker')).match(/This host is enrolled/g)).toHaveLength(2)
+    expect(await runBlock('role=server')).toContain('This host is enrolled')
+    expect((await runBlock('role=worker')).match(/This host is enrolled/g)).toHaveLength(2)
     await until('three inventories', async () => {
-      const hosts = z.array(HostSchema).parse(JSON.parse(await must(one, 'drover get hosts -o json')))
+      const hosts = z.array(HostResponseSchema).parse(JSON.parse(await must(one, 'drover get hosts -o json')))
       return hosts.length === 3 && hosts.every(({ inventory }) => Object.keys(inventory).length === 3)
         ? true
         : null
     })
-    const shown = await type('get hosts -o wide')
+    const stdout = await runBlock('get hosts -o wide')
     for (const name of NAMES)
-      expect(shown).toMatch(new RegExp(`^${name} +active +connected.*${lab.host(name).address}`, 'm'))
+      expect(stdout).toMatch(new RegExp(`^${name} +active +connected.*${lab.host(name).address}`, 'm'))
   })
 
   test('the approved run completes despite a reboot of the host that runs the coordinator and the server', async () => {
-    expect(await type('artifacts import')).toContain(k3s.version)
-    expect(await type('drover plan')).toMatch(/^server +one +[^]*Approve it with: drover approve fc-/m)
+    expect(await runBlock('artifacts import')).toContain(k3s.version)
+    expect(await runBlock('drover plan')).toMatch(/^server +one +[^]*Approve it with: drover approve fc-/m)
     const since = Date.now()
-    const apply = typed(one, block('drover apply').text)
-    await moment({ host: one, kind: 'k3s.start', type: 'RECEIVED', since })
+    const apply = runOn(one, block('drover apply').text)
+    await waitForJournalRecord({ host: one, kind: 'k3s.start', type: 'RECEIVED', since })
     await one.reboot()
     expect((await apply).code).not.toBe(0)
     const ended = await until(
@@ -131,22 +134,25 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   })
 
   test("the README's kubeconfig commands work", async () => {
-    const shown = await type('drover kubeconfig')
-    expect(shown).toContain('API up')
-    expect(shown.match(/^(?:one|two|three) +Ready/gm)).toHaveLength(3)
+    const stdout = await runBlock('drover kubeconfig')
+    expect(stdout).toContain('API up')
+    expect(stdout.match(/^(?:one|two|three) +Ready/gm)).toHaveLength(3)
   })
 
   test("the coordinator's unit has a watchdog and a memory limit", async () => {
-    const shown = await must(one, 'systemctl show drover-coordinator -p WatchdogUSec -p MemoryMax')
-    expect(shown.trim().split('\n').toSorted()).toEqual(['MemoryMax=1073741824', 'WatchdogUSec=3min'])
+    const stdout = await must(one, 'systemctl show drover-coordinator -p WatchdogUSec -p MemoryMax')
+    expect(stdout.trim().split('\n').toSorted()).toEqual(['MemoryMax=1073741824', 'WatchdogUSec=3min'])
   })
 
   test('the uninstall steps restore all three hosts to their original state', async () => {
-    expect(await type('drover delete cluster')).toMatch(/run run-[a-z2-7]{16} done\n$/)
-    await type('current/install.sh')
-    await type('--uninstall --purge')
+    expect(await runBlock('drover delete cluster')).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    await runBlock('current/install.sh')
+    await runBlock('--uninstall --purge')
     for (const name of NAMES) {
-      const left = difference(bare[name] ?? [], await pictureOf(lab.host(name), { without: ['/root'] }))
+      const left = diffFingerprints(
+        bare[name] ?? [],
+        await captureHostFingerprint(lab.host(name), { without: ['/root'] }),
+      )
       expect(left.filter((line) => !/ \/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line))).toEqual(
         [],
       )

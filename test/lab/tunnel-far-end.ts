@@ -2,10 +2,10 @@
 // there.
 // Usage: node tunnel-far-end.ts SOCKET ADDRESS PORT
 import { connect, createServer } from 'node:net'
-import { joinSockets } from './join-sockets.ts'
+import { pipeSockets } from './join-sockets.ts'
 
 const [socket = '', address = '', port = ''] = process.argv.slice(2)
 const server = createServer({ allowHalfOpen: true }, (near) => {
-  joinSockets(near, connect({ host: address, port: Number(port), allowHalfOpen: true }))
+  pipeSockets(near, connect({ host: address, port: Number(port), allowHalfOpen: true }))
 })
 server.listen(socket, () => process.stdout.write('listening\n'))

@@ -3,9 +3,9 @@ import { rmSync } from 'node:fs'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { joinSockets } from './join-sockets.ts'
+import { pipeSockets } from './join-sockets.ts'
 import { labFolder } from './paths.ts'
-import type { Vantage } from './vantage.ts'
+import type { VantagePoint } from './vantage.ts'
 
 /** A tunnel from this machine into a lab's otherwise unreachable network. */
 export interface Tunnel {
@@ -24,7 +24,7 @@ const farEnd = fileURLToPath(new URL('tunnel-far-end.ts', import.meta.url))
  */
 export async function openTunnel(
   lab: string,
-  from: Vantage,
+  from: VantagePoint,
   to: { address: string; port: number },
 ): Promise<Tunnel> {
   const socketPath = join(labFolder(lab), `tunnel-${to.address}-${to.port}.sock`)
@@ -40,7 +40,7 @@ export async function openTunnel(
   ])
   const server = createServer({ allowHalfOpen: true }, (near) => {
     const far = connect({ path: socketPath, allowHalfOpen: true })
-    joinSockets(near, far)
+    pipeSockets(near, far)
   })
   server.unref() // a tunnel must not keep the process alive
   server.listen(0, '127.0.0.1')

@@ -1,7 +1,7 @@
 import { NetworkCheckSchema, TopologySchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { applySpec, exampleFor } from './drover/example.ts'
-import { reached } from './drover/reach.ts'
+import { applySpec, loadExampleSpec } from './drover/example.ts'
+import { reachablePortsFrom } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -10,9 +10,7 @@ import { until } from './until.ts'
 const PORTS = [22, 80, 6443, 10_250]
 const inTunnel = ({ address }: Host): string => address.replace('10.0.0.', '10.99.0.')
 
-/**
- * Connects the hosts with userspace WireGuard, which needs no kernel module. Private keys stay on the hosts.
- */
+/** Connects the hosts with userspace WireGuard, which needs no kernel module. Private keys stay on the hosts. */
 const joinByWireguard = async (hosts: readonly Host[]): Promise<void> => {
   const keys = await Promise.all(
     hosts.map((host) => host.must('umask 077; wg genkey | tee /root/key | wg pubkey')),
@@ -34,7 +32,7 @@ const joinByWireguard = async (hosts: readonly Host[]): Promise<void> => {
 describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
   let site: Site
   let [server, worker] = [] as unknown as [Host, Host]
-  const isWell = (): Promise<true> =>
+  const waitForHealthyPaths = (): Promise<true> =>
     until(
       'all paths to be fine',
       async () => (await site.drover(['check', 'network', 'two-sites'])).code === 0 || null,
@@ -51,7 +49,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
     await joinByWireguard([server, worker])
     for (const host of [server, worker]) await site.join(host, '--label', `role=${host.name}`)
     await Promise.all([server, worker].map(({ name }) => site.inventory(name)))
-    const example = await exampleFor(site, 'two-sites')
+    const example = await loadExampleSpec(site, 'two-sites')
     await applySpec(site, { ...example, servers: { select: { role: 'server' } }, network: { node: 'wg0' } })
   })
   afterAll(() => site.close())
@@ -63,10 +61,10 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
     expect(hosts[0]?.links).toMatchObject([
       { iface: 'wg0', kind: 'vpn', mtu: 1420, rejected: [{ iface: 'eth0' }] },
     ])
-    expect(await reached(worker, inTunnel(server), PORTS)).toEqual([6443, 10_250])
-    expect(await reached(worker, server.address, PORTS)).toEqual([])
-    expect(await reached(site.lab.stranger, worker.address, PORTS)).toEqual([80])
-    await isWell()
+    expect(await reachablePortsFrom(worker, inTunnel(server), PORTS)).toEqual([6443, 10_250])
+    expect(await reachablePortsFrom(worker, server.address, PORTS)).toEqual([])
+    expect(await reachablePortsFrom(site.lab.stranger, worker.address, PORTS)).toEqual([80])
+    await waitForHealthyPaths()
   })
 
   test.runIf(process.env['K3S_BIN'] !== undefined)(
@@ -85,9 +83,9 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
     await worker.boot()
     await until(
       'the API through the tunnel',
-      async () => (await reached(worker, inTunnel(server), [6443])).length > 0 || null,
+      async () => (await reachablePortsFrom(worker, inTunnel(server), [6443])).length > 0 || null,
     )
-    expect(await reached(worker, server.address, [6443])).toEqual([])
-    await isWell()
+    expect(await reachablePortsFrom(worker, server.address, [6443])).toEqual([])
+    await waitForHealthyPaths()
   })
 })

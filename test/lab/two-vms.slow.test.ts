@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { applySpec, canRun, type Example, exampleFor, planSpec } from './drover/example.ts'
-import { kubectl, openPod, POD_PORT } from './drover/pods.ts'
-import { heardBy, reached, statusAt } from './drover/reach.ts'
+import { applySpec, canRunAddon, type ExampleSpec, loadExampleSpec, planSpec } from './drover/example.ts'
+import { kubectl, startTestPod, POD_PORT } from './drover/pods.ts'
+import { udpSourcesReaching, reachablePortsFrom, httpStatusAt } from './drover/reach.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -9,27 +9,27 @@ import { until } from './until.ts'
 
 const PORTS = [22, 80, 111, 443, 2379, 2380, 6443, 7946, 9100, 10_250, 30_080]
 const FIRST = '10.0.0.100'
-const hasPool = canRun('metallb')
+const hasPool = canRunAddon('metallb')
 
 describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   let site: Site
-  let spec: Example
+  let spec: ExampleSpec
   let master: Host
   let worker: Host
   const withPool = (pool: string): object => ({
     ...spec,
     addons: [{ ...spec.addons[0], name: 'metallb', pool: [pool] }],
   })
-  const served = (): Promise<true> =>
+  const waitForService = (): Promise<true> =>
     until(
       'the Service to answer',
-      async () => (await statusAt(site.lab.stranger, `http://${FIRST}/`)) === 404 || null,
+      async () => (await httpStatusAt(site.lab.stranger, `http://${FIRST}/`)) === 404 || null,
     )
 
   beforeAll(async () => {
     site = await openSite({ name: 'two-vms', hosts: { master: 'server', worker: 'worker' } })
     ;[master, worker] = [site.lab.host('master'), site.lab.host('worker')]
-    spec = await exampleFor(site, 'two-vms', ['metallb'])
+    spec = await loadExampleSpec(site, 'two-vms', ['metallb'])
   })
   afterAll(() => site.close())
 
@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     await applySpec(site, spec)
     const { admin, stranger } = site.lab
     const gossip = hasPool ? [7946] : []
-    const ways = [
+    const pairs = [
       [worker, master],
       [master, worker],
       [admin, master],
@@ -54,16 +54,18 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
       [stranger, master],
       [stranger, worker],
     ] as const
-    expect(await Promise.all(ways.map(([from, to]) => reached(from, to.address, PORTS)))).toEqual([
-      [80, 443, 6443, ...gossip, 10_250],
-      [80, 443, ...gossip, 10_250],
-      [22, 80, 443, 6443],
-      [22, 80, 443],
-      [80, 443],
-      [80, 443],
-    ])
-    expect(await heardBy(master, 8472, [stranger, admin, worker])).toEqual([worker.address])
-    expect(await heardBy(worker, 8472, [stranger, admin, master])).toEqual([master.address])
+    expect(await Promise.all(pairs.map(([from, to]) => reachablePortsFrom(from, to.address, PORTS)))).toEqual(
+      [
+        [80, 443, 6443, ...gossip, 10_250],
+        [80, 443, ...gossip, 10_250],
+        [22, 80, 443, 6443],
+        [22, 80, 443],
+        [80, 443],
+        [80, 443],
+      ],
+    )
+    expect(await udpSourcesReaching(master, 8472, [stranger, admin, worker])).toEqual([worker.address])
+    expect(await udpSourcesReaching(worker, 8472, [stranger, admin, master])).toEqual([master.address])
   })
 
   test("rejects a pool that is extended to include a node's address", async () => {
@@ -75,7 +77,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   test.runIf(hasPool)(
     "a host answers ARP for a Service's address, and the exposed port reaches the pod",
     async () => {
-      await openPod({ on: worker, server: master, isReal: true, index: 1, hostPorts: [] })
+      await startTestPod({ on: worker, server: master, isReal: true, index: 1, hostPorts: [] })
       await kubectl(master, [
         'create',
         'service',
@@ -83,8 +85,8 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
         'web',
         ...[80, 81].map((port) => `--tcp=${String(port)}:${String(POD_PORT)}`),
       ])
-      await served()
-      expect(await reached(site.lab.stranger, FIRST, [80, 81])).toEqual([80])
+      await waitForService()
+      expect(await reachablePortsFrom(site.lab.stranger, FIRST, [80, 81])).toEqual([80])
       const macs = await Promise.all(
         [master, worker].map(async (host) => (await host.must('cat /sys/class/net/eth0/address')).trim()),
       )
@@ -95,28 +97,25 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   )
 
   /** Applies the spec with changed MetalLB fields, and waits until status matches the pattern. */
-  const failsWith = async (fields: object, words: RegExp): Promise<string> => {
+  const failsWith = async (fields: object, pattern: RegExp): Promise<string> => {
     const file = site.spec('changed', JSON.stringify({ ...spec, addons: [{ ...spec.addons[0], ...fields }] }))
     await site.must(['apply', '-f', file, '--yes'])
     const status = async (): Promise<string> =>
       (await site.drover(['status', 'home'])).stdout.replaceAll(/\s+/g, ' ')
-    return until('status to say why', async () => words.exec(await status())?.[0] ?? null, {
+    return until('status to say why', async () => pattern.exec(await status())?.[0] ?? null, {
       limitMs: 120_000,
       everyMs: 2_000,
       saw: status,
     })
   }
 
-  test.runIf(hasPool)(
-    "shows Helm's error for a missing chart and keeps the running release",
-    async () => {
-      await failsWith(
-        { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
-        /helm says: .*metallb-9\.9\.9\.tgz.*404/,
-      )
-      expect(await served()).toBe(true)
-    },
-  )
+  test.runIf(hasPool)("shows Helm's error for a missing chart and keeps the running release", async () => {
+    await failsWith(
+      { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
+      /helm says: .*metallb-9\.9\.9\.tgz.*404/,
+    )
+    expect(await waitForService()).toBe(true)
+  })
 
   test.runIf(hasPool)(
     'a failed Helm upgrade uninstalls nothing, and the command shown in status recovers it',
@@ -125,7 +124,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
         { values: { controller: { priorityClassName: 'No_Name' } } },
         /kubectl delete secrets .*?status=failed/,
       )
-      expect(await served()).toBe(true)
+      expect(await waitForService()).toBe(true)
       await master.must(`k3s ${command}`)
       await applySpec(site, spec)
     },
@@ -135,6 +134,6 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     await applySpec(site, { ...spec, addons: [] })
     expect(await kubectl(master, ['get', 'pods', '-n', 'metallb-system', '-o', 'name'])).toBe('')
     expect(await master.must("find /var/lib/rancher/k3s/server -name 'drover-*'")).toBe('')
-    expect(await reached(worker, master.address, [7946])).toEqual([])
+    expect(await reachablePortsFrom(worker, master.address, [7946])).toEqual([])
   })
 })

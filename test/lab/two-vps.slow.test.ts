@@ -1,7 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { DROVER, ForecastSchema, KUBELET_SYSCTLS, sysctlEntries, type SysctlValues } from '@drover/protocol'
+import {
+  DROVER_LAYOUT,
+  PlanSchema,
+  KUBELET_SYSCTLS,
+  sysctlEntries,
+  type SysctlValues,
+} from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { openSite, type Site } from './drover/site.ts'
@@ -14,7 +20,7 @@ const example = fileURLToPath(new URL('../../deploy/examples/two-vps.yaml', impo
  * The hosts' initial sysctls, which differ from the values that the kubelet requires. The lab restores this
  * machine's own values afterwards.
  */
-const OTHERS = {
+const INITIAL_SYSCTLS = {
   'vm.overcommit_memory': 0,
   'vm.panic_on_oom': 0,
   'kernel.panic': 7,
@@ -36,7 +42,7 @@ const NodesSchema = z.object({
 })
 
 /** Script that prints the subject alternative names of the API server's certificate at an address. */
-const NAMES_ON =
+const PRINT_SANS_SCRIPT =
   "const s=require('tls').connect({host:process.argv[1],port:6443,rejectUnauthorized:false},()=>{console.log(s.getPeerCertificate().subjectaltname);s.end()})"
 
 describe.skipIf(skipOrFail())('the two-vps example', () => {
@@ -67,42 +73,42 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     site = await openSite({ name: 'two-vps', hosts: { master: 'master', worker: 'worker' } })
     master = site.lab.host('master')
     worker = site.lab.host('worker')
-    for (const [name, value] of sysctlEntries(OTHERS))
+    for (const [name, value] of sysctlEntries(INITIAL_SYSCTLS))
       await master.must(`echo ${String(value)} >${pathOf(name)}`)
   })
   afterAll(() => site.close())
 
   test('rejects the plan when a sysctl.d file would override a required value at the next boot', async () => {
     const file = site.spec('two-vps', text)
-    const planned = (what: string, isSo: (shown: string) => boolean): Promise<string> =>
+    const planned = (what: string, matches: (output: string) => boolean): Promise<string> =>
       until(
         what,
         async () => {
           const { stdout } = await site.drover(['plan', '-f', file])
-          return isSo(stdout) ? stdout : null
+          return matches(stdout) ? stdout : null
         },
         { everyMs: 2_000 },
       )
     await worker.writeFile('/etc/sysctl.d/99-mine.conf', 'kernel.panic = 60\n')
-    const said = await planned('the finding', (shown) =>
-      /ERROR +on worker, \/etc\/sysctl.d\/99-mine.conf sets kernel.panic = 60 at every boot/.test(shown),
+    const planOutput = await planned('the finding', (output) =>
+      /ERROR +on worker, \/etc\/sysctl.d\/99-mine.conf sets kernel.panic = 60 at every boot/.test(output),
     )
-    expect(said).toContain('next: remove kernel.panic from /etc/sysctl.d/99-mine.conf on worker')
+    expect(planOutput).toContain('next: remove kernel.panic from /etc/sysctl.d/99-mine.conf on worker')
     expect((await site.drover(['apply', '-f', file, '--yes', '--wait'])).stderr).toContain(
       'the plan has errors; nothing was changed',
     )
     await worker.must('rm /etc/sysctl.d/99-mine.conf')
-    const mended = await planned('a plan without it', (shown) => !shown.includes('99-mine.conf'))
-    const id = /fc-[a-z2-7]{16}/.exec(mended)?.[0] ?? ''
+    const fixedPlan = await planned('a plan without it', (output) => !output.includes('99-mine.conf'))
+    const id = /fc-[a-z2-7]{16}/.exec(fixedPlan)?.[0] ?? ''
     expect(await site.must(['describe', 'plan', id, '--steps'])).toContain(
       'master has vm.overcommit_memory = 0, kernel.panic = 7',
     )
-    expect(await values(worker)).toEqual(OTHERS)
+    expect(await values(worker)).toEqual(INITIAL_SYSCTLS)
   })
 
   test('the cluster comes up, with sysctls set before k3s starts', async () => {
     const file = site.spec('two-vps', text)
-    const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
+    const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const kinds = planned.phases.map((phase) =>
       phase.lines.map((line) => `${line.kind} ${line.host}`).toSorted(),
     )
@@ -117,7 +123,7 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
       ['node.label master'],
     ])
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 280_000 })
-    kubeconfig = join(site.place, 'two-vps.yaml.kubeconfig')
+    kubeconfig = join(site.adminDir, 'two-vps.yaml.kubeconfig')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'two-vps']), { mode: 0o600 })
     if (site.k3s.isReal) await kubectl('create', 'service', 'loadbalancer', 'public', '--tcp=80:80')
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
@@ -126,13 +132,13 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
   test('protect-kernel-defaults: the kubelets run with the sysctls that they require', async () => {
     for (const host of [master, worker]) {
       expect(await values(host)).toEqual(KUBELET_SYSCTLS)
-      expect(await host.readFile(DROVER.sysctlFile)).toContain('\nkernel.panic = 10\n')
+      expect(await host.readFile(DROVER_LAYOUT.sysctlFile)).toContain('\nkernel.panic = 10\n')
       expect(await host.readFile('/etc/rancher/k3s/config.yaml.d/50-drover.yaml')).toContain(
         'protect-kernel-defaults: true',
       )
       if (!site.k3s.isReal) continue
-      const shown = await kubectl('get', '--raw', `/api/v1/nodes/${host.name}/proxy/configz`)
-      expect(JSON.parse(shown)).toMatchObject({ kubeletconfig: { protectKernelDefaults: true } })
+      const output = await kubectl('get', '--raw', `/api/v1/nodes/${host.name}/proxy/configz`)
+      expect(JSON.parse(output)).toMatchObject({ kubeletconfig: { protectKernelDefaults: true } })
     }
   })
 
@@ -153,9 +159,9 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
   })
 
   test('tls-san and write-kubeconfig-mode: the certificate has the public address and only root can read the kubeconfig', async () => {
-    const shown = await site.lab.admin.exec([process.execPath, '-e', NAMES_ON, master.address])
-    expect(shown.stdout).toContain('IP Address:198.51.100.11')
-    expect(shown.stdout).toContain(`IP Address:${master.address}`)
+    const output = await site.lab.admin.exec([process.execPath, '-e', PRINT_SANS_SCRIPT, master.address])
+    expect(output.stdout).toContain('IP Address:198.51.100.11')
+    expect(output.stdout).toContain(`IP Address:${master.address}`)
     expect(await master.must('stat -c "%a %U" /etc/rancher/k3s/k3s.yaml')).toBe('600 root\n')
   })
 
@@ -194,8 +200,10 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
       timeoutMs: 280_000,
     })
     for (const host of [master, worker]) {
-      expect(await values(host)).toEqual(OTHERS)
-      expect(await host.sh(`ls ${DROVER.sysctlFile} ${DROVER.sysctlBefore}`)).toMatchObject({ code: 2 })
+      expect(await values(host)).toEqual(INITIAL_SYSCTLS)
+      expect(await host.sh(`ls ${DROVER_LAYOUT.sysctlFile} ${DROVER_LAYOUT.sysctlBefore}`)).toMatchObject({
+        code: 2,
+      })
     }
   })
 })

@@ -1,5 +1,9 @@
 /** On timeout, `saw` is called once and its output is added to the error for debugging. */
-type Patience = { readonly limitMs?: number; readonly everyMs?: number; readonly saw?: () => Promise<string> }
+type PollOptions = {
+  readonly limitMs?: number
+  readonly everyMs?: number
+  readonly saw?: () => Promise<string>
+}
 
 /** A poll that spawns a process keeps a core busy, so slower polls are followed by longer pauses. */
 const pauseAfter = (pollMs: number): number => Math.min(Math.max(2 * pollMs, 100), 1000)
@@ -10,19 +14,19 @@ const pauseAfter = (pollMs: number): number => Math.min(Math.max(2 * pollMs, 100
  */
 export const until = async <T>(
   what: string,
-  ask: () => Promise<T | null> | T | null,
-  { limitMs = 60_000, everyMs, saw }: Patience = {},
+  poll: () => Promise<T | null> | T | null,
+  { limitMs = 60_000, everyMs, saw }: PollOptions = {},
 ): Promise<T> => {
-  const began = performance.now()
+  const startedAt = performance.now()
   for (;;) {
-    const asked = performance.now()
-    const answer = await ask()
-    if (answer !== null) return answer
-    if (performance.now() - began > limitMs)
+    const pollStart = performance.now()
+    const result = await poll()
+    if (result !== null) return result
+    if (performance.now() - startedAt > limitMs)
       throw new Error(
         `waited ${String(limitMs / 1000)} s in vain for ${what}${saw === undefined ? '' : `:\n${await saw()}`}`,
       )
-    const pause = everyMs ?? pauseAfter(performance.now() - asked)
+    const pause = everyMs ?? pauseAfter(performance.now() - pollStart)
     await new Promise((resolve) => void setTimeout(resolve, pause))
   }
 }

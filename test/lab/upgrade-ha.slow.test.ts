@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtcdShownSchema, RunSchema, type RunShown } from '@drover/protocol'
+import { EtcdResponseSchema, RunResponseSchema, type RunResponse } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
 import { journalsOf } from './drover/moments.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -57,13 +57,14 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     }
   }
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
-  const apply = (version: string, ...more: readonly string[]): Promise<string> =>
-    site.must(['apply', '-f', site.spec('upgraded', specOf(version)), '--yes', ...more], {
+  const apply = (version: string, ...args: readonly string[]): Promise<string> =>
+    site.must(['apply', '-f', site.spec('upgraded', specOf(version)), '--yes', ...args], {
       timeoutMs: 900_000,
     })
-  const run = async (): Promise<RunShown | undefined> => (await list(site, 'runs', RunSchema))[0]
+  const run = async (): Promise<RunResponse | undefined> =>
+    (await listResources(site, 'runs', RunResponseSchema))[0]
   /** Waits until Drover has cordoned at least one Node, and returns their names. */
-  const drained = (): Promise<readonly string[]> =>
+  const waitForDrainedNodes = (): Promise<readonly string[]> =>
     until(
       'a Node that Drover has drained',
       async () => {
@@ -74,7 +75,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
       },
       { limitMs: 300_000 },
     )
-  const ended = (state: RunShown['state']): Promise<RunShown> =>
+  const waitForRunState = (state: RunResponse['state']): Promise<RunResponse> =>
     until(
       `a run that is ${state}`,
       async () => {
@@ -85,7 +86,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
       { limitMs: 900_000, everyMs: 1_000 },
     )
   const leader = async (): Promise<string> => {
-    const etcd = EtcdShownSchema.parse(
+    const etcd = EtcdResponseSchema.parse(
       JSON.parse(await site.must(['get', 'members', 'upgraded', '-o', 'json'])),
     )
     return etcd.members.find((member) => member.leader)?.host ?? ''
@@ -96,10 +97,10 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
       name: 'upgrade-ha',
       hosts: { one: 'server', two: 'server', three: 'server', four: 'worker' },
     })
-    next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+    next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.must(['artifacts', 'import', next.path, '--version', next.version])
     await apply(site.k3s.version, '--wait')
-    kubeconfig = join(site.place, 'upgraded.kubeconfig')
+    kubeconfig = join(site.adminDir, 'upgraded.kubeconfig')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'upgraded']), { mode: 0o600 })
   }, 900_000)
   afterAll(() => site.close())
@@ -108,15 +109,15 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     await kubectl('cordon', 'four')
     const [led, since] = [await leader(), Date.now()]
     await apply(next.version)
-    await drained()
+    await waitForDrainedNodes()
     await site.killCoordinator()
     await site.startCoordinator()
-    await ended('done')
-    const turns = SERVERS.map((name) => ({
+    await waitForRunState('done')
+    const restarts = SERVERS.map((name) => ({
       name,
       at: journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     })).toSorted((a, b) => a.at - b.at)
-    expect(turns.at(-1)?.name).toBe(led)
+    expect(restarts.at(-1)?.name).toBe(led)
     const after = { version: next.version, isCordoned: false, isMarked: false }
     expect(await nodes()).toEqual({
       one: after,
@@ -132,7 +133,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     const plan = await site.must(['plan', '-f', file])
     expect(plan).toContain(`goes back from ${next.version} to ${site.k3s.version}`)
     await apply(site.k3s.version)
-    await drained()
+    await waitForDrainedNodes()
     const { id } = (await run()) ?? { id: '' }
     expect(await site.must(['pause', id])).toContain(`drover resume ${id}`)
     const open = await until('Nodes that all accept pods', async () => {
@@ -142,7 +143,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     expect(open.some(({ version }) => version === next.version)).toBe(true)
     expect((await run())?.state).toBe('paused')
     await site.must(['resume', id])
-    await ended('done')
+    await waitForRunState('done')
     const before = { version: site.k3s.version, isCordoned: false, isMarked: false }
     expect(await nodes()).toEqual(Object.fromEntries(ALL.map((name) => [name, before])))
   })

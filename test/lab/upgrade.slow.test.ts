@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { DROVER } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { nextK3sBinary, type K3sBinary } from './drover/k3s-binary.ts'
@@ -9,7 +9,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const NAMES = ['one', 'two'] as const
-const LONG = { timeoutMs: 900_000 }
+const LONG_TIMEOUT = { timeoutMs: 900_000 }
 
 const specOf = (version: string): string =>
   `cluster: upgraded
@@ -20,7 +20,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 `
 
 /** The versions of the API server and the kubelets at one point in time. */
-type Seen = { readonly api: string; readonly kubelets: Readonly<Record<string, string>> }
+type Versions = { readonly api: string; readonly kubelets: Readonly<Record<string, string>> }
 
 const NodesSchema = z.object({
   items: z.array(
@@ -36,7 +36,7 @@ const VersionSchema = z.object({ gitVersion: z.string() })
  * Kills k3s and prints the version that the restarted process logs, while the new binary is still only
  * staged.
  */
-const KILLED = `
+const KILL_K3S_SCRIPT = `
   pid() { systemctl show --property=MainPID --value k3s-agent; }
   old=$(pid)
   kill -KILL "$old"
@@ -45,7 +45,7 @@ const KILLED = `
   test -e /usr/local/bin/k3s-next`
 
 /** A pod on the server that exits, and keeps failing, while /srv/broken exists on the host. */
-const FRAIL = `apiVersion: v1
+const FAILING_POD = `apiVersion: v1
 kind: Pod
 metadata: { name: frail }
 spec:
@@ -65,34 +65,34 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
   let next: K3sBinary
   beforeAll(async () => {
     site = await openSite({ name: 'upgrade', hosts: { one: 'server', two: 'worker' } })
-    next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+    next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.must(['artifacts', 'import', next.path, '--version', next.version])
   })
   afterAll(() => site.close())
 
   const kubectl = (...args: readonly string[]): Promise<string> =>
-    site.kubectl(join(site.place, 'upgraded.yaml'), ...args)
+    site.kubectl(join(site.adminDir, 'upgraded.yaml'), ...args)
 
   /**
    * Returns null while the API server is down. Its version is read last, so an upgrade between the two reads
    * can't make a kubelet look newer.
    */
-  const look = async (): Promise<Seen | null> => {
+  const readVersions = async (): Promise<Versions | null> => {
     try {
       const { items } = NodesSchema.parse(JSON.parse(await kubectl('get', 'nodes', '-o', 'json')))
       const { gitVersion } = VersionSchema.parse(JSON.parse(await kubectl('get', '--raw', '/version')))
       const kubelets = items.map(({ metadata, status }) => [metadata.name, status.nodeInfo.kubeletVersion])
-      return { api: gitVersion, kubelets: Object.fromEntries(kubelets) as Seen['kubelets'] }
+      return { api: gitVersion, kubelets: Object.fromEntries(kubelets) as Versions['kubelets'] }
     } catch {
       return null
     }
   }
 
   const saveKubeconfig = async (): Promise<void> =>
-    writeFileSync(join(site.place, 'upgraded.yaml'), await site.must(['kubeconfig', 'upgraded']), {
+    writeFileSync(join(site.adminDir, 'upgraded.yaml'), await site.must(['kubeconfig', 'upgraded']), {
       mode: 0o600,
     })
-  const allShow = (version: string): Promise<true> =>
+  const waitForVersion = (version: string): Promise<true> =>
     until(`all Nodes to be Ready with ${version}`, async () => {
       const nodes = await kubectl('get', 'nodes').catch(() => '')
       return NAMES.every((name) =>
@@ -105,11 +105,11 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
   test('restoring the pre-upgrade snapshot with --with-k3s also restores the old k3s version', async () => {
     const { k3s, lab } = site
     const spec = ({ version }: K3sBinary): string => site.spec('cached', specOf(`${version}, origin: cache`))
-    await site.must(['apply', '-f', spec(k3s), '--yes', '--wait'], LONG)
+    await site.must(['apply', '-f', spec(k3s), '--yes', '--wait'], LONG_TIMEOUT)
     await saveKubeconfig()
     await kubectl('create', 'configmap', 'before', '-n', 'default')
-    await site.must(['apply', '-f', spec(next), '--yes', '--wait'], LONG)
-    await allShow(next.version)
+    await site.must(['apply', '-f', spec(next), '--yes', '--wait'], LONG_TIMEOUT)
+    await waitForVersion(next.version)
     await kubectl('create', 'configmap', 'after', '-n', 'default')
     const snapshot = `before-${next.version.replaceAll('+', '-')}-1`
     const restore = [
@@ -122,8 +122,8 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
       'upgraded',
       '--wait',
     ]
-    await site.must(restore, LONG)
-    await allShow(k3s.version)
+    await site.must(restore, LONG_TIMEOUT)
+    await waitForVersion(k3s.version)
     const kept = await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')
     expect(kept).toContain('configmap/before\n')
     expect(kept).not.toContain('configmap/after\n')
@@ -141,11 +141,11 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
       site.must(['apply', '-f', site.spec(name, specOf(version)), '--yes', '--wait'], { timeoutMs: 600_000 })
     await apply('before', k3s.version)
 
-    const seen: Seen[] = []
-    const over = new AbortController()
+    const seen: Versions[] = []
+    const stop = new AbortController()
     const watching = (async () => {
-      while (!over.signal.aborted) {
-        const now = await look()
+      while (!stop.signal.aborted) {
+        const now = await readVersions()
         if (now !== null) seen.push(now)
       }
     })()
@@ -157,21 +157,21 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
         async () => ((await two.sh('test -e /usr/local/bin/k3s-next')).code === 0 ? true : null),
         { limitMs: 300_000 },
       )
-      const back = await two.must(KILLED)
+      const back = await two.must(KILL_K3S_SCRIPT)
       await one.must('systemctl start drover-agent')
       return back
     })()
     const [, back] = await Promise.all([apply('after', next.version), killed])
     const last = await until('both to be new', async () => {
-      const now = await look()
+      const now = await readVersions()
       return now?.kubelets['two'] === next.version ? now : null
     })
-    over.abort()
+    stop.abort()
     await watching
 
     expect(back).toContain(k3s.version)
     expect(last).toEqual({ api: next.version, kubelets: { one: next.version, two: next.version } })
-    const isAhead = ({ api, kubelets }: Seen): boolean =>
+    const isAhead = ({ api, kubelets }: Versions): boolean =>
       api === k3s.version && Object.values(kubelets).includes(next.version)
     expect(seen.filter(isAhead)).toEqual([])
     expect(seen.filter(({ api }) => api === k3s.version).length).toBeGreaterThan(0)
@@ -186,21 +186,24 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
     'a pod that fails after the upgrade blocks the next host and is named in status',
     async () => {
       const [one, two] = [site.lab.host('one'), site.lab.host('two')]
-      await kubectl('apply', '-f', site.spec('frail', FRAIL))
+      await kubectl('apply', '-f', site.spec('frail', FAILING_POD))
       await kubectl('wait', '--for=condition=Ready', 'pod/frail', '--timeout=120s')
       await site.must(['apply', '-f', site.spec('back', specOf(site.k3s.version)), '--yes'])
-      await one.must(`until grep -qF '"pods"' ${DROVER.started}; do sleep 0.1; done; touch /srv/broken`, {
-        timeoutMs: 300_000,
-      })
-      const said = async (words: string): Promise<true | null> =>
-        (await site.drover(['status', 'upgraded'])).stdout.replaceAll(/\s+/g, ' ').includes(words) || null
-      await until('status to name it', () => said("before its upgrade aren't now: default/frail"))
-      expect(await said('ready on one before its k3s was upgraded')).toBe(true)
+      await one.must(
+        `until grep -qF '"pods"' ${DROVER_LAYOUT.started}; do sleep 0.1; done; touch /srv/broken`,
+        {
+          timeoutMs: 300_000,
+        },
+      )
+      const statusContains = async (text: string): Promise<true | null> =>
+        (await site.drover(['status', 'upgraded'])).stdout.replaceAll(/\s+/g, ' ').includes(text) || null
+      await until('status to name it', () => statusContains("before its upgrade aren't now: default/frail"))
+      expect(await statusContains('ready on one before its k3s was upgraded')).toBe(true)
       expect(await two.must('/usr/local/bin/k3s --version')).toContain(next.version)
       await one.must('rm /srv/broken')
       await until(
         'the agent to follow',
-        async () => (await look())?.kubelets['two'] === site.k3s.version || null,
+        async () => (await readVersions())?.kubelets['two'] === site.k3s.version || null,
         { limitMs: 300_000 },
       )
     },

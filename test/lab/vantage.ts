@@ -1,13 +1,13 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
-import { run, type ExecOptions, type ExecResult } from './command.ts'
-import { joinableGroup } from './control-group.ts'
-import { netFile } from './paths.ts'
+import { runCommand, type ExecOptions, type ExecResult } from './command.ts'
+import { createJoinableCgroup } from './control-group.ts'
+import { netnsFile } from './paths.ts'
 
 /**
  * A point on the lab's network to run commands from. It uses this machine's filesystem and one of the lab's
  * network namespaces.
  */
-export interface Vantage {
+export interface VantagePoint {
   /** The IP address, without prefix length. */
   readonly address: string
   /** Runs a command and waits for it to exit. A non-zero exit code doesn't throw. */
@@ -17,17 +17,17 @@ export interface Vantage {
 }
 
 /** Creates a vantage point for one of a lab's namespaces (`admin`, `stranger` or `router`). */
-export function vantageOf(lab: string, namespace: string, address: string): Vantage {
+export function createVantagePoint(lab: string, namespace: string, address: string): VantagePoint {
   const enter = (argv: readonly string[]): string[] => [
-    ...inGroup(joinableGroup(lab, `${namespace}.exec`)),
+    ...cgroupExecPrefix(createJoinableCgroup(lab, `${namespace}.exec`)),
     'nsenter',
-    `--net=${netFile(lab, namespace)}`,
+    `--net=${netnsFile(lab, namespace)}`,
     '--',
     ...argv,
   ]
   return {
     address,
-    exec: (argv, options) => run(enter(argv), options),
+    exec: (argv, options) => runCommand(enter(argv), options),
     spawn: (argv, options = {}) => {
       const [file = 'false', ...rest] = enter(argv)
       return spawn(file, rest, options)
@@ -35,10 +35,8 @@ export function vantageOf(lab: string, namespace: string, address: string): Vant
   }
 }
 
-/**
- * Returns an argv prefix that moves the command into a cgroup, so that the lab can find its processes later.
- */
-export const inGroup = (procs: string): string[] => [
+/** Returns an argv prefix that moves the command into a cgroup, so that the lab can find its processes later. */
+export const cgroupExecPrefix = (procs: string): string[] => [
   'sh',
   '-c',
   'echo 0 >"$1"; shift; exec "$@"',

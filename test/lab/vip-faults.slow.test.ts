@@ -1,26 +1,26 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { RunSchema, type StepKind } from '@drover/protocol'
+import { RunResponseSchema, type StepKind } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { applySpec } from './drover/example.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { journalsOf } from './drover/moments.ts'
-import { reached } from './drover/reach.ts'
-import { holderOf, installedFor, KEEPER } from './drover/shared-address.ts'
-import { list, openSite, type Site } from './drover/site.ts'
+import { reachablePortsFrom } from './drover/reach.ts'
+import { waitForVipHolder, vipPackagesFor, VIP_PROVIDER } from './drover/shared-address.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const ADDRESS = '10.0.0.50'
-const LONG = { limitMs: 600_000, everyMs: 2_000 }
+const LONG_POLL = { limitMs: 600_000, everyMs: 2_000 }
 
-describe.skipIf(skipOrFail())(`the virtual IP's holder (${KEEPER}) loses power`, () => {
+describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses power`, () => {
   let site: Site
   let spec: object = {
     cluster: 'vip',
     k3s: { version: 'VERSION', origin: 'cache' },
     servers: { names: ['one', 'two', 'three'] },
-    vip: { address: ADDRESS, by: KEEPER },
+    vip: { address: ADDRESS, by: VIP_PROVIDER },
     options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
   }
   const status = async (): Promise<string> => (await site.drover(['status', 'vip'])).stdout
@@ -28,15 +28,15 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${KEEPER}) loses power`,
   const kubectl = (...args: readonly string[]): Promise<string> =>
     until(
       `kubectl ${args.join(' ')}`,
-      () => site.kubectl(join(site.place, 'kubeconfig'), ...args).catch(() => null),
-      { ...LONG, saw: status },
+      () => site.kubectl(join(site.adminDir, 'kubeconfig'), ...args).catch(() => null),
+      { ...LONG_POLL, saw: status },
     )
   const applying = (change: object): readonly string[] => {
     spec = { ...spec, ...change }
     return ['apply', '-f', site.spec('vip', JSON.stringify(spec)), '--yes']
   }
   const isDone = async (): Promise<true | null> => {
-    const [run] = await list(site, 'runs', RunSchema)
+    const [run] = await listResources(site, 'runs', RunResponseSchema)
     if (run?.state === 'asking' || run?.state === 'failed') throw new Error(await status())
     return run?.state === 'done' || null
   }
@@ -44,51 +44,53 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${KEEPER}) loses power`,
    * Runs a command and cuts the VIP holder's power when any host receives a step of this kind. Boots it again
    * after `meanwhile`, and waits for the run to finish unattended.
    */
-  const dieIn = async (
+  const cutHolderDuring = async (
     command: readonly string[],
     kind: StepKind,
     meanwhile?: () => Promise<unknown>,
   ): Promise<void> => {
-    const [holder, since] = [await holderOf(site, ADDRESS), Date.now()]
+    const [holder, since] = [await waitForVipHolder(site, ADDRESS), Date.now()]
     await site.must(command)
     const hasBegun = (): true | null =>
       site.lab.hosts().some((host) => journalsOf(host, since).some((one) => one.kind === kind)) || null
-    await until(`a step ${kind}`, hasBegun, { ...LONG, everyMs: 200, saw: status })
+    await until(`a step ${kind}`, hasBegun, { ...LONG_POLL, everyMs: 200, saw: status })
     await holder.powerCut()
     await meanwhile?.()
     await holder.boot()
-    await until('the run to be done', isDone, { ...LONG, saw: status })
+    await until('the run to be done', isDone, { ...LONG_POLL, saw: status })
     await until(
       'its API to be ready',
       async () => (await holder.sh('k3s kubectl get --raw /readyz')).code === 0 || null,
-      LONG,
+      LONG_POLL,
     )
   }
 
   beforeAll(async () => {
     const hosts = { one: 'server', two: 'server', three: 'server', four: 'worker' }
-    site = await openSite({ name: 'vip-faults', hosts, installed: installedFor(KEEPER) })
+    site = await openSite({ name: 'vip-faults', hosts, installed: vipPackagesFor(VIP_PROVIDER) })
     await applySpec(site, spec)
-    writeFileSync(join(site.place, 'kubeconfig'), await site.must(['kubeconfig', 'vip']), { mode: 0o600 })
+    writeFileSync(join(site.adminDir, 'kubeconfig'), await site.must(['kubeconfig', 'vip']), { mode: 0o600 })
   })
   afterAll(() => site.close())
 
   test('an agent that is joining through the virtual IP still joins', async () => {
-    await dieIn(applying({ agents: { names: ['four'] } }), 'k3s.start', () => kubectl('get', 'node', 'four'))
+    await cutHolderDuring(applying({ agents: { names: ['four'] } }), 'k3s.start', () =>
+      kubectl('get', 'node', 'four'),
+    )
     expect(await kubectl('get', 'nodes')).toMatch(/^four +Ready/m)
   })
 
   test('a firewall rollout still completes', async () => {
     const firewall = { admins: [`${site.lab.admin.address}/32`], expose: [{ ports: [6443], to: 'admins' }] }
-    await dieIn(applying({ firewall }), 'firewall.stage', () => holderOf(site, ADDRESS))
+    await cutHolderDuring(applying({ firewall }), 'firewall.stage', () => waitForVipHolder(site, ADDRESS))
     await kubectl('get', 'nodes')
-    expect(await reached(site.lab.stranger, ADDRESS, [22, 6443])).toEqual([])
+    expect(await reachablePortsFrom(site.lab.stranger, ADDRESS, [22, 6443])).toEqual([])
   })
 
   test('a k3s upgrade still completes', async () => {
-    const { path, version } = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+    const { path, version } = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.must(['artifacts', 'import', path, '--version', version])
-    await dieIn(applying({ k3s: { version, origin: 'cache' } }), 'k3s.start')
+    await cutHolderDuring(applying({ k3s: { version, origin: 'cache' } }), 'k3s.start')
     expect((await kubectl('get', 'nodes')).split('\n').filter((line) => line.includes(version))).toHaveLength(
       4,
     )
@@ -97,14 +99,14 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${KEEPER}) loses power`,
   test('a snapshot restore still completes', async () => {
     await site.must(['snapshot', 'now', 'vip', '--wait'], { timeoutMs: 120_000 })
     await kubectl('create', 'configmap', 'later')
-    await dieIn(['restore', 'vip', '--latest', '--confirm', 'vip'], 'k3s.restore')
+    await cutHolderDuring(['restore', 'vip', '--latest', '--confirm', 'vip'], 'k3s.restore')
     expect(await kubectl('get', 'configmaps')).not.toContain('later')
   })
 
   test('after a second server fails too, Drover still reaches the last one and the virtual IP returns with quorum', async () => {
-    const first = await holderOf(site, ADDRESS)
+    const first = await waitForVipHolder(site, ADDRESS)
     await first.powerCut()
-    const second = await holderOf(site, ADDRESS)
+    const second = await waitForVipHolder(site, ADDRESS)
     await second.powerCut()
     await until(
       'status to name the quorum',

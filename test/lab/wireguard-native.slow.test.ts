@@ -1,8 +1,8 @@
 import { NetworkCheckSchema } from '@drover/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { applySpec } from './drover/example.ts'
-import { openPod, POD_PORT } from './drover/pods.ts'
-import { dialTcp, heardBy } from './drover/reach.ts'
+import { startTestPod, POD_PORT } from './drover/pods.ts'
+import { dialTcp, udpSourcesReaching } from './drover/reach.ts'
 import { openSite } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -26,7 +26,7 @@ describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
         firewall: { admins: [`${site.lab.admin.address}/32`] },
         options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
       })
-      const pod = await openPod({ on: worker, server, isReal: true, index: 1, hostPorts: [] })
+      const pod = await startTestPod({ on: worker, server, isReal: true, index: 1, hostPorts: [] })
       await until(
         'the pod to answer',
         async () => (await dialTcp(server, pod.ip, POD_PORT)) === 'open' || null,
@@ -35,8 +35,8 @@ describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
         JSON.parse(await site.must(['check', 'network', 'native', '-o', 'json'])),
       )
       expect([findings, paths.map(({ overlay }) => overlay?.pathMtu)]).toEqual([[], [1_420, 1_420]])
-      expect(await heardBy(server, 51_820, [worker, site.lab.stranger])).toEqual([worker.address])
-      expect(await heardBy(server, 8_472, [worker])).toEqual([])
+      expect(await udpSourcesReaching(server, 51_820, [worker, site.lab.stranger])).toEqual([worker.address])
+      expect(await udpSourcesReaching(server, 8_472, [worker])).toEqual([])
     })
   },
 )

@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { gzipSync } from 'node:zlib'
-import { SENTENCES } from '@drover/protocol'
+import { MESSAGES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { pageFiles } from '../../scripts/package/page-files.ts'
-import { hasNoBrowser, inPage, openBrowser, textOf } from '../kit/page/browser.ts'
+import { buildPageFiles } from '../../scripts/package/page-files.ts'
+import { hasNoBrowser, evaluateInPage, openBrowser, pageTextOf } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 const VIOLATIONS =
   'axe.run({ preload: false }).then(({ violations }) => violations.map(({ id, nodes }) => `${id} at ${nodes[0].html.slice(0, 120)}`))'
-const SIDEWAYS = 'document.documentElement.scrollWidth > document.documentElement.clientWidth'
+const HAS_HORIZONTAL_SCROLL = 'document.documentElement.scrollWidth > document.documentElement.clientWidth'
 
 /** 320 px is also the effective width of 1,280 px at 400% zoom. */
 const VIEWS = [
@@ -25,14 +25,14 @@ const VIEWS = [
  * Finds raw message codes on the page. A message that is missing from the page's bundle is displayed as its
  * code.
  */
-const codesOn = async (page: Page): Promise<string[]> => {
-  const text = await textOf(page, 'main')
-  return Object.keys(SENTENCES).filter((code) => text.includes(code))
+const rawMessageCodesOn = async (page: Page): Promise<string[]> => {
+  const text = await pageTextOf(page, 'main')
+  return Object.keys(MESSAGES).filter((code) => text.includes(code))
 }
 
-const faultsOn = async (page: Page): Promise<readonly string[]> => {
-  const [faults, session] = [await codesOn(page), await page.createCDPSession()]
-  if (await inPage<boolean>(page, "typeof axe === 'undefined'")) await page.evaluate(AXE)
+const problemsOn = async (page: Page): Promise<readonly string[]> => {
+  const [faults, session] = [await rawMessageCodesOn(page), await page.createCDPSession()]
+  if (await evaluateInPage<boolean>(page, "typeof axe === 'undefined'")) await page.evaluate(AXE)
   for (const [width, scheme, forced] of VIEWS) {
     await page.setViewport({ width, height: 720 })
     const features = [
@@ -41,8 +41,8 @@ const faultsOn = async (page: Page): Promise<readonly string[]> => {
     ]
     await session.send('Emulation.setEmulatedMedia', { features })
     const found = [
-      ...(await inPage<string[]>(page, VIOLATIONS)),
-      ...((await inPage<boolean>(page, SIDEWAYS)) ? ['scrolls sideways'] : []),
+      ...(await evaluateInPage<string[]>(page, VIOLATIONS)),
+      ...((await evaluateInPage<boolean>(page, HAS_HORIZONTAL_SCROLL)) ? ['scrolls sideways'] : []),
     ]
     faults.push(...found.map((fault) => `${String(width)} px, ${scheme}, forced ${forced}: ${fault}`))
   }
@@ -51,7 +51,10 @@ const faultsOn = async (page: Page): Promise<readonly string[]> => {
 
 it("the web page's files total at most 60 kB gzipped", async () => {
   expect(
-    [...(await pageFiles()).values()].reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0),
+    [...(await buildPageFiles()).values()].reduce(
+      (sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length,
+      0,
+    ),
   ).toBeLessThanOrEqual(60_000)
 })
 
@@ -65,7 +68,7 @@ it.skipIf(hasNoBrowser())(
     await visitScreens(
       site,
       page,
-      async (name) => void faults.push(...(await faultsOn(page)).map((fault) => `${name}, ${fault}`)),
+      async (name) => void faults.push(...(await problemsOn(page)).map((fault) => `${name}, ${fault}`)),
     )
     expect([...faults, ...site.errors]).toEqual([])
   },

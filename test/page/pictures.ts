@@ -1,7 +1,7 @@
 // Saves a screenshot of every screen of the web page to docs/page, using a coordinator with scripted hosts.
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { inPage, openBrowser } from '../kit/page/browser.ts'
+import { evaluateInPage, openBrowser } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
@@ -15,7 +15,7 @@ try {
   await visitScreens(site, page, async (name) => {
     await wait(SETTLED_MS)
     const path = fileURLToPath(new URL(`../../docs/page/${name}.png`, import.meta.url))
-    const height = await inPage<number>(
+    const height = await evaluateInPage<number>(
       page,
       "document.querySelector('main').getBoundingClientRect().bottom + scrollY",
     )

@@ -1,7 +1,7 @@
 // Entry point of children.cjs, the short-lived tasks that the resident agent spawns. It is a separate bundle
 // because V8 keeps a file's source, and metadata for each of its functions, in memory for the life of the
 // process.
-import { dispatch, VERSION } from './main/dispatch.ts'
+import { dispatchCommand, VERSION } from './main/dispatch.ts'
 
 const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as separate processes
 
@@ -14,11 +14,11 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
 `
 
 /** Dynamic imports, so that each command evaluates only the modules it needs. */
-dispatch(
+dispatchCommand(
   {
-    'run-step': async (args) => (await import('./main/run-step.ts')).runStep(args),
-    due: async (args) => (await import('./main/due.ts')).due(args),
-    inventory: async (args) => (await import('./main/inventory.ts')).inventory(args),
+    'run-step': async (args) => (await import('./main/run-step.ts')).runStepCommand(args),
+    due: async (args) => (await import('./main/due.ts')).runDueCommand(args),
+    inventory: async (args) => (await import('./main/inventory.ts')).runInventoryCommand(args),
   },
   HELP,
 )

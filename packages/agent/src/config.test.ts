@@ -13,15 +13,15 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
-import { generateSigningPair, keyText } from '@drover/protocol/node'
+import { generateSigningPair, formatPublicKey } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig } from './config.ts'
+import { readAgentConfig } from './config.ts'
 
-const KEY = keyText(generateSigningPair().publicKey)
+const KEY = formatPublicKey(generateSigningPair().publicKey)
 const PIN = `sha256//${'A'.repeat(43)}=`
 const GOOD = { urls: ['https://10.0.0.1:8443'], key: KEY, pin: PIN }
 const good = JSON.stringify(GOOD)
-const with_ = (more: object): string => JSON.stringify({ ...GOOD, ...more })
+const configWith = (more: object): string => JSON.stringify({ ...GOOD, ...more })
 const asRoot = process.geteuid?.() === 0
 
 describe('readAgentConfig', () => {
@@ -35,9 +35,9 @@ describe('readAgentConfig', () => {
 
   it('reads the config file written by the installer', () => {
     writeFileSync(path, `${good}\n`)
-    expect(readConfig(path)).toMatchObject({ urls: GOOD.urls, pin: PIN })
-    writeFileSync(path, with_({ releaseBase: 'http://10.0.0.1/releases' }))
-    expect(readConfig(path).urls).toEqual(GOOD.urls)
+    expect(readAgentConfig(path)).toMatchObject({ urls: GOOD.urls, pin: PIN })
+    writeFileSync(path, configWith({ releaseBase: 'http://10.0.0.1/releases' }))
+    expect(readAgentConfig(path).urls).toEqual(GOOD.urls)
   })
 
   it.each<[string, string | Uint8Array, RegExp]>([
@@ -54,31 +54,47 @@ describe('readAgentConfig', () => {
     ['with a key twice', good.replace('{', '{"pin":"x",'), /line 1: a key is used twice/],
     ['with __proto__', good.replace('{', '{"__proto__":{},'), /isn't allowed in any file/],
     ['no object', '[]', /expected object/],
-    ['with an unknown key', with_({ ulr: 'x' }), /unknown key "ulr"; did you mean "urls"/],
+    ['with an unknown key', configWith({ ulr: 'x' }), /unknown key "ulr"; did you mean "urls"/],
     [
       'with a key like no other',
-      with_({ certificate: 'x' }),
+      configWith({ certificate: 'x' }),
       /unknown key "certificate"; the valid keys are urls, key, pin/,
     ],
-    ['of a version that is not there yet', with_({ version: 2 }), /unknown key "version"/],
-    ['with a wrong type', with_({ urls: 'https://10.0.0.1:8443' }), /urls: .*expected array/],
-    ['without URLs', with_({ urls: [] }), /urls: /],
-    ['with too many URLs', with_({ urls: Array.from({ length: 17 }, () => 'https://a:1') }), /urls: /],
-    ['with an URL without TLS', with_({ urls: ['http://10.0.0.1:8443'] }), /urls\.0: must be like https/],
-    ['with an URL with a path', with_({ urls: ['https://10.0.0.1:8443/x'] }), /urls\.0: must be like https/],
-    ['with credentials in the URL', with_({ urls: ['https://a@10.0.0.1'] }), /urls\.0: must be like https/],
+    ['of a version that is not there yet', configWith({ version: 2 }), /unknown key "version"/],
+    ['with a wrong type', configWith({ urls: 'https://10.0.0.1:8443' }), /urls: .*expected array/],
+    ['without URLs', configWith({ urls: [] }), /urls: /],
+    ['with too many URLs', configWith({ urls: Array.from({ length: 17 }, () => 'https://a:1') }), /urls: /],
+    [
+      'with an URL without TLS',
+      configWith({ urls: ['http://10.0.0.1:8443'] }),
+      /urls\.0: must be like https/,
+    ],
+    [
+      'with an URL with a path',
+      configWith({ urls: ['https://10.0.0.1:8443/x'] }),
+      /urls\.0: must be like https/,
+    ],
+    [
+      'with credentials in the URL',
+      configWith({ urls: ['https://a@10.0.0.1'] }),
+      /urls\.0: must be like https/,
+    ],
     ['without a pin', JSON.stringify({ urls: GOOD.urls, key: KEY }), /pin: /],
-    ['with a short pin', with_({ pin: 'sha256//AAAA' }), /pin: /],
+    ['with a short pin', configWith({ pin: 'sha256//AAAA' }), /pin: /],
     [
       'with a mistyped key',
-      with_({ key: KEY.replace(/.$/, (last) => (last === 'a' ? 'b' : 'a')) }),
+      configWith({ key: KEY.replace(/.$/, (last) => (last === 'a' ? 'b' : 'a')) }),
       /key: isn't a coordinator's public key/,
     ],
-    ['with a weak key', with_({ key: keyText(new Uint8Array(32)) }), /key: isn't a coordinator's public key/],
+    [
+      'with a weak key',
+      configWith({ key: formatPublicKey(new Uint8Array(32)) }),
+      /key: isn't a coordinator's public key/,
+    ],
   ])('rejects invalid content and names the file in the error: %s', (_, content, reason) => {
     writeFileSync(path, content)
-    expect(() => readConfig(path)).toThrow(reason)
-    expect(() => readConfig(path)).toThrow(path)
+    expect(() => readAgentConfig(path)).toThrow(reason)
+    expect(() => readAgentConfig(path)).toThrow(path)
   })
 
   it.each<[string, () => void, RegExp]>([
@@ -98,28 +114,28 @@ describe('readAgentConfig', () => {
     ],
   ])('rejects a config file that is %s', (_, make, reason) => {
     make()
-    expect(() => readConfig(path)).toThrow(reason)
+    expect(() => readAgentConfig(path)).toThrow(reason)
   })
 
   it('accepts a config file in a sticky directory like /tmp, where other users cannot replace it', () => {
     writeFileSync(path, good)
     chmodSync(folder, 0o1777)
-    expect(readConfig(path).pin).toBe(PIN)
+    expect(readAgentConfig(path).pin).toBe(PIN)
   })
 
   it.skipIf(!asRoot)('rejects a config file or directory owned by another user', () => {
     writeFileSync(path, good)
     chownSync(path, 65_534, 65_534)
-    expect(() => readConfig(path)).toThrow(/belongs to user 65534/)
+    expect(() => readAgentConfig(path)).toThrow(/belongs to user 65534/)
     chownSync(path, 0, 0)
     chownSync(folder, 65_534, 65_534)
-    expect(() => readConfig(path)).toThrow(/folder that belongs to user 65534/)
+    expect(() => readAgentConfig(path)).toThrow(/folder that belongs to user 65534/)
   })
 
   it('never rewrites an invalid config file', () => {
     writeFileSync(path, '{"urls": oops')
     const before = statSync(path).mtimeMs
-    expect(() => readConfig(path)).toThrow(/line 1/)
+    expect(() => readAgentConfig(path)).toThrow(/line 1/)
     expect(statSync(path).mtimeMs).toBe(before)
   })
 })

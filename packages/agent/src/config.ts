@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { pinText } from '@drover/protocol/wire'
-import { parseKeyText, verifyKey, type VerifyKey } from '@drover/protocol/node'
+import { tlsPinSchema } from '@drover/protocol/wire'
+import { parsePublicKey, toVerifyKey, type VerifyKey } from '@drover/protocol/node'
 import { readJsonFile } from './resident/read-json-file.ts'
 import { StateFileError } from './resident/state-file-error.ts'
 
-const FileSchema = z.strictObject({
+const ConfigFileSchema = z.strictObject({
   urls: z
     .array(
       z
@@ -15,7 +15,7 @@ const FileSchema = z.strictObject({
     .min(1)
     .max(16),
   key: z.string().max(128),
-  pin: pinText,
+  pin: tlsPinSchema,
   releaseBase: z
     .string()
     .max(512)
@@ -35,10 +35,10 @@ export type AgentConfig = {
  * Reads /etc/drover/agent.json. Throws StateFileError if the file is invalid or unsafe. The agent never
  * rewrites it.
  */
-export const readConfig = (path: string): AgentConfig => {
-  const { urls, key, pin } = readJsonFile(path, FileSchema, { maxBytes: 16_384, secret: false })
-  const raw = parseKeyText(key)
-  const coordinator = raw === null ? null : verifyKey(raw)
+export const readAgentConfig = (path: string): AgentConfig => {
+  const { urls, key, pin } = readJsonFile(path, ConfigFileSchema, { maxBytes: 16_384, secret: false })
+  const raw = parsePublicKey(key)
+  const coordinator = raw === null ? null : toVerifyKey(raw)
   if (coordinator === null) throw new StateFileError(path, "key: isn't a coordinator's public key (drvk1_…)")
   return { urls, coordinator, pin }
 }

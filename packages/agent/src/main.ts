@@ -1,6 +1,6 @@
 // Entry point of agent.cjs, the long-running agent process. Occasional tasks live in children.ts.
-import { dispatch, VERSION } from './main/dispatch.ts'
-import { run } from './main/run.ts'
+import { dispatchCommand, VERSION } from './main/dispatch.ts'
+import { runAgent } from './main/run.ts'
 
 const HELP = `drover-agent ${VERSION}
 
@@ -9,11 +9,11 @@ const HELP = `drover-agent ${VERSION}
   --help     print this
 `
 
-dispatch(
+dispatchCommand(
   {
     run: async (args) => {
       if (args.length > 0) throw new RangeError('run takes no arguments; see --help')
-      return run(VERSION)
+      return runAgent(VERSION)
     },
   },
   HELP,

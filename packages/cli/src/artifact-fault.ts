@@ -11,17 +11,17 @@ export type ArtifactFile = {
 }
 
 /** Machine numbers of the ELF header (e_machine). */
-const MACHINES: Readonly<Record<number, 'amd64' | 'arm64'>> = { 0x3e: 'amd64', 0xb7: 'arm64' }
-const ELF = [0x7f, 0x45, 0x4c, 0x46]
-const SCRIPT = [0x23, 0x21]
-const GZIP = [0x1f, 0x8b]
-const ELF_HEADER = 64
+const ELF_MACHINES: Readonly<Record<number, 'amd64' | 'arm64'>> = { 0x3e: 'amd64', 0xb7: 'arm64' }
+const ELF_MAGIC = [0x7f, 0x45, 0x4c, 0x46]
+const SHEBANG = [0x23, 0x21]
+const GZIP_MAGIC = [0x1f, 0x8b]
+const ELF_HEADER_BYTES = 64
 
 /** File extensions of the image archives that k3s loads and a spec may list. Their magic bytes follow. */
-const ARCHIVE = /\.(?:tar|tar\.gz|tar\.zst)$/
-const ARCHIVE_HEADS: readonly (readonly [offset: number, bytes: readonly number[]])[] = [
+const ARCHIVE_EXTENSION = /\.(?:tar|tar\.gz|tar\.zst)$/
+const ARCHIVE_MAGIC: readonly (readonly [offset: number, bytes: readonly number[]])[] = [
   [257, [0x75, 0x73, 0x74, 0x61, 0x72]],
-  [0, GZIP],
+  [0, GZIP_MAGIC],
   [0, [0x28, 0xb5, 0x2f, 0xfd]],
 ]
 
@@ -29,20 +29,20 @@ const ARCHIVE_HEADS: readonly (readonly [offset: number, bytes: readonly number[
  * Returns the reason why a file doesn't match its declared kind or architecture, or null if it matches. An
  * import fixes the hash for every cluster that uses that version, so mistakes are caught before the upload.
  */
-export const artifactFault = (file: ArtifactFile): string | null => {
+export const artifactFileError = (file: ArtifactFile): string | null => {
   if (file.size === 0) return 'it is empty'
   if (file.kind === 'chart')
-    return begins(file.head, GZIP) ? null : "it isn't a .tgz, as helm pull writes one"
-  return file.kind === 'k3s' ? binaryFault(file) : imagesFault(file)
+    return startsWith(file.head, GZIP_MAGIC) ? null : "it isn't a .tgz, as helm pull writes one"
+  return file.kind === 'k3s' ? binaryError(file) : imageArchiveError(file)
 }
 
-const binaryFault = ({ head, arch, size }: ArtifactFile): string | null => {
-  if (begins(head, SCRIPT)) return null
-  if (!begins(head, ELF))
+const binaryError = ({ head, arch, size }: ArtifactFile): string | null => {
+  if (startsWith(head, SHEBANG)) return null
+  if (!startsWith(head, ELF_MAGIC))
     return "it isn't a program (neither ELF nor a script); import image archives with --kind images"
-  if (head.length < ELF_HEADER) return 'it is incomplete'
+  if (head.length < ELF_HEADER_BYTES) return 'it is incomplete'
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength)
-  const machine = MACHINES[view.getUint16(18, true)]
+  const machine = ELF_MACHINES[view.getUint16(18, true)]
   if (machine === undefined) return 'it is a program, but for neither amd64 nor arm64'
   if (machine !== arch) return `it is a program for ${machine}, not for ${arch}: add --arch ${machine}`
   const end = Number(view.getBigUint64(40, true)) + view.getUint16(58, true) * view.getUint16(60, true)
@@ -51,13 +51,13 @@ const binaryFault = ({ head, arch, size }: ArtifactFile): string | null => {
     : null
 }
 
-const imagesFault = ({ head, name }: ArtifactFile): string | null => {
-  if (!ARCHIVE.test(name))
+const imageArchiveError = ({ head, name }: ArtifactFile): string | null => {
+  if (!ARCHIVE_EXTENSION.test(name))
     return 'k3s recognises archives by name: it has to end in .tar, .tar.gz or .tar.zst'
-  return ARCHIVE_HEADS.some(([offset, bytes]) => begins(head.subarray(offset), bytes))
+  return ARCHIVE_MAGIC.some(([offset, bytes]) => startsWith(head.subarray(offset), bytes))
     ? null
     : "it isn't an archive (tar, gzip or zstd)"
 }
 
-const begins = (bytes: Uint8Array, start: readonly number[]): boolean =>
+const startsWith = (bytes: Uint8Array, start: readonly number[]): boolean =>
   start.every((byte, index) => bytes[index] === byte)

@@ -1,24 +1,27 @@
-import { createFakeIo, inTurn } from '@drover/test/kit/cli/fake-io.ts'
-import { DONE, FORECAST, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import type { RunShown } from '@drover/protocol'
+import { createFakeIo, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import type { RunResponse } from '@drover/protocol'
 import { expect, test } from 'vitest'
-import { createWitness } from './bear-witness.ts'
-import { follow } from './follow.ts'
+import { createProber } from './bear-witness.ts'
+import { followRun } from './follow.ts'
 
-const HOST = 'h-aaaaaaaaaaaaaaaa' as RunShown['dials'][number]['host']
-const asked: RunShown = { ...RUN, dials: [{ id: 'q-1', host: HOST, ip: '10.0.0.11', ports: [22, 6443] }] }
-const TOLD = `POST /api/v1/runs/${RUN.id}/dialled`
+const HOST = 'h-aaaaaaaaaaaaaaaa' as RunResponse['dials'][number]['host']
+const runWithProbes: RunResponse = {
+  ...SAMPLE_RUN,
+  dials: [{ id: 'q-1', host: HOST, ip: '10.0.0.11', ports: [22, 6443] }],
+}
+const REPORT_ROUTE = `POST /api/v1/runs/${SAMPLE_RUN.id}/dialled`
 
 test('runs each probe that a run requests once and reports the result', async () => {
   const io = createFakeIo({
-    answers: { [TOLD]: asked },
+    answers: { [REPORT_ROUTE]: runWithProbes },
     dial: async ({ port }) =>
       port === 22 ? { outcome: 'open', connectUs: 9 } : { outcome: 'timeout', connectUs: null },
   })
-  const bearWitness = createWitness(io)
-  await bearWitness(asked)
-  await bearWitness(asked)
-  expect(io.sent).toEqual([TOLD])
+  const runProbes = createProber(io)
+  await runProbes(runWithProbes)
+  await runProbes(runWithProbes)
+  expect(io.sent).toEqual([REPORT_ROUTE])
   expect(io.bodies).toEqual([
     {
       id: 'q-1',
@@ -28,14 +31,16 @@ test('runs each probe that a run requests once and reports the result', async ()
       ],
     },
   ])
-  await bearWitness({ ...asked, dials: asked.dials.map((one) => ({ ...one, id: 'q-2' })) })
+  await runProbes({ ...runWithProbes, dials: runWithProbes.dials.map((one) => ({ ...one, id: 'q-2' })) })
   expect(io.sent).toHaveLength(2)
 })
 
 test('runs probes while following a run, and keeps following when reporting them fails', async () => {
-  const read = `GET /api/v1/runs/${RUN.id}`
-  const io = createFakeIo({ answers: { [TOLD]: new Error('away'), [read]: inTurn(asked, DONE) } })
-  expect(await follow(io, RUN.id, FORECAST)).toMatchObject({ state: 'done' })
-  expect(io.sent).toEqual([read, TOLD, read])
+  const read = `GET /api/v1/runs/${SAMPLE_RUN.id}`
+  const io = createFakeIo({
+    answers: { [REPORT_ROUTE]: new Error('away'), [read]: inSequence(runWithProbes, FINISHED_RUN) },
+  })
+  expect(await followRun(io, SAMPLE_RUN.id, SAMPLE_PLAN)).toMatchObject({ state: 'done' })
+  expect(io.sent).toEqual([read, REPORT_ROUTE, read])
   expect(io.said.err).toContain("couldn't report")
 })

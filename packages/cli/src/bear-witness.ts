@@ -1,7 +1,7 @@
-import type { DialShown, RunShown } from '@drover/protocol'
+import type { DialRequest, RunResponse } from '@drover/protocol'
 import type { Io } from './io.ts'
 
-const answer = async (io: Io, run: string, { id, host, ip, ports }: DialShown): Promise<void> => {
+const probeAndReport = async (io: Io, run: string, { id, host, ip, ports }: DialRequest): Promise<void> => {
   const results = await Promise.all(
     ports.map(async (port) => ({ host, ip, port, ...(await io.dial({ ip, port })) })),
   )
@@ -12,11 +12,11 @@ const answer = async (io: Io, run: string, { id, host, ip, ports }: DialShown): 
  * Returns a function that runs the port probes a run requests from the CLI, each one once, and reports the
  * results to the coordinator.
  */
-export const createWitness = (io: Io): ((run: RunShown) => Promise<void>) => {
+export const createProber = (io: Io): ((run: RunResponse) => Promise<void>) => {
   const answered = new Set<string>()
   return async (run) => {
-    const open = run.dials.filter(({ id }) => !answered.has(id))
-    for (const { id } of open) answered.add(id)
-    await Promise.all(open.map((one) => answer(io, run.id, one)))
+    const pending = run.dials.filter(({ id }) => !answered.has(id))
+    for (const { id } of pending) answered.add(id)
+    await Promise.all(pending.map((one) => probeAndReport(io, run.id, one)))
   }
 }

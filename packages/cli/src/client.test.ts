@@ -6,12 +6,12 @@ import { ERRORS } from '@drover/protocol'
 import { makeTestCertificate } from '@drover/test/kit/cli/certificate.ts'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { CliError } from './cli-error.ts'
-import { createClient, type Patience } from './client.ts'
+import { createClient, type ClientHooks } from './client.ts'
 import type { Profile } from './profile.ts'
 
 const GOOD = '{"revoked":"a"}'
 
-type World = {
+type Fixture = {
   server: Server
   plain: Server
   profile: Profile
@@ -19,9 +19,9 @@ type World = {
   asked: string[]
   elsewhere: string[]
 }
-const world = {} as World
+const fixture = {} as Fixture
 const waited: string[] = []
-const patience: Patience = {
+const hooks: ClientHooks = {
   err: (text) => void waited.push(text),
   sleep: async (ms) => void waited.push(String(ms)),
 }
@@ -32,21 +32,23 @@ const listen = async (server: Server): Promise<number> => {
 
 beforeAll(async () => {
   const certificate = await makeTestCertificate()
-  Object.assign(world, { asked: [], elsewhere: [] })
-  world.server = createTlsServer(
+  Object.assign(fixture, { asked: [], elsewhere: [] })
+  fixture.server = createTlsServer(
     { key: certificate.keyPem, cert: certificate.certificatePem, minVersion: 'TLSv1.3' },
     (request, reply) => {
-      world.asked.push(`${request.method ?? ''} ${request.url ?? ''} ${request.headers.authorization ?? ''}`)
-      world.handler(request, reply)
+      fixture.asked.push(
+        `${request.method ?? ''} ${request.url ?? ''} ${request.headers.authorization ?? ''}`,
+      )
+      fixture.handler(request, reply)
     },
   ) as unknown as Server
-  world.plain = createServer((request, reply) => {
-    world.elsewhere.push(request.url ?? '')
+  fixture.plain = createServer((request, reply) => {
+    fixture.elsewhere.push(request.url ?? '')
     reply.end()
   })
-  const port = await listen(world.server)
-  await listen(world.plain)
-  world.profile = {
+  const port = await listen(fixture.server)
+  await listen(fixture.plain)
+  fixture.profile = {
     version: 1,
     url: `https://127.0.0.1:${String(port)}`,
     pin: certificate.pin,
@@ -55,13 +57,13 @@ beforeAll(async () => {
   }
 })
 afterAll(() => {
-  world.server.close()
-  world.plain.close()
+  fixture.server.close()
+  fixture.plain.close()
 })
 
-const ask = async (handler: RequestListener, profile = world.profile): Promise<CliError> => {
-  world.handler = handler
-  const failed: unknown = await createClient(profile, patience)
+const callExpectingError = async (handler: RequestListener, profile = fixture.profile): Promise<CliError> => {
+  fixture.handler = handler
+  const failed: unknown = await createClient(profile, hooks)
     .call('token.revoke', { params: { id: 'a' } })
     .then(
       (answer) => new Error(JSON.stringify(answer)),
@@ -73,31 +75,33 @@ const ask = async (handler: RequestListener, profile = world.profile): Promise<C
 
 describe('API client', () => {
   it('returns the response of the coordinator pinned in the profile', async () => {
-    world.handler = (_request, reply) => reply.end(GOOD)
-    expect(await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } })).toEqual(
-      { revoked: 'a' },
-    )
-    expect(world.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
+    fixture.handler = (_request, reply) => reply.end(GOOD)
+    expect(await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })).toEqual({
+      revoked: 'a',
+    })
+    expect(fixture.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
   })
 
   it('sends its API level and accepts fields and codes from a newer coordinator', async () => {
-    world.handler = ({ headers }, reply) =>
+    fixture.handler = ({ headers }, reply) =>
       reply.end(JSON.stringify({ revoked: 'a', level: headers['drover-api-level'] }))
-    const answer = await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } })
+    const answer = await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })
     expect(answer).toEqual({ revoked: 'a', level: '3' })
     const problem = { code: 'token.odd', message: 'it is odd', remedy: 'Wait.', requestId: 'r', faults: [] }
-    const refused = await ask((_request, reply) => reply.writeHead(409).end(JSON.stringify(problem)))
+    const refused = await callExpectingError((_request, reply) =>
+      reply.writeHead(409).end(JSON.stringify(problem)),
+    )
     expect([refused.message, refused.remedy]).toEqual(['it is odd (token.odd)', 'Wait.'])
   })
 
   it('uses the proxy from the environment and suggests NO_PROXY when the proxy refuses', async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     vi.stubEnv('https_proxy', proxy.url.replace('//', '//anna:secret@'))
-    const named = { ...world.profile, url: world.profile.url.replace('127.0.0.1', 'coordinator.test') }
-    world.handler = (_request, reply) => reply.end(GOOD)
-    await createClient(named, patience).call('token.revoke', { params: { id: 'a' } })
+    const named = { ...fixture.profile, url: fixture.profile.url.replace('127.0.0.1', 'coordinator.test') }
+    fixture.handler = (_request, reply) => reply.end(GOOD)
+    await createClient(named, hooks).call('token.revoke', { params: { id: 'a' } })
     expect(proxy.asked).toEqual([`CONNECT ${new URL(named.url).host}`])
-    const refused = await ask(world.handler, { ...named, url: 'https://10.0.0.11:8443' })
+    const refused = await callExpectingError(fixture.handler, { ...named, url: 'https://10.0.0.11:8443' })
     expect([refused.message, refused.remedy]).toEqual([
       `can't reach the coordinator at https://10.0.0.11:8443: the proxy ${proxy.url} refuses to connect to 10.0.0.11:8443 (403)`,
       'If this machine reaches it without a proxy, run: export NO_PROXY=10.0.0.11',
@@ -107,12 +111,12 @@ describe('API client', () => {
   })
 
   it('sends nothing, not even the token, to a server with a different pin', async () => {
-    const before = world.asked.length
-    const error = await ask((_request, reply) => reply.end(GOOD), {
-      ...world.profile,
+    const before = fixture.asked.length
+    const error = await callExpectingError((_request, reply) => reply.end(GOOD), {
+      ...fixture.profile,
       pin: `sha256//${'A'.repeat(43)}=`,
     })
-    expect([error.exitCode, error.message, world.asked.length - before]).toEqual([
+    expect([error.exitCode, error.message, fixture.asked.length - before]).toEqual([
       1,
       expect.stringContaining("isn't the coordinator"),
       0,
@@ -143,14 +147,14 @@ describe('API client', () => {
   ] satisfies [string, RequestListener, string][])(
     'explains the failure when the response is %s',
     async (_what, handler, message) => {
-      const error = await ask(handler)
+      const error = await callExpectingError(handler)
       expect([error.exitCode, error.message]).toEqual([1, expect.stringContaining(message)])
     },
   )
 
   it('reads at most 64 MiB', async () => {
     const chunk = Buffer.alloc(1_048_576, 0x20)
-    const error = await ask((_request, reply) => {
+    const error = await callExpectingError((_request, reply) => {
       reply.writeHead(500)
       const more = (): void => {
         while (!reply.destroyed && reply.write(chunk));
@@ -162,12 +166,12 @@ describe('API client', () => {
   })
 
   it("doesn't follow redirects, so the token isn't sent elsewhere", async () => {
-    const { port } = world.plain.address() as AddressInfo
-    const error = await ask((_request, reply) => {
+    const { port } = fixture.plain.address() as AddressInfo
+    const error = await callExpectingError((_request, reply) => {
       reply.writeHead(302, { location: `http://127.0.0.1:${String(port)}/x` })
       reply.end()
     })
-    expect([error.message, world.elsewhere]).toEqual([expect.stringContaining('302'), []])
+    expect([error.message, fixture.elsewhere]).toEqual([expect.stringContaining('302'), []])
   })
 
   it('exits with 3 when the user must decide and 1 otherwise, and gives the remedy', async () => {
@@ -189,16 +193,16 @@ describe('API client', () => {
     ] as const
     const found = []
     for (const code of codes) {
-      const error = await ask(answerOf(code) as RequestListener)
+      const error = await callExpectingError(answerOf(code) as RequestListener)
       found.push([code, error.exitCode, error.remedy === ERRORS[code].remedy])
     }
     expect(found).toEqual(codes.map((code, index) => [code, index < 4 ? 3 : 1, true]))
   })
 
   it('reports the coordinator as unreachable when the connection is refused', async () => {
-    expect((await ask(() => undefined, { ...world.profile, url: 'https://127.0.0.1:9' })).message).toContain(
-      "can't reach the coordinator at https://127.0.0.1:9",
-    )
+    expect(
+      (await callExpectingError(() => undefined, { ...fixture.profile, url: 'https://127.0.0.1:9' })).message,
+    ).toContain("can't reach the coordinator at https://127.0.0.1:9")
   })
 
   describe('when rate limited', () => {
@@ -221,13 +225,13 @@ describe('API client', () => {
 
     it('waits for Retry-After, prints the delay and resends the request', async () => {
       waited.length = 0
-      const before = world.asked.length
-      world.handler = refuse(2, '4')
+      const before = fixture.asked.length
+      fixture.handler = refuse(2, '4')
       expect(
-        await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } }),
+        await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } }),
       ).toEqual({ revoked: 'a' })
       const line = 'waiting 4 s: the limit is 30 plans a minute\n'
-      expect([waited, world.asked.length - before]).toEqual([[line, '4000', line, '4000'], 3])
+      expect([waited, fixture.asked.length - before]).toEqual([[line, '4000', line, '4000'], 3])
     })
 
     it.each([
@@ -242,7 +246,7 @@ describe('API client', () => {
       { what: 'is told so again and again', after: '60', remedy: 'Try again in 60 s.', waits: 3 },
     ])('gives up with a remedy when the client $what', async ({ after, remedy, waits }) => {
       waited.length = 0
-      const error = await ask(refuse(99, after))
+      const error = await callExpectingError(refuse(99, after))
       expect([error.exitCode, error.message, error.remedy]).toEqual([
         1,
         'the limit is 30 plans a minute (request.rate)',

@@ -10,45 +10,47 @@ import {
   type FileRoute,
   type JsonRoute,
   ProblemSchema,
-  proxiesIn,
-  type RouteAnswer,
-  type RouteAsk,
+  proxySettingsFromEnv,
+  type RouteResponse,
+  type RouteInput,
   type RouteName,
   ROUTES,
-  SHAPES,
-  urlOf,
+  ROUTE_SCHEMAS,
+  routeUrl,
 } from '@drover/protocol'
-import { tunnelTo } from '@drover/protocol/node'
-import { cleanLine } from './clean-text.ts'
+import { tunnelIfProxied } from '@drover/protocol/node'
+import { sanitizeLine } from './clean-text.ts'
 import { CliError } from './cli-error.ts'
-import { followPin } from './follow-pin.ts'
-import { openSchema } from './open-schema.ts'
+import { verifyNewPin } from './follow-pin.ts'
+import { toLenientSchema } from './open-schema.ts'
 import type { Profile } from './profile.ts'
 
-const LARGEST = 67_108_864
-const TIMEOUT = 30_000
+const MAX_RESPONSE_BYTES = 67_108_864
+const TIMEOUT_MS = 30_000
 
 /** A file to upload as the request body. `size` is in bytes. */
 export type FileBody = { readonly data: Readable; readonly size: number }
 
-/**
- * The arguments after the route name. They are optional if the route needs no path parameters, query or body.
- */
-export type Given<K extends RouteName> =
-  { readonly query: object } extends RouteAsk<K> ? [] | [ask: RouteAsk<K>] : [ask: RouteAsk<K>]
+/** The arguments after the route name. They are optional if the route needs no path parameters, query or body. */
+export type RouteArgs<K extends RouteName> =
+  { readonly query: object } extends RouteInput<K> ? [] | [ask: RouteInput<K>] : [ask: RouteInput<K>]
 
 /** A typed client for the coordinator's API. Routes are called by name. */
 export type Client = {
   /** Calls a JSON route and validates the response against the route's schema. */
   readonly call: <K extends Exclude<JsonRoute, FileRoute>>(
     name: K,
-    ...given: Given<K>
-  ) => Promise<RouteAnswer<K>>
-  readonly upload: <K extends FileRoute>(name: K, ask: RouteAsk<K>, file: FileBody) => Promise<RouteAnswer<K>>
+    ...given: RouteArgs<K>
+  ) => Promise<RouteResponse<K>>
+  readonly upload: <K extends FileRoute>(
+    name: K,
+    ask: RouteInput<K>,
+    file: FileBody,
+  ) => Promise<RouteResponse<K>>
   /** Opens a streaming response: a file or server-sent events. The caller must close it. */
   readonly open: <K extends Exclude<RouteName, JsonRoute>>(
     name: K,
-    ...given: Given<K>
+    ...given: RouteArgs<K>
   ) => Promise<IncomingMessage>
 }
 
@@ -56,117 +58,124 @@ export type Client = {
  * Callbacks that the client uses to sleep and to print that it is waiting. `onPinChange` saves the profile
  * after the coordinator's TLS key has changed.
  */
-export type Patience = {
+export type ClientHooks = {
   readonly err: (text: string) => void
   readonly sleep: (ms: number) => Promise<void>
-  readonly learned?: (profile: Profile) => void
+  readonly onPinChange?: (profile: Profile) => void
 }
 
 /**
  * Creates a client that sends nothing until the server's key matches the pin in the profile. If it is rate
  * limited with a Retry-After of up to a minute, it waits and retries, except for file uploads.
  */
-export const createClient = (given: Profile, patience: Patience): Client => {
+export const createClient = (given: Profile, hooks: ClientHooks): Client => {
   let profile = given
-  const send = async (sent: Sent): Promise<IncomingMessage> => {
-    const { socket, known } = await pinnedSocket(profile)
-    if (known !== profile) patience.learned?.(known)
+  const send = async (outgoing: OutgoingRequest): Promise<IncomingMessage> => {
+    const { socket, currentProfile: known } = await connectPinned(profile)
+    if (known !== profile) hooks.onPinChange?.(known)
     profile = known
-    return sendOn(socket, profile, sent)
+    return sendOn(socket, profile, outgoing)
   }
   return {
     call: async (name, ...ask) => {
-      const sent = sentTo(name, ask)
-      return judge(name, await inTurn(patience, async () => readAnswer(profile, await send(sent))))
+      const outgoing = buildRequest(name, ask)
+      return parseResponse(
+        name,
+        await withRateLimitRetry(hooks, async () => readResponse(profile, await send(outgoing))),
+      )
     },
     upload: async (name, ask, file) =>
-      judge(name, await readAnswer(profile, await send({ ...sentTo(name, [ask]), file }))),
+      parseResponse(name, await readResponse(profile, await send({ ...buildRequest(name, [ask]), file }))),
     open: async (name, ...ask) => {
-      const answer = await send(sentTo(name, ask))
-      if (answer.statusCode !== 200) throw problem(await readAnswer(profile, answer))
-      return answer
+      const response = await send(buildRequest(name, ask))
+      if (response.statusCode !== 200) throw toCliError(await readResponse(profile, response))
+      return response
     },
   }
 }
 
-const sentTo = (name: RouteName, [ask = {}]: readonly RouteAsk<RouteName>[]): Sent => ({
+const buildRequest = (name: RouteName, [ask = {}]: readonly RouteInput<RouteName>[]): OutgoingRequest => ({
   method: ROUTES[name].method,
-  path: urlOf(name, ask),
+  path: routeUrl(name, ask),
   ...('body' in ask ? { payload: Buffer.from(JSON.stringify(ask.body)) } : {}),
 })
 
 /** A fully read HTTP response. `retryAfter` is in seconds, or null without that header. */
-type Answer = { readonly status: number; readonly retryAfter: number | null; readonly text: string }
+type RawResponse = { readonly status: number; readonly retryAfter: number | null; readonly text: string }
 
-const readAnswer = async (profile: Profile, answer: IncomingMessage): Promise<Answer> => {
-  const after = answer.headers['retry-after'] ?? ''
+const readResponse = async (profile: Profile, response: IncomingMessage): Promise<RawResponse> => {
+  const after = response.headers['retry-after'] ?? ''
   return {
-    status: answer.statusCode ?? 0,
+    status: response.statusCode ?? 0,
     retryAfter: /^\d{1,6}$/.test(after) ? Number(after) : null,
-    text: await readAll(profile, answer),
+    text: await readBody(profile, response),
   }
 }
 
-const LONGEST_WAIT = 60
-const TRIES = 4
+const MAX_RETRY_AFTER_S = 60
+const MAX_ATTEMPTS = 4
 
 /** Sends a request, and on HTTP 429 retries after the Retry-After delay, up to `MAX_ATTEMPTS` attempts. */
-const inTurn = async ({ err, sleep }: Patience, ask: () => Promise<Answer>): Promise<Answer> => {
+const withRateLimitRetry = async (
+  { err, sleep }: ClientHooks,
+  ask: () => Promise<RawResponse>,
+): Promise<RawResponse> => {
   for (let tries = 1; ; tries += 1) {
-    const answer = await ask()
-    const { status, retryAfter } = answer
-    if (status !== 429 || retryAfter === null || retryAfter > LONGEST_WAIT || tries === TRIES) return answer
+    const response = await ask()
+    const { status, retryAfter } = response
+    if (status !== 429 || retryAfter === null || retryAfter > MAX_RETRY_AFTER_S || tries === MAX_ATTEMPTS)
+      return response
     err(
-      `waiting ${String(retryAfter)} s: ${cleanLine(problem(answer).message.replace(/ \(request\.rate\)$/, ''))}\n`,
+      `waiting ${String(retryAfter)} s: ${sanitizeLine(toCliError(response).message.replace(/ \(request\.rate\)$/, ''))}\n`,
     )
     await sleep(retryAfter * 1000)
   }
 }
 
-type Sent = {
+type OutgoingRequest = {
   readonly method: string
   readonly path: string
   readonly payload?: Buffer
   readonly file?: FileBody
 }
 
-const sendOn = (socket: TLSSocket, profile: Profile, sent: Sent): Promise<IncomingMessage> => {
+const sendOn = (socket: TLSSocket, profile: Profile, outgoing: OutgoingRequest): Promise<IncomingMessage> => {
   const type =
-    sent.file === undefined
-      ? sent.payload === undefined
+    outgoing.file === undefined
+      ? outgoing.payload === undefined
         ? {}
         : { 'content-type': 'application/json' }
       : { 'content-type': 'application/octet-stream' }
-  const size = sent.file?.size ?? sent.payload?.length ?? 0
+  const size = outgoing.file?.size ?? outgoing.payload?.length ?? 0
   const headers = {
     host: new URL(profile.url).host,
     authorization: `Bearer ${profile.token}`,
     connection: 'close',
     [API_LEVEL_HEADER]: String(API_LEVEL),
     ...type,
-    ...(sent.method === 'GET' ? {} : { 'content-length': size }),
+    ...(outgoing.method === 'GET' ? {} : { 'content-length': size }),
   }
   return new Promise((resolve, reject) => {
     const request = httpRequest({
-      method: sent.method,
-      path: sent.path,
+      method: outgoing.method,
+      path: outgoing.path,
       headers,
       createConnection: () => socket,
     })
     request.on('response', resolve)
-    request.on('error', (error) => reject(unreachable(profile, error)))
-    if (sent.file === undefined) request.end(sent.payload)
+    request.on('error', (error) => reject(unreachableError(profile, error)))
+    if (outgoing.file === undefined) request.end(outgoing.payload)
     else {
-      sent.file.data.on('error', (error) => request.destroy(error))
-      sent.file.data.pipe(request)
+      outgoing.file.data.on('error', (error) => request.destroy(error))
+      outgoing.file.data.pipe(request)
     }
   })
 }
 
 /** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
-const tunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
+const openProxyTunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
   try {
-    return await tunnelTo(url, proxiesIn(process.env), AbortSignal.timeout(TIMEOUT))
+    return await tunnelIfProxied(url, proxySettingsFromEnv(process.env), AbortSignal.timeout(TIMEOUT_MS))
   } catch (error) {
     throw new CliError(
       1,
@@ -176,16 +185,14 @@ const tunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
   }
 }
 
-/**
- * A verified connection to the coordinator, and the profile to use from now on (its pin may have changed).
- */
-type Pinned = { readonly socket: TLSSocket; readonly known: Profile }
+/** A verified connection to the coordinator, and the profile to use from now on (its pin may have changed). */
+type PinnedConnection = { readonly socket: TLSSocket; readonly currentProfile: Profile }
 
-const pinnedSocket = async (profile: Profile): Promise<Pinned> => {
-  const socket = await connected(profile)
+const connectPinned = async (profile: Profile): Promise<PinnedConnection> => {
+  const socket = await connectTls(profile)
   const found = pinOf(socket.getPeerX509Certificate())
-  const known = found === profile.pin ? profile : await followPin(profile, found)
-  if (known !== null) return { socket, known }
+  const known = found === profile.pin ? profile : await verifyNewPin(profile, found)
+  if (known !== null) return { socket, currentProfile: known }
   socket.destroy()
   throw new CliError(
     1,
@@ -198,9 +205,9 @@ const pinnedSocket = async (profile: Profile): Promise<Pinned> => {
 }
 
 /** Opens a TLS connection without verifying the peer or sending any data. */
-const connected = async (profile: Profile): Promise<TLSSocket> => {
+const connectTls = async (profile: Profile): Promise<TLSSocket> => {
   const url = new URL(profile.url)
-  const through = await tunnel(profile, url)
+  const through = await openProxyTunnel(profile, url)
   return new Promise((resolve, reject) => {
     const host = url.hostname.replaceAll(/[[\]]/g, '')
     const socket = connect({
@@ -209,14 +216,14 @@ const connected = async (profile: Profile): Promise<TLSSocket> => {
         : { socket: through }),
       rejectUnauthorized: false,
       minVersion: 'TLSv1.3',
-      timeout: TIMEOUT,
+      timeout: TIMEOUT_MS,
     })
     socket.once('secureConnect', () => {
       socket.setTimeout(0)
       resolve(socket)
     })
     socket.once('timeout', () => socket.destroy(new Error('no answer within 30 s')))
-    socket.once('error', (error: Error) => reject(unreachable(profile, error)))
+    socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
   })
 }
 
@@ -227,33 +234,36 @@ const pinOf = (certificate: X509Certificate | undefined): string =>
         .update(certificate.publicKey.export({ type: 'spki', format: 'der' }))
         .digest('base64')}`
 
-const unreachable = (profile: Profile, error: Error): CliError =>
+const unreachableError = (profile: Profile, error: Error): CliError =>
   new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
     remedy:
       'Check that drover-coordinator.service is running there and that this machine can reach its port.',
   })
 
-const readAll = async (profile: Profile, answer: IncomingMessage): Promise<string> => {
+const readBody = async (profile: Profile, response: IncomingMessage): Promise<string> => {
   const chunks: Buffer[] = []
   let size = 0
-  const drip = setTimeout(() => answer.destroy(new Error('the answer took longer than 30 s')), TIMEOUT)
+  const deadline = setTimeout(
+    () => response.destroy(new Error('the answer took longer than 30 s')),
+    TIMEOUT_MS,
+  )
   try {
-    for await (const chunk of answer as AsyncIterable<Buffer>) {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
       size += chunk.length
-      if (size > LARGEST) throw new CliError(1, "the coordinator's answer is larger than 64 MiB")
+      if (size > MAX_RESPONSE_BYTES) throw new CliError(1, "the coordinator's answer is larger than 64 MiB")
       chunks.push(chunk)
     }
     return Buffer.concat(chunks).toString('utf8')
   } catch (error) {
-    throw error instanceof CliError ? error : unreachable(profile, error as Error)
+    throw error instanceof CliError ? error : unreachableError(profile, error as Error)
   } finally {
-    clearTimeout(drip)
+    clearTimeout(deadline)
   }
 }
 
-const judge = <K extends JsonRoute>(name: K, answer: Answer): RouteAnswer<K> => {
-  if (answer.status < 200 || answer.status > 299) throw problem(answer)
-  const parsed = openSchema<unknown>(SHAPES[name].answer).safeParse(parse(answer.text))
+const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): RouteResponse<K> => {
+  if (response.status < 200 || response.status > 299) throw toCliError(response)
+  const parsed = toLenientSchema<unknown>(ROUTE_SCHEMAS[name].answer).safeParse(parse(response.text))
   if (!parsed.success)
     throw new CliError(
       1,
@@ -262,11 +272,11 @@ const judge = <K extends JsonRoute>(name: K, answer: Answer): RouteAnswer<K> => 
         remedy: 'The drover command and the coordinator may have different versions: upgrade the older one.',
       },
     )
-  return parsed.data as RouteAnswer<K>
+  return parsed.data as RouteResponse<K>
 }
 
 /** Error codes that need a decision from the user. They result in exit code 3. */
-const REFUSED = new Set([
+const REFUSAL_CODES = new Set([
   'forecast.fatal',
   'forecast.stale',
   'forecast.hash',
@@ -277,8 +287,8 @@ const REFUSED = new Set([
   'run.not-open',
 ])
 
-const problem = ({ status, retryAfter, text }: Answer): CliError => {
-  const parsed = openSchema(ProblemSchema).safeParse(parse(text))
+const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
+  const parsed = toLenientSchema(ProblemSchema).safeParse(parse(text))
   if (!parsed.success)
     return new CliError(
       1,
@@ -288,14 +298,14 @@ const problem = ({ status, retryAfter, text }: Answer): CliError => {
       },
     )
   const { code, message, remedy, faults } = parsed.data
-  const next = retryAfter === null ? remedy : `Try again in ${inWords(retryAfter)}.`
-  return new CliError(REFUSED.has(code) ? 3 : 1, `${message} (${code})`, {
+  const next = retryAfter === null ? remedy : `Try again in ${formatSeconds(retryAfter)}.`
+  return new CliError(REFUSAL_CODES.has(code) ? 3 : 1, `${message} (${code})`, {
     remedy: next === '' && Object.hasOwn(ERRORS, code) ? ERRORS[code].remedy : next,
     faults,
   })
 }
 
-const inWords = (seconds: number): string =>
+const formatSeconds = (seconds: number): string =>
   seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`
 
 const parse = (text: string): unknown => {

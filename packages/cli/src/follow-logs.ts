@@ -1,42 +1,42 @@
 import type { ComponentLogs } from '@drover/protocol'
-import { cleanLine } from './clean-text.ts'
+import { sanitizeLine } from './clean-text.ts'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
-import type { LogPlace } from './read-component-logs.ts'
-import { createNews, type Entries } from './render/new-lines.ts'
+import type { LogSource } from './read-component-logs.ts'
+import { createLogDeduplicator, type LogEntries } from './render/new-lines.ts'
 
-const EVERY = 2_000
+const POLL_INTERVAL_MS = 2_000
 /** Lines can reach the systemd journal slightly late, so each poll rereads this many seconds. */
 const OVERLAP_S = 10
 
 /** Builds the query for all lines that may have arrived since `then`. */
-const since = (then: number, now: number): { readonly since: string; readonly lines: string } => ({
+const querySince = (then: number, now: number): { readonly since: string; readonly lines: string } => ({
   since: String(Math.ceil((now - then) / 1000) + OVERLAP_S),
   lines: '9999',
 })
 
 /** Merges a poll's response with the lines that hosts logged while they were unreachable. */
-const withLate = (answer: ComponentLogs, late: ReadonlyMap<string, ComponentLogs>): Entries => {
-  const others = ({ host }: { readonly host: string }): boolean => !late.has(host)
-  const all = [...late.values()]
+const mergeBackfill = (response: ComponentLogs, backfill: ReadonlyMap<string, ComponentLogs>): LogEntries => {
+  const others = ({ host }: { readonly host: string }): boolean => !backfill.has(host)
+  const all = [...backfill.values()]
   return {
-    lines: [...answer.lines.filter(others), ...all.flatMap(({ lines }) => lines)],
-    gaps: [...answer.gaps.filter(others), ...all.flatMap(({ gaps }) => gaps)],
+    lines: [...response.lines.filter(others), ...all.flatMap(({ lines }) => lines)],
+    gaps: [...response.gaps.filter(others), ...all.flatMap(({ gaps }) => gaps)],
   }
 }
 
 /** Queries only the overlap window, in which lines may still arrive late. */
-export const justNow = since(0, 0)
+export const RECENT_LOGS_QUERY = querySince(0, 0)
 
 /**
  * The starting point for following logs: the response to `RECENT_LOGS_QUERY`, the response printed after it,
  * and a function that prints later ones.
  */
-type Start = {
+type FollowStart = {
   readonly before: ComponentLogs
   readonly shown: ComponentLogs
   readonly at: number
-  readonly show: (news: ComponentLogs) => void
+  readonly show: (takeNew: ComponentLogs) => void
 }
 
 /**
@@ -44,36 +44,40 @@ type Start = {
  * host comes back, fetches everything it logged in the meantime. Keeps retrying while the coordinator is
  * down.
  */
-export const followLogs = async (io: Io, place: LogPlace, start: Start): Promise<never> => {
+export const followLogs = async (io: Io, source: LogSource, start: FollowStart): Promise<never> => {
   const { before, shown, show } = start
-  const news = createNews(before, shown)
+  const takeNew = createLogDeduplicator(before, shown)
   let last = start.at
-  let silent: ReadonlyMap<string, number> = new Map(shown.missing.map(({ host }) => [host, last]))
-  const look = async (now: number): Promise<void> => {
-    const answer = await place.read(since(last, now))
-    const missing = new Set(answer.missing.map(({ host }) => host))
-    const late = [...silent]
+  let unreachableSince: ReadonlyMap<string, number> = new Map(shown.missing.map(({ host }) => [host, last]))
+  const poll = async (now: number): Promise<void> => {
+    const response = await source.read(querySince(last, now))
+    const missing = new Set(response.missing.map(({ host }) => host))
+    const backfill = [...unreachableSince]
       .filter(([host]) => !missing.has(host))
-      .map(async ([host, then]) => [host, await place.readHost(host, since(then, now))] as const)
-    const all = withLate(answer, new Map(await Promise.all(late)))
-    show({ ...answer, ...news(all), missing: answer.missing.filter(({ host }) => !silent.has(host)) })
-    silent = new Map([...missing].map((host) => [host, silent.get(host) ?? last]))
+      .map(async ([host, then]) => [host, await source.readHost(host, querySince(then, now))] as const)
+    const all = mergeBackfill(response, new Map(await Promise.all(backfill)))
+    show({
+      ...response,
+      ...takeNew(all),
+      missing: response.missing.filter(({ host }) => !unreachableSince.has(host)),
+    })
+    unreachableSince = new Map([...missing].map((host) => [host, unreachableSince.get(host) ?? last]))
     last = now
   }
-  return keepLooking(io, look)
+  return pollForever(io, poll)
 }
 
-const keepLooking = async (io: Io, look: (now: number) => Promise<void>): Promise<never> => {
-  let lost = ''
+const pollForever = async (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
+  let lastError = ''
   for (;;) {
-    await io.sleep(EVERY)
+    await io.sleep(POLL_INTERVAL_MS)
     try {
-      await look(io.now())
-      lost = ''
+      await poll(io.now())
+      lastError = ''
     } catch (error) {
       if (!(error instanceof CliError)) throw error
-      if (error.message !== lost) io.err(`${cleanLine(error.message)}; retrying every 2 s\n`)
-      lost = error.message
+      if (error.message !== lastError) io.err(`${sanitizeLine(error.message)}; retrying every 2 s\n`)
+      lastError = error.message
     }
   }
 }

@@ -1,21 +1,21 @@
-import { proxiesIn } from '@drover/protocol'
-import { askSuccession, followSuccession, parseKeyText, verifyKey } from '@drover/protocol/node'
+import { proxySettingsFromEnv } from '@drover/protocol'
+import { fetchSuccession, followSuccession, parsePublicKey, toVerifyKey } from '@drover/protocol/node'
 import type { Profile } from './profile.ts'
 
-const PATIENCE = 30_000
+const TIMEOUT_MS = 30_000
 
 /**
  * Handles a changed TLS key. Returns the updated profile if the coordinator proves with its signing key that
  * the presented pin is its own, and null otherwise.
  */
-export const followPin = async (profile: Profile, found: string): Promise<Profile | null> => {
-  const raw = parseKeyText(profile.key)
-  const key = raw === null ? null : verifyKey(raw)
+export const verifyNewPin = async (profile: Profile, presentedPin: string): Promise<Profile | null> => {
+  const raw = parsePublicKey(profile.key)
+  const key = raw === null ? null : toVerifyKey(raw)
   if (key === null) return null
-  const succession = await askSuccession(new URL(profile.url), {
-    proxies: proxiesIn(process.env),
-    signal: AbortSignal.timeout(PATIENCE),
+  const succession = await fetchSuccession(new URL(profile.url), {
+    proxies: proxySettingsFromEnv(process.env),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
   })
   const { pin, serial } = followSuccession({ key, pin: profile.pin, serial: profile.epoch ?? 0 }, succession)
-  return pin === found ? { ...profile, pin, epoch: serial } : null
+  return pin === presentedPin ? { ...profile, pin, epoch: serial } : null
 }

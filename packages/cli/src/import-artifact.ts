@@ -1,12 +1,12 @@
 import { closeSync, createReadStream, openSync, readSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { artifactFault, type ArtifactFile } from './artifact-fault.ts'
-import { hashOf } from './bundle/download-file.ts'
+import { artifactFileError, type ArtifactFile } from './artifact-fault.ts'
+import { sha256OfFile } from './bundle/download-file.ts'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
 /** The declared kind, architecture and version of an artifact, and its expected `sha256` if known. */
-export type Said = Pick<ArtifactFile, 'arch' | 'kind'> & {
+export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
   readonly version: string
   readonly sha256?: string
 }
@@ -14,17 +14,17 @@ export type Said = Pick<ArtifactFile, 'arch' | 'kind'> & {
 const KINDS = { k3s: 'a k3s', images: 'an image archive', chart: 'a Helm chart' } as const
 
 /** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
-export const importArtifact = async (io: Io, file: string, said: Said): Promise<void> => {
-  const { kind, arch, version } = said
+export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<void> => {
+  const { kind, arch, version } = metadata
   const size = sizeOf(file)
   const name = basename(file).toLowerCase()
-  const fault = artifactFault({ kind, arch, name, size, head: headOf(file) })
+  const fault = artifactFileError({ kind, arch, name, size, head: headOf(file) })
   if (fault !== null) throw new CliError(2, `${file} isn't ${KINDS[kind]}: ${fault}`)
-  const sha256 = await hashOf(file)
-  if (said.sha256 !== undefined && said.sha256 !== sha256)
+  const sha256 = await sha256OfFile(file)
+  if (metadata.sha256 !== undefined && metadata.sha256 !== sha256)
     throw new CliError(
       1,
-      `${file} was changed since it was packed: its SHA-256 is ${sha256}, not ${said.sha256}`,
+      `${file} was changed since it was packed: its SHA-256 is ${sha256}, not ${metadata.sha256}`,
       {
         remedy: 'Copy it again from where the bundle was made.',
       },
@@ -42,9 +42,9 @@ export const importArtifact = async (io: Io, file: string, said: Said): Promise<
 }
 
 const sizeOf = (file: string): number => {
-  const about = statSync(file)
-  if (!about.isFile()) throw new CliError(2, `${file} isn't a file`)
-  return about.size
+  const stats = statSync(file)
+  if (!stats.isFile()) throw new CliError(2, `${file} isn't a file`)
+  return stats.size
 }
 
 const headOf = (file: string): Uint8Array => {

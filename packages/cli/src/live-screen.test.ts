@@ -1,16 +1,16 @@
 import { execFileSync } from 'node:child_process'
-import { createTerminal } from '@drover/test/kit/cli/terminal.ts'
+import { createFakeTerminal } from '@drover/test/kit/cli/terminal.ts'
 import { describe, expect, it } from 'vitest'
-import { createScreen } from './live-screen.ts'
+import { createLiveScreen } from './live-screen.ts'
 
-const drawn = (columns = 40, rows = 10) => {
-  const terminal = createTerminal({ columns, rows })
-  return { terminal, screen: createScreen(terminal) }
+const setUpScreen = (columns = 40, rows = 10) => {
+  const terminal = createFakeTerminal({ columns, rows })
+  return { terminal, screen: createLiveScreen(terminal) }
 }
 
 describe('live screen', () => {
   it('draws below earlier output and updates in place', () => {
-    const { terminal, screen } = drawn()
+    const { terminal, screen } = setUpScreen()
     terminal.out('Approved.\n')
     screen.draw(['one  starting', 'two  waits'])
     screen.draw(['one  active', 'two  waits', 'three  joins'])
@@ -21,7 +21,7 @@ describe('live screen', () => {
   })
 
   it('writes only the rows that changed', () => {
-    const { terminal, screen } = drawn()
+    const { terminal, screen } = setUpScreen()
     screen.draw(['one  starting', 'two  waits'])
     const before = terminal.written.length
     screen.draw(['one  active', 'two  waits'])
@@ -31,7 +31,7 @@ describe('live screen', () => {
   })
 
   it('keeps updating in place after the terminal scrolls', () => {
-    const { terminal, screen } = drawn(40, 4)
+    const { terminal, screen } = setUpScreen(40, 4)
     for (let line = 0; line < 6; line += 1) terminal.out(`line ${String(line)}\n`)
     screen.draw(['one', 'two'])
     screen.draw(['one', 'three'])
@@ -39,7 +39,7 @@ describe('live screen', () => {
   })
 
   it("truncates the output to the terminal's width and height", () => {
-    const { terminal, screen } = drawn(12, 4)
+    const { terminal, screen } = setUpScreen(12, 4)
     screen.draw(['a line that is far too long', 'two', 'three', 'four', 'five'])
     expect(terminal.lines()).toEqual(['a line tha…', 'two', '… 3 more l…'])
     screen.draw(['a line that is far too long', 'two', 'three', 'four', 'five'])
@@ -47,7 +47,7 @@ describe('live screen', () => {
   })
 
   it('clears the screen and redraws after a resize', () => {
-    const { terminal, screen } = drawn(40, 10)
+    const { terminal, screen } = setUpScreen(40, 10)
     terminal.out('before\n')
     screen.draw(['a line of some length', 'two'])
     terminal.resize({ columns: 12, rows: 10 })
@@ -56,7 +56,7 @@ describe('live screen', () => {
   })
 
   it('uses a default size when the terminal reports none', () => {
-    const { terminal, screen } = drawn(0, 0)
+    const { terminal, screen } = setUpScreen(0, 0)
     screen.draw(['x'.repeat(100)])
     expect(terminal.written).toContain(`${'x'.repeat(78)}…`)
   })
@@ -77,7 +77,7 @@ describe('live screen', () => {
       timeout: 20_000,
     })
     expect(written).toContain('one of two rows that are long')
-    const terminal = createTerminal({ columns: 12, rows: 5 })
+    const terminal = createFakeTerminal({ columns: 12, rows: 5 })
     terminal.out(written)
     expect(terminal.lines()).toEqual(['one of two…', 'three'])
   })

@@ -11,10 +11,10 @@ describe('CLI process', () => {
   it('exits quietly with 141 when its output pipe is closed', async () => {
     const child = spawn(process.execPath, [main, '--help'], { stdio: ['ignore', 'pipe', 'pipe'] })
     child.stdout.destroy()
-    let said = ''
-    child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()))
+    let stderr = ''
+    child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()))
     const code = await new Promise((resolve) => child.on('exit', resolve))
-    expect([[0, 141].includes(Number(code)), said]).toEqual([true, ''])
+    expect([[0, 141].includes(Number(code)), stderr]).toEqual([true, ''])
   })
 
   it('reads no config file, .env file or module from the working directory', () => {

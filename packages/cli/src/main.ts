@@ -6,17 +6,17 @@ import type { Io } from './io.ts'
 import { readProfile, writeProfile } from './profile.ts'
 import { runCli } from './program.ts'
 
-const SMALL_INPUT = 1_048_576
+const MAX_STDIN_BYTES = 1_048_576
 
 /** Returns the user's answer, or null after Ctrl-C or Ctrl-D. */
-const askOnTerminal = async (question: string): Promise<string | null> => {
+const promptOnTerminal = async (question: string): Promise<string | null> => {
   const lines = createInterface({ input: process.stdin, output: process.stdout })
-  const broken = new Promise<null>((resolve) => {
+  const interrupted = new Promise<null>((resolve) => {
     lines.on('SIGINT', () => resolve(null))
     lines.on('close', () => resolve(null))
   })
   try {
-    return await Promise.race([lines.question(question), broken])
+    return await Promise.race([lines.question(question), interrupted])
   } finally {
     lines.close()
   }
@@ -38,16 +38,16 @@ const io: Io = {
     createClient(readProfile(), {
       err: io.err,
       sleep: io.sleep,
-      learned: (profile) => writeProfile(profile),
+      onPinChange: (profile) => writeProfile(profile),
     }),
-  ask: (question) => (process.stdin.isTTY ? askOnTerminal(question) : Promise.resolve(null)),
+  ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
   readInput: async () => {
     const chunks: Buffer[] = []
     let bytes = 0
     for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
       chunks.push(chunk)
       bytes += chunk.length
-      if (bytes > SMALL_INPUT) throw new CliError(2, 'standard input is larger than 1 MiB')
+      if (bytes > MAX_STDIN_BYTES) throw new CliError(2, 'standard input is larger than 1 MiB')
     }
     return decodeText(Buffer.concat(chunks))
   },

@@ -1,7 +1,14 @@
-import { FindingSchema, nextStep, ProblemSchema, render, RunSchema, type Said } from '@drover/protocol'
-import { groupAlike, renderAlike } from '@drover/protocol/say'
+import {
+  FindingResponseSchema,
+  remedyFor,
+  ProblemSchema,
+  formatMessage,
+  RunResponseSchema,
+  type Message,
+} from '@drover/protocol'
+import { groupSimilar, formatMessageGroup } from '@drover/protocol/say'
 import { expect, it } from 'vitest'
-import { openSchema } from './open-schema.ts'
+import { toLenientSchema } from './open-schema.ts'
 
 const NEW = { code: 'finding.comet', args: { host: 'one' }, text: 'a comet is near one', nextStep: 'duck' }
 const RUN = {
@@ -21,22 +28,22 @@ const RUN = {
 }
 
 it("accepts a response with unknown fields, states and codes, and prints the coordinator's text", () => {
-  const run = openSchema(RunSchema).parse(RUN)
+  const run = toLenientSchema(RunResponseSchema).parse(RUN)
   expect(run).toEqual(RUN)
-  expect(run.said && [render(run.said), nextStep(run.said)]).toEqual(['a comet is near one', 'duck'])
+  expect(run.said && [formatMessage(run.said), remedyFor(run.said)]).toEqual(['a comet is near one', 'duck'])
   const problem = { code: 'request.odd', message: 'm', remedy: 'r', requestId: 'i', faults: [], more: 1 }
-  expect(openSchema(ProblemSchema).parse(problem)).toEqual(problem)
+  expect(toLenientSchema(ProblemSchema).parse(problem)).toEqual(problem)
 })
 
 it("drops the coordinator's text from a message with a known code", () => {
-  const said = { code: 'host.online', args: { host: 'one' } }
-  const finding = { level: 'note', said: { ...said, text: 'one is here' }, on: [] }
-  expect(openSchema(FindingSchema).parse(finding).said).toEqual(said)
+  const message = { code: 'host.online', args: { host: 'one' } }
+  const finding = { level: 'note', said: { ...message, text: 'one is here' }, on: [] }
+  expect(toLenientSchema(FindingResponseSchema).parse(finding).said).toEqual(message)
 })
 
 it("doesn't merge messages with an unknown code, so no text is lost", () => {
-  const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Said[]
-  expect(groupAlike(both, (said) => ({ said, on: [] })).map(renderAlike)).toEqual([
+  const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Message[]
+  expect(groupSimilar(both, (message) => ({ said: message, on: [] })).map(formatMessageGroup)).toEqual([
     'a comet is near one',
     'a comet is near two',
   ])
@@ -44,5 +51,5 @@ it("doesn't merge messages with an unknown code, so no text is lost", () => {
 
 it.each([{ state: 7 }, { state: '\u001B[2J' }, { orders: null }, { id: 'other' }])(
   'rejects a response with %j',
-  (change) => expect(openSchema(RunSchema).safeParse({ ...RUN, ...change }).success).toBe(false),
+  (change) => expect(toLenientSchema(RunResponseSchema).safeParse({ ...RUN, ...change }).success).toBe(false),
 )

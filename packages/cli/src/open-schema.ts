@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { isKnownCode, type Said, SaidSchema } from '@drover/protocol'
+import { isKnownMessageCode, type Message, MessageSchema } from '@drover/protocol'
 
 type Schema = z.core.$ZodType
 
@@ -7,49 +7,50 @@ type Schema = z.core.$ZodType
  * A state or code that this version doesn't know. It is printed verbatim, so only safe characters are
  * allowed.
  */
-const NewValueSchema = z.string().regex(/^[\w.:/+ -]{1,100}$/)
+const UnknownValueSchema = z.string().regex(/^[\w.:/+ -]{1,100}$/)
 
 /** Keeps the coordinator's text for a message only if this version doesn't know the message's code. */
-const MessageSchema = z
+const LenientMessageSchema = z
   .object({
-    code: NewValueSchema,
+    code: UnknownValueSchema,
     args: z.record(z.string(), z.union([z.string(), z.number()])),
     text: z.string().optional(),
     nextStep: z.string().optional(),
   })
   .transform(
-    (message) => (isKnownCode(message.code) ? { code: message.code, args: message.args } : message) as Said,
+    (message) =>
+      (isKnownMessageCode(message.code) ? { code: message.code, args: message.args } : message) as Message,
   )
 
 /** The keys under which zod's wrapper and collection definitions hold nested schemas. */
-const INNER = ['innerType', 'element', 'valueType', 'in', 'out', 'options', 'items'] as const
+const INNER_SCHEMA_KEYS = ['innerType', 'element', 'valueType', 'in', 'out', 'options', 'items'] as const
 
-const openInner = (def: object): object =>
+const loosenInner = (def: object): object =>
   Object.fromEntries(
-    INNER.flatMap((key) => {
+    INNER_SCHEMA_KEYS.flatMap((key) => {
       const inner = (def as Partial<Record<string, Schema | Schema[]>>)[key]
-      return inner === undefined ? [] : [[key, Array.isArray(inner) ? inner.map(open) : open(inner)]]
+      return inner === undefined ? [] : [[key, Array.isArray(inner) ? inner.map(loosen) : loosen(inner)]]
     }),
   )
 
-const open = (schema: Schema): Schema => {
-  if (schema === SaidSchema) return MessageSchema
-  if (schema instanceof z.ZodEnum) return z.union([schema, NewValueSchema])
-  if (schema instanceof z.ZodLazy) return z.lazy(() => open(schema.unwrap()))
+const loosen = (schema: Schema): Schema => {
+  if (schema === MessageSchema) return LenientMessageSchema
+  if (schema instanceof z.ZodEnum) return z.union([schema, UnknownValueSchema])
+  if (schema instanceof z.ZodLazy) return z.lazy(() => loosen(schema.unwrap()))
   if (schema instanceof z.ZodObject)
     return z.looseObject(
       Object.fromEntries(
-        Object.entries(schema.shape as z.ZodRawShape).map(([name, field]) => [name, open(field)]),
+        Object.entries(schema.shape as z.ZodRawShape).map(([name, field]) => [name, loosen(field)]),
       ),
     )
   if (schema instanceof z.ZodDiscriminatedUnion)
     return z.union([
-      ...schema.options.map(open),
-      z.looseObject({ [schema.def.discriminator]: NewValueSchema }),
+      ...schema.options.map(loosen),
+      z.looseObject({ [schema.def.discriminator]: UnknownValueSchema }),
     ])
   if (schema instanceof z.ZodRecord && schema.keyType instanceof z.ZodEnum)
-    return z.record(NewValueSchema, open(schema.valueType))
-  const inner = openInner(schema._zod.def)
+    return z.record(UnknownValueSchema, loosen(schema.valueType))
+  const inner = loosenInner(schema._zod.def)
   return Object.keys(inner).length === 0 ? schema : z.core.clone(schema, { ...schema._zod.def, ...inner })
 }
 
@@ -57,4 +58,4 @@ const open = (schema: Schema): Schema => {
  * Loosens a response schema so that it accepts responses from a newer coordinator: unknown fields, states and
  * codes pass through. Everything else is still validated.
  */
-export const openSchema = <T>(schema: z.ZodType<T>): z.ZodType<T> => open(schema) as z.ZodType<T>
+export const toLenientSchema = <T>(schema: z.ZodType<T>): z.ZodType<T> => loosen(schema) as z.ZodType<T>

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { decodeText } from '@drover/protocol/node'
 import { CliError } from './cli-error.ts'
-import { readJson } from './read-json.ts'
+import { parsePastedJson } from './read-json.ts'
 
 /**
  * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
@@ -22,26 +22,26 @@ export const ProfileSchema = z.strictObject({
 export type Profile = z.infer<typeof ProfileSchema>
 
 /** Returns an environment variable, or null if it is unset or empty. */
-const named = (variable: string): string | null => process.env[variable] || null
+const envValue = (variable: string): string | null => process.env[variable] || null
 
 /**
  * Returns $HOME, or the home directory from passwd if $HOME is unset or doesn't exist (as under cron, systemd
  * and `su`).
  */
-const home = (): string => {
-  const told = named('HOME')
-  if (told !== null && existsSync(told)) return told
+const homeDir = (): string => {
+  const fromEnv = envValue('HOME')
+  if (fromEnv !== null && existsSync(fromEnv)) return fromEnv
   try {
     return userInfo().homedir
   } catch {
-    return told ?? '/nonexistent' // The user has no passwd entry, which is common in containers.
+    return fromEnv ?? '/nonexistent' // The user has no passwd entry, which is common in containers.
   }
 }
 
 /** Returns the profile's path: $DROVER_PROFILE, or ~/.config/drover/profile.json. */
 export const profilePath = (): string =>
-  named('DROVER_PROFILE') ??
-  join(named('XDG_CONFIG_HOME') ?? join(home(), '.config'), 'drover', 'profile.json')
+  envValue('DROVER_PROFILE') ??
+  join(envValue('XDG_CONFIG_HOME') ?? join(homeDir(), '.config'), 'drover', 'profile.json')
 
 /** Reads the profile. Throws if other users can read or write it. */
 export const readProfile = (path = profilePath()): Profile => {
@@ -55,7 +55,7 @@ export const readProfile = (path = profilePath()): Profile => {
   const { mode, uid } = statSync(path)
   if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
   if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
-  const parsed = ProfileSchema.safeParse(readJson(decodeText(readFileSync(path))))
+  const parsed = ProfileSchema.safeParse(parsePastedJson(decodeText(readFileSync(path))))
   if (!parsed.success)
     throw new CliError(
       1,
@@ -64,9 +64,7 @@ export const readProfile = (path = profilePath()): Profile => {
   return { ...readEpoch(path, parsed.data.key), ...parsed.data }
 }
 
-/**
- * The epoch is stored in a separate file, because the first released CLI rejects a profile with that field.
- */
+/** The epoch is stored in a separate file, because the first released CLI rejects a profile with that field. */
 const epochPath = (profile: string): string => `${profile}.epoch`
 
 const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
@@ -77,7 +75,7 @@ const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
  */
 const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
   if (!existsSync(epochPath(path))) return {}
-  const { data } = EpochSchema.safeParse(readJson(readFileSync(epochPath(path), 'utf8')))
+  const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
   return data?.key === key ? { epoch: data.epoch } : {}
 }
 

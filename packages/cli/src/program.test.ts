@@ -2,28 +2,28 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { IDS } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_IDS } from '@drover/test/kit/cli/fixtures.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { buildProgram } from './program.ts'
 
 // Not covered yet: coordinator keys and URLs as flags (partly), --debug, --timeout, and a clock that is a
 // year off. The shell's environment has no effect on these tests: no proxy, locale or file in the working
 // directory is read.
-const world = {} as { folder: string }
+const fixture = {} as { folder: string }
 const SPEC = 'cluster: home\n'
 beforeAll(() => {
-  world.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))
-  writeFileSync(join(world.folder, 'spec.yaml'), SPEC)
-  writeFileSync(join(world.folder, 'empty.yaml'), '\n')
-  writeFileSync(join(world.folder, 'large.yaml'), '')
-  truncateSync(join(world.folder, 'large.yaml'), 1_073_741_824)
-  symlinkSync('loop.yaml', join(world.folder, 'loop.yaml'))
-  execFileSync('mkfifo', [join(world.folder, 'fifo.yaml')])
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))
+  writeFileSync(join(fixture.folder, 'spec.yaml'), SPEC)
+  writeFileSync(join(fixture.folder, 'empty.yaml'), '\n')
+  writeFileSync(join(fixture.folder, 'large.yaml'), '')
+  truncateSync(join(fixture.folder, 'large.yaml'), 1_073_741_824)
+  symlinkSync('loop.yaml', join(fixture.folder, 'loop.yaml'))
+  execFileSync('mkfifo', [join(fixture.folder, 'fifo.yaml')])
 })
-afterAll(() => rmSync(world.folder, { recursive: true, force: true }))
-const file = (name: string): string => (name.startsWith('/') ? name : join(world.folder, name))
+afterAll(() => rmSync(fixture.folder, { recursive: true, force: true }))
+const file = (name: string): string => (name.startsWith('/') ? name : join(fixture.folder, name))
 
 const HOSTILE = ['--all', '$(reboot)', '`id`', ';rm -rf /', 'a\nb', 'A', '..', 'a'.repeat(100), '']
 
@@ -60,7 +60,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['remove', 'token', 'node-1'],
     ['approve', 'fc-1'],
     ['approve', 'host'],
-    ['approve', IDS.forecast, 'node-1'],
+    ['approve', SAMPLE_IDS.forecast, 'node-1'],
     ['approve', 'host', 'node-1', '--wait'],
     ['status', '--watch', '-o', 'yaml'],
     ['cancel', 'run-1'],
@@ -114,16 +114,16 @@ describe('an invalid command line exits with 2, prints to standard error and sen
   it.each(cases.map((argv) => ({ argv, name: JSON.stringify(argv).slice(0, 90) })))(
     '$name',
     async ({ argv }) => {
-      const { code, sent, said } = await run(argv)
-      expect({ code, sent, out: said.out }).toEqual({ code: 2, sent: [], out: '' })
-      expect(said.err).not.toBe('')
+      const { code, sent, said: message } = await runCliCommand(argv)
+      expect({ code, sent, out: message.out }).toEqual({ code: 2, sent: [], out: '' })
+      expect(message.err).not.toBe('')
     },
   )
 
   it.each(['nothing.yaml', '/', '/dev/zero', 'fifo.yaml', 'loop.yaml', 'large.yaml', 'empty.yaml', '-'])(
     'rejects %s as the spec file',
     async (name) => {
-      const { code, sent } = await run(['plan', '-f', name === '-' ? name : file(name)])
+      const { code, sent } = await runCliCommand(['plan', '-f', name === '-' ? name : file(name)])
       expect([code, sent]).toEqual([2, []])
     },
   )
@@ -135,29 +135,37 @@ describe('an invalid command line exits with 2, prints to standard error and sen
       ['login', `--token=${secret}`],
       ['get', secret],
     ]) {
-      const { code, said } = await run(argv)
-      expect([code, said.err.includes(secret), said.err.includes('drover login')]).toEqual([2, false, true])
+      const { code, said: message } = await runCliCommand(argv)
+      expect([code, message.err.includes(secret), message.err.includes('drover login')]).toEqual([
+        2,
+        false,
+        true,
+      ])
     }
   })
 
   it('suggests the closest command or option for a typo', async () => {
-    expect((await run(['gett'])).said.err).toContain('Did you mean get?')
-    expect((await run(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
+    expect((await runCliCommand(['gett'])).said.err).toContain('Did you mean get?')
+    expect((await runCliCommand(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
   })
 })
 
 describe('help', () => {
   it('every command prints its help and exits with 0', async () => {
     for (const command of ['', ...buildProgram(createFakeIo()).commands.map((one) => one.name())]) {
-      const { code, said, sent } = await run([...(command === '' ? [] : [command]), '--help'])
-      expect({ command, code, sent, usage: said.out.startsWith('Usage: drover') }).toEqual({
+      const {
+        code,
+        said: message,
+        sent,
+      } = await runCliCommand([...(command === '' ? [] : [command]), '--help'])
+      expect({ command, code, sent, usage: message.out.startsWith('Usage: drover') }).toEqual({
         command,
         code: 0,
         sent: [],
         usage: true,
       })
     }
-    expect((await run(['describe', 'host', '-h'])).code).toBe(0)
-    expect((await run(['--version'])).code).toBe(0)
+    expect((await runCliCommand(['describe', 'host', '-h'])).code).toBe(0)
+    expect((await runCliCommand(['--version'])).code).toBe(0)
   })
 })

@@ -2,14 +2,14 @@ import { Command, CommanderError, type Option } from 'commander'
 import { CliError } from './cli-error.ts'
 import { COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
-import { errorText } from './render/error.ts'
+import { renderError } from './render/error.ts'
 import { VERSION } from './version.ts'
 
-const WIDTH = 100
+const DEFAULT_HELP_COLUMNS = 100
 
 /** Builds the CLI as a commander program. It throws instead of exiting the process. */
 export const buildProgram = (io: Io): Command => {
-  const width = (): number => (io.columns > 0 ? io.columns : WIDTH)
+  const width = (): number => (io.columns > 0 ? io.columns : DEFAULT_HELP_COLUMNS)
   const program = new Command('drover')
     .description('Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.')
     .version(VERSION)
@@ -28,43 +28,41 @@ export const buildProgram = (io: Io): Command => {
   for (const command of COMMANDS) command(program, io)
   for (const command of program.commands)
     for (const option of command.options) {
-      refuseUnclear(command, option)
+      rejectAmbiguousOption(command, option)
       if (Array.isArray(option.defaultValue)) option.default(option.defaultValue, 'none')
     }
   return program
 }
 
 /** Rejects an option that has an empty value or is given twice with different values. */
-const refuseUnclear = (command: Command, option: Option): void => {
-  if (!option.required || Array.isArray(option.defaultValue)) return refuseEmpty(command, option)
+const rejectAmbiguousOption = (command: Command, option: Option): void => {
+  if (!option.required || Array.isArray(option.defaultValue)) return rejectEmptyOption(command, option)
   const seen: string[] = []
   command.on(`option:${option.name()}`, (value: string) => {
     seen.push(value)
     if (seen.some((other) => other !== value))
       command.error(`error: option '${option.flags}' was given twice, with different values`)
   })
-  refuseEmpty(command, option)
+  rejectEmptyOption(command, option)
 }
 
-const refuseEmpty = (command: Command, option: Option): void => {
+const rejectEmptyOption = (command: Command, option: Option): void => {
   if (!option.required) return
   command.on(`option:${option.name()}`, (value: string) => {
     if (value === '') command.error(`error: option '${option.flags}' has no value`)
   })
 }
 
-/**
- * Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`.
- */
+/** Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`. */
 export const runCli = async (argv: readonly string[], io: Io): Promise<number> => {
   try {
-    refuseToken(argv)
+    rejectTokenArgument(argv)
     await buildProgram(io).parseAsync([...argv], { from: 'user' })
     return 0
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
     if (!(error instanceof CliError)) throw error
-    io.err(errorText(error))
+    io.err(renderError(error))
     return error.exitCode
   }
 }
@@ -73,8 +71,8 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
  * Rejects a token on the command line without echoing it, because every process on the machine can read the
  * arguments.
  */
-const refuseToken = (argv: readonly string[]): void => {
-  if (!argv.some((word) => /^--token\b|drv[jpsb]1_[a-z2-7]{10}_/.test(word))) return
+const rejectTokenArgument = (argv: readonly string[]): void => {
+  if (!argv.some((arg) => /^--token\b|drv[jpsb]1_[a-z2-7]{10}_/.test(arg))) return
   throw new CliError(
     2,
     "don't put a token on the command line: every process on this machine can read it there",

@@ -17,7 +17,7 @@ export async function* readAudit(io: Io, since = 0): AsyncGenerator<AuditEntry> 
  * Returns one audit entry per request in the last `lastMs`: its outcome, or its start entry if the outcome is
  * unknown.
  */
-export const readDeeds = async (io: Io, lastMs: number): Promise<readonly AuditEntry[]> => {
+export const readAuditedRequests = async (io: Io, lastMs: number): Promise<readonly AuditEntry[]> => {
   const lines = new Map<number, AuditEntry>()
   for await (const entry of readAudit(io, io.now() - lastMs)) lines.set(entry.of ?? entry.seq, entry)
   return [...lines.values()]

@@ -1,12 +1,12 @@
-import type { HostChecks, RouteAsk } from '@drover/protocol'
+import type { HostChecks, RouteInput } from '@drover/protocol'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
 /** Fetches a host's check results. Returns null if the coordinator is too old to have host checks. */
-export const readChecks = async (
+export const fetchHostChecks = async (
   io: Io,
   name: string,
-  query: RouteAsk<'host.checks'>['query'],
+  query: RouteInput<'host.checks'>['query'],
 ): Promise<HostChecks | null> => {
   try {
     return await io.client().call('host.checks', { params: { name }, query })

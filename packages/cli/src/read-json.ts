@@ -1,6 +1,6 @@
-import { plainJson } from '@drover/protocol'
+import { normalizePastedJson } from '@drover/protocol'
 
-const parsed = (text: string): unknown => {
+const tryParse = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {
@@ -12,5 +12,5 @@ const parsed = (text: string): unknown => {
  * Parses JSON, tolerating the curly quotes and line breaks that chat and mail programs add. Returns null for
  * invalid JSON.
  */
-export const readJson = (text: string): unknown =>
-  parsed(text) ?? parsed(plainJson(text).replaceAll(/\s*\n\s*/g, ''))
+export const parsePastedJson = (text: string): unknown =>
+  tryParse(text) ?? tryParse(normalizePastedJson(text).replaceAll(/\s*\n\s*/g, ''))

@@ -1,6 +1,6 @@
-import { buildLive, liveServer } from '@drover/test/kit/builders/live.ts'
+import { buildTestOverview, buildOverviewServer } from '@drover/test/kit/builders/live.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { CLUSTER, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { PassThrough } from 'node:stream'
 import type { IncomingMessage } from 'node:http'
 import { setImmediate } from 'node:timers/promises'
@@ -8,18 +8,20 @@ import { expect, it } from 'vitest'
 import { runCli } from './program.ts'
 
 const answers = {
-  'GET /api/v1/live': buildLive(),
-  'GET /api/v1/clusters/home': CLUSTER,
-  [`GET /api/v1/runs/${IDS.run}`]: RUN,
+  'GET /api/v1/live': buildTestOverview(),
+  'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
+  [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,
 }
-const WELL = 'All is well: home can lose 1 of its 3 servers.'
+const HEALTHY_SUMMARY = 'All is well: home can lose 1 of its 3 servers.'
 
 it('status prints the health summary first and includes it in JSON', async () => {
   const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
   await runCli(['status', 'home'], text)
   await runCli(['status', 'home', '-o', 'json'], json)
-  expect(text.said.out.split('\n')[0]).toBe(WELL)
-  expect(JSON.parse(json.said.out)).toMatchObject([{ ...CLUSTER, answer: { sentence: WELL, mark: 'well' } }])
+  expect(text.said.out.split('\n')[0]).toBe(HEALTHY_SUMMARY)
+  expect(JSON.parse(json.said.out)).toMatchObject([
+    { ...SAMPLE_CLUSTER, answer: { sentence: HEALTHY_SUMMARY, mark: 'well' } },
+  ])
 })
 
 it('status --watch follows overview changes and refetches details only after a change', async () => {
@@ -29,7 +31,7 @@ it('status --watch follows overview changes and refetches details only after a c
   const sleep = async (): Promise<void> => {
     if ((seconds += 1) === 3)
       stream.write(
-        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, hosts: [liveServer('s2', { k3s: 'failed' })] })}\n\n`,
+        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, hosts: [buildOverviewServer('s2', { k3s: 'failed' })] })}\n\n`,
       )
     if (seconds === 8) throw new Error('enough')
     await setImmediate()

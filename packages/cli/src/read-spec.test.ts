@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { afterAll, describe, expect, it } from 'vitest'
-import { filesBeside } from './files-beside.ts'
+import { readManifestFiles } from './files-beside.ts'
 import { readSpec } from './read-spec.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-spec-'))
@@ -41,9 +41,9 @@ describe('readManifestFiles', () => {
     writeFileSync(join(folder, 'apps.yaml'), 'kind: Pod\n')
     const spec =
       'addons: [metallb, { name: apps, manifest: apps.yaml }, { name: b, manifest: "kind: Pod" }]\n'
-    expect(filesBeside(spec, folder)).toEqual({ 'apps.yaml': 'kind: Pod\n' })
-    expect(filesBeside('addons: none\n', folder)).toEqual({})
-    expect(() => filesBeside(spec.replace('apps.yaml', 'b.yaml'), folder)).toThrow(
+    expect(readManifestFiles(spec, folder)).toEqual({ 'apps.yaml': 'kind: Pod\n' })
+    expect(readManifestFiles('addons: none\n', folder)).toEqual({})
+    expect(() => readManifestFiles(spec.replace('apps.yaml', 'b.yaml'), folder)).toThrow(
       "can't read b.yaml, which the spec names as a manifest: ENOENT",
     )
   })

@@ -1,12 +1,12 @@
 import { readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { ClusterNameSchema, plainText } from '@drover/protocol'
+import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isScalar, parseDocument } from 'yaml'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
-const LARGEST = 262_144
+const MAX_SPEC_CHARS = 262_144
 
 /**
  * Reads a spec and returns its text, cluster name and folder. `-` reads standard input. The coordinator
@@ -18,13 +18,17 @@ export const readSpec = async (
 ): Promise<{ readonly text: string; readonly cluster: string; readonly folder: string }> => {
   const text = file === '-' ? await io.readInput() : readFile(file)
   if (text.trim() === '') throw new CliError(2, `${file === '-' ? 'standard input' : file} is empty`)
-  if (text.length > LARGEST)
+  if (text.length > MAX_SPEC_CHARS)
     throw new CliError(2, 'standard input is too long: a spec can have 256 KiB at most')
   const folder = file === '-' ? '.' : dirname(file)
-  return { text, cluster: nameIn(text) ?? nameIn(plainText(text)) ?? 'unnamed', folder }
+  return {
+    text,
+    cluster: clusterNameIn(text) ?? clusterNameIn(normalizePastedYaml(text)) ?? 'unnamed',
+    folder,
+  }
 }
 
-const nameIn = (text: string): string | undefined => {
+const clusterNameIn = (text: string): string | undefined => {
   const doc = parseDocument(text, {
     merge: false,
     prettyErrors: false,
@@ -35,22 +39,20 @@ const nameIn = (text: string): string | undefined => {
   return ClusterNameSchema.safeParse(isScalar(node) ? (node.source ?? node.value) : undefined).data
 }
 
-/**
- * The pipe from `-f <(command)` is already open. Opening any other FIFO would block until a writer connects.
- */
+/** The pipe from `-f <(command)` is already open. Opening any other FIFO would block until a writer connects. */
 const isOpenPipe = (file: string): boolean => file.startsWith('/dev/fd/') || file.startsWith('/proc/self/fd/')
 
 const readFile = (file: string): string => {
   try {
-    const about = statSync(file)
-    if (!about.isFile() && !(about.isFIFO() && isOpenPipe(file)))
+    const stats = statSync(file)
+    if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
     // UTF-16 uses two bytes per character.
-    if (about.size <= 2 * LARGEST + 2) {
+    if (stats.size <= 2 * MAX_SPEC_CHARS + 2) {
       const text = decodeText(readFileSync(file))
-      if (text.length <= LARGEST) return text
+      if (text.length <= MAX_SPEC_CHARS) return text
     }
-    throw new CliError(2, `${file} has ${String(about.size)} bytes; a spec can have 256 KiB at most`)
+    throw new CliError(2, `${file} has ${String(stats.size)} bytes; a spec can have 256 KiB at most`)
   } catch (error) {
     if (error instanceof CliError) throw error
     throw new CliError(2, `can't read ${file}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)

@@ -1,10 +1,10 @@
-import type { ForecastShown } from '@drover/protocol'
+import type { PlanResponse } from '@drover/protocol'
 import type { Io } from './io.ts'
-import { forecastSteps } from './render/forecast-steps.ts'
-import { forecastText } from './render/forecast.ts'
+import { renderPlanDetails } from './render/forecast-steps.ts'
+import { renderPlanSummary } from './render/forecast.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
-export type PlanDetail = { readonly steps?: boolean | undefined }
+export type PlanDetailOptions = { readonly steps?: boolean | undefined }
 
 /** The `--steps` flag, shared by all commands that print a plan or run. */
 export const STEPS_OPTION = [
@@ -13,10 +13,10 @@ export const STEPS_OPTION = [
 ] as const
 
 /** Renders a plan for a terminal of the given width. With `columns` 0 (no terminal), lines aren't wrapped. */
-export const planText = (
-  forecast: ForecastShown,
-  { columns, steps = false }: PlanDetail & { readonly columns: number },
-): string => (steps ? forecastSteps : forecastText)(forecast, columns)
+export const renderPlan = (
+  plan: PlanResponse,
+  { columns, steps = false }: PlanDetailOptions & { readonly columns: number },
+): string => (steps ? renderPlanDetails : renderPlanSummary)(plan, columns)
 
-export const showPlan = (io: Io, forecast: ForecastShown, detail: PlanDetail = {}): void =>
-  io.out(planText(forecast, { columns: io.columns, ...detail }))
+export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions = {}): void =>
+  io.out(renderPlan(plan, { columns: io.columns, ...detail }))

@@ -5,7 +5,7 @@ import type { Io } from './io.ts'
  * The name that the user must retype, the warning printed before the prompt, and the value of `--confirm`, if
  * any.
  */
-export type TypedName = {
+export type NameConfirmation = {
   readonly name: string
   readonly warning: string
   readonly given: string | undefined
@@ -15,7 +15,10 @@ export type TypedName = {
  * Makes the user confirm a destructive action by typing a name. Without a terminal, `--confirm` is required.
  * Throws if the name doesn't match.
  */
-export const typedName = async (io: Io, { name, warning, given }: TypedName): Promise<string> => {
+export const confirmByTypingName = async (
+  io: Io,
+  { name, warning, given }: NameConfirmation,
+): Promise<string> => {
   const answer =
     given ?? (io.isTerminal ? await io.ask(`${warning} To continue, type the name ${name}: `) : null)
   if (answer === null)

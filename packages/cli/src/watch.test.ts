@@ -1,29 +1,35 @@
-import type { Cluster, RunShown } from '@drover/protocol'
-import { createFakeIo, type FakeIoOptions, inTurn } from '@drover/test/kit/cli/fake-io.ts'
-import { CLUSTER, DONE, ETCD, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { createTerminal } from '@drover/test/kit/cli/terminal.ts'
+import type { ClusterResponse, RunResponse } from '@drover/protocol'
+import { createFakeIo, type FakeIoOptions, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import {
+  SAMPLE_CLUSTER,
+  FINISHED_RUN,
+  SAMPLE_ETCD,
+  SAMPLE_IDS,
+  SAMPLE_RUN,
+} from '@drover/test/kit/cli/fixtures.ts'
+import { createFakeTerminal } from '@drover/test/kit/cli/terminal.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from './cli-error.ts'
 import { runCli } from './program.ts'
 
-const [member] = CLUSTER.members
+const [member] = SAMPLE_CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
-const TWO: Cluster = {
-  ...CLUSTER,
-  etcd: ETCD,
+const TWO: ClusterResponse = {
+  ...SAMPLE_CLUSTER,
+  etcd: SAMPLE_ETCD,
   members: [member, { ...member, host: 'node-2', ip: '10.0.0.12', node: 'notReady' }],
 }
 const END = new Error('the end of this test')
-const away = new CliError(1, "can't reach the coordinator")
+const unreachable = new CliError(1, "can't reach the coordinator")
 const answers = (clusters: readonly unknown[], runs: readonly unknown[]): FakeIoOptions => ({
   answers: {
-    'GET /api/v1/clusters/home': inTurn(...clusters, END),
-    [`GET /api/v1/runs/${IDS.run}`]: inTurn(...runs),
+    'GET /api/v1/clusters/home': inSequence(...clusters, END),
+    [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: inSequence(...runs),
   },
 })
 
 /** Runs `status --watch` until the fake responses run out, and returns the output. */
-const watched = async (
+const runWatch = async (
   options: FakeIoOptions,
   ...more: readonly string[]
 ): Promise<{ readonly out: string; readonly err: string }> => {
@@ -34,19 +40,19 @@ const watched = async (
 
 describe('status --watch in a pipe', () => {
   it('prints a timestamped line per change, and nothing when only ages increase', async () => {
-    const { out } = await watched(
+    const { out } = await runWatch(
       answers(
         [TWO, TWO, TWO, { ...TWO, waits: [] }],
         [
-          RUN,
-          RUN,
+          SAMPLE_RUN,
+          SAMPLE_RUN,
           {
-            ...RUN,
-            orders: RUN.orders.map((order) =>
+            ...SAMPLE_RUN,
+            orders: SAMPLE_RUN.orders.map((order) =>
               order.state === 'done' ? order : { ...order, detail: 'fetched 15 MB' },
             ),
           },
-          DONE,
+          FINISHED_RUN,
         ],
       ),
     )
@@ -64,17 +70,17 @@ describe('status --watch in a pipe', () => {
   })
 
   it('reports an unreachable coordinator once and keeps watching', async () => {
-    const { out } = await watched(answers([TWO, away, away, TWO], [RUN]))
+    const { out } = await runWatch(answers([TWO, unreachable, unreachable, TWO], [SAMPLE_RUN]))
     expect(out.match(/can't reach the coordinator. Retrying every second/g)).toHaveLength(1)
   })
 
   it('strips control characters from text that a host sent', async () => {
-    const run: RunShown = {
-      ...RUN,
-      orders: RUN.orders.map((order) => ({ ...order, detail: 'a\u001b[2Jb\nc' })),
+    const run: RunResponse = {
+      ...SAMPLE_RUN,
+      orders: SAMPLE_RUN.orders.map((order) => ({ ...order, detail: 'a\u001b[2Jb\nc' })),
     }
     for (const isTerminal of [false, true]) {
-      const { out } = await watched({ ...answers([TWO], [run]), isTerminal, columns: 200, rows: 40 })
+      const { out } = await runWatch({ ...answers([TWO], [run]), isTerminal, columns: 200, rows: 40 })
       expect(out).toContain('a[2Jb c')
       expect(out).not.toContain('\u001b[2J')
     }
@@ -82,17 +88,17 @@ describe('status --watch in a pipe', () => {
 })
 
 describe('status --watch on a terminal', () => {
-  const picture = async (
+  const screenLines = async (
     options: FakeIoOptions,
     size: { readonly columns: number; readonly rows: number },
   ): Promise<readonly string[]> => {
-    const terminal = createTerminal(size)
-    terminal.out((await watched({ ...options, ...size, isTerminal: true })).out)
+    const terminal = createFakeTerminal(size)
+    terminal.out((await runWatch({ ...options, ...size, isTerminal: true })).out)
     return terminal.lines()
   }
 
   it('redraws hosts, etcd members, the run and the fault tolerance in place', async () => {
-    expect((await picture(answers([TWO, TWO], [RUN]), { columns: 130, rows: 30 })).join('\n'))
+    expect((await screenLines(answers([TWO, TWO], [SAMPLE_RUN]), { columns: 130, rows: 30 })).join('\n'))
       .toMatchInlineSnapshot(`
         "Cluster home   API up   https://10.0.0.11:6443
         Run run-aaaaaaaaaaaaaaaa   running for 61 s   1 of 6 steps
@@ -104,9 +110,12 @@ describe('status --watch on a terminal', () => {
                                                  WAIT 5 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min"
       `)
     expect(
-      (await picture(answers([TWO, { ...TWO, waits: [] }], [RUN, DONE]), { columns: 130, rows: 30 })).join(
-        '\n',
-      ),
+      (
+        await screenLines(answers([TWO, { ...TWO, waits: [] }], [SAMPLE_RUN, FINISHED_RUN]), {
+          columns: 130,
+          rows: 30,
+        })
+      ).join('\n'),
     ).toMatchInlineSnapshot(`
       "Cluster home   API up   https://10.0.0.11:6443
       Run run-aaaaaaaaaaaaaaaa   done 1 s ago   2 of 6 steps
@@ -119,12 +128,12 @@ describe('status --watch on a terminal', () => {
   })
 
   it('truncates the output to fit a small window', async () => {
-    const lines = await picture(answers([TWO, TWO], [RUN]), { columns: 30, rows: 6 })
+    const lines = await screenLines(answers([TWO, TWO], [SAMPLE_RUN]), { columns: 30, rows: 6 })
     expect([lines.length, Math.max(...lines.map((line) => line.length))]).toEqual([5, 29])
   })
 
   it('keeps the last status on screen while the coordinator is unreachable', async () => {
-    const lines = await picture(answers([TWO, away], [RUN]), { columns: 100, rows: 30 })
+    const lines = await screenLines(answers([TWO, unreachable], [SAMPLE_RUN]), { columns: 100, rows: 30 })
     expect(lines[0]).toMatch(/^can't reach the coordinator/)
     expect(lines.join('\n')).toContain('node-2')
   })
@@ -133,16 +142,16 @@ describe('status --watch on a terminal', () => {
 describe('status --watch -o json', () => {
   it('prints one JSON line per change', async () => {
     const later = { ...TWO, members: TWO.members.map((one) => ({ ...one, seenAt: 5 })) }
-    const { out } = await watched(
-      answers([TWO, later, { ...TWO, waits: [] }], [RUN, RUN, DONE]),
+    const { out } = await runWatch(
+      answers([TWO, later, { ...TWO, waits: [] }], [SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN]),
       '-o',
       'json',
     )
     const documents = out
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line) as { at: number; cluster: Cluster; run: RunShown })
+      .map((line) => JSON.parse(line) as { at: number; cluster: ClusterResponse; run: RunResponse })
     expect(documents.map(({ run }) => run.state)).toEqual(['running', 'done'])
-    expect(documents[0]).toEqual({ at: expect.any(Number) as unknown, cluster: TWO, run: RUN })
+    expect(documents[0]).toEqual({ at: expect.any(Number) as unknown, cluster: TWO, run: SAMPLE_RUN })
   })
 })

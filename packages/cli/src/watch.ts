@@ -1,40 +1,46 @@
-import { cleanLine } from './clean-text.ts'
+import { sanitizeLine } from './clean-text.ts'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
-import { createScreen } from './live-screen.ts'
+import { createLiveScreen } from './live-screen.ts'
 import { jsonLine } from './render/machine.ts'
-import { ageFrom, clusterLines, hostLines, pictureRows, type Sight } from './render/picture.ts'
-import { answerOf, followLive } from './read-live.ts'
+import {
+  createAgeFormatter,
+  clusterStatusLines,
+  hostStatusLines,
+  renderLiveStatus,
+  type ClusterStatus,
+} from './render/picture.ts'
+import { summaryOf, subscribeToOverview } from './read-live.ts'
 import { wrapLines } from './render/wrap-line.ts'
 
-const EVERY = 1000
+const POLL_INTERVAL_MS = 1000
 /** Clusters are refetched after this long even without a change, so that the displayed ages stay correct. */
-const AT_LEAST = 10_000
+const MAX_STALENESS_MS = 10_000
 
 /** Displays the output of `status --watch`. `showError` prints why no current data is available. */
-type Show = {
-  readonly see: (sights: readonly Sight[], sentence: string | null) => void
-  readonly lost: (why: string) => void
+type WatchDisplay = {
+  readonly update: (statuses: readonly ClusterStatus[], summary: string | null) => void
+  readonly showError: (why: string) => void
 }
 
-const NOTHING = 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
+const NO_CLUSTERS_TEXT = 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
 
-const onTerminal = (io: Io): Show => {
-  const screen = createScreen(io)
+const createTerminalDisplay = (io: Io): WatchDisplay => {
+  const screen = createLiveScreen(io)
   let last: readonly string[] = []
   return {
-    see: (sights, sentence) => {
-      const head = sentence === null ? [] : [...wrapLines([cleanLine(sentence)], io.columns), '']
+    update: (statuses, summary) => {
+      const head = summary === null ? [] : [...wrapLines([sanitizeLine(summary)], io.columns), '']
       last =
-        sights.length === 0
-          ? [NOTHING]
-          : sights.flatMap((sight, at) => [
+        statuses.length === 0
+          ? [NO_CLUSTERS_TEXT]
+          : statuses.flatMap((status, at) => [
               ...(at === 0 ? head : ['']),
-              ...pictureRows(sight, io.now(), io.columns),
+              ...renderLiveStatus(status, io.now(), io.columns),
             ])
       screen.draw(last)
     },
-    lost: (why) => screen.draw([why, ...last]),
+    showError: (why) => screen.draw([why, ...last]),
   }
 }
 
@@ -42,102 +48,106 @@ const onTerminal = (io: Io): Show => {
  * A line that may be printed. `key` identifies its subject, and `fingerprint` is the part that is compared to
  * detect a change.
  */
-type Piece = { readonly key: string; readonly text: string; readonly mark: string }
+type OutputLine = { readonly key: string; readonly text: string; readonly fingerprint: string }
 
 /**
  * Returns a function that prints only new or changed lines. A line that disappears and comes back counts as
  * new.
  */
-const onChange = (print: (text: string) => void): ((pieces: readonly Piece[]) => void) => {
+const createChangePrinter = (print: (text: string) => void): ((lines: readonly OutputLine[]) => void) => {
   let shown: ReadonlyMap<string, string> = new Map()
-  return (pieces) => {
-    for (const { key, text, mark } of pieces) if (shown.get(key) !== mark) print(text)
-    shown = new Map(pieces.map(({ key, mark }) => [key, mark]))
+  return (lines) => {
+    for (const { key, text, fingerprint: mark } of lines) if (shown.get(key) !== mark) print(text)
+    shown = new Map(lines.map(({ key, fingerprint: mark }) => [key, mark]))
   }
 }
 
-const still = (): string => ''
+const noAge = (): string => ''
 
 /** Returns a cluster's status lines, keyed by subject. `age` formats or omits the ages. */
 const linesOf = (
-  sight: Sight,
+  status: ClusterStatus,
   age: (at: number) => string,
 ): readonly (readonly [key: string, line: string])[] => [
-  ...clusterLines(sight, age).map((line, at) => [`${sight.cluster.name} ${String(at)}`, line] as const),
-  ...hostLines(sight, age).map(
+  ...clusterStatusLines(status, age).map(
+    (line, at) => [`${status.cluster.name} ${String(at)}`, line] as const,
+  ),
+  ...hostStatusLines(status, age).map(
     ({ host, cells }, at) =>
       [
-        `${sight.cluster.name} ${host} ${String(at)}`,
+        `${status.cluster.name} ${host} ${String(at)}`,
         cells[0] === '' ? `${host}  ${cells.at(-1) ?? ''}` : cells.join('  '),
       ] as const,
   ),
 ]
 
-const time = (now: number): string => `${new Date(now).toISOString().slice(11, 19)}Z`
+const formatTime = (now: number): string => `${new Date(now).toISOString().slice(11, 19)}Z`
 
 /** Strips the numbers from a line's trailing detail, because they count up while a step runs. */
-const markOf = (line: string): string =>
+const fingerprintOf = (line: string): string =>
   line.replaceAll(/(?<=: )[^:]*$/g, (detail) => detail.replaceAll(/\d+/g, ''))
 
-const piecesOf = (sight: Sight, now: number): readonly Piece[] => {
-  const marks = linesOf(sight, still)
-  return linesOf(sight, ageFrom(now)).map(([key, text], at) => ({
+const outputLinesOf = (status: ClusterStatus, now: number): readonly OutputLine[] => {
+  const marks = linesOf(status, noAge)
+  return linesOf(status, createAgeFormatter(now)).map(([key, text], at) => ({
     key,
     text,
-    mark: markOf(marks[at]?.[1] ?? ''),
+    fingerprint: fingerprintOf(marks[at]?.[1] ?? ''),
   }))
 }
 
 /** Prints one line per change. An age that merely increases doesn't count as a change. */
-const inPipe = (io: Io): Show => {
-  const tell = onChange((text) => io.out(`${time(io.now())}  ${cleanLine(text)}\n`))
-  const lost = onChange((text) => io.out(`${time(io.now())}  ${text}\n`))
+const createPipeDisplay = (io: Io): WatchDisplay => {
+  const printChanges = createChangePrinter((text) =>
+    io.out(`${formatTime(io.now())}  ${sanitizeLine(text)}\n`),
+  )
+  const printError = createChangePrinter((text) => io.out(`${formatTime(io.now())}  ${text}\n`))
   return {
-    see: (sights, sentence) => {
-      lost([])
-      const head = sentence === null ? [] : [{ key: '', text: sentence, mark: sentence }]
-      tell(
-        sights.length === 0
-          ? [{ key: '', text: NOTHING, mark: '' }]
-          : [...head, ...sights.flatMap((sight) => piecesOf(sight, io.now()))],
+    update: (statuses, summary) => {
+      printError([])
+      const head = summary === null ? [] : [{ key: '', text: summary, fingerprint: summary }]
+      printChanges(
+        statuses.length === 0
+          ? [{ key: '', text: NO_CLUSTERS_TEXT, fingerprint: '' }]
+          : [...head, ...statuses.flatMap((status) => outputLinesOf(status, io.now()))],
       )
     },
-    lost: (why) => lost([{ key: '', text: why, mark: why }]),
+    showError: (why) => printError([{ key: '', text: why, fingerprint: why }]),
   }
 }
 
 const withoutAges = (key: string, value: unknown): unknown => (key === 'seenAt' ? undefined : value)
 
-const asJson = (io: Io): Show => {
-  const tell = onChange(io.out)
-  const lost = onChange((text) => io.err(`${text}\n`))
+const createJsonDisplay = (io: Io): WatchDisplay => {
+  const printChanges = createChangePrinter(io.out)
+  const printError = createChangePrinter((text) => io.err(`${text}\n`))
   return {
-    see: (sights) => {
-      lost([])
-      tell(
-        sights.map((sight) => ({
-          key: sight.cluster.name,
-          text: jsonLine({ at: io.now(), ...sight }),
-          mark: JSON.stringify(sight, withoutAges),
+    update: (statuses) => {
+      printError([])
+      printChanges(
+        statuses.map((status) => ({
+          key: status.cluster.name,
+          text: jsonLine({ at: io.now(), ...status }),
+          fingerprint: JSON.stringify(status, withoutAges),
         })),
       )
     },
-    lost: (why) => lost([{ key: '', text: why, mark: why }]),
+    showError: (why) => printError([{ key: '', text: why, fingerprint: why }]),
   }
 }
 
-const showOf = (io: Io, output: string): Show => {
-  if (output === 'json') return asJson(io)
-  return io.isTerminal ? onTerminal(io) : inPipe(io)
+const createDisplay = (io: Io, output: string): WatchDisplay => {
+  if (output === 'json') return createJsonDisplay(io)
+  return io.isTerminal ? createTerminalDisplay(io) : createPipeDisplay(io)
 }
 
 /**
  * Options for `status --watch`: the cluster (or all clusters), a function that fetches the details, and the
  * output format.
  */
-export type Watched = {
+export type WatchOptions = {
   readonly cluster: string | undefined
-  readonly look: () => Promise<readonly Sight[]>
+  readonly fetchStatuses: () => Promise<readonly ClusterStatus[]>
   readonly output: string
 }
 
@@ -146,32 +156,41 @@ export type Watched = {
  * a pipe, or one JSON document per change. Refetches details when the overview changes, or every second if
  * there is no overview. Survives coordinator outages, but fails if the first request does.
  */
-export const watch = async (io: Io, { cluster, look, output }: Watched): Promise<never> => {
-  const show = showOf(io, output)
+export const watchStatus = async (
+  io: Io,
+  { cluster, fetchStatuses: look, output }: WatchOptions,
+): Promise<never> => {
+  const display = createDisplay(io, output)
   let read = { sights: await look(), at: io.now(), seq: -1 }
-  let followed = await followLive(io)
-  const see = (): void => {
-    const seen = followed.now()
-    show.see(read.sights, seen && answerOf(seen.live, cluster, io.now() - seen.heardAt).sentence)
+  let subscription = await subscribeToOverview(io)
+  const redraw = (): void => {
+    const seen = subscription.now()
+    display.update(read.sights, seen && summaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence)
   }
-  const renew = async (): Promise<void> => {
-    if (followed.now() === null || io.now() - (followed.now()?.heardAt ?? 0) > 4 * AT_LEAST) {
-      followed.end()
-      followed = await followLive(io)
+  const refresh = async (): Promise<void> => {
+    if (
+      subscription.now() === null ||
+      io.now() - (subscription.now()?.receivedAt ?? 0) > 4 * MAX_STALENESS_MS
+    ) {
+      subscription.end()
+      subscription = await subscribeToOverview(io)
     }
-    const seq = followed.now()?.live.seq ?? NaN
-    if (seq !== read.seq || io.now() - read.at >= AT_LEAST) read = { sights: await look(), at: io.now(), seq }
+    const seq = subscription.now()?.live.seq ?? NaN
+    if (seq !== read.seq || io.now() - read.at >= MAX_STALENESS_MS)
+      read = { sights: await look(), at: io.now(), seq }
   }
-  see()
+  redraw()
   for (;;) {
-    await io.sleep(EVERY)
+    await io.sleep(POLL_INTERVAL_MS)
     try {
-      await renew()
-      see()
+      await refresh()
+      redraw()
     } catch (error) {
-      followed.end()
+      subscription.end()
       if (!(error instanceof CliError)) throw error
-      show.lost(`${cleanLine(error.message)}. Retrying every second; k3s and the Drover agents keep running.`)
+      display.showError(
+        `${sanitizeLine(error.message)}. Retrying every second; k3s and the Drover agents keep running.`,
+      )
     }
   }
 }

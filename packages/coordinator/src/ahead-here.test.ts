@@ -1,31 +1,31 @@
-import { nextStep, type Said } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { remedyFor, type Message } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { foretell } from './foretell.ts'
+import { emitEarlyWarnings } from './foretell.ts'
 import { readEvents } from './store/events.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 const site = useSite()
 
 const found = async (): Promise<readonly (readonly [string, string, string | null])[]> => {
-  const { json } = await call(site.coordinator, 'GET /api/v1/findings', { token: site.admin })
-  return (json as unknown as readonly { level: string; said: Said }[]).map(({ level, said }) => [
-    `${level} ${said.code}`,
-    String(said.args['name'] ?? ''),
-    nextStep(said),
+  const { json } = await callApi(site.coordinator, 'GET /api/v1/findings', { token: site.admin })
+  return (json as unknown as readonly { level: string; said: Message }[]).map(({ level, said: message }) => [
+    `${level} ${message.code}`,
+    String(message.args['name'] ?? ''),
+    remedyFor(message),
   ])
 }
 
 it('warns about API tokens that expire within two weeks and have no replacement, with the command to create one', async () => {
   const { clock, token, context } = site.coordinator
   const now = clock.now()
-  site.admin = await token('admin', { expiresAt: now + 100 * DAY })
-  await token('viewer', { owner: 'anna', expiresAt: now + 13 * DAY })
-  await token('viewer', { owner: 'ben', expiresAt: now + 2 * DAY })
-  await token('viewer', { owner: 'ben', expiresAt: now + 20 * DAY })
-  await token('operator', { owner: 'ci', expiresAt: now + 2 * DAY, cluster: 'home' })
-  await token('viewer', { owner: 'gone', expiresAt: now + DAY, revokedAt: now })
+  site.admin = await token('admin', { expiresAt: now + 100 * DAY_MS })
+  await token('viewer', { owner: 'anna', expiresAt: now + 13 * DAY_MS })
+  await token('viewer', { owner: 'ben', expiresAt: now + 2 * DAY_MS })
+  await token('viewer', { owner: 'ben', expiresAt: now + 20 * DAY_MS })
+  await token('operator', { owner: 'ci', expiresAt: now + 2 * DAY_MS, cluster: 'home' })
+  await token('viewer', { owner: 'gone', expiresAt: now + DAY_MS, revokedAt: now })
   const all = (await found()).filter(([, name]) => !name.endsWith('-person'))
   expect(all.toSorted(([, a], [, b]) => (a < b ? -1 : 1))).toEqual([
     [
@@ -39,18 +39,18 @@ it('warns about API tokens that expire within two weeks and have no replacement,
       'create the next one with drover token create --name ci --role operator --cluster home',
     ],
   ])
-  await foretell(context, await foretell(context, new Map()))
-  const told = (await readEvents(context.db, 0, 1000)).filter(
-    ({ said }) => said.code === 'finding.token-ends',
+  await emitEarlyWarnings(context, await emitEarlyWarnings(context, new Map()))
+  const events = (await readEvents(context.db, 0, 1000)).filter(
+    ({ said: message }) => message.code === 'finding.token-ends',
   )
-  expect(told.map(({ said }) => said.args['name'])).toContain('anna')
+  expect(events.map(({ said: message }) => message.args['name'])).toContain('anna')
 })
 
 it("warns about the coordinator's TLS certificate in its last year of validity", async () => {
   const { context } = site.coordinator
-  const { findAheadHere } = await import('./ahead-here.ts')
-  const at = (days: number) => ({ ...context, wallTime: () => Date.now() + days * DAY })
+  const { findCoordinatorFindings } = await import('./ahead-here.ts')
+  const at = (days: number) => ({ ...context, wallTime: () => Date.now() + days * DAY_MS })
   const codes = async (days: number): Promise<readonly string[]> =>
-    (await findAheadHere(at(days))).map(({ said }) => said.code)
+    (await findCoordinatorFindings(at(days))).map(({ said: message }) => message.code)
   expect([await codes(3200), await codes(3400)]).toEqual([[], ['finding.own-certificate-ends']])
 })

@@ -1,19 +1,19 @@
 import type { Server } from 'node:https'
 import { fastify, type FastifyHttpsOptions } from 'fastify'
 import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod'
-import { useAnswerTime } from './api/answer-time.ts'
-import { useBodyTime } from './api/body-time.ts'
-import { boundConnections } from './api/connections.ts'
+import { useSlowReaderTimeout } from './api/answer-time.ts'
+import { useBodyTimeout } from './api/body-time.ts'
+import { limitConnections } from './api/connections.ts'
 import { useErrorHandler } from './api/error-handler.ts'
-import { useHostHeader } from './api/host-header.ts'
+import { useOriginCheck } from './api/host-header.ts'
 import { useIdempotency } from './api/idempotency.ts'
 import { API_LIMITS, type ApiLimits } from './api/limits.ts'
 import { useNotFound } from './api/not-found.ts'
 import { useOpenApi } from './api/openapi.ts'
-import { useRecord } from './api/record.ts'
+import { useAuditLog } from './api/record.ts'
 import { registerRoutes } from './api/register.ts'
 import { useApiLevel } from './api/request-level.ts'
-import { useRights } from './api/rights.ts'
+import { useAuthorization } from './api/rights.ts'
 import { useStrictJson } from './api/strict-body.ts'
 import type { Api } from './api/types.ts'
 import type { Context } from './context.ts'
@@ -48,15 +48,15 @@ export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS)
   app.setSerializerCompiler(serializerCompiler)
   useStrictJson(app)
   useErrorHandler(app, context.log)
-  boundConnections(app.server, limits.connections)
-  useBodyTime(app)
-  useAnswerTime(app)
+  limitConnections(app.server, limits.connections)
+  useBodyTimeout(app)
+  useSlowReaderTimeout(app)
   useApiLevel(app, context)
-  useHostHeader(app, context)
-  useRights(app, context, limits)
+  useOriginCheck(app, context)
+  useAuthorization(app, context, limits)
   useNotFound(app, context)
   useIdempotency(app, context)
-  useRecord(app, context)
+  useAuditLog(app, context)
   await useOpenApi(app, context.settings.advertise)
   registerRoutes(app, context)
   await app.ready()

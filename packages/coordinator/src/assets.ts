@@ -46,7 +46,7 @@ export const readAssets = (folder: string): Assets => {
 }
 
 /** Fills this coordinator's TLS pin, version and bundle hashes into the installer script. */
-export const installerFor = (assets: Omit<Assets, 'page'>, pin: string, version: string): string => {
+export const renderInstaller = (assets: Omit<Assets, 'page'>, pin: string, version: string): string => {
   const lines = assets.bundles.map(
     (bundle) => `${bundle.arch} ${bundle.compression} ${bundle.sha256} ${String(bundle.size)}`,
   )

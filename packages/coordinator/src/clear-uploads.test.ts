@@ -2,13 +2,21 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { clearUploads, UPLOAD_ENDING } from './clear-uploads.ts'
+import { removePartialUploads, PARTIAL_UPLOAD_SUFFIX } from './clear-uploads.ts'
 
 it('removes partial uploads and keeps complete files', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-uploads-'))
-  const whole = 'a'.repeat(64)
-  for (const name of [whole, `${whole}.1${UPLOAD_ENDING}`, `${'b'.repeat(64)}.2${UPLOAD_ENDING}`])
+  const complete = 'a'.repeat(64)
+  for (const name of [
+    complete,
+    `${complete}.1${PARTIAL_UPLOAD_SUFFIX}`,
+    `${'b'.repeat(64)}.2${PARTIAL_UPLOAD_SUFFIX}`,
+  ])
     writeFileSync(join(folder, name), 'x')
-  expect([clearUploads(folder), readdirSync(folder), clearUploads(folder)]).toEqual([2, [whole], 0])
+  expect([removePartialUploads(folder), readdirSync(folder), removePartialUploads(folder)]).toEqual([
+    2,
+    [complete],
+    0,
+  ])
   rmSync(folder, { recursive: true })
 })

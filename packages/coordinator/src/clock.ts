@@ -1,16 +1,16 @@
 import type { Time } from '@drover/protocol'
 
 /** The wall clock and a monotonic clock, both in milliseconds. */
-type Sources = { readonly wallTime: () => Time; readonly monotonic?: () => number }
+type ClockSources = { readonly wallTime: () => Time; readonly monotonic?: () => number }
 
 /**
  * Returns a clock in Unix milliseconds that starts at the current wall time and then advances monotonically.
  * Setting the system clock therefore doesn't change any age.
  */
-export const createSteadyClock = ({
+export const createMonotonicClock = ({
   wallTime,
   monotonic = () => performance.now(),
-}: Sources): (() => Time) => {
+}: ClockSources): (() => Time) => {
   const began = wallTime() - monotonic()
   return () => Math.floor(began + monotonic())
 }

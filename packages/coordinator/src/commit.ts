@@ -1,15 +1,18 @@
 import type { Context } from './context.ts'
-import { removedBy } from './removals.ts'
+import { revokedIdsOf } from './removals.ts'
 import { type Changes, writeChanges } from './store/changes.ts'
 import { transact } from './store/transact.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
-import { patchWorld } from './world/patch-world.ts'
-import type { World } from './world/world.ts'
+import { patchState } from './world/patch-world.ts'
+import type { FleetState } from './world/world.ts'
 
-type Committing = Pick<Context, 'db' | 'world' | 'removals' | 'announce'>
+type CommitContext = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent'>
 
 /** Runs a write and records in the state whether it failed because the disk is full. */
-export const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Promise<T>): Promise<T> => {
+export const trackDiskFull = async <T>(
+  { disk }: Pick<FleetState, 'disk'>,
+  write: () => Promise<T>,
+): Promise<T> => {
   try {
     const written = await write()
     disk.isFull = false
@@ -26,14 +29,14 @@ export const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Prom
  * Empty changes start no transaction.
  */
 export const commit = async (
-  { db, world, removals, announce }: Committing,
+  { db, state, removals, publishEvent: announce }: CommitContext,
   changes: Changes,
 ): Promise<void> => {
   if (Object.values(changes).every((rows) => rows.length === 0)) return
-  const events = await noting(world, () => transact(db, (trx) => writeChanges(trx, changes)))
-  removals.add(removedBy(changes))
-  patchWorld(world, changes)
-  for (const { id } of changes.hosts ?? []) world.unstored.delete(id)
+  const events = await trackDiskFull(state, () => transact(db, (trx) => writeChanges(trx, changes)))
+  removals.add(revokedIdsOf(changes))
+  patchState(state, changes)
+  for (const { id } of changes.hosts ?? []) state.unflushedHosts.delete(id)
   for (const event of events) announce(event)
 }
 
@@ -41,11 +44,11 @@ export const commit = async (
  * Commits data that the host will report again. If the disk is full, only the in-memory state is updated, so
  * that a full disk doesn't disconnect hosts.
  */
-export const commitTold = async (context: Committing, changes: Changes): Promise<void> => {
+export const commitHostReport = async (context: CommitContext, changes: Changes): Promise<void> => {
   try {
     await commit(context, changes)
   } catch (error) {
     if (!isDiskFault(error)) throw error
-    patchWorld(context.world, changes)
+    patchState(context.state, changes)
   }
 }

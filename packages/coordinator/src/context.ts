@@ -1,44 +1,44 @@
-import type { Event, Proxies, Time } from '@drover/protocol'
+import type { Event, ProxySettings, Time } from '@drover/protocol'
 import type { Dial } from '@drover/protocol/node'
 import type { Assets } from './assets.ts'
 import type { Hub } from './hub/hub.ts'
-import type { Home, Keys, Settings } from './home.ts'
-import type { Questions } from './intake/questions.ts'
+import type { DataDir, Keys, Settings } from './home.ts'
+import type { PendingQueries } from './intake/questions.ts'
 import type { Log } from './log.ts'
 import type { ReleaseChannels } from './loop/release-channels.ts'
-import type { ReleaseSums } from './loop/release-sums.ts'
+import type { ReleaseChecksums } from './loop/release-sums.ts'
 import type { SpecThread } from './loop/spec-thread.ts'
-import type { CopyStore } from './copies/copy-store.ts'
-import type { Uploads } from './copies/uploads.ts'
-import type { CoordinatorPlace } from './core/planner/settle/settle-input.ts'
-import type { Removals } from './removals.ts'
+import type { BackupStore } from './copies/copy-store.ts'
+import type { BackupUploads } from './copies/uploads.ts'
+import type { CoordinatorAddress } from './core/planner/settle/settle-input.ts'
+import type { Revocations } from './removals.ts'
 import type { Db } from './store/db.ts'
 import type { NewEvent } from './store/events.ts'
-import type { Turn } from './turn.ts'
-import type { World } from './world/world.ts'
+import type { Lock } from './turn.ts'
+import type { FleetState } from './world/world.ts'
 
 /** The dependencies shared by all parts of a running coordinator. Built once at startup. */
 export type Context = {
   readonly db: Db
-  readonly world: World
-  readonly removals: Removals
+  readonly state: FleetState
+  readonly removals: Revocations
   readonly keys: Keys
-  readonly home: Home
+  readonly dataDir: DataDir
   readonly settings: Settings
   readonly epoch: number
   readonly startedAt: Time
   /** HTTP proxies for requests to the Internet. */
-  readonly proxies: Proxies | undefined
-  readonly questions: Questions
+  readonly proxies: ProxySettings | undefined
+  readonly questions: PendingQueries
   /** Storage for etcd snapshot backups. */
-  readonly copies: CopyStore
-  readonly uploads: Uploads
+  readonly backups: BackupStore
+  readonly uploads: BackupUploads
   /** Returns the free bytes on the file system that contains the path. */
   readonly freeBytes: (path: string) => Promise<number>
   readonly version: string
   readonly assets: Assets
   /** Checksum lists of k3s releases, from upstream or the configured mirror. */
-  readonly releases: ReleaseSums
+  readonly releases: ReleaseChecksums
   /** Resolves a channel such as `stable` or `v1.36` to its current k3s release. */
   readonly channels: ReleaseChannels
   readonly specThread: SpecThread
@@ -47,10 +47,10 @@ export type Context = {
    * The coordinator's addresses and port, used to keep firewall rules from blocking it and to let it act as a
    * prober.
    */
-  readonly place: CoordinatorPlace
+  readonly location: CoordinatorAddress
   readonly dial: Dial
   /** Maximum time that a plan request waits for hosts to respond or become idle. */
-  readonly patienceMs: number
+  readonly hostWaitTimeoutMs: number
   /**
    * Monotonic Unix time in milliseconds, anchored to the wall clock at startup. Use it for all ages and
    * timeouts.
@@ -64,13 +64,13 @@ export type Context = {
    * The global lock. Every state change reads, decides, commits and patches under it before the next one
    * begins.
    */
-  readonly turn: Turn
+  readonly withLock: Lock
   /** Schedules a reconcile round for a cluster that changed, or for all clusters if null. */
   readonly wake: (cluster: string | null) => void
   /** Commits a single event with no other change. */
-  readonly tell: (event: NewEvent) => Promise<void>
+  readonly emitEvent: (event: NewEvent) => Promise<void>
   /** Passes an already stored event to the subscribers. `commit` calls this. */
-  readonly announce: (event: Event) => void
+  readonly publishEvent: (event: Event) => void
   /** Calls back for each new event until the returned function is called. */
   readonly listen: (listener: (event: Event) => void) => () => void
 }

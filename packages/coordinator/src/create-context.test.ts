@@ -4,14 +4,14 @@ import { join } from 'node:path'
 import { pino } from 'pino'
 import { afterEach, expect, it, vi } from 'vitest'
 import { createContext } from './create-context.ts'
-import { homeAt, makeHome } from './home.ts'
+import { dataDirAt, initDataDir } from './home.ts'
 
 afterEach(() => void vi.useRealTimers())
 
 it("starts the reconciler's timer only after the state is loaded, so a failed startup leaks no timer", async () => {
   const root = mkdtempSync(join(tmpdir(), 'drover-context-'))
-  const home = homeAt(root)
-  await makeHome(home, {
+  const home = dataDirAt(root)
+  await initDataDir(home, {
     version: 1,
     listen: { host: '127.0.0.1', port: 8443 },
     advertise: ['https://10.0.0.1:8443'],
@@ -24,7 +24,7 @@ it("starts the reconciler's timer only after the state is loaded, so a failed st
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   await expect(
     createContext({
-      home,
+      dataDir: home,
       assetsFolder: join(root, 'assets'),
       version: '0.1.0',
       log: pino({ level: 'silent' }),

@@ -7,40 +7,40 @@ import { runProgram } from './program.ts'
 // Damages each coordinator file as a power cut, a newer version or a manual edit would. The tests use
 // `recover` because it opens the same files as startup.
 
-const held = { folder: mkdtempSync(join(tmpdir(), 'drover-damaged-')), whole: '', root: '' }
-held.whole = join(held.folder, 'whole')
-held.root = join(held.folder, 'home')
-afterAll(() => rmSync(held.folder, { recursive: true }))
+const fixture = { folder: mkdtempSync(join(tmpdir(), 'drover-damaged-')), whole: '', root: '' }
+fixture.whole = join(fixture.folder, 'whole')
+fixture.root = join(fixture.folder, 'home')
+afterAll(() => rmSync(fixture.folder, { recursive: true }))
 
-const run = async (args: readonly string[], root = held.root) => {
-  const said = { out: '', err: '' }
+const run = async (args: readonly string[], root = fixture.root) => {
+  const message = { out: '', err: '' }
   const code = await runProgram(args, {
     here: root,
     root,
     version: '0.1.0',
     serve: () => Promise.reject(new Error('nothing is served here')),
-    out: (text) => void (said.out += text),
-    err: (text) => void (said.err += text),
+    out: (text) => void (message.out += text),
+    err: (text) => void (message.err += text),
     ask: async () => null,
   })
-  return { code, ...said }
+  return { code, ...message }
 }
-const at = (file: string): string => join(held.root, file)
+const at = (file: string): string => join(fixture.root, file)
 const ADVERTISE = ['init', '--advertise', 'https://127.0.0.1:8443']
 
-beforeAll(async () => void (await run(ADVERTISE, held.whole)))
+beforeAll(async () => void (await run(ADVERTISE, fixture.whole)))
 beforeEach(() => {
-  rmSync(held.root, { recursive: true, force: true })
-  cpSync(held.whole, held.root, { recursive: true })
+  rmSync(fixture.root, { recursive: true, force: true })
+  cpSync(fixture.whole, fixture.root, { recursive: true })
 })
 
 const empty = (path: string): void => writeFileSync(path, '')
-const cut = (path: string): void => truncateSync(path, readFileSync(path).length >> 1)
-const gone = (path: string): void => rmSync(path)
+const truncate = (path: string): void => truncateSync(path, readFileSync(path).length >> 1)
+const remove = (path: string): void => rmSync(path)
 const newer = (path: string): void =>
   writeFileSync(path, readFileSync(path, 'utf8').replace('"version": 1', '"version": 2'))
 
-const WORDS = {
+const EXPECTED_TEXT = {
   settings: ['is empty or damaged', 'sudo drover-coordinator init --advertise https://ADDRESS:8443'],
   newer: ['was written by a newer version of Drover', 'Install that version again.'],
   key: ["isn't a 32-byte key", 'Restore it from your backup of the keys folder.'],
@@ -51,15 +51,15 @@ const WORDS = {
 
 describe('a damaged file in the data directory is reported with its path and a fix', () => {
   it.each([
-    { file: 'config.json', damage: empty, words: WORDS.settings },
-    { file: 'config.json', damage: cut, words: WORDS.settings },
-    { file: 'config.json', damage: newer, words: WORDS.newer },
-    { file: 'keys/coordinator.key', damage: empty, words: WORDS.key },
-    { file: 'keys/kek', damage: cut, words: WORDS.key },
-    { file: 'keys/kek', damage: gone, words: WORDS.missing },
-    { file: 'keys/tls.key', damage: empty, words: WORDS.tls },
-    { file: 'keys/tls.key', damage: cut, words: WORDS.tls },
-    { file: 'drover.db', damage: cut, words: WORDS.database },
+    { file: 'config.json', damage: empty, words: EXPECTED_TEXT.settings },
+    { file: 'config.json', damage: truncate, words: EXPECTED_TEXT.settings },
+    { file: 'config.json', damage: newer, words: EXPECTED_TEXT.newer },
+    { file: 'keys/coordinator.key', damage: empty, words: EXPECTED_TEXT.key },
+    { file: 'keys/kek', damage: truncate, words: EXPECTED_TEXT.key },
+    { file: 'keys/kek', damage: remove, words: EXPECTED_TEXT.missing },
+    { file: 'keys/tls.key', damage: empty, words: EXPECTED_TEXT.tls },
+    { file: 'keys/tls.key', damage: truncate, words: EXPECTED_TEXT.tls },
+    { file: 'drover.db', damage: truncate, words: EXPECTED_TEXT.database },
   ])('reports $file after damage: $damage.name', async ({ file, damage, words: [why, next] }) => {
     damage(at(file))
     const { code, out, err } = await run(['recover'])
@@ -72,8 +72,8 @@ describe('a damaged file in the data directory is reported with its path and a f
 
 it.each([
   ['empty', empty],
-  ['cut off', cut],
-  ['missing', gone],
+  ['cut off', truncate],
+  ['missing', remove],
 ])('regenerates a TLS certificate that is %s, with the same pin', async (_how, damage) => {
   const before = JSON.parse((await run(['recover'])).out) as { pin: string }
   damage(at('keys/tls.crt'))
@@ -82,7 +82,7 @@ it.each([
 
 it.each([
   ['empty', empty],
-  ['missing', gone],
+  ['missing', remove],
 ])('refuses to treat a database that is %s as new when database backups exist', async (how, damage) => {
   const backup = at('backups/drover-1.db')
   await run(['backup', backup])

@@ -2,31 +2,31 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { feedWatchdog } from './feed-watchdog.ts'
+import { startSystemdWatchdog } from './feed-watchdog.ts'
 
-const held = { folder: '', said: '' }
+const fixture = { folder: '', said: '' }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-watchdog-'))
-  held.said = join(held.folder, 'said')
-  writeFileSync(join(held.folder, 'systemd-notify'), `#!/bin/sh\necho "$*" >>${held.said}\n`)
-  chmodSync(join(held.folder, 'systemd-notify'), 0o755)
-  vi.stubEnv('PATH', `${held.folder}:${process.env['PATH'] ?? ''}`)
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-watchdog-'))
+  fixture.said = join(fixture.folder, 'said')
+  writeFileSync(join(fixture.folder, 'systemd-notify'), `#!/bin/sh\necho "$*" >>${fixture.said}\n`)
+  chmodSync(join(fixture.folder, 'systemd-notify'), 0o755)
+  vi.stubEnv('PATH', `${fixture.folder}:${process.env['PATH'] ?? ''}`)
 })
 afterEach(() => {
   vi.unstubAllEnvs()
-  rmSync(held.folder, { recursive: true })
+  rmSync(fixture.folder, { recursive: true })
 })
 
 it('enables and feeds the watchdog when running under systemd', async () => {
-  const stop = feedWatchdog({ NOTIFY_SOCKET: '/run/systemd/notify' })
+  const stop = startSystemdWatchdog({ NOTIFY_SOCKET: '/run/systemd/notify' })
   await expect
-    .poll(() => (existsSync(held.said) ? readFileSync(held.said, 'utf8') : ''), { timeout: 20_000 })
+    .poll(() => (existsSync(fixture.said) ? readFileSync(fixture.said, 'utf8') : ''), { timeout: 20_000 })
     .toBe('WATCHDOG_USEC=180000000 WATCHDOG=1\n')
   stop()
 })
 
 it('starts no watchdog timer outside systemd', () => {
   const timers = vi.spyOn(globalThis, 'setInterval')
-  feedWatchdog({})()
+  startSystemdWatchdog({})()
   expect(timers).not.toHaveBeenCalled()
 })

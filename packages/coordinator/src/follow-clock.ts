@@ -1,40 +1,43 @@
 import type { Context } from './context.ts'
-import type { Running } from './start.ts'
+import type { RunningCoordinator } from './start.ts'
 
 /** A smaller skew doesn't matter in displayed times. */
-const APART_MS = 5_000
-const EVERY_MS = 60_000
+const MAX_CLOCK_SKEW_MS = 5_000
+const CHECK_INTERVAL_MS = 60_000
 
-type Looked = Pick<Context, 'now' | 'wallTime' | 'world'>
+type ClockContext = Pick<Context, 'now' | 'wallTime' | 'state'>
 
 /**
  * Whether the system clock was changed since startup and no order or run is in progress that a restart would
  * delay.
  */
-const isDue = ({ now, wallTime, world }: Looked): boolean =>
-  Math.abs(wallTime() - now()) > APART_MS &&
-  [...world.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
-  [...world.runs.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'asking')
+const shouldRestart = ({ now, wallTime, state }: ClockContext): boolean =>
+  Math.abs(wallTime() - now()) > MAX_CLOCK_SKEW_MS &&
+  [...state.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
+  [...state.runs.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'asking')
 
 /** `begin` starts a coordinator, and `failed` is called if a restart fails. */
-type Follow<R> = { readonly begin: () => Promise<R>; readonly failed: (error: unknown) => void }
+type RestartOptions<R> = { readonly begin: () => Promise<R>; readonly failed: (error: unknown) => void }
 
 /**
  * Runs a coordinator and restarts it in-process, once it is idle, after the system clock was changed. Its
  * monotonic clock is anchored at startup, so displayed times would otherwise stay wrong. Returns functions to
  * check immediately and to stop.
  */
-export const followClock = async <
-  R extends Pick<Running, 'stop'> & { readonly context: Looked & Pick<Context, 'log'> },
+export const runWithClockChangeRestart = async <
+  R extends Pick<RunningCoordinator, 'stop'> & { readonly context: ClockContext & Pick<Context, 'log'> },
 >({
   begin,
   failed,
-}: Follow<R>): Promise<{ readonly look: () => Promise<void>; readonly stop: () => Promise<void> }> => {
+}: RestartOptions<R>): Promise<{
+  readonly look: () => Promise<void>
+  readonly stop: () => Promise<void>
+}> => {
   let running = await begin()
   let last: Promise<void> = Promise.resolve()
-  const renew = async (): Promise<void> => {
+  const restartIfNeeded = async (): Promise<void> => {
     const { context } = running
-    if (!isDue(context)) return
+    if (!shouldRestart(context)) return
     const seconds = Math.round((context.wallTime() - context.now()) / 1000)
     context.log.info(
       {},
@@ -43,10 +46,10 @@ export const followClock = async <
     await running.stop()
     running = await begin()
   }
-  const look = (): Promise<void> => (last = last.then(renew))
-  const timer = setInterval(() => void look().catch(failed), EVERY_MS)
+  const check = (): Promise<void> => (last = last.then(restartIfNeeded))
+  const timer = setInterval(() => void check().catch(failed), CHECK_INTERVAL_MS)
   return {
-    look,
+    look: check,
     stop: async () => {
       clearInterval(timer)
       await last

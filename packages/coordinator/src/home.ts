@@ -16,13 +16,13 @@ import * as z from 'zod'
 import { DroverError } from '@drover/protocol'
 import {
   generateSigningPair,
-  signingKey,
+  signingKeyFromSeed,
   type SigningKey,
   signSuccession,
-  toText,
+  toBase64Url,
 } from '@drover/protocol/node'
 import { type Certificate, makeCertificate } from './hub/certificate.ts'
-import { stateFault } from './state-fault.ts'
+import { dataFileError } from './state-fault.ts'
 
 const MirrorSchema = z
   .string()
@@ -58,9 +58,9 @@ export const SettingsSchema = z.strictObject({
 export type Settings = z.infer<typeof SettingsSchema>
 
 /** The paths of the files and folders in the coordinator's data directory. */
-export type Home = ReturnType<typeof homeAt>
+export type DataDir = ReturnType<typeof dataDirAt>
 
-export const homeAt = (root: string) => ({
+export const dataDirAt = (root: string) => ({
   root,
   settings: join(root, 'config.json'),
   database: join(root, 'drover.db'),
@@ -104,7 +104,7 @@ export const writeDurably = (path: string, content: string | Uint8Array): void =
  * Creates the data directory's folders and keys if they are missing, and writes the settings. Existing keys
  * are never replaced.
  */
-export const makeHome = async (home: Home, settings: Settings): Promise<void> => {
+export const initDataDir = async (home: DataDir, settings: Settings): Promise<void> => {
   for (const folder of [home.root, home.keys, home.backups, home.artifacts]) {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     chmodSync(folder, 0o700)
@@ -119,15 +119,15 @@ export const makeHome = async (home: Home, settings: Settings): Promise<void> =>
     writeDurably(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
   if (!existsSync(home.kek)) writeDurably(home.kek, randomBytes(32).toString('hex'))
   await renewCertificate(home, settings)
-  writeDurably(home.settings, `${JSON.stringify({ ...keptSettings(home), ...settings }, null, 2)}\n`)
+  writeDurably(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
 }
 
 /**
  * Returns the hand-edited settings (mirrors and metrics networks), which survive a repeated `init` unless the
  * file is damaged.
  */
-const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
-  const read = SettingsSchema.safeParse(existsSync(home.settings) ? settingsIn(home) : null)
+const preservedSettings = (home: DataDir): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
+  const read = SettingsSchema.safeParse(existsSync(home.settings) ? readSettingsJson(home) : null)
   const { releaseBase, channelBase, metricsFrom } = read.success ? read.data : {}
   return {
     ...(releaseBase === undefined ? {} : { releaseBase }),
@@ -136,21 +136,19 @@ const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase' 
   }
 }
 
-/**
- * Parses the settings file, returning null if it isn't JSON. Throws if a newer version of Drover wrote it.
- */
-const settingsIn = ({ settings }: Home): unknown => {
-  const found = parsed(readFileSync(settings, 'utf8'))
+/** Parses the settings file, returning null if it isn't JSON. Throws if a newer version of Drover wrote it. */
+const readSettingsJson = ({ settings }: DataDir): unknown => {
+  const found = parseJsonOrNull(readFileSync(settings, 'utf8'))
   const { version } = z
     .looseObject({ version: z.number().catch(0) })
     .catch({ version: 0 })
     .parse(found)
   if (version > 1)
-    throw stateFault(settings, 'was written by a newer version of Drover', 'Install that version again.')
+    throw dataFileError(settings, 'was written by a newer version of Drover', 'Install that version again.')
   return found
 }
 
-const parsed = (text: string): unknown => {
+const parseJsonOrNull = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {
@@ -159,7 +157,7 @@ const parsed = (text: string): unknown => {
 }
 
 /** Creates a TLS certificate for the advertised addresses, with a new key unless one is given. */
-export const makeTls = ({ advertise }: Settings, keyPem?: string): Promise<Certificate> => {
+export const createTlsCertificate = ({ advertise }: Settings, keyPem?: string): Promise<Certificate> => {
   const hosts = advertise.map((url) => new URL(url).hostname.replaceAll(/[[\]]/g, ''))
   const names = [...new Set([...hosts, 'localhost', '127.0.0.1'])]
   return makeCertificate({ names, ...(keyPem === undefined ? {} : { keyPem }) })
@@ -169,57 +167,57 @@ export const makeTls = ({ advertise }: Settings, keyPem?: string): Promise<Certi
  * Writes the key before the certificate. After a crash in between, the next startup regenerates the
  * mismatched certificate.
  */
-export const writeTls = (home: Home, { keyPem, certificatePem }: Certificate): void => {
+export const writeTlsFiles = (home: DataDir, { keyPem, certificatePem }: Certificate): void => {
   writeDurably(home.tlsKey, keyPem)
   writeDurably(home.tlsCertificate, certificatePem)
 }
 
-const renewCertificate = async (home: Home, settings: Settings): Promise<void> => {
+const renewCertificate = async (home: DataDir, settings: Settings): Promise<void> => {
   const keyPem = existsSync(home.tlsKey) ? readFileSync(home.tlsKey, 'utf8') : undefined
-  const made = await makeTls(settings, keyPem)
+  const made = await createTlsCertificate(settings, keyPem)
   if (keyPem === undefined) writeDurably(home.tlsKey, made.keyPem)
   writeDurably(home.tlsCertificate, made.certificatePem)
 }
 
 /** Reads the settings. If they are missing or invalid, the error explains how to fix that. */
-export const readSettings = (home: Home): Settings => {
+export const readSettings = (home: DataDir): Settings => {
   if (!existsSync(home.settings))
     throw new DroverError(
       'resource.unknown',
       "this coordinator isn't set up yet: run `drover-coordinator init --advertise https://ADDRESS:8443`",
     )
-  const found = settingsIn(home)
+  const found = readSettingsJson(home)
   const read = SettingsSchema.safeParse(found)
   if (read.success) return read.data
   const why = found === null ? 'is empty or damaged' : `is wrong: ${z.prettifyError(read.error)}`
-  throw stateFault(
+  throw dataFileError(
     home.settings,
     why,
     'Set the coordinator up again; its keys and data stay: sudo drover-coordinator init --advertise https://ADDRESS:8443',
   )
 }
 
-const FROM_BACKUP = 'Restore it from your backup of the keys folder.'
+const RESTORE_KEYS_HINT = 'Restore it from your backup of the keys folder.'
 
 const readSecretFile = (path: string): string => {
-  if (!existsSync(path)) throw stateFault(path, 'is missing', FROM_BACKUP)
+  if (!existsSync(path)) throw dataFileError(path, 'is missing', RESTORE_KEYS_HINT)
   const mode = statSync(path).mode & 0o077
   if (mode !== 0) throw new DroverError('internal', `other users can read ${path}: run chmod 600 ${path}`)
   return readFileSync(path, 'utf8').trim()
 }
 
-const read32 = (path: string): Uint8Array => {
+const read32ByteKey = (path: string): Uint8Array => {
   const text = readSecretFile(path)
-  if (!/^[0-9a-f]{64}$/.test(text)) throw stateFault(path, "isn't a 32-byte key", FROM_BACKUP)
+  if (!/^[0-9a-f]{64}$/.test(text)) throw dataFileError(path, "isn't a 32-byte key", RESTORE_KEYS_HINT)
   return new Uint8Array(Buffer.from(text, 'hex'))
 }
 
 /** Reads the key-encryption key that protects stored secrets. */
-export const readKek = ({ kek }: Home): Uint8Array => read32(kek)
+export const readKek = ({ kek }: DataDir): Uint8Array => read32ByteKey(kek)
 
 /** Reads all keys. Throws if other users can read a key file or if it holds no valid key. */
-export const readKeys = async (home: Home): Promise<Keys> => {
-  const signing = signingKey(read32(home.signing))
+export const readKeys = async (home: DataDir): Promise<Keys> => {
+  const signing = signingKeyFromSeed(read32ByteKey(home.signing))
   const kek = readKek(home)
   const tlsKey = readTlsKey(home)
   const succession = readSuccession(home, signing)
@@ -230,37 +228,37 @@ export const readKeys = async (home: Home): Promise<Keys> => {
  * Reads the succession records up to the current signing key. A trailing record for another key is left over
  * from an interrupted rotation and was never sent, so it is dropped.
  */
-const readSuccession = ({ succession }: Home, { publicKey }: SigningKey): readonly string[] => {
+const readSuccession = ({ succession }: DataDir, { publicKey }: SigningKey): readonly string[] => {
   const lines = existsSync(succession) ? readFileSync(succession, 'utf8').split('\n') : []
-  const words = lines.filter((line) => line !== '')
-  return words.slice(0, words.findLastIndex((word) => namesKey(word, publicKey)) + 1)
+  const records = lines.filter((line) => line !== '')
+  return records.slice(0, records.findLastIndex((record) => namesKey(record, publicKey)) + 1)
 }
 
-const namesKey = (word: string, publicKey: Uint8Array): boolean =>
-  Buffer.from(word, 'base64url').includes(`"key":"${toText(publicKey)}"`)
+const namesKey = (record: string, publicKey: Uint8Array): boolean =>
+  Buffer.from(record, 'base64url').includes(`"key":"${toBase64Url(publicKey)}"`)
 
 /**
  * Replaces the signing key, and has the old key sign a record that names the new one. `serial` is the epoch
  * of the next startup.
  */
-export const replaceSigningKey = (home: Home, keys: Keys, serial: number): void => {
+export const replaceSigningKey = (home: DataDir, keys: Keys, serial: number): void => {
   const next = generateSigningPair()
-  const record = { serial, key: toText(next.publicKey), pin: keys.pin }
-  const words = [...keys.succession, signSuccession(record, keys.signing)]
-  writeDurably(home.succession, `${words.join('\n')}\n`)
+  const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
+  const records = [...keys.succession, signSuccession(record, keys.signing)]
+  writeDurably(home.succession, `${records.join('\n')}\n`)
   writeDurably(home.signing, Buffer.from(next.secret).toString('hex'))
 }
 
-const readTlsKey = ({ tlsKey, tlsCertificate }: Home): string => {
+const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {
   const text = readSecretFile(tlsKey)
   try {
     createPrivateKey(text)
     return text
   } catch {
-    throw stateFault(
+    throw dataFileError(
       tlsKey,
       "isn't a private key",
-      `${FROM_BACKUP} Without one, delete it and ${tlsCertificate}, run drover-coordinator init again, and install every host again.`,
+      `${RESTORE_KEYS_HINT} Without one, delete it and ${tlsCertificate}, run drover-coordinator init again, and install every host again.`,
     )
   }
 }
@@ -269,7 +267,10 @@ const readTlsKey = ({ tlsKey, tlsCertificate }: Home): string => {
  * Reads the TLS certificate and its pin. A certificate that is missing, damaged or doesn't match the key is
  * regenerated from the key.
  */
-const readCertificate = async (home: Home, tlsKey: string): Promise<Pick<Keys, 'tlsCertificate' | 'pin'>> => {
+const readCertificate = async (
+  home: DataDir,
+  tlsKey: string,
+): Promise<Pick<Keys, 'tlsCertificate' | 'pin'>> => {
   const { pinOf } = await import('./hub/certificate.ts')
   const read = (): Pick<Keys, 'tlsCertificate' | 'pin'> => {
     const tlsCertificate = readFileSync(home.tlsCertificate, 'utf8')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inPieces } from './in-pieces.ts'
+import { mapYielding } from './in-pieces.ts'
 
 it('maps items in order and yields to the event loop when mapping is slow', async () => {
   const seen: string[] = []
@@ -8,12 +8,12 @@ it('maps items in order and yields to the event loop when mapping is slow', asyn
     if (seen.length < 10) setImmediate(others)
   }
   setImmediate(others)
-  const made = await inPieces([1, 2, 3], (item) => {
+  const made = await mapYielding([1, 2, 3], (item) => {
     seen.push('item')
     for (const began = performance.now(); performance.now() - began < 13;);
     return item * 2
   })
   expect(made).toEqual([2, 4, 6])
   expect(seen.slice(0, 5)).toEqual(['item', 'served', 'item', 'served', 'item'])
-  expect(await inPieces([], String)).toEqual([])
+  expect(await mapYielding([], String)).toEqual([])
 })

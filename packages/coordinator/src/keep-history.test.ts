@@ -1,30 +1,30 @@
 import { queryPlans } from '@drover/test/kit/coordinator/query-plans.ts'
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
-import type { ClusterSpec, HostId, Settled } from '@drover/protocol'
+import type { ClusterSpec, HostId, ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { forgetOld } from './keep-history.ts'
+import { deleteExpiredRows } from './keep-history.ts'
 import { writeCluster } from './store/clusters.ts'
 import type { Db } from './store/db.ts'
-import { insertFiring } from './store/firings.ts'
-import { insertForecast, readPendingForecasts } from './store/forecasts.ts'
+import { insertScheduledJob } from './store/firings.ts'
+import { insertPlan, readPendingPlans } from './store/forecasts.ts'
 import { type OrderRow, readOrdersOfRuns, readRecentOrders, writeOrder } from './store/orders.ts'
-import { RETENTION } from './store/retention.ts'
+import { RETENTION_RULES } from './store/retention.ts'
 import { readRuns, writeRun } from './store/runs.ts'
 
-const world = useStore()
-const DAY = 86_400_000
-const NOW = 1_000 * DAY
+const fixture = useStore()
+const DAY_MS = 86_400_000
+const NOW = 1_000 * DAY_MS
 const HOST = 'h-aaaaaaaaaaaaaaaa' as HostId
 
-type Made = { readonly cluster: string; readonly days: number; readonly isOpen?: boolean }
+type RowOptions = { readonly cluster: string; readonly days: number; readonly isOpen?: boolean }
 
-const addPlan = (db: Db, id: string, { cluster, days }: Made): Promise<void> => {
-  const at = NOW - days * DAY
+const addPlan = (db: Db, id: string, { cluster, days }: RowOptions): Promise<void> => {
+  const at = NOW - days * DAY_MS
   const row = { id, cluster, hash: 'f', bytes: Buffer.from('{}'), created_at: at, created_by: 'me' }
-  return insertForecast(db, { ...row, approved_at: null, approved_by: null, base: null })
+  return insertPlan(db, { ...row, approved_at: null, approved_by: null, base: null })
 }
 
-const orderOf = (id: string, { cluster, days, isOpen = false }: Made): OrderRow => ({
+const orderOf = (id: string, { cluster, days, isOpen = false }: RowOptions): OrderRow => ({
   id,
   run: null,
   request: null,
@@ -38,26 +38,26 @@ const orderOf = (id: string, { cluster, days, isOpen = false }: Made): OrderRow 
   state: { kind: 'queued' },
   bytes: new Uint8Array([1]),
   signature: new Uint8Array([1]),
-  createdAt: NOW - days * DAY,
-  endedAt: isOpen ? null : NOW - days * DAY,
+  createdAt: NOW - days * DAY_MS,
+  endedAt: isOpen ? null : NOW - days * DAY_MS,
 })
 
 /** Inserts a run with its approved plan and one order, all with the same timestamp. */
-const addRun = async (db: Db, name: string, made: Made): Promise<void> => {
-  const at = NOW - made.days * DAY
-  await addPlan(db, `fc-${name}`, made)
+const addRun = async (db: Db, name: string, options: RowOptions): Promise<void> => {
+  const at = NOW - options.days * DAY_MS
+  await addPlan(db, `fc-${name}`, options)
   await db.updateTable('forecast').set({ approved_at: at }).where('id', '=', `fc-${name}`).execute()
   await writeRun(db, {
     id: `run-${name}`,
-    cluster: made.cluster,
+    cluster: options.cluster,
     forecast: `fc-${name}`,
-    state: made.isOpen === true ? { kind: 'running' } : { kind: 'done' },
+    state: options.isOpen === true ? { kind: 'running' } : { kind: 'done' },
     attempts: {},
     approvedBy: 'me',
     startedAt: at,
-    endedAt: made.isOpen === true ? null : at,
+    endedAt: options.isOpen === true ? null : at,
   })
-  await writeOrder(db, { ...orderOf(`ord-${name}`, made), run: `run-${name}` })
+  await writeOrder(db, { ...orderOf(`ord-${name}`, options), run: `run-${name}` })
 }
 
 const addCluster = (db: Db, name: string): Promise<void> =>
@@ -67,18 +67,18 @@ const addCluster = (db: Db, name: string): Promise<void> =>
     revision: 1,
     generation: 1,
     spec: {} as ClusterSpec,
-    settled: {} as Settled,
+    settled: {} as ResolvedConfig,
     createdAt: 0,
   })
 
 const ids = async (db: Db, table: 'run' | 'forecast' | 'orders' | 'request'): Promise<string[]> =>
   (await db.selectFrom(table).select('id').orderBy('id').execute()).map(({ id }) => id)
 
-const forget = (db: Db): Promise<number> => forgetOld({ db, now: () => NOW }, { pause: 0 })
+const prune = (db: Db): Promise<number> => deleteExpiredRows({ db, now: () => NOW }, { pause: 0 })
 
 describe('history pruning', () => {
   it('deletes expired rows, except open ones and the last run of each existing cluster', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await addCluster(db, 'home')
     await addCluster(db, 'shop')
     await addRun(db, 'old', { cluster: 'home', days: 400 })
@@ -87,14 +87,14 @@ describe('history pruning', () => {
     await addRun(db, 'before', { cluster: 'shop', days: 600 })
     await addRun(db, 'open', { cluster: 'shop', days: 500, isOpen: true })
     await addRun(db, 'gone', { cluster: 'deleted', days: 400 })
-    expect(await forget(db)).toBe(4)
+    expect(await prune(db)).toBe(4)
     expect(await ids(db, 'run')).toEqual(['run-last', 'run-open', 'run-year'])
     expect(await ids(db, 'forecast')).toEqual(['fc-last', 'fc-open', 'fc-year'])
     expect(await ids(db, 'orders')).toEqual(['ord-last', 'ord-open'])
   })
 
   it("keeps each cluster's newest plan, open standalone orders and scheduled jobs", async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await addCluster(db, 'home')
     await addPlan(db, 'fc-a', { cluster: 'home', days: 50 })
     await addPlan(db, 'fc-b', { cluster: 'home', days: 40 })
@@ -103,20 +103,20 @@ describe('history pruning', () => {
     await writeOrder(db, orderOf('ord-new', { cluster: 'home', days: 13 }))
     await writeOrder(db, orderOf('ord-open', { cluster: 'home', days: 99, isOpen: true }))
     const firing = orderOf(`${HOST}/sched-a/1`, { cluster: 'home', days: 99 })
-    await insertFiring(db, { ...firing, signature: new Uint8Array() })
-    await forget(db)
+    await insertScheduledJob(db, { ...firing, signature: new Uint8Array() })
+    await prune(db)
     expect(await ids(db, 'forecast')).toEqual(['fc-b'])
     expect(await ids(db, 'orders')).toEqual([`${HOST}/sched-a/1`, 'ord-new', 'ord-open'])
   })
 
   it('keeps manual snapshot requests for as long as the cluster exists', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await addCluster(db, 'home')
     const asked = {
       params: '{}',
       json_version: 1,
       asked_by: 'me',
-      asked_at: NOW - 400 * DAY,
+      asked_at: NOW - 400 * DAY_MS,
       state: 'done' as const,
     }
     const rows = [
@@ -126,18 +126,18 @@ describe('history pruning', () => {
       { id: 'req-open', kind: 'kubeconfig', cluster: 'home', ...asked, state: 'open' },
     ] as const
     await db.insertInto('request').values(rows).execute()
-    await forget(db)
+    await prune(db)
     expect(await ids(db, 'request')).toEqual(['req-kept', 'req-open'])
   })
 
   it('deletes no more rows per batch than the given limit', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     for (let at = 0; at < 45; at += 1)
       await writeOrder(db, orderOf(`ord-${String(at)}`, { cluster: 'home', days: 20 }))
-    const upkeep = RETENTION.find(({ days }) => days === 14)
-    expect(await upkeep?.forget(db, NOW, 10)).toBe(10)
+    const standaloneOrders = RETENTION_RULES.find(({ days }) => days === 14)
+    expect(await standaloneOrders?.forget(db, NOW, 10)).toBe(10)
     expect(await ids(db, 'orders')).toHaveLength(35)
-    expect(await forget(db)).toBe(35)
+    expect(await prune(db)).toBe(35)
   })
 })
 
@@ -147,21 +147,24 @@ const scans = (plans: readonly string[]): readonly string[] =>
   plans.filter((line) => line.startsWith('SCAN') && !MAY_SCAN.test(line))
 
 describe('history queries use indexes', () => {
-  it.each(RETENTION.map((kept) => [kept.what, kept] as const))('prunes %s without a full table scan', async (_what, kept) => {
-    const { db } = world.opened
-    await addRun(db, 'old', { cluster: 'deleted', days: 400 })
-    const plans = await queryPlans(db, (asked) => kept.forget(asked, NOW, 10))
-    expect(plans).not.toEqual([])
-    expect(scans(plans)).toEqual([])
-  })
+  it.each(RETENTION_RULES.map((rule) => [rule.what, rule] as const))(
+    'prunes %s without a full table scan',
+    async (_what, rule) => {
+      const { db } = fixture.opened
+      await addRun(db, 'old', { cluster: 'deleted', days: 400 })
+      const plans = await queryPlans(db, (asked) => rule.forget(asked, NOW, 10))
+      expect(plans).not.toEqual([])
+      expect(scans(plans)).toEqual([])
+    },
+  )
 
   it.each([
-    ['what waits for approval', (db: Db) => readPendingForecasts(db)],
+    ['what waits for approval', (db: Db) => readPendingPlans(db)],
     ['the newest runs', (db: Db) => readRuns(db)],
     ['the orders of runs', (db: Db) => readOrdersOfRuns(db, ['run-a', 'run-b'])],
     ['the orders of a start', (db: Db) => readRecentOrders(db, 5)],
   ])('lists %s without a full table scan', async (_what, list) => {
-    const plans = await queryPlans(world.opened.db, list)
+    const plans = await queryPlans(fixture.opened.db, list)
     expect(plans).not.toEqual([])
     expect(scans(plans)).toEqual([])
   })

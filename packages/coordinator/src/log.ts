@@ -2,9 +2,9 @@ import { pino } from 'pino'
 
 /** A structured logger that takes the fields first, then the message. Only allow-listed fields are logged. */
 export type Log = {
-  readonly info: (fields: LogFields, sentence: string) => void
-  readonly warn: (fields: LogFields, sentence: string) => void
-  readonly error: (fields: LogFields, sentence: string) => void
+  readonly info: (fields: LogFields, message: string) => void
+  readonly warn: (fields: LogFields, message: string) => void
+  readonly error: (fields: LogFields, message: string) => void
 }
 
 /** The fields that may be logged: names, ids and numbers; never bodies, headers or secrets. */

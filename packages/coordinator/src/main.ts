@@ -1,12 +1,12 @@
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { proxiesIn } from '@drover/protocol'
-import { ask } from './commands/ask.ts'
-import type { Place } from './commands/init.ts'
-import { feedWatchdog } from './feed-watchdog.ts'
-import { followClock } from './follow-clock.ts'
+import { proxySettingsFromEnv } from '@drover/protocol'
+import { promptUser } from './commands/ask.ts'
+import type { CommandTarget } from './commands/init.ts'
+import { startSystemdWatchdog } from './feed-watchdog.ts'
+import { runWithClockChangeRestart } from './follow-clock.ts'
 import { createLog } from './log.ts'
-import { ownAddresses } from './own-addresses.ts'
+import { localAddresses } from './own-addresses.ts'
 import { runProgram } from './program.ts'
 import { start } from './start.ts'
 
@@ -14,27 +14,27 @@ const here = dirname(fileURLToPath(import.meta.url))
 /** The version of this build, put in by the bundler. */
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
-const serve = async ({ home, nativeBinding }: Place, unlock: () => void): Promise<void> => {
+const serve = async ({ dataDir: home, nativeBinding }: CommandTarget, unlock: () => void): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
   const begin = () =>
     start({
-      home,
+      dataDir: home,
       assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
       version,
       log,
-      addresses: ownAddresses(),
-      proxies: proxiesIn(process.env),
+      addresses: localAddresses(),
+      proxies: proxySettingsFromEnv(process.env),
       ...(nativeBinding === undefined ? {} : { nativeBinding }),
     })
   const failed = (error: unknown): void => {
     log.error({ error }, 'starting again failed')
     process.exit(1)
   }
-  const running = await followClock({ begin, failed })
-  const stopFeeding = feedWatchdog(process.env)
+  const running = await runWithClockChangeRestart({ begin, failed })
+  const stopWatchdog = startSystemdWatchdog(process.env)
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
-      stopFeeding()
+      stopWatchdog()
       running
         .stop()
         .finally(unlock)
@@ -53,5 +53,5 @@ process.exitCode = await runProgram(process.argv.slice(2), {
   serve,
   out: (text) => void process.stdout.write(text),
   err: (text) => void process.stderr.write(text),
-  ask,
+  ask: promptUser,
 })

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { onceFor } from './once-for.ts'
+import { memoizeByIdentity } from './once-for.ts'
 
 it('computes the result once per object, even when the result is undefined', () => {
-  const asked: object[] = []
-  const lengthOf = onceFor((source: readonly string[]) => {
-    asked.push(source)
+  const calls: object[] = []
+  const lengthOf = memoizeByIdentity((source: readonly string[]) => {
+    calls.push(source)
     return source.length === 0 ? undefined : source.length
   })
   const [one, same, none] = [['a'], ['a'], []]
@@ -15,5 +15,5 @@ it('computes the result once per object, even when the result is undefined', () 
     undefined,
     undefined,
   ])
-  expect(asked).toEqual([one, same, none])
+  expect(calls).toEqual([one, same, none])
 })

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os'
 
 /** Returns this machine's IP addresses, excluding loopback. */
-export const ownAddresses = (): readonly string[] =>
+export const localAddresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((addresses) =>
     (addresses ?? []).filter(({ internal }) => !internal).map(({ address }) => address),
   )

@@ -1,15 +1,20 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DroverError, ERRORS } from '@drover/protocol'
-import { readArguments } from './commands/arguments.ts'
-import { backUp } from './commands/backup.ts'
-import { giveToOwner, init, type Place, recover } from './commands/init.ts'
+import { parseCommandArguments } from './commands/arguments.ts'
+import { runBackupCommand } from './commands/backup.ts'
+import {
+  chownToDataDirOwner,
+  runInitCommand,
+  type CommandTarget,
+  runRecoverCommand,
+} from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
-import { lockHome } from './commands/lock-home.ts'
-import { promote } from './commands/promote.ts'
-import { restore, type Terminal } from './commands/restore.ts'
-import { rotate } from './commands/rotate.ts'
-import { homeAt, readSettings } from './home.ts'
+import { lockDataDir } from './commands/lock-home.ts'
+import { runPromoteCommand } from './commands/promote.ts'
+import { runRestoreCommand, type Terminal } from './commands/restore.ts'
+import { runRotateCommand } from './commands/rotate.ts'
+import { dataDirAt, readSettings } from './home.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
 const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and keeps watch over both.
@@ -32,7 +37,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
 
 It keeps its data in /var/lib/drover-coordinator, or in $DROVER_HOME.
 `
-const NEXT = `
+const INIT_NEXT_STEPS = `
 Next: start it with \`drover-coordinator serve\`; a service with \`systemctl restart drover-coordinator\`. Then give the line
 above to \`drover login\` on standard input. It has an admin's token in it, which isn't shown again.
 `
@@ -40,12 +45,12 @@ above to \`drover login\` on standard input. It has an admin's token in it, whic
  * The program's environment: its install folder (`here`), data directory (`root`), version, server entry
  * point and terminal.
  */
-export type Surroundings = Terminal & {
+export type ProgramEnvironment = Terminal & {
   readonly here: string
   readonly root: string
   readonly version: string
   /** Starts the server. The data directory stays locked until it calls `unlock` or the process exits. */
-  readonly serve: (place: Place, unlock: () => void) => Promise<void>
+  readonly serve: (target: CommandTarget, unlock: () => void) => Promise<void>
   readonly err: (text: string) => void
 }
 
@@ -55,48 +60,49 @@ export type Surroundings = Terminal & {
  */
 type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number | void>>>
 
-const commandsOf = ({ here, root, version, serve, out, err, ask }: Surroundings): Commands => {
+const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnvironment): Commands => {
   const native = join(here, `sqlite-linux-${process.arch}.node`)
-  const place: Place = {
-    home: homeAt(root),
+  const target: CommandTarget = {
+    dataDir: dataDirAt(root),
     now: Date.now(),
     ...(existsSync(native) ? { nativeBinding: native } : {}),
   }
   const print = (text: string): void => out(`${text}\n`)
   return {
     serve: async (args) => {
-      readArguments(args, {})
-      readSettings(place.home)
-      await serve(place, lockHome(place))
+      parseCommandArguments(args, {})
+      readSettings(target.dataDir)
+      await serve(target, lockDataDir(target))
     },
     install: async (args) => installService(here, args),
     init: async (args) => {
-      print(JSON.stringify(await init(args, place)))
-      err(NEXT)
+      print(JSON.stringify(await runInitCommand(args, target)))
+      err(INIT_NEXT_STEPS)
     },
-    recover: async (args) => print(JSON.stringify(await recover(args, place))),
-    backup: async (args) => print(await backUp(readArguments(args, {}, 1).positionals[0], place)),
-    restore: async (args) => restore(args, place, { out, ask }),
+    recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),
+    backup: async (args) =>
+      print(await runBackupCommand(parseCommandArguments(args, {}, 1).positionals[0], target)),
+    restore: async (args) => runRestoreCommand(args, target, { out, ask }),
     rotate: async (args) => {
-      print(await rotate(args, place))
-      giveToOwner(root)
+      print(await runRotateCommand(args, target))
+      chownToDataDirOwner(root)
     },
     promote: async (args) => {
-      readArguments(args, {})
-      print(await promote(place))
-      giveToOwner(root)
+      parseCommandArguments(args, {})
+      print(await runPromoteCommand(target))
+      chownToDataDirOwner(root)
     },
     '--version': async () => print(version),
     '--help': async () => print(HELP),
   }
 }
 
-const textOf = (error: unknown, root: string): string => {
+const formatError = (error: unknown, root: string): string => {
   if (error instanceof DroverError) {
     // For these codes, the generic remedy in ERRORS is meant for API clients and doesn't help on the command
     // line.
-    const saysAll = ['request.invalid', 'resource.unknown', 'internal'].includes(error.code)
-    return saysAll ? error.message : `${error.message}\n${ERRORS[error.code].remedy}`
+    const isSelfExplanatory = ['request.invalid', 'resource.unknown', 'internal'].includes(error.code)
+    return isSelfExplanatory ? error.message : `${error.message}\n${ERRORS[error.code].remedy}`
   }
   if (!(error instanceof Error)) return String(error)
   if (isDiskFault(error))
@@ -123,20 +129,23 @@ const ownerOf = (path: string): number | null => {
 }
 
 /** Executes one command line and returns the exit code: 1 on failure, 2 for an unknown command. */
-export const runProgram = async (argv: readonly string[], around: Surroundings): Promise<number> => {
+export const runProgram = async (
+  argv: readonly string[],
+  environment: ProgramEnvironment,
+): Promise<number> => {
   const [typed = '--help', ...rest] = argv
-  const asksForHelp = typed === '-h' || rest.some((word) => word === '--help' || word === '-h')
+  const asksForHelp = typed === '-h' || rest.some((arg) => arg === '--help' || arg === '-h')
   const name = asksForHelp ? '--help' : typed
-  const commands = commandsOf(around)
+  const commands = commandsOf(environment)
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (command === undefined) {
-    around.err(`drover-coordinator: unknown command ${JSON.stringify(name)}\n\n${HELP}`)
+    environment.err(`drover-coordinator: unknown command ${JSON.stringify(name)}\n\n${HELP}`)
     return 2
   }
   try {
     return (await command(rest)) ?? 0
   } catch (error) {
-    around.err(`drover-coordinator: ${textOf(error, around.root)}\n`)
+    environment.err(`drover-coordinator: ${formatError(error, environment.root)}\n`)
     return 1
   }
 }

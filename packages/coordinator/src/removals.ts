@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { type Home, writeDurably } from './home.ts'
+import { type DataDir, writeDurably } from './home.ts'
 import type { Changes } from './store/changes.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
@@ -7,7 +7,7 @@ import { isDiskFault } from './store/is-disk-fault.ts'
  * The ids of permanently removed hosts and revoked tokens. They are kept in a file next to the database, so
  * that restoring an older database backup can't readmit them.
  */
-export type Removals = {
+export type Revocations = {
   readonly has: (id: string) => boolean
   readonly all: () => readonly string[]
   readonly add: (ids: readonly string[]) => void
@@ -24,7 +24,7 @@ const read = (file: string): string[] =>
  * Loads the revocation file. Every addition rewrites the whole file, so a write that fails on a full disk is
  * made up by the next one.
  */
-export const openRemovals = ({ removed }: Pick<Home, 'removed'>): Removals => {
+export const openRevocations = ({ removed }: Pick<DataDir, 'removed'>): Revocations => {
   const ids = new Set(read(removed))
   return {
     has: (id) => ids.has(id),
@@ -42,7 +42,7 @@ export const openRemovals = ({ removed }: Pick<Home, 'removed'>): Removals => {
 }
 
 /** Returns the ids of the hosts and API tokens that the changes revoke. */
-export const removedBy = ({ hosts = [], apiTokens = [] }: Changes): readonly string[] => [
+export const revokedIdsOf = ({ hosts = [], apiTokens = [] }: Changes): readonly string[] => [
   ...hosts.filter(({ state }) => state === 'revoked').map(({ id }) => id),
   ...apiTokens.filter((token) => token.revoked_at !== null).map(({ id }) => id),
 ]

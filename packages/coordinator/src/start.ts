@@ -1,22 +1,22 @@
 import { randomUUID } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
-import { ASKS_FOR_INVENTORY, MESSAGE_CLASSES, TO_COORDINATOR } from '@drover/protocol'
+import { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { API_LIMITS, type ApiLimits } from './api/limits.ts'
 import type { Api } from './api/types.ts'
 import { buildApp } from './app.ts'
-import { clearUploads } from './clear-uploads.ts'
+import { removePartialUploads } from './clear-uploads.ts'
 import type { Context } from './context.ts'
 import { createContext, type StartOptions } from './create-context.ts'
-import { createDecide } from './enrol/decide.ts'
+import { createHostAdmission } from './enrol/decide.ts'
 import { createHub, type Hub, type HubPolicy } from './hub/index.ts'
-import { createHandlers } from './intake/handlers.ts'
+import { createMessageHandlers } from './intake/handlers.ts'
 import { createSessionEvents } from './intake/sessions.ts'
-import { storeTold } from './store-told.ts'
+import { flushHostReports } from './store-told.ts'
 import { createTasks } from './tasks/index.ts'
 import { startTasks } from './tasks/runner.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
-export type Running = {
+export type RunningCoordinator = {
   readonly context: Context
   readonly app: Api
   readonly url: string
@@ -32,14 +32,14 @@ export const start = async ({
   policy = {},
   limits = API_LIMITS,
   ...options
-}: StartOptions & Limits): Promise<Running> => {
+}: StartOptions & Limits): Promise<RunningCoordinator> => {
   const { context, loop, opened, setHub } = await createContext(options)
   const { settings, log } = context
-  if (clearUploads(context.home.artifacts) > 0)
+  if (removePartialUploads(context.dataDir.artifacts) > 0)
     log.warn({}, 'removed incomplete imports: the coordinator was stopped while they were running')
-  if ((await context.copies.clear(context.now())) > 0)
+  if ((await context.backups.removeStaleUploads(context.now())) > 0)
     log.warn({}, 'removed incomplete snapshot copies: nothing had arrived for them in a week')
-  const hub = hubOf(context, policy)
+  const hub = buildHub(context, policy)
   setHub(hub)
   const app = await buildApp(context, limits)
   hub.attach(app.server)
@@ -54,7 +54,9 @@ export const start = async ({
     await stopTasks()
     hub.stop()
     await loop.stop()
-    await storeTold(context).catch((error: unknown) => log.error({ error }, "host reports can't be stored"))
+    await flushHostReports(context).catch((error: unknown) =>
+      log.error({ error }, "host reports can't be stored"),
+    )
     await app.close()
     await opened.close()
   }
@@ -67,7 +69,7 @@ export const start = async ({
   }
 }
 
-const hubOf = (context: Context, policy: Partial<HubPolicy>): Hub =>
+const buildHub = (context: Context, policy: Partial<HubPolicy>): Hub =>
   createHub({
     identity: {
       key: context.keys.signing,
@@ -76,14 +78,14 @@ const hubOf = (context: Context, policy: Partial<HubPolicy>): Hub =>
       bootId: randomUUID(),
     },
     monotonic: () => performance.now(),
-    decide: createDecide(context),
+    decide: createHostAdmission(context),
     offer: () => ({
       endpoints: [...context.settings.advertise],
       epoch: context.epoch,
       serverTime: context.now(),
     }),
-    messages: TO_COORDINATOR,
-    handlers: createHandlers(context),
+    messages: TO_COORDINATOR_SCHEMAS,
+    handlers: createMessageHandlers(context),
     events: createSessionEvents(context),
-    policy: { ...policy, classes: MESSAGE_CLASSES, asksForInventory: ASKS_FOR_INVENTORY },
+    policy: { ...policy, classes: MESSAGE_CLASSES, inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES },
   })

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { createTurn } from './turn.ts'
+import { createLock } from './turn.ts'
 
 const pause = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 1))
 
 describe('createLock', () => {
   it('runs one piece of work at a time, in the order requested', async () => {
-    const turn = createTurn()
+    const turn = createLock()
     const seen: string[] = []
     const work = (name: string) => async (): Promise<void> => {
       seen.push(`${name} begins`)
@@ -17,7 +17,7 @@ describe('createLock', () => {
   })
 
   it('rejects the caller whose work failed and continues with the next', async () => {
-    const turn = createTurn()
+    const turn = createLock()
     const failed = turn(() => Promise.reject(new Error('no')))
     const next = turn(() => Promise.resolve('yes'))
     await expect(failed).rejects.toThrow('no')
@@ -25,7 +25,7 @@ describe('createLock', () => {
   })
 
   it('throws when the lock is acquired while already held, even across awaits', async () => {
-    const turn = createTurn()
+    const turn = createLock()
     const nested = turn(async () => {
       await pause()
       return turn(() => Promise.resolve('never'))

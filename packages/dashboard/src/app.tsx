@@ -1,28 +1,28 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { type Page, PageContext } from './live/page.ts'
+import { type PageContextValue, PageContext } from './live/page.ts'
 import type { Connection } from './live/session.ts'
-import { ageOf, STALE_MS, type State, type Store } from './live/store.ts'
-import { Missing, Stale } from './parts/answer.tsx'
-import { Bar } from './parts/bar.tsx'
-import { routeOf } from './route-of.ts'
-import { Screen } from './screens/screen.tsx'
-import { SignIn } from './screens/sign-in.tsx'
+import { elapsedMs, STALE_AFTER_MS, type AppState, type Store } from './live/store.ts'
+import { LoadingOrError, StaleNotice } from './parts/answer.tsx'
+import { NavBar } from './parts/bar.tsx'
+import { parsePageUrl } from './route-of.ts'
+import { CurrentScreen } from './screens/screen.tsx'
+import { SignInScreen } from './screens/sign-in.tsx'
 
-type Props = { readonly store: Store; readonly connection: Connection; readonly go: Page['go'] }
+type Props = { readonly store: Store; readonly connection: Connection; readonly go: PageContextValue['go'] }
 
 /** Re-renders on every store change, and once a second so that displayed ages stay current. */
-const useStore = (store: Store): State => {
+const useStore = (store: Store): AppState => {
   const [, setCount] = useState(0)
   useLayoutEffect(() => {
-    const draw = (): void => setCount((count) => count + 1)
-    const [timer, stop] = [setInterval(() => document.hidden || draw(), 1_000), store.watch(draw)]
+    const rerender = (): void => setCount((count) => count + 1)
+    const [timer, stop] = [setInterval(() => document.hidden || rerender(), 1_000), store.watch(rerender)]
     return () => (clearInterval(timer), stop())
   }, [])
   return store.get()
 }
 
 /** Offers a reload when the coordinator's version changes while the page is open. */
-const Updated = ({ version }: { readonly version: string }) =>
+const UpdateNotice = ({ version }: { readonly version: string }) =>
   useRef(version).current !== version && (
     <section>
       <p role="status">
@@ -31,13 +31,13 @@ const Updated = ({ version }: { readonly version: string }) =>
     </section>
   )
 
-const Outside = ({ session, linkFault = '', retryAt }: State) => (
+const SignedOutLayout = ({ session, linkError: linkFault = '', retryAt }: AppState) => (
   <>
     <header class="bar">
       <p class="brand">Drover</p>
     </header>
     <main id="main">
-      {session === null ? <SignIn fault={linkFault} /> : <Missing refusal={null} />}
+      {session === null ? <SignInScreen fault={linkFault} /> : <LoadingOrError refusal={null} />}
       {session !== null && retryAt !== null && (
         <p class="late">
           It isn't responding. Check its machine: <code>systemctl status drover-coordinator</code>
@@ -50,21 +50,21 @@ const Outside = ({ session, linkFault = '', retryAt }: State) => (
 /** The root component of the web page. */
 export const App = ({ store, connection, go }: Props) => {
   const state = useStore(store)
-  const { session, live, url, retryAt, heard } = state
-  const ageMs = ageOf(heard)
-  const isStale = live !== null && (ageMs > STALE_MS || retryAt !== null || !navigator.onLine)
+  const { session, live, url, retryAt, lastUpdate: heard } = state
+  const ageMs = elapsedMs(heard)
+  const isStale = live !== null && (ageMs > STALE_AFTER_MS || retryAt !== null || !navigator.onLine)
   useEffect(() => void document.body.classList.toggle('old', isStale), [isStale])
-  const drawn = useRef(0)
-  if (!session || live === null) return <Outside {...state} />
+  const renderCount = useRef(0)
+  if (!session || live === null) return <SignedOutLayout {...state} />
   const page = {
     ...connection,
     url,
-    place: routeOf(url),
+    place: parsePageUrl(url),
     session,
     live,
     now: live.at + (isStale ? 0 : ageMs),
     isStale,
-    isFirst: (drawn.current += 1) === 1,
+    isFirst: (renderCount.current += 1) === 1,
     go,
   }
   return (
@@ -72,11 +72,11 @@ export const App = ({ store, connection, go }: Props) => {
       <a class="skip" href="#main">
         Skip to the answer
       </a>
-      <Bar />
+      <NavBar />
       <main id="main" tabIndex={-1}>
-        <Updated version={live.version} />
-        {isStale && <Stale ageMs={ageMs} retryAt={retryAt} />}
-        <Screen key={url.split('?')[0]} />
+        <UpdateNotice version={live.version} />
+        {isStale && <StaleNotice ageMs={ageMs} retryAt={retryAt} />}
+        <CurrentScreen key={url.split('?')[0]} />
       </main>
     </PageContext.Provider>
   )

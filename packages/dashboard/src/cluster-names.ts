@@ -1,8 +1,8 @@
-export const clusterNameIn = (spec: string): string =>
+export const clusterNameFromSpec = (spec: string): string =>
   /^cluster:\s*["']?([\w-]+)/m.exec(spec)?.[1] ?? 'unnamed'
 
 /** Returns the first of `home`, `home-2`, `home-3`, … that is not taken. */
-export const unusedName = (taken: readonly string[]): string => {
+export const suggestClusterName = (taken: readonly string[]): string => {
   let name = 'home'
   for (let number = 2; taken.includes(name); number += 1) name = `home-${String(number)}`
   return name
@@ -11,4 +11,4 @@ export const unusedName = (taken: readonly string[]): string => {
 /** Returns an error message if the cluster name is taken, otherwise false. */
 export const nameConflict = (name: string, taken: readonly string[] = []): string | false =>
   taken.includes(name) &&
-  `Cluster ${name} exists already. Choose another name, such as ${unusedName(taken)}. To change ${name}, open its Spec tab.`
+  `Cluster ${name} exists already. Choose another name, such as ${suggestClusterName(taken)}. To change ${name}, open its Spec tab.`

@@ -1,6 +1,6 @@
-import { liveHost, NOON } from '@drover/test/kit/builders/live.ts'
+import { buildOverviewHost, OVERVIEW_TIME } from '@drover/test/kit/builders/live.ts'
 import { expect, it } from 'vitest'
-import { differences } from './differences.ts'
+import { compareHosts } from './differences.ts'
 
 it('treats the most common values as usual and lists the outliers, most serious first', () => {
   const patches = [
@@ -10,12 +10,12 @@ it('treats the most common values as usual and lists the outliers, most serious 
     { clockMs: -4_200, kernel: '6.0' },
     { fsyncUs: 38_000 },
     { cluster: null, version: null },
-    { silentSince: NOON - 3 * 86_400_000 },
-    { silentSince: NOON - 60_000, clockMs: 900 },
+    { silentSince: OVERVIEW_TIME - 3 * 86_400_000 },
+    { silentSince: OVERVIEW_TIME - 60_000, clockMs: 900 },
   ]
-  const { usual, alike, rest } = differences(
-    patches.map((patch, at) => liveHost(String(at), patch)),
-    NOON,
+  const { usual, alike, rest } = compareHosts(
+    patches.map((patch, at) => buildOverviewHost(String(at), patch)),
+    OVERVIEW_TIME,
   )
   expect([usual.join(', '), alike]).toEqual([
     'Debian 12, kernel 6.1, amd64, k3s v1.36.2+k3s1, Drover agent 0.1.0',

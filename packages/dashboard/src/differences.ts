@@ -1,24 +1,22 @@
-import type { LiveHost } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
+import type { HostOverview } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
 
 /** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
-export type Difference = {
+export type HostDifference = {
   readonly key: string
   readonly what: string
-  readonly means: string
-  readonly hosts: readonly LiveHost[]
+  readonly explanation: string
+  readonly hosts: readonly HostOverview[]
 }
 
-/**
- * The most common host configuration, how many hosts have it, and how the others differ (most serious first).
- */
-export type Differences = {
+/** The most common host configuration, how many hosts have it, and how the others differ (most serious first). */
+export type HostComparison = {
   readonly usual: readonly string[]
   readonly alike: number
-  readonly rest: readonly Difference[]
+  readonly rest: readonly HostDifference[]
 }
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 
 const FIELDS = [
   ['os', '', 'another system or release'],
@@ -28,7 +26,7 @@ const FIELDS = [
   ['agent', 'Drover agent ', 'an install line brings the present one'],
 ] as const
 
-const grouped = (hosts: readonly LiveHost[], field: (typeof FIELDS)[number][0]) =>
+const groupByField = (hosts: readonly HostOverview[], field: (typeof FIELDS)[number][0]) =>
   [
     ...Map.groupBy(
       hosts.filter((host) => Boolean(host[field])),
@@ -36,53 +34,53 @@ const grouped = (hosts: readonly LiveHost[], field: (typeof FIELDS)[number][0]) 
     ),
   ].toSorted(([, a], [, b]) => b.length - a.length)
 
-const ofTheirOwn = (hosts: readonly LiveHost[], now: number): readonly Difference[] => {
+const findUnhealthyHosts = (hosts: readonly HostOverview[], now: number): readonly HostDifference[] => {
   const fsyncs = hosts.flatMap(({ fsyncUs }) => fsyncUs ?? []).toSorted((a, b) => a - b)
   const median = fsyncs[Math.floor((fsyncs.length - 1) / 2)] ?? 0
-  const gone = hosts.filter(({ silentSince }) => silentSince !== null && now - silentSince >= DAY)
-  const least = span(now - Math.max(0, ...gone.map(({ silentSince }) => silentSince ?? 0)))
+  const gone = hosts.filter(({ silentSince }) => silentSince !== null && now - silentSince >= DAY_MS)
+  const min = formatDuration(now - Math.max(0, ...gone.map(({ silentSince }) => silentSince ?? 0)))
   return [
     {
       key: 'gone',
-      what: `silent for ${least}`,
-      means: 'bring them back, or replace or remove them',
+      what: `silent for ${min}`,
+      explanation: 'bring them back, or replace or remove them',
       hosts: gone,
     },
     {
       key: 'clock',
       what: 'clock is off',
-      means: 'certificates may be rejected; run `timedatectl set-ntp true` there',
+      explanation: 'certificates may be rejected; run `timedatectl set-ntp true` there',
       hosts: hosts.filter(({ clockMs }) => Math.abs(clockMs ?? 0) > 1_000),
     },
     {
       key: 'disk',
       what: 'slow disk',
-      means: `fsync p99 is over ten times the usual ${(median / 1000).toFixed(1)} ms: the API is slow while such a server leads etcd`,
+      explanation: `fsync p99 is over ten times the usual ${(median / 1000).toFixed(1)} ms: the API is slow while such a server leads etcd`,
       hosts: hosts.filter(({ fsyncUs }) => (fsyncUs ?? 0) > 10 * median),
     },
   ]
 }
 
-export const differences = (hosts: readonly LiveHost[], now: number): Differences => {
+export const compareHosts = (hosts: readonly HostOverview[], now: number): HostComparison => {
   const fields = FIELDS.map(([field, word, means]) =>
-    grouped(hosts, field).map(([value, some]) => ({
+    groupByField(hosts, field).map(([value, some]) => ({
       key: `${field}:${value}`,
       what: `${word}${value}`,
-      means,
+      explanation: means,
       hosts: some,
     })),
   )
   const free = {
     key: 'free',
     what: 'not in a cluster',
-    means: 'free to use in a spec',
+    explanation: 'free to use in a spec',
     hosts: hosts.filter(({ cluster }) => cluster === null),
   }
-  const rest = [...ofTheirOwn(hosts, now), ...fields.flatMap((all) => all.slice(1)), free].filter(
+  const rest = [...findUnhealthyHosts(hosts, now), ...fields.flatMap((all) => all.slice(1)), free].filter(
     (one) => one.hosts.length > 0,
   )
   return {
-    usual: fields.flatMap(([most]) => most?.what ?? []),
+    usual: fields.flatMap(([max]) => max?.what ?? []),
     alike: hosts.length - new Set(rest.flatMap((one) => one.hosts)).size,
     rest,
   }

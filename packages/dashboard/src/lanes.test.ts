@@ -1,10 +1,10 @@
-import { RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
-import { lanes } from './lanes.ts'
+import { buildTimeline } from './lanes.ts'
 
 it('keeps busy hosts when there are too many lanes, and extends running steps to the current time', () => {
   const orders = Array.from({ length: 30 }, (_, at) =>
-    RUN.orders.slice(0, 1).map((order) => ({
+    SAMPLE_RUN.orders.slice(0, 1).map((order) => ({
       ...order,
       kind: 'firewall.members' as const,
       host: `h-${String(at)}`,
@@ -12,7 +12,7 @@ it('keeps busy hosts when there are too many lanes, and extends running steps to
       endedAt: at === 29 ? null : 7,
     })),
   ).flat()
-  const all = lanes({ orders, waits: [] }, 50)
+  const all = buildTimeline({ orders, waits: [] }, 50)
   expect(all).toHaveLength(12)
   expect([all[0], all.at(-1)]).toMatchObject([
     { host: 'h-0', bars: [{ to: 7, is: 'done', label: ['firewall', ' members'] }] },

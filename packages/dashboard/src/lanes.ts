@@ -1,8 +1,8 @@
-import type { RunShown } from '@drover/protocol'
-import { isUnsuccessful, byName, render } from '@drover/protocol/say'
+import type { RunResponse } from '@drover/protocol'
+import { isUnsuccessful, compareNames, formatMessage } from '@drover/protocol/say'
 
 /** One step or wait on a host's timeline. */
-export type Bar = {
+export type TimelineBar = {
   readonly id: string
   readonly text: string
   /** The label, split into segments. The bar shows as many segments as fit. */
@@ -13,30 +13,34 @@ export type Bar = {
 }
 
 /** One host's steps during a run. */
-export type Lane = { readonly host: string; readonly bars: readonly Bar[] }
+export type TimelineLane = { readonly host: string; readonly bars: readonly TimelineBar[] }
 
 /** Busy hosts get a lane first, then the hosts that ran the most steps. */
-const MOST = 12
+const MAX_LANES = 12
 
-const busyness = ({ bars }: Lane): number => bars.length + (bars.some(({ is }) => is !== 'done') ? 1_000 : 0)
+const activityScore = ({ bars }: TimelineLane): number =>
+  bars.length + (bars.some(({ is }) => is !== 'done') ? 1_000 : 0)
 
 /** Appends the host's current wait to its lane. Past waits are not recorded. */
-const withWait = (lane: Lane, waits: RunShown['waits'], now: number): Lane => {
+const withWait = (lane: TimelineLane, waits: RunResponse['waits'], now: number): TimelineLane => {
   const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
   if (wait === undefined || last === undefined || last.is === 'now') return lane
   const from = Math.max(wait.since ?? 0, last.to)
-  const text = render(wait.reason)
+  const text = formatMessage(wait.reason)
   return { ...lane, bars: [...lane.bars, { id: wait.key, text, label: [text], from, to: now, is: 'wait' }] }
 }
 
 /** Builds the per-host timeline of a run, up to `now`. */
-export const lanes = ({ orders, waits }: Pick<RunShown, 'orders' | 'waits'>, now: number): readonly Lane[] =>
+export const buildTimeline = (
+  { orders, waits }: Pick<RunResponse, 'orders' | 'waits'>,
+  now: number,
+): readonly TimelineLane[] =>
   [...Map.groupBy(orders, ({ host }) => host)]
     .map(([host, own]) => ({
       host,
-      bars: own.map(({ id, kind, does, createdAt, endedAt, state }): Bar => ({
+      bars: own.map(({ id, kind, does, createdAt, endedAt, state }): TimelineBar => ({
         id,
-        text: render(does),
+        text: formatMessage(does),
         label: kind.replace('k3s.', '').replace('.', '. ').split('.'),
         from: createdAt,
         to: endedAt ?? Math.max(now, createdAt),
@@ -44,6 +48,6 @@ export const lanes = ({ orders, waits }: Pick<RunShown, 'orders' | 'waits'>, now
       })),
     }))
     .map((lane) => withWait(lane, waits, now))
-    .toSorted((a, b) => busyness(b) - busyness(a))
-    .slice(0, MOST)
-    .toSorted((a, b) => byName(a.host, b.host))
+    .toSorted((a, b) => activityScore(b) - activityScore(a))
+    .slice(0, MAX_LANES)
+    .toSorted((a, b) => compareNames(a.host, b.host))

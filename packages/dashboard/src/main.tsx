@@ -1,32 +1,32 @@
 // Entry point of the web page. The sign-in secret is removed from the address bar before anything else runs.
 import { render } from 'preact'
-import { announceSentence } from './announce.ts'
+import { announceHeadline } from './announce.ts'
 import { App } from './app.tsx'
 import { connect } from './live/session.ts'
 import { createStore } from './live/store.ts'
-import { THEME } from './parts/bar.tsx'
+import { THEME_STORAGE_KEY } from './parts/bar.tsx'
 
-const here = (): string => location.pathname + location.search
+const currentUrl = (): string => location.pathname + location.search
 const link = location.hash.startsWith('#drvs1_') ? location.hash.slice(1) : ''
-if (link !== '') history.replaceState(null, '', here())
+if (link !== '') history.replaceState(null, '', currentUrl())
 
-document.documentElement.dataset['theme'] = localStorage.getItem(THEME) ?? ''
-const [root = document.body, voice = document.body] = document.querySelectorAll('#page, #voice')
-const [store, onNewScreen] = [createStore(here()), announceSentence(root, voice)]
+document.documentElement.dataset['theme'] = localStorage.getItem(THEME_STORAGE_KEY) ?? ''
+const [root = document.body, liveRegion = document.body] = document.querySelectorAll('#page, #voice')
+const [store, onNewScreen] = [createStore(currentUrl()), announceHeadline(root, liveRegion)]
 
-const show = (): void => {
+const syncUrl = (): void => {
   if (store.get().url.split('?')[0] !== location.pathname) onNewScreen()
-  store.set({ url: here() })
+  store.set({ url: currentUrl() })
 }
 
 const go = (url: string, isSame = false): void => {
   const isOther = url.split('?')[0] !== location.pathname
   history[isSame ? 'replaceState' : 'pushState'](null, '', url)
   if (isOther) scrollTo(0, 0)
-  show()
+  syncUrl()
 }
 
-addEventListener('popstate', show)
+addEventListener('popstate', syncUrl)
 addEventListener('hashchange', () => location.hash.startsWith('#drvs1_') && location.reload())
 addEventListener('click', (event) => {
   const path = (event.target as Element).closest('a')?.getAttribute('href') ?? ''

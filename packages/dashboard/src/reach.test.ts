@@ -1,6 +1,6 @@
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { reach } from './reach.ts'
+import { checkReachability } from './reach.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,
@@ -20,4 +20,6 @@ it.each([
   ['2001:db8::1', '53/udp', /^true,Port 53\/udp is open to anyone/],
   ['192.0.2', '53', /^null$/],
   ['192.0.2.1', '65536', /^null$/],
-])('explains whether %s can reach port %s', (from, port, words) => expect(String(reach(RULES, from, port))).toMatch(words))
+])('explains whether %s can reach port %s', (from, port, words) =>
+  expect(String(checkReachability(RULES, from, port))).toMatch(words),
+)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { routeOf, withQuery } from './route-of.ts'
+import { parsePageUrl, withQuery } from './route-of.ts'
 
 it.each([
   ['/', 'fleet  '],
@@ -9,7 +9,7 @@ it.each([
   ['/c/home/plan/../../x', 'unknown  '],
   ['/h/<b>', 'unknown  '],
 ])('maps %s to its screen and parameters', (url, read) => {
-  const { screen, cluster, name } = routeOf(url)
+  const { screen, cluster, name } = parsePageUrl(url)
   expect(`${screen} ${cluster} ${name}`).toBe(read)
 })
 

@@ -1,12 +1,12 @@
 /** A parsed page URL: the screen and its parameters. */
-export type Place = {
-  readonly screen: keyof typeof PATHS | 'unknown'
+export type PageLocation = {
+  readonly screen: keyof typeof SCREEN_PATHS | 'unknown'
   readonly cluster: string
   readonly name: string
   readonly query: URLSearchParams
 }
 
-const PATHS = {
+const SCREEN_PATHS = {
   fleet: /^\/$/,
   cluster: /^\/c\/(?<cluster>[\w-]+)\/?$/,
   plan: /^\/c\/(?<cluster>[\w-]+)\/plan\/(?<name>fc-[a-z2-7]{16})$/,
@@ -21,13 +21,13 @@ const PATHS = {
   'sign-in': /^\/sign-in$/,
 } as const
 
-export const routeOf = (url: string): Place => {
+export const parsePageUrl = (url: string): PageLocation => {
   const [path = '', search = ''] = url.split('?')
   const query = new URLSearchParams(search)
-  for (const [screen, form] of Object.entries(PATHS)) {
+  for (const [screen, form] of Object.entries(SCREEN_PATHS)) {
     const found = form.exec(path)
     const { cluster = '', name = '' } = found?.groups ?? {}
-    if (found !== null) return { screen: screen as Place['screen'], cluster, name, query }
+    if (found !== null) return { screen: screen as PageLocation['screen'], cluster, name, query }
   }
   return { screen: 'unknown', cluster: '', name: '', query }
 }
@@ -35,7 +35,7 @@ export const routeOf = (url: string): Place => {
 /** Returns the URL with one query parameter set, or removed if `value` is null. */
 export const withQuery = (url: string, key: string, value: string | null): string => {
   const [path = ''] = url.split('?')
-  const { query } = routeOf(url)
+  const { query } = parsePageUrl(url)
   if (value === null) query.delete(key)
   else query.set(key, value)
   return query.size === 0 ? path : `${path}?${query.toString()}`

@@ -6,18 +6,19 @@ import { textDigest } from './text/text-digest.ts'
  * How long audit log entries are kept. The newest entry older than this is kept too, as proof that nothing
  * more recent was deleted.
  */
-export const AUDIT_DAYS = 365
+export const AUDIT_RETENTION_DAYS = 365
 
-/**
- * Hashes an audit entry. Each entry includes its predecessor's hash, which chains it to all earlier entries.
- */
+/** Hashes an audit entry. Each entry includes its predecessor's hash, which chains it to all earlier entries. */
 export const auditDigest = (entry: Omit<AuditEntry, 'digest'>): string => textDigest(canonicalJson(entry))
 
 /**
  * Checks an audit entry against its predecessor, or on its own if `last` is null. Returns the problem, or
  * null if the chain is intact.
  */
-export const findBreak = (last: AuditEntry | null, { digest, ...entry }: AuditEntry): string | null => {
+export const findAuditChainBreak = (
+  last: AuditEntry | null,
+  { digest, ...entry }: AuditEntry,
+): string | null => {
   const { seq, before } = entry
   if (auditDigest(entry) !== digest) return `line ${String(seq)} has been changed`
   if (last === null) return null

@@ -4,4 +4,4 @@ import * as z from 'zod'
 export const EtcdIdSchema = z.string().regex(/^[0-9]{1,20}$/)
 
 /** The maximum number of etcd members that a host reports. */
-export const MOST_MEMBERS = 16
+export const MAX_ETCD_MEMBERS = 16

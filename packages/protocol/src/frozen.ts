@@ -1,7 +1,7 @@
-type Plain = string | number | boolean | null | undefined
+type Primitive = string | number | boolean | null | undefined
 
 /** A deeply readonly JSON value. */
-export type Frozen<T> = T extends Plain
+export type Frozen<T> = T extends Primitive
   ? T
   : T extends readonly (infer E)[]
     ? readonly Frozen<E>[]

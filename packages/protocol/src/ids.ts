@@ -25,9 +25,10 @@ export const ClusterNameSchema = NameSchema.refine(
 export type ClusterName = z.infer<typeof ClusterNameSchema>
 
 /** A generated id: a prefix (`run-`, `req-`, `fc-`, …) followed by 16 base32 characters. */
-const generated = (prefix: string): z.ZodString => z.string().regex(new RegExp(`^${prefix}-[a-z2-7]{16}$`))
+const prefixedIdSchema = (prefix: string): z.ZodString =>
+  z.string().regex(new RegExp(`^${prefix}-[a-z2-7]{16}$`))
 
-export const RunIdSchema = generated('run').brand<'RunId'>()
+export const RunIdSchema = prefixedIdSchema('run').brand<'RunId'>()
 export type RunId = z.infer<typeof RunIdSchema>
 /**
  * An order id: `ord-…` for orders from the coordinator, and `sched-NAME-TIME`, `prune-…` or `tidy-…` for a
@@ -38,10 +39,10 @@ export const OrderIdSchema = z
   .regex(/^(?:ord-[a-z2-7]{16}|(?:sched|prune|tidy)-[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?-\d{8}t\d{4}z)$/)
   .brand<'OrderId'>()
 export type OrderId = z.infer<typeof OrderIdSchema>
-export const RequestIdSchema = generated('req').brand<'RequestId'>()
+export const RequestIdSchema = prefixedIdSchema('req').brand<'RequestId'>()
 export type RequestId = z.infer<typeof RequestIdSchema>
-export const ForecastIdSchema = generated('fc').brand<'ForecastId'>()
-export type ForecastId = z.infer<typeof ForecastIdSchema>
+export const PlanIdSchema = prefixedIdSchema('fc').brand<'ForecastId'>()
+export type PlanId = z.infer<typeof PlanIdSchema>
 
 /** SHA-256 as 64 lower-case hex digits; always computed outside core. */
 export const Sha256Schema = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 lower-case hex digits')

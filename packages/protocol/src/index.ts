@@ -10,8 +10,8 @@ export {
   type OrderId,
   RequestIdSchema,
   type RequestId,
-  ForecastIdSchema,
-  type ForecastId,
+  PlanIdSchema,
+  type PlanId,
   Sha256Schema,
   type Hash,
   TimeSchema,
@@ -26,29 +26,29 @@ export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/s
 export { ClaimSchema, type Claim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
-export { type SaidCode, SaidSchema, type Said } from './said.ts'
-export { isKnownCode, say, render } from './say/render.ts'
-export { NEXT_STEPS, nextStep } from './say/next-steps.ts'
-export { CHECKS, type CheckCode, type CheckText } from './say/check-sentences.ts'
-export { type CheckExplained, explainCheck } from './say/explain-check.ts'
-export { byName, shortNames } from './say/host-names.ts'
-export { type About, type Alike, groupAlike, renderAlike } from './say/alike.ts'
-export { type StepLine, stepLines } from './say/step-lines.ts'
+export { type MessageCode, MessageSchema, type Message } from './said.ts'
+export { isKnownMessageCode, createMessage, formatMessage } from './say/render.ts'
+export { FINDING_REMEDIES, remedyFor } from './say/next-steps.ts'
+export { HOST_CHECKS, type CheckCode, type CheckText } from './say/check-sentences.ts'
+export { type CheckExplanation, explainCheck } from './say/explain-check.ts'
+export { compareNames, formatNameList } from './say/host-names.ts'
+export { type HostsMessage, type MessageGroup, groupSimilar, formatMessageGroup } from './say/alike.ts'
+export { type StepLine, buildStepLines } from './say/step-lines.ts'
 export { lastAttempts } from './say/step-states.ts'
 export { stepRisks } from './say/step-risks.ts'
-export { SENTENCES } from './say/sentences.ts'
-export { type StepClass, type Consent, type Touch, type StepDefinition, defineStep } from './step.ts'
+export { MESSAGES } from './say/sentences.ts'
+export { type StepClass, type StepConsent, type HostChange, type StepDefinition, defineStep } from './step.ts'
 export {
   type Fact,
   type Role,
-  type HeardFacts,
+  type ExternalFacts,
   type HostFacts,
   type ClusterFacts,
   type HostView,
   type View,
   type ViewPatch,
   splitFacts,
-  STALE_AFTER,
+  STALE_AFTER_MS,
 } from './view.ts'
 export {
   REQUESTS,
@@ -58,12 +58,12 @@ export {
   type Request,
 } from './requests/index.ts'
 export {
-  type Held,
-  HeldSchema,
-  isHeld,
-  KEY_STAGES,
+  type CredentialGenerations,
+  CredentialGenerationsSchema,
+  hasCredentialGenerations,
+  KEY_ROTATION_STAGES,
   ROTATIONS,
-  type Rotated,
+  type RotationCounts,
   type Rotation,
 } from './rotation.ts'
 export {
@@ -72,109 +72,128 @@ export {
   type Action,
   type Wait,
   type Finding,
-  type Plan,
+  type Round,
   type OpenOrder,
-  type Lost,
-  type Settled,
-  type SettledFirewall,
-  type Witness,
+  type LostHost,
+  type ResolvedConfig,
+  type ResolvedFirewall,
+  type Prober,
   type Artifacts,
-  type Tried,
-  type PlanInput,
+  type ActionHistory,
+  type PlannerInput,
   type RuleResult,
   type Rule,
-  type Line,
-  type Phase,
-  type Forecast,
-  type Attempts,
+  type PlannedAction,
+  type PlanPhase,
+  type Plan,
+  type AttemptCounts,
   type RunState,
   type Run,
 } from './plan.ts'
-export { Key32Schema, OrderSchema, type Order, type TypedOrder, typeOrder } from './order.ts'
+export { Key32Schema, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
 export { DatastoreSchema, type Datastore } from './datastore.ts'
 export {
-  EtcdCopySchema,
-  type EtcdCopy,
+  EtcdSnapshotInfoSchema,
+  type EtcdSnapshotInfo,
   SnapshotNameSchema,
   SnapshotSchema,
   type Snapshot,
-  isGoodSnapshot,
+  isRestorableSnapshot,
   SnapshotFactSchema,
   type SnapshotFact,
-  MOST_SNAPSHOTS,
-  type SnapshotsHeld,
-  heldSnapshots,
+  MAX_REPORTED_SNAPSHOTS,
+  type SnapshotsByName,
+  indexSnapshotsByName,
 } from './snapshot.ts'
 export {
-  COPY_FRAME,
-  COPY_HEAD,
-  COPY_TAG,
-  copyFrame,
-  copyLayout,
-  copyRange,
-  type CopyFrame,
-  type CopyLayout,
-  type CopyStanding,
-  CopyStandingSchema,
-  frameHolding,
-  readCopyRange,
+  BACKUP_FRAME_BYTES,
+  MAX_BACKUP_HEADER_BYTES,
+  BACKUP_TAG_BYTES,
+  backupFrameAt,
+  backupLayout,
+  formatContentRange,
+  type BackupFrame,
+  type BackupLayout,
+  type BackupUploadStatus,
+  BackupUploadStatusSchema,
+  frameIndexAtOffset,
+  parseContentRange,
 } from './snapshot-copy.ts'
-export { plainJson, plainText } from './text/plain-text.ts'
-export { type Cidr, parseAddress, parseCidr, holds, isShared, overlaps } from './net/cidr.ts'
-export { rangesToSet } from './net/usual-ranges.ts'
+export { normalizePastedJson, normalizePastedYaml } from './text/plain-text.ts'
+export {
+  type Cidr,
+  parseAddress,
+  parseCidr,
+  cidrContains,
+  cidrsOverlap,
+  cidrStringsOverlap,
+} from './net/cidr.ts'
+export { suggestNetworkRanges } from './net/usual-ranges.ts'
 export { canonicalAddress, cidrsBetween, mergeCidrs, renderAddress } from './net/merge-cidrs.ts'
 export {
-  type Place,
-  type Proxies,
+  type ProxyTarget,
+  type ProxySettings,
   type ProxyServer,
   parseProxy,
-  proxiesIn,
+  proxySettingsFromEnv,
   proxyFor,
-  shownProxy,
+  formatProxyUrl,
 } from './net/proxy.ts'
-export { type Opened, opensOf, PORT_NAMES, type PortName } from './firewall/port-names.ts'
-export { type Ports, portSpan, mergePorts, withoutPorts } from './firewall/ports.ts'
+export { type ProtocolPorts, resolvePortEntry, NAMED_PORTS, type PortName } from './firewall/port-names.ts'
+export { type PortOrRange, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
 export {
-  SOURCES,
-  type Source,
-  type Admit,
-  MembersSchema,
-  type Members,
+  FIREWALL_SOURCES,
+  type FirewallSource,
+  type AllowRule,
+  FirewallMembersSchema,
+  type FirewallMembers,
   RulesetSchema,
   type Ruleset,
-  type Rules,
-  type Digests,
+  type FirewallRules,
+  type RulesetDigests,
   canonicalMembers,
   canonicalRuleset,
   rulesDigest,
   membersDigest,
-  digestsOf,
+  rulesetDigests,
 } from './firewall/ruleset.ts'
 export {
   type MembersRef,
   type MemberParams,
-  refOf,
-  toldRuleset,
-  unlikeMembers,
-  listedMembers,
+  toMembersRef,
+  toRulesetParams,
+  findMemberListProblem,
+  verifiedMemberList,
 } from './firewall/members-ref.ts'
 export { EXAMPLE_RULESET } from './firewall/example.ts'
-export { type Arrival, admits } from './firewall/admits.ts'
-export { MOST_MEMBERS } from './etcd-id.ts'
-export { type EtcdFact, type EtcdMember, saysItVotes, votes } from './facts/etcd.ts'
+export { type InboundConnection, rulesetAllows } from './firewall/admits.ts'
+export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
+export { type EtcdFact, type EtcdMember, reportsVoting, isVotingMember } from './facts/etcd.ts'
 export {
   type FirewallFact,
-  MOST_SESSIONS,
+  MAX_REPORTED_SSH_SESSIONS,
   NO_FIREWALL,
   type SshSession,
   UNKNOWN_DIGESTS,
 } from './facts/firewall.ts'
 export { FRONT_END_NAMES, type FrontEndName } from './firewall/front-ends.ts'
-export { FIREWALL } from './firewall/paths.ts'
-export { type Probe, ProbeSchema, type Probed, ProbedSchema } from './messages/probe.ts'
-export { beforeEtcd, K3S, DROVER, unitOf, unitFileOf, uninstallOf } from './k3s/paths.ts'
-export { ROUTE } from './k3s/route.ts'
-export { VIP, type VipPart, VipPartSchema, vipText } from './k3s/vip.ts'
+export { FIREWALL_LAYOUT } from './firewall/paths.ts'
+export {
+  type ProbeRequest,
+  ProbeRequestSchema,
+  type ProbeReport,
+  ProbeReportSchema,
+} from './messages/probe.ts'
+export {
+  sqliteRollbackPath,
+  K3S_LAYOUT,
+  DROVER_LAYOUT,
+  k3sUnitOf,
+  k3sUnitFileOf,
+  uninstallScriptOf,
+} from './k3s/paths.ts'
+export { FALLBACK_ROUTE } from './k3s/route.ts'
+export { VIP_SETTINGS, type VipConfig, VipConfigSchema, serializeVipConfig } from './k3s/vip.ts'
 export {
   ETCD_PORTS,
   ETCD_QUOTA_MB,
@@ -182,18 +201,18 @@ export {
   etcdArgs,
   K3S_ETCD_TIMING,
   quorumOf,
-  toleratedBy,
+  toleratedFailures,
 } from './k3s/etcd.ts'
 export {
   ConfigValueSchema,
   type ConfigValue,
   K3sConfigSchema,
   type K3sConfig,
-  renderConfig,
-  restartText,
-  serverIn,
-  nodeIpIn,
-  startText,
+  renderK3sConfig,
+  restartRelevantConfig,
+  serverUrlFromConfig,
+  nodeIpFromConfig,
+  withoutJoinSettings,
 } from './k3s/config.ts'
 export {
   KUBELET_SYSCTLS,
@@ -202,48 +221,48 @@ export {
   type SysctlName,
   type Sysctls,
   sysctlEntries,
-  sysctlsBefore,
+  originalSysctls,
   SysctlsSchema,
-  sysctlsToPutBack,
-  sysctlsUnlike,
+  sysctlsToRestore,
+  differingSysctls,
   type SysctlValues,
   SysctlValuesSchema,
 } from './k3s/kubelet-sysctls.ts'
 export {
-  addonName,
+  k3sAddonName,
   EMPTY_MANIFEST,
-  MANIFESTS,
+  MANIFESTS_DIR,
   manifestNameOf,
   manifestPath,
   type ManifestWatch,
-  readManifest,
-  writeManifest,
+  parseManifestHeader,
+  renderManifest,
 } from './k3s/manifest.ts'
 export {
   type AddonSpec,
   AddonSpecSchema,
   MANIFEST_TOO_LONG,
-  MAX_MANIFEST,
-  MAX_SPEC_REQUEST,
+  MAX_MANIFEST_CHARS,
+  MAX_SPEC_REQUEST_BYTES,
 } from './resources/addon-spec.ts'
 export { textDigest } from './text/text-digest.ts'
 export { DRAINED_LABEL } from './k3s/drained-label.ts'
 export {
-  GIVEN_KEY,
-  MOST_NODE_WORDS,
-  type NodeWord,
-  NodeWordSchema,
-  NodeWordsSchema,
-  readNodeWord,
+  MANAGED_LABELS_KEY,
+  MAX_LABELS_AND_TAINTS,
+  type LabelOrTaint,
+  LabelOrTaintSchema,
+  LabelsAndTaintsSchema,
+  parseLabelOrTaint,
 } from './k3s/node-words.ts'
-export { releaseFile, RELEASES, releaseUrl } from './k3s/releases.ts'
+export { releaseBinaryName, K3S_RELEASES_URL, releaseUrl } from './k3s/releases.ts'
 export { K3sVersionSchema, versionParts, compareVersions } from './k3s/version.ts'
-export { lineEnd } from './k3s/line-end.ts'
+export { endOfLifeOf } from './k3s/line-end.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export { INVENTORY_SECTIONS, type SectionName, InventorySchema, type Inventory } from './inventory/index.ts'
 export { HardwareSectionSchema, type HardwareSection } from './inventory/hardware.ts'
 export { HostStateSectionSchema, type HostStateSection } from './inventory/host-state.ts'
-export { type Measured } from './inventory/measured.ts'
+export { type HostMeasurements } from './inventory/measured.ts'
 export { type HostTraits } from './inventory/traits.ts'
 export { type ExistingK3s, ExistingK3sSchema } from './inventory/existing-k3s.ts'
 export { type HostCertificates } from './inventory/certificates.ts'
@@ -255,20 +274,20 @@ export {
 } from './inventory/network.ts'
 export {
   LOG_COMPONENTS,
-  type LogBegin,
+  type LogStart,
   type LogComponent,
   type LogLine,
-  MOST_LOG_LINES,
+  MAX_LOG_LINES,
 } from './messages/component-logs.ts'
-export { ASKS_FOR_INVENTORY, MESSAGE_CLASSES } from './messages/classes.ts'
+export { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES } from './messages/classes.ts'
 export {
   HOST_FACTS,
-  OWN_FACTS,
-  BARE_FACTS,
-  BARE_TOLD,
-  seenFacts,
+  OWN_FACT_NAMES,
+  DEFAULT_OWN_FACTS,
+  DEFAULT_REPORTED_FACTS,
+  toPlannerFacts,
   type OwnFacts,
-  type ToldFacts,
+  type ReportedFacts,
   type OwnFactName,
 } from './facts/index.ts'
 export { type FactDefinition } from './facts/define-fact.ts'
@@ -276,22 +295,26 @@ export { type Frozen } from './frozen.ts'
 export { HostFactsMessageSchema, type HostFactsMessage } from './messages/facts.ts'
 export {
   NODES_LIMITS,
-  NodeSeenSchema,
-  type NodeSeen,
+  ObservedNodeSchema,
+  type ObservedNode,
   NodesMessageSchema,
   type NodesMessage,
 } from './messages/nodes.ts'
 export { OrderReportSchema, type OrderReport } from './messages/order-report.ts'
-export { TO_AGENT, type ToAgent, type ForAgent } from './messages/to-agent.ts'
-export { TO_COORDINATOR, type ToCoordinator, type FromAgent } from './messages/to-coordinator.ts'
+export { TO_AGENT_SCHEMAS, type ToAgentName, type ToAgentBody } from './messages/to-agent.ts'
 export {
-  type Access,
-  type AccessBody,
-  AccessBodySchema,
-  AccessSchema,
-  type Login,
-  LoginSchema,
-  PersonSchema,
+  TO_COORDINATOR_SCHEMAS,
+  type ToCoordinatorName,
+  type ToCoordinatorBody,
+} from './messages/to-coordinator.ts'
+export {
+  type ApiTokenResponse,
+  type ApiTokenBody,
+  ApiTokenBodySchema,
+  ApiTokenResponseSchema,
+  type LoginResponse,
+  LoginResponseSchema,
+  UserNameSchema,
 } from './resources/access.ts'
 export { ArtifactSchema, type Artifact, ArtifactQuerySchema } from './resources/artifact.ts'
 export {
@@ -301,70 +324,70 @@ export {
   type ClusterSpec,
   datastoreOf,
   etcdQuotaMb,
-  serversOf,
+  desiredServerCount,
 } from './resources/cluster-spec.ts'
-export { type EtcdShown, EtcdShownSchema } from './resources/etcd-shown.ts'
+export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd-shown.ts'
 export { FirewallSpecSchema, type FirewallSpec } from './resources/firewall-spec.ts'
 export {
-  ClusterSchema,
-  type Cluster,
-  ForecastBodySchema,
+  ClusterResponseSchema,
+  type ClusterResponse,
+  PlanBodySchema,
   DeletionBodySchema,
   KubeconfigBodySchema,
   ApproveBodySchema,
-  RequestShownSchema,
-  type RequestShown,
+  RequestResponseSchema,
+  type RequestResponse,
 } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
 export { EventSchema, type Event, EventSeqSchema, HealthSchema } from './resources/event.ts'
 export {
-  WaitSchema,
-  type WaitShown,
-  FindingSchema,
-  ForecastSchema,
-  type ForecastShown,
+  WaitResponseSchema,
+  type WaitResponse,
+  FindingResponseSchema,
+  PlanSchema,
+  type PlanResponse,
 } from './resources/forecast.ts'
-export { type CertificatesShown } from './resources/certificates.ts'
-export { type PortsShown, PortsShownSchema } from './resources/ports.ts'
+export { type CertificatesResponse } from './resources/certificates.ts'
+export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
 export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'
-export { PATH_LIMITS } from './messages/paths.ts'
+export { PATH_PROBE_LIMITS } from './messages/paths.ts'
 export { type Topology, TopologySchema } from './resources/topology.ts'
-export { type VersionShown } from './resources/versions.ts'
-export { FiringShownSchema, type FiringShown } from './resources/firing.ts'
-export { HostSchema, type Host } from './resources/host.ts'
-export { type CheckShown, type HostChecks } from './resources/host-checks.ts'
-export { FaultSchema, type Fault, ProblemSchema, type Problem } from './resources/problem.ts'
+export { type VersionResponse } from './resources/versions.ts'
+export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/firing.ts'
+export { HostResponseSchema, type HostResponse } from './resources/host.ts'
+export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
+export { FieldErrorSchema, type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
 export {
-  SnapshotShownSchema,
-  type SnapshotShown,
-  RestorationBodySchema,
-  snapshotOfRequest,
+  SnapshotResponseSchema,
+  type SnapshotResponse,
+  RestoreBodySchema,
+  snapshotNameForRequest,
 } from './resources/snapshot.ts'
-export { type DialShown, type OrderShown, RunSchema, type RunShown } from './resources/run.ts'
+export { type DialRequest, type OrderResponse, RunResponseSchema, type RunResponse } from './resources/run.ts'
 export {
   JoinTokenBodySchema,
   type JoinTokenBody,
-  TokenSchema,
-  type Token,
-  InstallLineSchema,
-  type InstallLine,
+  TokenResponseSchema,
+  type TokenResponse,
+  JoinCommandResponseSchema,
+  type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
-export { API_ROLES, type ApiRole, hasRight, mayGive, type Right } from './roles.ts'
+export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
 export { type RateClass, type Route } from './routes/route.ts'
 export { ROUTE_NAMES, type RouteName, ROUTES } from './routes/table.ts'
-export { type RoutePlaces } from './routes/places.ts'
-export { type Subject } from './routes/subject.ts'
+export { type RouteParamNames } from './routes/places.ts'
+export { type RouteSubject } from './routes/subject.ts'
 export {
   type FileRoute,
   type JsonRoute,
-  type RouteAnswer,
-  type RouteAsk,
-  type RouteAsked,
-  SHAPES,
+  type RouteResponse,
+  type RouteInput,
+  type ParsedRouteInput,
+  ROUTE_SCHEMAS,
 } from './routes/shapes.ts'
-export { ANSWERS, errorsOf } from './routes/answers.ts'
-export { urlOf } from './routes/url-of.ts'
+export { ROUTE_RESPONSES, routeErrorCodes } from './routes/answers.ts'
+export { routeUrl } from './routes/url-of.ts'
 export {
   type StrictJsonLimits,
   type StrictJsonReason,
@@ -373,43 +396,54 @@ export {
   parseStrictJson,
 } from './strict-json.ts'
 export { type Cron, parseCron } from './schedule/cron.ts'
-export { type Firing, type FiringWhat, firingId, readFiringId, timeName } from './schedule/firing-id.ts'
-export { plannedAfter, plannedBefore, type WallClock } from './schedule/planned-times.ts'
+export {
+  type ScheduledJob,
+  type ScheduledJobKind,
+  scheduledJobId,
+  parseScheduledJobId,
+  formatCompactTime,
+} from './schedule/firing-id.ts'
+export { nextCronTime, previousCronTime, type WallClock } from './schedule/planned-times.ts'
 export {
   CronSchema,
   type Schedule,
   ScheduleNameSchema,
   ScheduleSchema,
-  schedulesText,
+  serializeSchedules,
   TimeZoneSchema,
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
-export { opensNext, WindowSchema } from './schedule/window.ts'
-export { answerContextOf, sealContextOf, tokensContextOf } from './seal-context.ts'
-export { MOST_LATE_PODS } from './facts/late-pods.ts'
+export { nextWindowOpening, WindowSchema } from './schedule/window.ts'
+export { responseSealContextOf, sealContextOf, tokensSealContextOf } from './seal-context.ts'
+export { MAX_REPORTED_LATE_PODS } from './facts/late-pods.ts'
 export {
-  cachedChart,
+  cachedChartHash,
   type Chart,
-  chartFile,
-  CHARTS,
+  chartFileName,
+  ADDON_CHARTS,
   type ChartValues,
   knownChart,
-  STATIC_CHARTS,
+  STATIC_CHARTS_DIR,
 } from './k3s/charts.ts'
-export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMark } from './k3s/packages.ts'
-export { type AuditHead, AuditHeadSchema, HEADS_KEPT } from './messages/audit-heads.ts'
-export { type AuditEntry, AuditEntrySchema, type AuditWitness, type LogEntry } from './resources/audit.ts'
-export type { Live, LiveChange, LiveCluster, LiveHost } from './resources/live.ts'
-export type { ClusterShape, Outline, SpecText } from './resources/outline.ts'
+export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMarkerPath } from './k3s/packages.ts'
+export { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from './messages/audit-heads.ts'
 export {
-  type Receiver,
-  type ReceiverBody,
-  ReceiverBodySchema,
-  RECEIVER_FORMS,
-  type ReceiverForm,
+  type AuditEntry,
+  AuditEntrySchema,
+  type HostAuditHeads,
+  type ActivityLogEntry,
+} from './resources/audit.ts'
+export type { Overview, OverviewChange, ClusterOverview, HostOverview } from './resources/live.ts'
+export type { ClusterShape, PlanOutline, SpecText } from './resources/outline.ts'
+export {
+  type NotificationChannelResponse,
+  type NotificationChannelBody,
+  NotificationChannelBodySchema,
+  NOTIFICATION_FORMATS,
+  type NotificationFormat,
 } from './resources/receiver.ts'
 export type { Recovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { RestorePoint } from './resources/snapshot.ts'
-export { AUDIT_DAYS, auditDigest, findBreak } from './audit-chain.ts'
-export type { TaskShown } from './resources/task.ts'
+export { AUDIT_RETENTION_DAYS, auditDigest, findAuditChainBreak } from './audit-chain.ts'
+export type { TaskResponse } from './resources/task.ts'

@@ -1,5 +1,5 @@
 /** Computes a value on first use and caches it, so that importing a module doesn't allocate it. */
 export const once = <T>(make: () => T): (() => T) => {
-  let made: { readonly value: T } | null = null
-  return () => (made ??= { value: make() }).value
+  let cached: { readonly value: T } | null = null
+  return () => (cached ??= { value: make() }).value
 }

@@ -51,7 +51,7 @@ export type TypedOrder<K extends StepKind = StepKind> = {
  * Validates an order's kind and params against the step catalogue. Returns null if the kind is unknown or the
  * params are invalid.
  */
-export const typeOrder = (order: Order): TypedOrder | null => {
+export const toTypedOrder = (order: Order): TypedOrder | null => {
   if (!isStepKind(order.kind)) return null
   const params = STEPS[order.kind].params.safeParse(order.params)
   return params.success ? ({ ...order, params: params.data } as TypedOrder) : null

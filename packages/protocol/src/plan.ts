@@ -1,10 +1,10 @@
 import type { HostId, Ms, Time } from './ids.ts'
 import type { EtcdTiming } from './k3s/etcd.ts'
 import type { Request } from './requests/index.ts'
-import type { Rotated } from './rotation.ts'
-import type { Said } from './said.ts'
+import type { RotationCounts } from './rotation.ts'
+import type { Message } from './said.ts'
 import type { StepKind, StepParams } from './steps/index.ts'
-import type { StepClass, Touch } from './step.ts'
+import type { StepClass, HostChange } from './step.ts'
 import type { Role, View, ViewPatch } from './view.ts'
 import type { ClusterSpec } from './resources/cluster-spec.ts'
 
@@ -21,7 +21,7 @@ export type ActionOf<K extends StepKind> = {
   readonly host: HostId
   readonly params: StepParams<K>
   readonly class: StepClass
-  readonly why: Said
+  readonly why: Message
   /** Groups the actions that form one change to the servers: they all name the same host here. */
   readonly change: HostId | null
 }
@@ -31,9 +31,9 @@ export type Action = { readonly [K in StepKind]: ActionOf<K> }[StepKind]
 /** Explains why a rule can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
   readonly key: string
-  readonly reason: Said
+  readonly reason: Message
   readonly on: readonly HostId[]
-  readonly endsWhen: Said
+  readonly endsWhen: Message
   readonly limit: Ms
   /** The state that a plan assumes once the wait has ended. */
   readonly assume: ViewPatch
@@ -45,12 +45,12 @@ export type Wait = {
  */
 export type Finding = {
   readonly level: 'fatal' | 'asks' | 'note'
-  readonly said: Said
+  readonly said: Message
   readonly on: readonly HostId[]
 }
 
 /** The result of running the planner once. */
-export type Plan = {
+export type Round = {
   readonly actions: readonly Action[]
   readonly waits: readonly Wait[]
   readonly findings: readonly Finding[]
@@ -69,10 +69,10 @@ export type OpenOrder = {
  * A permanently lost host's former role, and when it was declared lost. `unasked` means that the spec's
  * policy declared it, not the operator.
  */
-export type Lost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
+export type LostHost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
 
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
-export type Settled = {
+export type ResolvedConfig = {
   readonly incarnation: number
   readonly seed: HostId
   readonly roles: Readonly<Record<HostId, Role>>
@@ -85,7 +85,7 @@ export type Settled = {
    * Hosts declared permanently lost, with their former roles. Runs don't wait for them, and if one returns,
    * the cluster is removed from it. Omitted when empty.
    */
-  readonly lost?: Readonly<Record<HostId, Lost>>
+  readonly lost?: Readonly<Record<HostId, LostHost>>
   /**
    * Hosts whose existing k3s is adopted while it runs. After adoption they are treated like any other host.
    * Omitted when empty.
@@ -115,7 +115,7 @@ export type Settled = {
    * How many times each kind of credential was rotated. Every host is brought up to these counts. Omitted if
    * nothing was rotated.
    */
-  readonly rotated?: Rotated
+  readonly rotated?: RotationCounts
   /**
    * The spec's `k3s.version` if it is a channel such as `stable` or `v1.36`. The chosen release stays pinned
    * until this value changes. Omitted for an exact release tag.
@@ -126,19 +126,19 @@ export type Settled = {
   /** etcd's heartbeat and election timing. Omitted for SQLite. */
   readonly etcd?: EtcdTiming
   /** Omitted if the spec has no firewall. */
-  readonly firewall?: SettledFirewall
-  readonly why: readonly Said[]
+  readonly firewall?: ResolvedFirewall
+  readonly why: readonly Message[]
 }
 /**
  * The party that connects from outside to verify new firewall rules during a trial: a host, the coordinator,
  * or the CLI that follows the run.
  */
-export type Witness = HostId | 'coordinator' | 'operator'
+export type Prober = HostId | 'coordinator' | 'operator'
 /**
  * The resolved firewall settings: the guarded interfaces of each host, and the probers available besides
  * cluster members.
  */
-export type SettledFirewall = {
+export type ResolvedFirewall = {
   /**
    * `coordinator` is the coordinator's port if it runs on this host, else null. `outside` lists guarded
    * interfaces on which no source is trusted as a node. `isFlushed` means that firewalld is running, whose
@@ -156,7 +156,7 @@ export type SettledFirewall = {
       }
     >
   >
-  readonly witnesses: readonly Witness[]
+  readonly witnesses: readonly Prober[]
   /** The address that the CLI connects from, if the CLI is the only prober. */
   readonly operator?: string
 }
@@ -167,13 +167,13 @@ export type Artifacts = {
 }
 
 /** How many times an action was sent, and the host's error message from its last failure. */
-export type Tried = { readonly sent: number; readonly said: string | null }
+export type ActionHistory = { readonly sent: number; readonly said: string | null }
 
 /** Everything that `planRound` reads. */
-export type PlanInput = {
+export type PlannerInput = {
   readonly now: Time
   readonly spec: ClusterSpec
-  readonly settled: Settled
+  readonly settled: ResolvedConfig
   readonly view: View
   readonly requests: readonly Request[]
   readonly open: readonly OpenOrder[]
@@ -185,7 +185,7 @@ export type PlanInput = {
    */
   readonly isPaced?: true
   /** The history of actions that were already sent. Omitted when empty. */
-  readonly tried?: Readonly<Record<ActionKey, Tried>>
+  readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
   /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */
   readonly staleNodes?: readonly { readonly host: HostId; readonly node: string; readonly role: Role }[]
   /** Set when no run is active, so that rules undo the temporary changes that runs make to hosts. */
@@ -205,54 +205,54 @@ export type RuleResult =
 /** A planner rule. An `independent` rule runs even when an earlier rule is not done. */
 export type Rule = {
   readonly independent: boolean
-  readonly decide: (input: PlanInput) => RuleResult
+  readonly decide: (input: PlannerInput) => RuleResult
 }
 
 /**
  * One action in a plan, with what it changes on the host and how many server failures the cluster tolerates
  * afterwards.
  */
-export type Line = {
+export type PlannedAction = {
   readonly action: Action
-  readonly touches: readonly Touch[]
+  readonly touches: readonly HostChange[]
   readonly waits: readonly Wait[]
   readonly members: number
   readonly voters: number
   readonly tolerates: number
 }
 /** The actions and waits of one planning round. Their order within the phase has no meaning. */
-export type Phase = { readonly lines: readonly Line[]; readonly waits: readonly Wait[] }
+export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly waits: readonly Wait[] }
 /**
  * A prediction of a complete run, built by repeatedly planning a round and applying its effects until nothing
  * is left to do.
  */
-export type Forecast = {
+export type Plan = {
   readonly cluster: string
   readonly spec: ClusterSpec
-  readonly settled: Settled
+  readonly settled: ResolvedConfig
   readonly requests: readonly string[]
-  readonly phases: readonly Phase[]
+  readonly phases: readonly PlanPhase[]
   /**
    * The failure policy. `removesLearner` lets the run remove an etcd learner that it added if the learner
    * gets stuck.
    */
   readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
   readonly findings: readonly Finding[]
-  readonly runnersUp: readonly Said[]
+  readonly runnersUp: readonly Message[]
 }
 
 /** How many times an action was sent, succeeded and failed. */
-export type Attempts = { readonly sent: number; readonly done: number; readonly failed: number }
+export type AttemptCounts = { readonly sent: number; readonly done: number; readonly failed: number }
 export type RunState =
   | { readonly kind: 'running' | 'waiting' }
   /** `left` lists the agents that were unreachable. They catch up when they reconnect. Omitted when empty. */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
-  | { readonly kind: 'asking' | 'failed' | 'paused'; readonly said: Said }
+  | { readonly kind: 'asking' | 'failed' | 'paused'; readonly said: Message }
   | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }
 /** The execution of an approved plan. */
 export type Run = {
   readonly id: string
   readonly forecast: string
-  readonly attempts: Readonly<Record<ActionKey, Attempts>>
+  readonly attempts: Readonly<Record<ActionKey, AttemptCounts>>
   readonly state: RunState
 }

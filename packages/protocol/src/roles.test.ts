@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest'
-import { API_ROLES, mayGive } from './roles.ts'
+import { API_ROLES, canGrantRole } from './roles.ts'
 
 it('does not let a role grant a more privileged role', () => {
   expect(
-    Object.fromEntries(API_ROLES.map((role) => [role, API_ROLES.filter((other) => mayGive(role, other))])),
+    Object.fromEntries(
+      API_ROLES.map((role) => [role, API_ROLES.filter((other) => canGrantRole(role, other))]),
+    ),
   ).toEqual({
     viewer: ['viewer', 'auditor'],
     auditor: ['viewer', 'auditor'],

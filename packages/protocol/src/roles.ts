@@ -2,27 +2,27 @@
  * The permission that a route requires. `public` needs no token, and `ticket` needs an order's ticket instead
  * of a token.
  */
-export type Right = 'public' | 'ticket' | 'read' | 'operate' | 'secret' | 'admin'
+export type Permission = 'public' | 'ticket' | 'read' | 'operate' | 'secret' | 'admin'
 
 /** The permissions of each role. Public routes are open to all roles. */
-const GRANTED = {
+const ROLE_RIGHTS = {
   viewer: ['read'],
   auditor: ['read'],
   operator: ['read', 'operate'],
   admin: ['read', 'operate', 'secret', 'admin'],
-} as const satisfies Readonly<Record<string, readonly Right[]>>
+} as const satisfies Readonly<Record<string, readonly Permission[]>>
 
 /** The role of an API token. */
-export type ApiRole = keyof typeof GRANTED
+export type ApiRole = keyof typeof ROLE_RIGHTS
 
 /** All roles, from least to most privileged. */
 export const API_ROLES = ['viewer', 'auditor', 'operator', 'admin'] as const satisfies readonly ApiRole[]
 
-const rightsOf = (role: ApiRole): readonly Right[] => GRANTED[role]
+const rightsOf = (role: ApiRole): readonly Permission[] => ROLE_RIGHTS[role]
 
-export const hasRight = (role: ApiRole, right: Right): boolean =>
+export const hasPermission = (role: ApiRole, right: Permission): boolean =>
   right === 'public' || rightsOf(role).includes(right)
 
 /** A role may create tokens for another role only if it has all of that role's permissions. */
-export const mayGive = (role: ApiRole, other: ApiRole): boolean =>
-  rightsOf(other).every((right) => hasRight(role, right))
+export const canGrantRole = (role: ApiRole, other: ApiRole): boolean =>
+  rightsOf(other).every((right) => hasPermission(role, right))

@@ -6,23 +6,26 @@ export const ROTATIONS = ['certificates', 'ca', 'server-token', 'agent-token', '
 export type Rotation = (typeof ROTATIONS)[number]
 
 /** How many times each kind of credential has been rotated in a cluster. A missing key means never. */
-export type Rotated = { readonly [K in Rotation]?: number }
+export type RotationCounts = { readonly [K in Rotation]?: number }
 
 /** Rotating the encryption keys takes this many datastore changes, and all servers restart after each one. */
-export const KEY_STAGES = 3
+export const KEY_ROTATION_STAGES = 3
 
 /**
  * The generation of each token and key that a host has, by rotation kind. A missing kind means the original
  * generation. Unknown kinds from newer versions are accepted.
  */
-export const HeldSchema = z.lazy(() => z.record(z.string().max(32), z.int().min(0)))
-export type Held = Readonly<Record<string, number>>
+export const CredentialGenerationsSchema = z.lazy(() => z.record(z.string().max(32), z.int().min(0)))
+export type CredentialGenerations = Readonly<Record<string, number>>
 
 /**
  * Returns true if a host has exactly the wanted credential generations. A host that can't report them is
  * assumed to have them.
  */
-export const isHeld = (wanted: Held = {}, held: Held | undefined = wanted): boolean =>
+export const hasCredentialGenerations = (
+  wanted: CredentialGenerations = {},
+  held: CredentialGenerations | undefined = wanted,
+): boolean =>
   [...new Set([...Object.keys(wanted), ...Object.keys(held)])].every(
     (kind) => (wanted[kind] ?? 0) === (held[kind] ?? 0),
   )

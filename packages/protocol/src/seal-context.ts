@@ -19,14 +19,14 @@ export const sealContextOf = (
 })
 
 /** The encryption context for the cluster tokens that a host returns in an order's result. */
-export const tokensContextOf = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
+export const tokensSealContextOf = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
   sealContextOf({ ...order, notAfter: 0 }, 'cluster-tokens')
 
 /**
  * The encryption context for a secret returned to a user, such as a kubeconfig. It uses only the cluster and
  * request id, which the CLI knows.
  */
-export const answerContextOf = (cluster: ClusterName, request: RequestId): SealContext => ({
+export const responseSealContextOf = (cluster: ClusterName, request: RequestId): SealContext => ({
   purpose: 'answer',
   clusterId: cluster,
   nodeId: '',

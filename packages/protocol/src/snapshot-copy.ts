@@ -1,16 +1,16 @@
 import * as z from 'zod'
 
 /** The plaintext size of every backup frame except the last, which holds the remainder. */
-export const COPY_FRAME = 1_048_576
+export const BACKUP_FRAME_BYTES = 1_048_576
 /** The size of the authentication tag that encryption adds to each frame. */
-export const COPY_TAG = 16
-export const COPY_HEAD = 4096
+export const BACKUP_TAG_BYTES = 16
+export const MAX_BACKUP_HEADER_BYTES = 4096
 
 /**
  * The layout of an encrypted backup, in bytes: a header followed by frames, each `BACKUP_TAG_BYTES` longer
  * than its plaintext.
  */
-export type CopyLayout = {
+export type BackupLayout = {
   readonly head: number
   readonly bytes: number
   readonly frames: number
@@ -21,15 +21,13 @@ export type CopyLayout = {
  * Computes the layout for a plaintext size. Empty input still gets one frame, so that the end of the file is
  * authenticated.
  */
-export const copyLayout = (head: number, bytes: number): CopyLayout => {
-  const frames = Math.max(1, Math.ceil(bytes / COPY_FRAME))
-  return { head, bytes, frames, total: head + bytes + frames * COPY_TAG }
+export const backupLayout = (head: number, bytes: number): BackupLayout => {
+  const frames = Math.max(1, Math.ceil(bytes / BACKUP_FRAME_BYTES))
+  return { head, bytes, frames, total: head + bytes + frames * BACKUP_TAG_BYTES }
 }
 
-/**
- * A frame's offset in the encrypted backup (`at`) and in the plaintext (`from`), and its plaintext length.
- */
-export type CopyFrame = {
+/** A frame's offset in the encrypted backup (`at`) and in the plaintext (`from`), and its plaintext length. */
+export type BackupFrame = {
   readonly index: number
   readonly at: number
   readonly from: number
@@ -37,41 +35,41 @@ export type CopyFrame = {
 }
 
 /** Locates a frame by index. Throws RangeError if the backup has no such frame. */
-export const copyFrame = ({ head, bytes, frames }: CopyLayout, index: number): CopyFrame => {
+export const backupFrameAt = ({ head, bytes, frames }: BackupLayout, index: number): BackupFrame => {
   if (!Number.isInteger(index) || index < 0 || index >= frames)
     throw new RangeError('the copy has no such frame')
-  const from = index * COPY_FRAME
+  const from = index * BACKUP_FRAME_BYTES
   return {
     index,
-    at: head + index * (COPY_FRAME + COPY_TAG),
+    at: head + index * (BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES),
     from,
-    plain: Math.min(COPY_FRAME, bytes - from),
+    plain: Math.min(BACKUP_FRAME_BYTES, bytes - from),
   }
 }
 
 /** Returns the index of the frame that contains a byte offset, clamped to the first and last frame. */
-export const frameHolding = ({ head, frames }: CopyLayout, place: number): number =>
-  Math.min(frames - 1, Math.max(0, Math.floor((place - head) / (COPY_FRAME + COPY_TAG))))
+export const frameIndexAtOffset = ({ head, frames }: BackupLayout, offset: number): number =>
+  Math.min(frames - 1, Math.max(0, Math.floor((offset - head) / (BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES))))
 
 /**
  * The coordinator's status for a backup upload: the bytes received, and whether the backup is complete and
  * verified.
  */
-export const CopyStandingSchema = z.strictObject({
+export const BackupUploadStatusSchema = z.strictObject({
   bytes: z.int().min(0),
   total: z.int().min(0),
   whole: z.boolean(),
 })
-export type CopyStanding = z.infer<typeof CopyStandingSchema>
+export type BackupUploadStatus = z.infer<typeof BackupUploadStatusSchema>
 
 const RANGE = /^bytes (\d{1,15})-(\d{1,15})\/(\d{1,15})$/
 
 /** Formats the Content-Range header for an upload from an offset to the end. */
-export const copyRange = (from: number, total: number): string =>
+export const formatContentRange = (from: number, total: number): string =>
   `bytes ${String(from)}-${String(total - 1)}/${String(total)}`
 
 /** Parses a Content-Range header. Returns null unless the range extends to the end of the file. */
-export const readCopyRange = (text: string): { readonly from: number; readonly total: number } | null => {
+export const parseContentRange = (text: string): { readonly from: number; readonly total: number } | null => {
   const [, from = NaN, last = NaN, total = NaN] = (RANGE.exec(text) ?? []).map(Number)
   return from <= last && last === total - 1 ? { from, total } : null
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { DatastoreSchema } from './datastore.ts'
-import { EtcdIdSchema, MOST_MEMBERS } from './etcd-id.ts'
+import { EtcdIdSchema, MAX_ETCD_MEMBERS } from './etcd-id.ts'
 import { ClusterNameSchema, Sha256Schema, TimeSchema } from './ids.ts'
 
 /**
@@ -18,7 +18,7 @@ export const SnapshotNameSchema = z
  * The state of the etcd member that a snapshot was taken from, queried just before and just after the
  * transfer.
  */
-export const EtcdCopySchema = z.lazy(() =>
+export const EtcdSnapshotInfoSchema = z.lazy(() =>
   z.strictObject({
     member: EtcdIdSchema.describe('the member that was copied'),
     revision: z
@@ -29,12 +29,12 @@ export const EtcdCopySchema = z.lazy(() =>
       .describe("null: the member didn't know a leader"),
     members: z
       .array(z.string().max(300))
-      .max(MOST_MEMBERS)
+      .max(MAX_ETCD_MEMBERS)
       .readonly()
       .describe('names of the members at that time, learners included; empty: not reported'),
   }),
 )
-export type EtcdCopy = z.infer<typeof EtcdCopySchema>
+export type EtcdSnapshotInfo = z.infer<typeof EtcdSnapshotInfoSchema>
 
 /**
  * The contents of a snapshot's meta.json. That file is written last, so a folder without it holds an
@@ -61,7 +61,7 @@ export const SnapshotSchema = z.strictObject({
     .describe(
       'the first 12 hex digits of the SHA-256 of the server token file: shows which token can open it',
     ),
-  etcd: EtcdCopySchema.exactOptional().describe('only for a snapshot of an etcd member'),
+  etcd: EtcdSnapshotInfoSchema.exactOptional().describe('only for a snapshot of an etcd member'),
 })
 export type Snapshot = z.infer<typeof SnapshotSchema>
 
@@ -73,24 +73,24 @@ export type SnapshotFact = z.infer<typeof SnapshotFactSchema>
  * A snapshot is restorable if it belongs to the cluster, is consistent, and can be decrypted with its host's
  * current token.
  */
-export const isGoodSnapshot = (
+export const isRestorableSnapshot = (
   snapshot: Pick<SnapshotFact, 'cluster' | 'opens' | 'grade'>,
   cluster: string,
 ): boolean => snapshot.cluster === cluster && snapshot.opens && snapshot.grade === 'consistent'
 
 /** A host reports at most this many snapshots, keeping the newest. */
-export const MOST_SNAPSHOTS = 64
+export const MAX_REPORTED_SNAPSHOTS = 64
 
 /**
  * The planner's view of a host's snapshots. A `foreign` snapshot can't be decrypted with the host's token,
  * and only matters because its name is taken.
  */
-export type SnapshotsHeld = Readonly<
+export type SnapshotsByName = Readonly<
   Record<string, { readonly cluster: string; readonly incarnation: number; readonly foreign?: true }>
 >
 
 /** Reduces a host's reported snapshots to the fields that planner rules read. */
-export const heldSnapshots = (all: readonly SnapshotFact[]): SnapshotsHeld =>
+export const indexSnapshotsByName = (all: readonly SnapshotFact[]): SnapshotsByName =>
   Object.fromEntries(
     all.map(({ name, cluster, incarnation, opens }) => [
       name,

@@ -1,7 +1,7 @@
 import type * as z from 'zod'
 import type { HostId, Ms } from './ids.ts'
 import { once } from './once.ts'
-import type { Said } from './said.ts'
+import type { Message } from './said.ts'
 import type { View, ViewPatch } from './view.ts'
 
 /**
@@ -13,9 +13,9 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
  * The consent that a step needs on the host: none, confirmation by a local user, or a grant from the holder
  * of the operator key.
  */
-export type Consent = 'allow' | 'confirm' | 'grant'
+export type StepConsent = 'allow' | 'confirm' | 'grant'
 /** A resource that a step creates, changes or removes on the host. */
-export type Touch = {
+export type HostChange = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'
   readonly name: string
   readonly how: 'made' | 'changed' | 'removed'
@@ -30,16 +30,16 @@ export type StepDefinition<K extends string, P, R> = {
   readonly params: z.ZodType<P>
   readonly result: z.ZodType<R>
   readonly class: (params: P) => StepClass
-  readonly consent: Consent
+  readonly consent: StepConsent
   /** Describes the step for plans, logs and docs. */
-  readonly describe: (params: P) => Said
-  readonly touches: (params: P) => readonly Touch[]
+  readonly describe: (params: P) => Message
+  readonly touches: (params: P) => readonly HostChange[]
   /** Predicts the step's effect on the facts that planner rules read. */
   readonly effect: (view: View, host: HostId, params: P) => ViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
   readonly timeout: Ms
-  readonly undo: 'undoes' | { readonly irreversible: Said }
+  readonly undo: 'undoes' | { readonly irreversible: Message }
   /** One sentence for the reference page. */
   readonly summary: string
   /** A complete, valid example of the params, used by docs, golden frames and contract tests. */
@@ -47,18 +47,18 @@ export type StepDefinition<K extends string, P, R> = {
 }
 
 /** A step definition whose schemas are built on first use, to save memory. */
-type WrittenStep<K extends string, P, R> = Omit<StepDefinition<K, P, R>, 'params' | 'result'> & {
+type LazyStepDefinition<K extends string, P, R> = Omit<StepDefinition<K, P, R>, 'params' | 'result'> & {
   readonly params: () => z.ZodType<P>
   readonly result: () => z.ZodType<R>
 }
 
 /** Defines a step, keeping its literal kind and inferring the params and result types from the schemas. */
 export const defineStep = <const K extends string, P, R>(
-  written: WrittenStep<K, P, R>,
+  definition: LazyStepDefinition<K, P, R>,
 ): StepDefinition<K, P, R> => {
-  const [params, result] = [once(written.params), once(written.result)]
+  const [params, result] = [once(definition.params), once(definition.result)]
   return Object.freeze({
-    ...written,
+    ...definition,
     get params() {
       return params()
     },

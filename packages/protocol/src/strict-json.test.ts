@@ -91,17 +91,17 @@ const isJson = (text: string): boolean => {
   }
 }
 
-const seeded = (seed: number): ((below: number) => number) => {
+const seeded = (seed: number): ((limit: number) => number) => {
   let state = seed
-  return (below) => {
+  return (limit) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
-    return Math.floor((state / 2 ** 32) * below)
+    return Math.floor((state / 2 ** 32) * limit)
   }
 }
 
 const TEXTS = ['', 'a', '"', '\\', '\u0001', 'é', '😀', '\ud800', 'key', '\u2028'] as const
 
-const randomValue = (next: (below: number) => number, depth: number): unknown => {
+const randomValue = (next: (limit: number) => number, depth: number): unknown => {
   const kind = next(depth > 0 ? 7 : 5)
   if (kind === 0) return null
   if (kind === 1) return next(2) === 0
@@ -114,7 +114,7 @@ const randomValue = (next: (below: number) => number, depth: number): unknown =>
 }
 
 /** Changes, deletes or duplicates one character, half of the time. */
-const mutate = (text: string, next: (below: number) => number): string => {
+const mutate = (text: string, next: (limit: number) => number): string => {
   const at = next(text.length)
   const kind = next(6)
   if (kind === 0) return text.slice(0, at) + text.slice(at + 1)

@@ -14,9 +14,7 @@ export type StrictJsonReason =
   | 'array-too-long'
   | 'too-many-keys'
 
-/**
- * The parsed value, or the rejection reason and its offset in UTF-16 code units. The input is never echoed.
- */
+/** The parsed value, or the rejection reason and its offset in UTF-16 code units. The input is never echoed. */
 export type StrictJsonResult =
   | { ok: true; value: unknown }
   | { ok: false; reason: StrictJsonReason; at: number }
@@ -41,14 +39,14 @@ export const parseStrictJson = (
     if (reader.at !== text.length) fail(reader, 'syntax')
     return { ok: true, value }
   } catch (error) {
-    if (error instanceof Refusal) return { ok: false, reason: error.reason, at: error.at }
+    if (error instanceof ParseError) return { ok: false, reason: error.reason, at: error.at }
     throw error
   }
 }
 
 type Reader = { readonly text: string; at: number; depth: number; readonly limits: StrictJsonLimits }
 
-class Refusal extends Error {
+class ParseError extends Error {
   readonly reason: StrictJsonReason
   readonly at: number
   constructor(reason: StrictJsonReason, at: number) {
@@ -59,7 +57,7 @@ class Refusal extends Error {
 }
 
 const fail = (reader: Reader, reason: StrictJsonReason): never => {
-  throw new Refusal(reason, reader.at)
+  throw new ParseError(reason, reader.at)
 }
 
 const SPACE = /[ \t\n\r]*/y
@@ -80,7 +78,7 @@ const skipSpace = (reader: Reader): void => {
   matchAt(reader, SPACE)
 }
 
-const take = (reader: Reader, character: string): boolean => {
+const consume = (reader: Reader, character: string): boolean => {
   skipSpace(reader)
   if (reader.text[reader.at] !== character) return false
   reader.at += 1
@@ -94,7 +92,7 @@ const readValue = (reader: Reader): unknown => {
   if (first === '[') return readNested(reader, readArray)
   if (first === '"') return readString(reader)
   if (NUMBER_START.test(first)) return readInteger(reader)
-  return readWord(reader)
+  return readLiteral(reader)
 }
 
 const readNested = <T>(reader: Reader, read: (reader: Reader) => T): T => {
@@ -108,14 +106,14 @@ const readNested = <T>(reader: Reader, read: (reader: Reader) => T): T => {
 
 const readObject = (reader: Reader): Record<string, unknown> => {
   const object: Record<string, unknown> = {}
-  if (take(reader, '}')) return object
+  if (consume(reader, '}')) return object
   for (let count = 1; ; count += 1) {
     if (count > reader.limits.keys) fail(reader, 'too-many-keys')
     const key = readKey(reader)
     if (Object.hasOwn(object, key)) fail(reader, 'duplicate-key')
     object[key] = readValue(reader)
-    if (take(reader, '}')) return object
-    if (!take(reader, ',')) fail(reader, 'syntax')
+    if (consume(reader, '}')) return object
+    if (!consume(reader, ',')) fail(reader, 'syntax')
   }
 }
 
@@ -123,18 +121,18 @@ const readKey = (reader: Reader): string => {
   skipSpace(reader)
   const key = readString(reader)
   if (FORBIDDEN_KEYS.has(key)) fail(reader, 'forbidden-key')
-  if (!take(reader, ':')) fail(reader, 'syntax')
+  if (!consume(reader, ':')) fail(reader, 'syntax')
   return key
 }
 
 const readArray = (reader: Reader): unknown[] => {
   const array: unknown[] = []
-  if (take(reader, ']')) return array
+  if (consume(reader, ']')) return array
   for (;;) {
     if (array.length >= reader.limits.array) fail(reader, 'array-too-long')
     array.push(readValue(reader))
-    if (take(reader, ']')) return array
-    if (!take(reader, ',')) fail(reader, 'syntax')
+    if (consume(reader, ']')) return array
+    if (!consume(reader, ',')) fail(reader, 'syntax')
   }
 }
 
@@ -179,14 +177,14 @@ const readInteger = (reader: Reader): number => {
   return value
 }
 
-const WORDS: ReadonlyMap<string, boolean | null> = new Map([
+const LITERALS: ReadonlyMap<string, boolean | null> = new Map([
   ['true', true],
   ['false', false],
   ['null', null],
 ])
 
-const readWord = (reader: Reader): boolean | null => {
-  for (const [word, value] of WORDS) {
+const readLiteral = (reader: Reader): boolean | null => {
+  for (const [word, value] of LITERALS) {
     if (!reader.text.startsWith(word, reader.at)) continue
     reader.at += word.length
     return value

@@ -1,7 +1,7 @@
 import type { OwnFacts } from './facts/index.ts'
 import type { HostId, Time } from './ids.ts'
-import type { Measured } from './inventory/measured.ts'
-import type { Said } from './said.ts'
+import type { HostMeasurements } from './inventory/measured.ts'
+import type { Message } from './said.ts'
 
 /**
  * A value and when it was last observed, in ms on the coordinator's clock. A fact that was never observed is
@@ -13,16 +13,14 @@ export type Fact<T> = { readonly value: T; readonly seenAt: Time }
 export type Role = 'server' | 'agent'
 
 /** Facts about a host that come from other hosts or from the coordinator, not from the host itself. */
-export type HeardFacts = {
+export type ExternalFacts = {
   /** The state of the host's Node object, as seen by a server of its cluster. */
   readonly node: 'absent' | 'notReady' | 'ready' | 'cordoned'
   /** The k3s version shown on the host's Node, or null if no server reports it. */
   readonly kubelet: string | null
   /** True while Drover has cordoned the Node for an upgrade. */
   readonly drained: boolean
-  /**
-   * The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown.
-   */
+  /** The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown. */
   readonly given: readonly string[]
   /**
    * The status of the host's etcd member in the voters' member lists. The coordinator derives it from the
@@ -42,9 +40,9 @@ export type HeardFacts = {
 }
 
 /** The host facts that a step's effect can predict. */
-export type HostFacts = OwnFacts & HeardFacts
+export type HostFacts = OwnFacts & ExternalFacts
 
-const HEARD = [
+const EXTERNAL_FACT_NAMES = [
   'node',
   'kubelet',
   'drained',
@@ -52,18 +50,18 @@ const HEARD = [
   'listed',
   'witnessed',
   'pinned',
-] as const satisfies readonly (keyof HeardFacts)[]
+] as const satisfies readonly (keyof ExternalFacts)[]
 
-const isHeard = (name: string): boolean => HEARD.some((one) => one === name)
+const isExternalFact = (name: string): boolean => EXTERNAL_FACT_NAMES.some((one) => one === name)
 
 /** Splits a host's facts into those that it reports itself and those that come from other sources. */
 export const splitFacts = (
   facts: Partial<HostFacts>,
-): { readonly own: Partial<OwnFacts>; readonly heard: Partial<HeardFacts> } => {
+): { readonly own: Partial<OwnFacts>; readonly heard: Partial<ExternalFacts> } => {
   const all = Object.entries(facts)
   return {
-    own: Object.fromEntries(all.filter(([name]) => !isHeard(name))),
-    heard: Object.fromEntries(all.filter(([name]) => isHeard(name))),
+    own: Object.fromEntries(all.filter(([name]) => !isExternalFact(name))),
+    heard: Object.fromEntries(all.filter(([name]) => isExternalFact(name))),
   }
 }
 
@@ -103,16 +101,14 @@ export type HostView = {
   readonly cluster: string | null
   /** Omitted for an active host. Nothing is planned for a host in any other state. */
   readonly state?: 'pending' | 'suspended' | 'revoked'
-  /**
-   * Two machines are using this host's key. Neither gets orders until the operator says which one is genuine.
-   */
+  /** Two machines are using this host's key. Neither gets orders until the operator says which one is genuine. */
   readonly clone?: boolean
   /**
    * Set when probers disagree about the firewall rules on trial, so the result can't be trusted. Cleared when
    * the operator continues the run.
    */
-  readonly doubt?: Said
-  readonly measured?: Fact<Measured>
+  readonly doubt?: Message
+  readonly measured?: Fact<HostMeasurements>
   /**
    * The facts that the host's agent last reported, at `seenAt`. If it never reported (`seenAt` is null),
    * these are the defaults of a fresh host.
@@ -120,7 +116,7 @@ export type HostView = {
   readonly own: OwnFacts
   readonly seenAt: Time | null
   /** Facts about the host from other sources. A key is omitted if no source reports it. */
-  readonly heard: Partial<HeardFacts>
+  readonly heard: Partial<ExternalFacts>
 }
 
 /** The observed state of a cluster as planner rules see it, with a timestamp for every fact. */
@@ -140,4 +136,4 @@ export type ViewPatch = {
  * The ages at which facts become stale. `etcd` applies to a member's own status during a membership change,
  * when it is reported four times a second.
  */
-export const STALE_AFTER = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const
+export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

@@ -1,8 +1,8 @@
-import { K3S, type Role, unitFileOf } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import { stringify } from 'yaml'
 
 /** The effective k3s settings, keyed by flag name. */
-export type Intended = Readonly<Record<string, readonly string[]>>
+export type EffectiveSettings = Readonly<Record<string, readonly string[]>>
 
 type Random = () => number
 type Choices = {
@@ -13,7 +13,7 @@ type Choices = {
 
 const SWITCH: Choices = { values: ['true', 'false'], kind: 'switch' }
 
-const OF_BOTH: Readonly<Record<string, Choices>> = {
+const COMMON_FLAGS: Readonly<Record<string, Choices>> = {
   debug: { ...SWITCH, variable: 'K3S_DEBUG' },
   docker: SWITCH,
   'kube-proxy-arg': { kind: 'args', values: ['proxy-mode=ipvs', 'metrics-bind-address=0.0.0.0'] },
@@ -28,7 +28,7 @@ const OF_BOTH: Readonly<Record<string, Choices>> = {
   v: { values: ['2', '5'] },
 }
 
-const OF_ROLE: Readonly<Record<Role, Readonly<Record<string, Choices>>>> = {
+const ROLE_FLAGS: Readonly<Record<Role, Readonly<Record<string, Choices>>>> = {
   server: {
     'bind-address': { values: ['0.0.0.0'] },
     disable: { kind: 'commas', values: ['traefik', 'servicelb', 'local-path'] },
@@ -67,7 +67,7 @@ type Sources = {
 }
 type Setting = Omit<Choices, 'values'> & { readonly name: string; readonly values: readonly string[] }
 
-const commandWords = (random: Random, { name, kind }: Setting, value: string): readonly string[] => {
+const commandArgs = (random: Random, { name, kind }: Setting, value: string): readonly string[] => {
   const flag = `${pick(random, ['--', '--', '-'])}${name}`
   if (kind !== 'switch') return pick(random, [[`${flag}=${value}`], [flag, value]])
   return [pick(random, value === 'true' ? [flag, `${flag}=true`, `${flag}=1`] : [`${flag}=false`])]
@@ -84,7 +84,7 @@ const placeValue = (random: Random, sources: Sources, setting: Setting): void =>
   if (place === 'env') return
   if (place !== 'main' && random() < 0.5)
     [sources.main[name], sources.merged[name]] = [overridden, [overridden]]
-  if (place === 'command') return void sources.command.push(...commandWords(random, setting, value))
+  if (place === 'command') return void sources.command.push(...commandArgs(random, setting, value))
   sources[place][name] = written
   sources.merged[name] = [value]
 }
@@ -100,7 +100,7 @@ const placeList = (random: Random, sources: Sources, setting: Setting): void => 
   if (first > 0) sources.main[name] = written.slice(0, first)
   if (second > first) sources.dropIn[`${name}+`] = written.slice(first, second)
   sources.merged[name] = written.slice(0, second)
-  sources.command.push(...written.slice(second).flatMap((value) => commandWords(random, setting, value)))
+  sources.command.push(...written.slice(second).flatMap((value) => commandArgs(random, setting, value)))
 }
 
 /**
@@ -132,15 +132,15 @@ const filesOf = (
         return `${key}:${text.startsWith('- ') ? '\n' : ' '}${text.replaceAll('\n]', '\n ]')}`
       })
       .join('')
-  const unit = unitFileOf(role)
+  const unit = k3sUnitFileOf(role)
   const words = command.map((word) => `\t'${word}' \\\n`).join('')
   return {
-    [unit]: `[Service]\nEnvironmentFile=-${unit}.env\nExecStart=${K3S.binary} \\\n    ${role} \\\n${words}\n`,
+    [unit]: `[Service]\nEnvironmentFile=-${unit}.env\nExecStart=${K3S_LAYOUT.binary} \\\n    ${role} \\\n${words}\n`,
     [`${unit}.env`]: Object.entries(env)
       .map(([name, value]) => `${name}='${value}'\n`)
       .join(''),
-    [K3S.configFile]: yaml(main),
-    [`${K3S.dropIns}/10-more.yaml`]: yaml(dropIn),
+    [K3S_LAYOUT.configFile]: yaml(main),
+    [`${K3S_LAYOUT.dropIns}/10-more.yaml`]: yaml(dropIn),
   }
 }
 
@@ -149,7 +149,7 @@ const filesOf = (
  * annotations.
  */
 export type Installation = {
-  readonly intended: Intended
+  readonly intended: EffectiveSettings
   readonly files: Readonly<Record<string, string>>
   readonly annotations: Readonly<Record<string, string>>
 }
@@ -161,7 +161,7 @@ export type Installation = {
 export const generateInstallation = (random: Random, role: Role): Installation => {
   const sources: Sources = { command: [], env: {}, main: {}, dropIn: {}, merged: {} }
   const intended: Record<string, readonly string[]> = {}
-  for (const [name, choices] of Object.entries({ ...OF_BOTH, ...OF_ROLE[role] })) {
+  for (const [name, choices] of Object.entries({ ...COMMON_FLAGS, ...ROLE_FLAGS[role] })) {
     if (name !== 'server' && random() < 0.6) continue
     const isList = choices.kind !== undefined && choices.kind !== 'switch'
     const one = pick(random, choices.values)

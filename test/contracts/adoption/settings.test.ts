@@ -1,27 +1,27 @@
 import {
   type ClusterSpec,
   type ExistingK3s,
-  type PlanInput,
-  render,
-  renderConfig,
+  type PlannerInput,
+  formatMessage,
+  renderK3sConfig,
   type Role,
   STEPS,
 } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { parseNodeSettings } from '../../../packages/agent/src/core/k3s/node-settings.ts'
-import { readStartup } from '../../../packages/agent/src/inventory/read-startup.ts'
-import { writeSpec } from '../../../packages/coordinator/src/core/adoption/write-spec.ts'
-import { planCluster } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
-import { settle } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
+import { readStartupDifferences } from '../../../packages/agent/src/inventory/read-startup.ts'
+import { writeAdoptedSpec } from '../../../packages/coordinator/src/core/adoption/write-spec.ts'
+import { planRound } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
+import { resolveConfig } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
 import { existingAgent, existingServer } from '../../kit/builders/existing-k3s.ts'
 import { filesInMemory } from '../../kit/builders/files-in-memory.ts'
 import { hostIdOf } from '../../kit/builders/host-id.ts'
 import { buildHost } from '../../kit/builders/host.ts'
-import { ARTIFACTS, buildView } from '../../kit/builders/plan-input.ts'
-import { randomFrom } from '../../kit/builders/random.ts'
-import { generateInstallation, type Installation, type Intended } from './installation.ts'
+import { TEST_ARTIFACTS, buildView } from '../../kit/builders/plan-input.ts'
+import { seededRandom } from '../../kit/builders/random.ts'
+import { generateInstallation, type Installation, type EffectiveSettings } from './installation.ts'
 
 const SEEDS = 60
 
@@ -31,11 +31,11 @@ const report = async (base: ExistingK3s, { annotations, files }: Installation): 
   const status = { addresses, nodeInfo: { kubeletVersion: base.version } }
   const flags =
     parseNodeSettings(JSON.stringify({ metadata: { name: base.node, annotations }, status }))?.flags ?? {}
-  return { ...base, flags, ...(await readStartup(filesInMemory(files), base.role, flags)) }
+  return { ...base, flags, ...(await readStartupDifferences(filesInMemory(files), base.role, flags)) }
 }
 
-const inputOf = (found: readonly ExistingK3s[]): PlanInput => {
-  const text = writeSpec(
+const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
+  const text = writeAdoptedSpec(
     found.map((existing) => ({ name: existing.node, existing, network: `${existing.ip}/24` })),
     { cluster: 'home', sha256: { amd64: existingServer.sha256, arm64: null }, archOf: () => 'amd64' },
   )
@@ -45,23 +45,26 @@ const inputOf = (found: readonly ExistingK3s[]): PlanInput => {
     buildHost({ name: existing.node, ip: existing.ip, measured: { existing } }),
   )
   const base = { now: 0, spec, view: buildView('home', hosts), requests: [], open: [], waiting: {} }
-  const { settled } = settle({
+  const { settled: resolved } = resolveConfig({
     ...base,
     incarnation: 1,
-    artifacts: ARTIFACTS,
+    artifacts: TEST_ARTIFACTS,
     previous: null,
     isAdoption: true,
   })
-  return { ...base, settled }
+  return { ...base, settled: resolved }
 }
 
 /** The settings that k3s reads from the files that the host's adoption step writes. */
-const nextStart = (input: PlanInput, name: string): Intended => {
+const settingsAfterAdoption = (input: PlannerInput, name: string): EffectiveSettings => {
   const id = hostIdOf(name)
   // The first server is adopted alone, so the agent's step is planned without it.
-  const [action] = planCluster({ ...input, settled: { ...input.settled, adopts: [id] } }).actions
+  const [action] = planRound({ ...input, settled: { ...input.settled, adopts: [id] } }).actions
   const { config, kept } = STEPS['k3s.adopt'].params.parse(action?.params)
-  const files = { ...parse(renderConfig(config)), ...parse(renderConfig(kept)) } as Record<string, unknown>
+  const files = { ...parse(renderK3sConfig(config)), ...parse(renderK3sConfig(kept)) } as Record<
+    string,
+    unknown
+  >
   return Object.fromEntries(Object.entries(files).map(([flag, value]) => [flag, [value].flat().map(String)]))
 }
 
@@ -83,7 +86,7 @@ const isInSpec = ({ snapshots }: ClusterSpec, flag: string, value: string): bool
  * etcd.
  */
 const IMPLIED = /^(?:10\.0\.0\.11|heartbeat-interval=500|election-timeout=5000)$/
-const plain = (values: readonly string[] = []): string =>
+const normalize = (values: readonly string[] = []): string =>
   values
     .filter((value) => !IMPLIED.test(value))
     .toSorted()
@@ -93,12 +96,18 @@ const plain = (values: readonly string[] = []): string =>
  * Lists the settings that are neither preserved nor mentioned in the plan. This deliberately avoids the
  * product's own comparison.
  */
-const silentLosses = (input: PlanInput, intended: Intended, next: Intended): readonly string[] => {
-  const { findings } = planCluster(input)
-  const warnings = findings.flatMap(({ level, said }) => (level === 'asks' ? render(said) : []))
-  const addsNames = findings.some(({ said }) => said.args['option'] === 'tls-san')
+const silentLosses = (
+  input: PlannerInput,
+  intended: EffectiveSettings,
+  next: EffectiveSettings,
+): readonly string[] => {
+  const { findings } = planRound(input)
+  const warnings = findings.flatMap(({ level, said: message }) =>
+    level === 'asks' ? formatMessage(message) : [],
+  )
+  const addsNames = findings.some(({ said: message }) => message.args['option'] === 'tls-san')
   const isFine = (flag: string, values: readonly string[]): boolean =>
-    plain(next[flag]) === plain(values) ||
+    normalize(next[flag]) === normalize(values) ||
     (values.join() === 'false' && next[flag] === undefined && flag !== 'tls-san-security') ||
     (flag === 'tls-san' && addsNames && values.every((name) => next[flag]?.includes(name))) ||
     isInSpec(input.spec, flag, values.join()) ||
@@ -108,18 +117,18 @@ const silentLosses = (input: PlanInput, intended: Intended, next: Intended): rea
 
 it('every generated setting survives adoption, or the plan warns that it is lost', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
-    const random = randomFrom(seed)
+    const random = seededRandom(seed)
     const [server, agent] = [generateInstallation(random, 'server'), generateInstallation(random, 'agent')]
     const one = await report({ ...existingServer, datastore: 'etcd' }, server)
     const two = await report(existingAgent, agent)
     const input = inputOf([one, two])
-    const fatal = planCluster(input).findings.filter(({ level }) => level === 'fatal')
+    const fatal = planRound(input).findings.filter(({ level }) => level === 'fatal')
     expect({ seed, fatal }).toEqual({ seed, fatal: [] })
     for (const [{ node, role, pending }, { intended }] of [
       [one, server],
       [two, agent],
     ] as const) {
-      const next = nextStart(input, node)
+      const next = settingsAfterAdoption(input, node)
       const known = [...Object.keys(intended), ...GENERATED[role].split(/\s+/)]
       const added = Object.keys(next).filter((flag) => !known.includes(flag))
       const lost = silentLosses(input, intended, next)
@@ -133,6 +142,6 @@ it('every generated setting survives adoption, or the plan warns that it is lost
       })
     }
     const [advertised] = server.intended['node-external-ip'] ?? [one.ip]
-    expect([seed, nextStart(input, 'one')['advertise-address']]).toEqual([seed, [advertised]])
+    expect([seed, settingsAfterAdoption(input, 'one')['advertise-address']]).toEqual([seed, [advertised]])
   }
 })

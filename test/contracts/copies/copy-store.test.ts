@@ -3,20 +3,20 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Snapshot, STEPS } from '@drover/protocol'
-import { copyHead } from '@drover/protocol/node'
-import type { CopyStage, CopyStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
+import { encodeBackupHeader } from '@drover/protocol/node'
+import type { BackupStage, BackupStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
 import { createFolderStore } from '../../../packages/coordinator/src/copies/folder-store.ts'
-import { createMemoryCopies } from '../../kit/coordinator/memory-copies.ts'
+import { createMemoryBackupStore } from '../../kit/coordinator/memory-copies.ts'
 
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
 /** A snapshot with the same name but different content. */
-const AGAIN: Snapshot = { ...SNAPSHOT, sha256: 'b'.repeat(64) }
-const HEAD = Buffer.from(copyHead(SNAPSHOT)).toString()
-const WEEK = 7 * 86_400_000
+const SAME_NAME: Snapshot = { ...SNAPSHOT, sha256: 'b'.repeat(64) }
+const HEAD = Buffer.from(encodeBackupHeader(SNAPSHOT)).toString()
+const WEEK_MS = 7 * 86_400_000
 
-const STORES: readonly (readonly [string, (folder: string) => CopyStore])[] = [
+const STORES: readonly (readonly [string, (folder: string) => BackupStore])[] = [
   ['a folder', (folder) => createFolderStore(folder, async () => 10 ** 12)],
-  ['memory', () => createMemoryCopies()],
+  ['memory', () => createMemoryBackupStore()],
 ]
 
 async function* body(...texts: readonly string[]): AsyncGenerator<Uint8Array> {
@@ -29,33 +29,33 @@ async function* broken(text: string): AsyncGenerator<Uint8Array> {
 }
 
 describe.each(STORES)('BackupStore in %s', (_what, create) => {
-  const world = {} as { store: CopyStore; folder: string }
+  const fixture = {} as { store: BackupStore; folder: string }
   beforeEach(() => {
-    world.folder = mkdtempSync(join(tmpdir(), 'drover-copies-'))
-    world.store = create(world.folder)
+    fixture.folder = mkdtempSync(join(tmpdir(), 'drover-copies-'))
+    fixture.store = create(fixture.folder)
   })
-  afterEach(() => rmSync(world.folder, { recursive: true }))
+  afterEach(() => rmSync(fixture.folder, { recursive: true }))
 
-  const textOf = async (snapshot: Snapshot, stage: CopyStage): Promise<string> => {
-    const { bytes, data } = await world.store.read(snapshot, stage)
+  const textOf = async (snapshot: Snapshot, stage: BackupStage): Promise<string> => {
+    const { bytes, data } = await fixture.store.read(snapshot, stage)
     const chunks: Uint8Array[] = []
     for await (const chunk of data) chunks.push(chunk)
-    const whole = Buffer.concat(chunks)
-    expect(whole.length).toBe(bytes)
-    return whole.toString()
+    const bytesRead = Buffer.concat(chunks)
+    expect(bytesRead.length).toBe(bytes)
+    return bytesRead.toString()
   }
-  const keep = async (snapshot: Snapshot, text: string): Promise<void> => {
-    await world.store.append(snapshot, 0, body(text))
-    await world.store.keep(snapshot)
+  const storeBackup = async (snapshot: Snapshot, text: string): Promise<void> => {
+    await fixture.store.append(snapshot, 0, body(text))
+    await fixture.store.keep(snapshot)
   }
 
   it('starts empty', async () => {
-    const { store } = world
-    expect([await store.list(), await store.begun(SNAPSHOT), await store.clear(Date.now())]).toEqual([
-      [],
-      0,
-      0,
-    ])
+    const { store } = fixture
+    expect([
+      await store.list(),
+      await store.uploadedBytes(SNAPSHOT),
+      await store.removeStaleUploads(Date.now()),
+    ]).toEqual([[], 0, 0])
     await expect(store.read(SNAPSHOT, 'whole')).rejects.toThrow(/./)
     await expect(store.read(SNAPSHOT, 'begun')).rejects.toThrow(/./)
     await store.remove(SNAPSHOT, 'whole')
@@ -63,51 +63,51 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
   })
 
   it('appends to a partial upload, and can resume from an earlier offset', async () => {
-    const { store } = world
+    const { store } = fixture
     expect(await store.append(SNAPSHOT, 0, body('01', '23'))).toBe(4)
-    expect(await store.begun(SNAPSHOT)).toBe(4)
+    expect(await store.uploadedBytes(SNAPSHOT)).toBe(4)
     expect(await store.append(SNAPSHOT, 3, body('3456', '789'))).toBe(10)
     expect(await textOf(SNAPSHOT, 'begun')).toBe('0123456789')
     expect(await store.list()).toEqual([])
   })
 
   it('retains the bytes received before an upload broke off, and rethrows the error', async () => {
-    const { store } = world
+    const { store } = fixture
     await expect(store.append(SNAPSHOT, 0, broken('0123'))).rejects.toThrow('the line is dead')
-    expect(await store.append(SNAPSHOT, await store.begun(SNAPSHOT), body('4567'))).toBe(8)
+    expect(await store.append(SNAPSHOT, await store.uploadedBytes(SNAPSHOT), body('4567'))).toBe(8)
     expect(await textOf(SNAPSHOT, 'begun')).toBe('01234567')
   })
 
   it('lists a backup once it is finalized, identifying it by its header', async () => {
-    const { store } = world
+    const { store } = fixture
     const before = Date.now() - 1000
-    await keep(SNAPSHOT, `${HEAD}sealed`)
+    await storeBackup(SNAPSHOT, `${HEAD}sealed`)
     const [copy, ...others] = await store.list()
     expect([copy?.snapshot, others]).toEqual([SNAPSHOT, []])
     expect(copy?.since).toBeGreaterThan(before)
-    expect(await store.begun(SNAPSHOT)).toBe(0)
+    expect(await store.uploadedBytes(SNAPSHOT)).toBe(0)
     expect(await textOf(SNAPSHOT, 'whole')).toBe(`${HEAD}sealed`)
   })
 
   it('allows concurrent uploads with the same name, and the one finalized last wins', async () => {
-    const { store } = world
+    const { store } = fixture
     await store.append(SNAPSHOT, 0, body('one'))
-    await store.append(AGAIN, 0, body('other'))
-    expect([await store.begun(SNAPSHOT), await store.begun(AGAIN)]).toEqual([3, 5])
+    await store.append(SAME_NAME, 0, body('other'))
+    expect([await store.uploadedBytes(SNAPSHOT), await store.uploadedBytes(SAME_NAME)]).toEqual([3, 5])
     await store.keep(SNAPSHOT)
     expect(await textOf(SNAPSHOT, 'whole')).toBe('one')
-    await store.keep(AGAIN)
-    expect(await textOf(AGAIN, 'whole')).toBe('other')
+    await store.keep(SAME_NAME)
+    expect(await textOf(SAME_NAME, 'whole')).toBe('other')
   })
 
   it('separates backups of two clusters with the same name, and lists their UIDs', async () => {
-    const { store } = world
+    const { store } = fixture
     const [first, second] = [
       { ...SNAPSHOT, uid: 'home.first' },
       { ...SNAPSHOT, uid: 'home.second' },
     ]
-    await keep(first, `${HEAD}one`)
-    await keep(second, `${HEAD}other`)
+    await storeBackup(first, `${HEAD}one`)
+    await storeBackup(second, `${HEAD}other`)
     expect((await store.list()).map(({ uid }) => String(uid)).toSorted()).toEqual([
       'home.first',
       'home.second',
@@ -118,9 +118,10 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
   })
 
   it('assigns a UID to backups that have none, idempotently', async () => {
-    const { store } = world
+    const { store } = fixture
     const other = { ...SNAPSHOT, name: 'other' }
-    for (const one of [SNAPSHOT, other]) await keep(one, Buffer.from(copyHead(one)).toString())
+    for (const one of [SNAPSHOT, other])
+      await storeBackup(one, Buffer.from(encodeBackupHeader(one)).toString())
     const copies = [
       { ...SNAPSHOT, uid: 'home.second' },
       { ...other, uid: 'home.first' },
@@ -132,21 +133,21 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
   })
 
   it('removes partial and complete backups independently', async () => {
-    const { store } = world
-    await keep(SNAPSHOT, HEAD)
+    const { store } = fixture
+    await storeBackup(SNAPSHOT, HEAD)
     await store.append(SNAPSHOT, 0, body('anew'))
     await store.remove(SNAPSHOT, 'begun')
-    expect([await store.begun(SNAPSHOT), (await store.list()).length]).toEqual([0, 1])
+    expect([await store.uploadedBytes(SNAPSHOT), (await store.list()).length]).toEqual([0, 1])
     await store.remove(SNAPSHOT, 'whole')
     expect(await store.list()).toEqual([])
   })
 
   it('deletes partial uploads that were idle for a week, and retains complete backups', async () => {
-    const { store } = world
-    await keep(SNAPSHOT, HEAD)
-    await store.append(AGAIN, 0, body('half'))
-    expect(await store.clear(Date.now() + WEEK - 60_000)).toBe(0)
-    expect(await store.clear(Date.now() + WEEK + 60_000)).toBe(1)
-    expect([await store.begun(AGAIN), (await store.list()).length]).toEqual([0, 1])
+    const { store } = fixture
+    await storeBackup(SNAPSHOT, HEAD)
+    await store.append(SAME_NAME, 0, body('half'))
+    expect(await store.removeStaleUploads(Date.now() + WEEK_MS - 60_000)).toBe(0)
+    expect(await store.removeStaleUploads(Date.now() + WEEK_MS + 60_000)).toBe(1)
+    expect([await store.uploadedBytes(SAME_NAME), (await store.list()).length]).toEqual([0, 1])
   })
 })

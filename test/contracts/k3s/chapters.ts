@@ -1,38 +1,38 @@
 import { agent } from './facts/agent.ts'
-import { authorities } from './facts/authorities.ts'
-import { certificates } from './facts/certificates.ts'
-import { config } from './facts/config.ts'
-import { copy } from './facts/copy.ts'
-import { drains } from './facts/drain.ts'
-import { firstStart } from './facts/first-start.ts'
-import { http } from './facts/http.ts'
-import { kubectl } from './facts/kubectl.ts'
-import { manifests } from './facts/manifests.ts'
-import { noDefaultRoute } from './facts/no-default-route.ts'
-import { refusals } from './facts/refusals.ts'
+import { caRotationChapter } from './facts/authorities.ts'
+import { certificateRotationChapter } from './facts/certificates.ts'
+import { configChapter } from './facts/config.ts'
+import { sqliteSnapshotChapter } from './facts/copy.ts'
+import { drainChapter } from './facts/drain.ts'
+import { firstStartChapter } from './facts/first-start.ts'
+import { httpChapter } from './facts/http.ts'
+import { kubectlChapter } from './facts/kubectl.ts'
+import { manifestsChapter } from './facts/manifests.ts'
+import { noDefaultRouteChapter } from './facts/no-default-route.ts'
+import { startupFailuresChapter } from './facts/refusals.ts'
 import { server } from './facts/server.ts'
-import { stop } from './facts/stop.ts'
-import { tokens } from './facts/tokens.ts'
-import type { Chapter } from './site.ts'
+import { stopChapter } from './facts/stop.ts'
+import { secureTokensChapter } from './facts/tokens.ts'
+import type { K3sChapter } from './site.ts'
 
 /**
  * All k3s behaviour that Drover relies on. Order matters: each chapter uses the hosts as the previous one
  * left them.
  */
-export const CHAPTERS: readonly Chapter[] = [
+export const K3S_CHAPTERS: readonly K3sChapter[] = [
   server,
-  config,
-  http,
-  kubectl,
-  manifests,
-  drains,
+  configChapter,
+  httpChapter,
+  kubectlChapter,
+  manifestsChapter,
+  drainChapter,
   agent,
-  certificates,
-  tokens,
-  authorities,
-  refusals,
-  noDefaultRoute,
-  firstStart,
-  stop,
-  copy,
+  certificateRotationChapter,
+  secureTokensChapter,
+  caRotationChapter,
+  startupFailuresChapter,
+  noDefaultRouteChapter,
+  firstStartChapter,
+  stopChapter,
+  sqliteSnapshotChapter,
 ]

@@ -1,12 +1,12 @@
 import type { Host } from '../../lab/host.ts'
 
-export type Answer = { readonly status: number; readonly body: string }
+export type CurlResponse = { readonly status: number; readonly body: string }
 
 /**
  * Request options. `user` is basic auth as `user:secret`, and `admin` uses the server's admin client
  * certificate.
  */
-export type Asking = {
+export type CurlOptions = {
   readonly user?: string
   readonly admin?: boolean
   readonly method?: string
@@ -17,9 +17,9 @@ export type Asking = {
 const TLS = '/var/lib/rancher/k3s/server/tls'
 
 /** Sends one request with curl on the host. The server's certificate is only verified when `admin` is set. */
-export async function curl(host: Host, url: string, asking: Asking = {}): Promise<Answer> {
+export async function curl(host: Host, url: string, options: CurlOptions = {}): Promise<CurlResponse> {
   const trust =
-    asking.admin === true
+    options.admin === true
       ? [
           '--cacert',
           `${TLS}/server-ca.crt`,
@@ -29,13 +29,23 @@ export async function curl(host: Host, url: string, asking: Asking = {}): Promis
           `${TLS}/client-admin.key`,
         ]
       : ['-k']
-  const more = [
-    ...(asking.user === undefined ? [] : ['-u', asking.user]),
-    ...(asking.header === undefined ? [] : ['-H', asking.header]),
-    ...(asking.method === undefined ? [] : ['-X', asking.method]),
-    ...(asking.body === undefined ? [] : ['--data-binary', asking.body]),
+  const extraArgs = [
+    ...(options.user === undefined ? [] : ['-u', options.user]),
+    ...(options.header === undefined ? [] : ['-H', options.header]),
+    ...(options.method === undefined ? [] : ['-X', options.method]),
+    ...(options.body === undefined ? [] : ['--data-binary', options.body]),
   ]
-  const result = await host.exec(['curl', '-sS', '-m', '15', '-w', '\n%{http_code}', ...trust, ...more, url])
+  const result = await host.exec([
+    'curl',
+    '-sS',
+    '-m',
+    '15',
+    '-w',
+    '\n%{http_code}',
+    ...trust,
+    ...extraArgs,
+    url,
+  ])
   const lines = result.stdout.split('\n')
   const status = Number(lines.at(-1))
   if (result.code !== 0 && status === 0) throw new Error(`curl ${url}: exit ${result.code}: ${result.stderr}`)
@@ -44,7 +54,7 @@ export async function curl(host: Host, url: string, asking: Asking = {}): Promis
 
 /** Reads a path from the server's local Kubernetes API as admin. Throws unless the status is 200. */
 export async function readApi(host: Host, path: string): Promise<unknown> {
-  const answer = await curl(host, `https://127.0.0.1:6443${path}`, { admin: true })
-  if (answer.status !== 200) throw new Error(`${path}: ${answer.status} ${answer.body}`)
-  return JSON.parse(answer.body)
+  const response = await curl(host, `https://127.0.0.1:6443${path}`, { admin: true })
+  if (response.status !== 200) throw new Error(`${path}: ${response.status} ${response.body}`)
+  return JSON.parse(response.body)
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { Host } from '../../lab/host.ts'
-import { until } from './until.ts'
+import { pollUntil } from './until.ts'
 
 const MemberSchema = z.object({
   ID: z.string(),
@@ -11,14 +11,14 @@ const MemberSchema = z.object({
 })
 
 /** An etcd member as the gRPC gateway returns it. The ID is a decimal string. */
-export type Member = z.infer<typeof MemberSchema>
+export type GatewayMember = z.infer<typeof MemberSchema>
 
 const ListSchema = z.object({ members: z.array(MemberSchema) })
-const ANSWER = /^([^]*)\n(\d+)$/
+const BODY_AND_STATUS = /^([^]*)\n(\d+)$/
 const TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 
 /** Calls the gRPC gateway of the server's local etcd member, using the server's client certificate. */
-export async function gateway(
+export async function callEtcdGateway(
   host: Host,
   path: string,
   body: unknown = {},
@@ -27,16 +27,16 @@ export async function gateway(
   const text = await host.must(
     `curl -sS -m 15 -w '\\n%{http_code}' ${trust} --data-binary '${JSON.stringify(body)}' https://127.0.0.1:2382${path}`,
   )
-  const [, said = '', status = '0'] = ANSWER.exec(text) ?? []
-  return { status: Number(status), body: said }
+  const [, responseBody = '', status = '0'] = BODY_AND_STATUS.exec(text) ?? []
+  return { status: Number(status), body: responseBody }
 }
 
 /** Lists the members known to the server's local etcd member. */
-export const readMembers = async (host: Host): Promise<Member[]> =>
-  ListSchema.parse(JSON.parse((await gateway(host, '/v3/cluster/member/list')).body)).members
+export const readEtcdMembers = async (host: Host): Promise<GatewayMember[]> =>
+  ListSchema.parse(JSON.parse((await callEtcdGateway(host, '/v3/cluster/member/list')).body)).members
 
 /** Finds a host's etcd member by its name (up to the last dash) or by its peer address. */
-export const memberOf = (members: readonly Member[], host: Host): Member | undefined =>
+export const findHostMember = (members: readonly GatewayMember[], host: Host): GatewayMember | undefined =>
   members.find(
     (member) =>
       member.name.replace(/-[^-]*$/, '') === host.name ||
@@ -44,22 +44,24 @@ export const memberOf = (members: readonly Member[], host: Host): Member | undef
   )
 
 /** Waits until a host is listed as a voter. */
-export const voter = (server: Host, host: Host): Promise<Member> =>
-  until(
+export const waitForVoter = (server: Host, host: Host): Promise<GatewayMember> =>
+  pollUntil(
     `${host.name} votes`,
     async () => {
-      const found = memberOf(await readMembers(server).catch(() => []), host)
+      const found = findHostMember(await readEtcdMembers(server).catch(() => []), host)
       return found !== undefined && !found.isLearner && found.name !== '' && found
     },
     120_000,
   )
 
 /** Promotes a host's learner through a voter's gateway, retrying until the promotion succeeds. */
-export async function promote(server: Host, host: Host): Promise<Member> {
-  const learner = await until(`${host.name} is listed`, async () => memberOf(await readMembers(server), host))
-  return until(`${host.name} is promoted`, async () => {
-    await gateway(server, '/v3/cluster/member/promote', { ID: learner.ID })
-    const found = memberOf(await readMembers(server), host)
+export async function promoteLearner(server: Host, host: Host): Promise<GatewayMember> {
+  const learner = await pollUntil(`${host.name} is listed`, async () =>
+    findHostMember(await readEtcdMembers(server), host),
+  )
+  return pollUntil(`${host.name} is promoted`, async () => {
+    await callEtcdGateway(server, '/v3/cluster/member/promote', { ID: learner.ID })
+    const found = findHostMember(await readEtcdMembers(server), host)
     return found?.isLearner === false && found
   })
 }
@@ -70,9 +72,9 @@ const StatusSchema = z.object({
 })
 
 /** Reads the local etcd member's own ID and its leader's ID, both as strings. */
-export const readStatus = async (host: Host): Promise<z.infer<typeof StatusSchema>> =>
-  StatusSchema.parse(JSON.parse((await gateway(host, '/v3/maintenance/status')).body))
+export const readEtcdStatus = async (host: Host): Promise<z.infer<typeof StatusSchema>> =>
+  StatusSchema.parse(JSON.parse((await callEtcdGateway(host, '/v3/maintenance/status')).body))
 
 /** Reads the local etcd member's health endpoint on port 2381. */
-export const readHealth = async (host: Host): Promise<string> =>
+export const readEtcdHealth = async (host: Host): Promise<string> =>
   (await host.exec(['curl', '-sS', '-m', '5', 'http://127.0.0.1:2381/health'])).stdout

@@ -1,10 +1,10 @@
 import type { Host } from '../../lab/host.ts'
-import { unitText, writeConfig } from './install.ts'
-import { SECRETS, type ChapterOf, type FactOf, type Subject } from './site.ts'
+import { k3sUnitText, writeConfig } from './install.ts'
+import { SECRETS, type ChapterOf, type FactOf, type K3sUnderTest } from './site.ts'
 
 /** Three hosts that become k3s servers with etcd, and one that later joins them as an agent. */
 export type EtcdSite = {
-  readonly subject: Subject
+  readonly subject: K3sUnderTest
   readonly first: Host
   readonly second: Host
   readonly third: Host
@@ -18,14 +18,14 @@ export type EtcdFact = FactOf<EtcdSite>
 export type EtcdChapter = ChapterOf<EtcdSite>
 
 /** Returns the output of `systemctl is-active k3s` on the host. */
-export const activeState = async (host: Host): Promise<string> =>
+export const readK3sActiveState = async (host: Host): Promise<string> =>
   (await host.exec(['systemctl', 'is-active', 'k3s'])).stdout.trim()
 
 /**
  * Configures a server as Drover does, but with custom etcd timing. `extraConfig` selects whether it
  * initializes or joins a cluster.
  */
-export async function configureMember(host: Host, more: string): Promise<void> {
+export async function configureEtcdServer(host: Host, extraConfig: string): Promise<void> {
   const own = [
     'token-file: /etc/rancher/k3s/server-token',
     'agent-token-file: /etc/rancher/k3s/agent-token',
@@ -37,14 +37,14 @@ export async function configureMember(host: Host, more: string): Promise<void> {
     'disable-helm-controller: true',
     'etcd-disable-snapshots: true',
     'etcd-arg: [heartbeat-interval=100, election-timeout=1000]',
-    more,
+    extraConfig,
   ]
   await writeConfig(host, 'server-token', `${SECRETS.server}\n`)
   await writeConfig(host, 'agent-token', `${SECRETS.agent}\n`)
   await writeConfig(host, 'config.yaml', `${own.join('\n')}\n`)
-  await host.writeFile('/etc/systemd/system/k3s.service', unitText('server'))
+  await host.writeFile('/etc/systemd/system/k3s.service', k3sUnitText('server'))
   await host.must('systemctl daemon-reload')
 }
 
 /** Returns the config line that makes a server join `server`. */
-export const joining = (server: Host): string => `server: https://${server.address}:6443`
+export const joinConfigFor = (server: Host): string => `server: https://${server.address}:6443`

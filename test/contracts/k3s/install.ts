@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Host } from '../../lab/host.ts'
-import { SECRETS, type Site, type Subject } from './site.ts'
+import { SECRETS, type K3sContractSite, type K3sUnderTest } from './site.ts'
 
-const OFF =
+const DISABLED_COMPONENTS =
   'disable: [traefik, servicelb, metrics-server, local-storage, coredns]\ndisable-helm-controller: true\n'
 
 /** Returns a systemd unit modelled on the upstream k3s unit. */
-export const unitText = (command: string): string => `[Unit]
+export const k3sUnitText = (command: string): string => `[Unit]
 Description=Lightweight Kubernetes
 Documentation=https://k3s.io
 Wants=network-online.target
@@ -35,7 +35,7 @@ ExecStart=/usr/local/bin/k3s ${command}
 `
 
 /** Installs the k3s binary, its symlinks and the container images on a host. */
-export async function installBinary(subject: Subject, host: Host): Promise<void> {
+export async function installBinary(subject: K3sUnderTest, host: Host): Promise<void> {
   await host.writeFile('/usr/local/bin/k3s', readFileSync(subject.binary), 0o755)
   await host.must('ln -sf k3s /usr/local/bin/kubectl')
   const images = subject.images === undefined ? [] : readdirSync(subject.images)
@@ -51,7 +51,7 @@ export const writeConfig = (host: Host, name: string, text: string): Promise<voi
   host.writeFile(`/etc/rancher/k3s/${name}`, text, 0o600)
 
 /** Writes the server's config file, two drop-ins, and a file that k3s must not read as a drop-in. */
-export async function configureServer(site: Site): Promise<void> {
+export async function configureServer(site: K3sContractSite): Promise<void> {
   const { server } = site
   const own = [
     'token-file: /etc/rancher/k3s/server-token',
@@ -66,7 +66,7 @@ export async function configureServer(site: Site): Promise<void> {
   ]
   await writeConfig(server, 'server-token', `${SECRETS.server}\n`)
   await writeConfig(server, 'agent-token', `${SECRETS.agent}\n`)
-  await writeConfig(server, 'config.yaml', `${own.join('\n')}\n${OFF}`)
+  await writeConfig(server, 'config.yaml', `${own.join('\n')}\n${DISABLED_COMPONENTS}`)
   await writeConfig(
     server,
     'config.yaml.d/20-more.yaml',
@@ -74,11 +74,11 @@ export async function configureServer(site: Site): Promise<void> {
   )
   await writeConfig(server, 'config.yaml.d/30-last.yaml', `node-name: ${server.name}\n`)
   await writeConfig(server, 'config.yaml.d/40-not-yaml.txt', 'node-name: never\n')
-  await server.writeFile('/etc/systemd/system/k3s.service', unitText('server'))
+  await server.writeFile('/etc/systemd/system/k3s.service', k3sUnitText('server'))
 }
 
 /** Writes the agent's token, config file and systemd unit. */
-export async function configureAgent(site: Site, more = ''): Promise<void> {
+export async function configureAgent(site: K3sContractSite, extraConfig = ''): Promise<void> {
   const { agent, server } = site
   const own = [
     'token-file: /etc/rancher/k3s/agent-token',
@@ -89,8 +89,8 @@ export async function configureAgent(site: Site, more = ''): Promise<void> {
     'node-taint: ["dedicated=web:NoSchedule"]',
   ]
   await writeConfig(agent, 'agent-token', `${SECRETS.agent}\n`)
-  await writeConfig(agent, 'config.yaml', `${own.join('\n')}\n${more}`)
-  await agent.writeFile('/etc/systemd/system/k3s-agent.service', unitText('agent'))
+  await writeConfig(agent, 'config.yaml', `${own.join('\n')}\n${extraConfig}`)
+  await agent.writeFile('/etc/systemd/system/k3s-agent.service', k3sUnitText('agent'))
 }
 
 const POD = `apiVersion: v1
@@ -108,4 +108,5 @@ export const writeStaticPod = (host: Host): Promise<void> =>
   host.writeFile('/var/lib/rancher/k3s/agent/pod-manifests/sleeper.yaml', POD, 0o600)
 
 /** Returns the minimal config for a standalone server. */
-export const aloneConfig = (host: Host): string => `node-ip: ${host.address}\nflannel-iface: eth0\n${OFF}`
+export const standaloneConfig = (host: Host): string =>
+  `node-ip: ${host.address}\nflannel-iface: eth0\n${DISABLED_COMPONENTS}`

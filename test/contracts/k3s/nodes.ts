@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Host } from '../../lab/host.ts'
 import { readApi } from './curl.ts'
-import { until } from './until.ts'
+import { pollUntil } from './until.ts'
 
 const NodeSchema = z.object({
   metadata: z.object({
@@ -36,11 +36,11 @@ export const readNodes = async (server: Host): Promise<Node[]> =>
 export const findNode = async (server: Host, name: string): Promise<Node | undefined> =>
   (await readNodes(server)).find((node) => node.metadata.name === name)
 
-const ready = (node: Node): boolean =>
+const isReady = (node: Node): boolean =>
   node.status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 
-export const readyNode = (server: Host, name: string): Promise<Node> =>
-  until(`node ${name} Ready`, async () => {
+export const waitForReadyNode = (server: Host, name: string): Promise<Node> =>
+  pollUntil(`node ${name} Ready`, async () => {
     const node = await findNode(server, name).catch(() => undefined)
-    return node !== undefined && ready(node) && node
+    return node !== undefined && isReady(node) && node
   })

@@ -3,13 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { expect, describe, it } from 'vitest'
 import { findOption, optionTable } from '../../../packages/coordinator/src/core/spec/options.ts'
-import { refusedBecause } from '../../../packages/coordinator/src/core/spec/owned-options.ts'
+import { forbiddenOptionReason } from '../../../packages/coordinator/src/core/spec/owned-options.ts'
 
 const VERSION = 'v1.36.2+k3s1'
 type Flag = { readonly on: string; readonly kind: string }
 type Flags = ReadonlyMap<string, Flag>
 
-const written: Flags = new Map(
+const fixtureFlags: Flags = new Map(
   readFileSync(new URL('../../fixtures/k3s-flags.txt', import.meta.url), 'utf8')
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'))
@@ -48,24 +48,26 @@ const flagsOf = (binary: string): Flags => {
 }
 
 const kindOf = (type: string): string => (type === 'int' || type === 'string' ? 'value' : type)
-const offered = Object.entries(optionTable(VERSION))
+const specOptions = Object.entries(optionTable(VERSION))
 
 describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
-  it.each(offered)('option %s has the same roles and type as the k3s flag', (name, option) => {
-    expect({ on: option.on, kind: kindOf(option.type) }).toEqual(written.get(name))
+  it.each(specOptions)('option %s has the same roles and type as the k3s flag', (name, option) => {
+    expect({ on: option.on, kind: kindOf(option.type) }).toEqual(fixtureFlags.get(name))
   })
 
   it('every k3s flag that is not a spec option is refused with a reason', () => {
-    const silent = [...written.keys()].filter(
-      (name) => findOption(name, VERSION) === undefined && refusedBecause(name) === undefined,
+    const unexplained = [...fixtureFlags.keys()].filter(
+      (name) => findOption(name, VERSION) === undefined && forbiddenOptionReason(name) === undefined,
     )
-    expect(silent).toEqual([])
+    expect(unexplained).toEqual([])
   })
 
   it.skipIf((process.env['K3S_BIN'] ?? '') === '')(
     'the flag fixture matches the help output of the binary in K3S_BIN',
     () => {
-      expect(Object.fromEntries(flagsOf(process.env['K3S_BIN'] ?? ''))).toEqual(Object.fromEntries(written))
+      expect(Object.fromEntries(flagsOf(process.env['K3S_BIN'] ?? ''))).toEqual(
+        Object.fromEntries(fixtureFlags),
+      )
     },
   )
 })

@@ -5,18 +5,18 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type Claim, K3S } from '@drover/protocol'
+import { type Claim, K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { wantedFiles } from '../../../packages/agent/src/core/k3s/files.ts'
+import { desiredK3sFiles } from '../../../packages/agent/src/core/k3s/files.ts'
 import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
-import { buildDouble } from '../../kit/k3s-double/build.ts'
+import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 
 const SECRETS = { 'server-token': 'the-server-token', 'agent-token': 'the-agent-token' }
 const claim = { cluster: 'home', incarnation: 1, seed: 'h-aaaaaaaaaaaaaaaa' } as Claim
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-rogue-'))
 beforeAll(async () => {
-  await buildDouble(`${folder}/k3s`, { version: 'v1.36.2+k3s1', node: process.execPath })
+  await buildK3sStandIn(`${folder}/k3s`, { version: 'v1.36.2+k3s1', node: process.execPath })
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -26,19 +26,23 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
  */
 const startRogue = async () => {
   const certificate = await makeCertificate({ names: ['127.0.0.1'] })
-  const heard: string[] = []
+  const received: string[] = []
   const server = createServer(
     { key: certificate.keyPem, cert: certificate.certificatePem },
     (request, reply) => {
       const sent = Buffer.from((request.headers.authorization ?? '').slice('Basic '.length), 'base64')
-      heard.push(`${request.url ?? ''} ${sent.toString()}`.trimEnd())
+      received.push(`${request.url ?? ''} ${sent.toString()}`.trimEnd())
       reply.statusCode = request.url === '/cacerts' ? 200 : 503
       reply.end(request.url === '/cacerts' ? certificate.certificatePem : '')
     },
   )
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
-  return { heard, server, url: `https://127.0.0.1:${String((server.address() as AddressInfo).port)}` }
+  return {
+    heard: received,
+    server,
+    url: `https://127.0.0.1:${String((server.address() as AddressInfo).port)}`,
+  }
 }
 
 /**
@@ -50,12 +54,12 @@ const joinRogue = async (ca?: string): Promise<readonly string[]> => {
   const rogue = await startRogue()
   const config = {
     server: rogue.url,
-    'token-file': `${root}${K3S.serverToken}`,
-    'agent-token-file': `${root}${K3S.agentToken}`,
+    'token-file': `${root}${K3S_LAYOUT.serverToken}`,
+    'agent-token-file': `${root}${K3S_LAYOUT.agentToken}`,
     'node-name': 'two',
     'node-ip': '127.0.0.1',
   }
-  for (const file of wantedFiles({ role: 'server', claim, config, secrets: SECRETS, ca })) {
+  for (const file of desiredK3sFiles({ role: 'server', claim, config, secrets: SECRETS, ca })) {
     mkdirSync(dirname(`${root}${file.path}`), { recursive: true })
     writeFileSync(`${root}${file.path}`, file.text, { mode: file.mode })
   }

@@ -1,7 +1,7 @@
 import type { Host } from '../../lab/host.ts'
 
 /** The k3s that the contract runs against: the stand-in, or the real binary in `K3S_BIN`. */
-export type Subject = {
+export type K3sUnderTest = {
   readonly kind: 'stand-in' | 'k3s'
   /** Path of the executable on this machine. */
   readonly binary: string
@@ -10,8 +10,8 @@ export type Subject = {
 }
 
 /** The hosts of the k3s contract: a server, its agent, and a spare host for failure cases. */
-export type Site = {
-  readonly subject: Subject
+export type K3sContractSite = {
+  readonly subject: K3sUnderTest
   readonly server: Host
   readonly agent: Host
   readonly spare: Host
@@ -31,7 +31,7 @@ export type ChapterOf<S> = {
 }
 
 /** A k3s behaviour that is checked on one server and its agent. */
-export type Fact = FactOf<Site>
+export type K3sFact = FactOf<K3sContractSite>
 
 /** A group of checks that run on one server and its agent. */
-export type Chapter = ChapterOf<Site>
+export type K3sChapter = ChapterOf<K3sContractSite>

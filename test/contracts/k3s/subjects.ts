@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
-import { buildDouble } from '../../kit/k3s-double/build.ts'
-import type { Subject } from './site.ts'
+import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
+import type { K3sUnderTest } from './site.ts'
 
 /** Builds the stand-in into `folder` and returns it, plus the real k3s if `K3S_BIN` is set. */
-export async function subjects(
+export async function prepareK3sBinaries(
   folder: string,
   env: Readonly<Record<string, string | undefined>>,
-): Promise<Subject[]> {
-  const built = await buildDouble(`${folder}/k3s`, { version: 'v1.36.2+k3s1' })
-  const standIn: Subject = { kind: 'stand-in', binary: built.path, images: undefined }
+): Promise<K3sUnderTest[]> {
+  const built = await buildK3sStandIn(`${folder}/k3s`, { version: 'v1.36.2+k3s1' })
+  const standIn: K3sUnderTest = { kind: 'stand-in', binary: built.path, images: undefined }
   const real = env['K3S_BIN'] ?? ''
   if (real === '') return [standIn]
   if (!existsSync(real)) throw new Error(`K3S_BIN names ${real}, which is not there`)

@@ -7,27 +7,27 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runProgram } from '../../../packages/coordinator/src/program.ts'
 import { buildProgram } from '../../../packages/cli/src/program.ts'
 import { createFakeIo } from '../../kit/cli/fake-io.ts'
-import { run } from '../../kit/cli/run-command.ts'
+import { runCliCommand } from '../../kit/cli/run-command.ts'
 
 const agent = join(import.meta.dirname, '../../../packages/agent/src')
 const root = mkdtempSync(join(tmpdir(), 'drover-arguments-'))
 afterAll(() => rmSync(root, { recursive: true, force: true }))
 
-type Ended = { readonly code: number; readonly out: string; readonly err: string }
-type Start = (args: readonly string[]) => Promise<Ended>
+type ProgramResult = { readonly code: number; readonly out: string; readonly err: string }
+type Start = (args: readonly string[]) => Promise<ProgramResult>
 
 const coordinator: Start = async (args) => {
-  const said = { out: '', err: '' }
+  const message = { out: '', err: '' }
   const code = await runProgram(args, {
     here: root,
     root,
     version: '0.1.0',
     serve: () => Promise.reject(new Error('nothing is served here')),
-    out: (text) => void (said.out += text),
-    err: (text) => void (said.err += text),
+    out: (text) => void (message.out += text),
+    err: (text) => void (message.err += text),
     ask: async () => null,
   })
-  return { code, ...said }
+  return { code, ...message }
 }
 const asProcess =
   (program: string): Start =>
@@ -61,7 +61,7 @@ type Case = { readonly program: keyof typeof PROGRAMS; readonly args: readonly s
 const help = (program: Case['program'], words: readonly string[]): readonly Case[] =>
   words.map((word) => ({ program, args: [word, '--help'] }))
 
-const WRONG: readonly (readonly [Case['program'], string])[] = [
+const INVALID_COMMANDS: readonly (readonly [Case['program'], string])[] = [
   ...['serve', 'install', 'init', 'recover', 'backup one.db', 'restore one.db', 'promote'].map(
     (command) => ['drover-coordinator', `${command} --nonsense`] as const,
   ),
@@ -86,7 +86,8 @@ const WRONG: readonly (readonly [Case['program'], string])[] = [
 ]
 
 describe('--help and invalid arguments have no side effects', () => {
-  it('the data directory has files to compare', () => expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
+  it('the data directory has files to compare', () =>
+    expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
 
   it.each([
     ...help('drover-coordinator', ['serve', 'install', 'init', 'recover', 'backup', 'restore', 'promote']),
@@ -99,7 +100,7 @@ describe('--help and invalid arguments have no side effects', () => {
     expect(filesOf()).toEqual(before)
   })
 
-  it.each(WRONG)('%s %s fails with a usage error and changes no files', async (program, line) => {
+  it.each(INVALID_COMMANDS)('%s %s fails with a usage error and changes no files', async (program, line) => {
     const before = filesOf()
     const { code, out, err } = await PROGRAMS[program](line.split(' '))
     expect([code === 0, out, err === '']).toEqual([false, '', false])
@@ -113,7 +114,8 @@ describe('--help and invalid arguments have no side effects', () => {
     const firsts = first === undefined ? [[]] : (first.argChoices ?? ['x']).map((word) => [word])
     return firsts.map((words) => ({ command, line: [command.name(), ...words, ...more.map(() => 'x')] }))
   })
-  it('the generated command lines cover the drover subcommands', () => expect(lines.length).toBeGreaterThan(35))
+  it('the generated command lines cover the drover subcommands', () =>
+    expect(lines.length).toBeGreaterThan(35))
   it.each(lines.map(({ command, line }) => ({ name: line.join(' '), command, line })))(
     'drover $name sends no request for --help, an unknown flag or a repeated flag',
     async ({ command, line }) => {
@@ -125,10 +127,10 @@ describe('--help and invalid arguments have no side effects', () => {
         ...values.map(({ long, argChoices: [a = 'a', b = 'b'] = [] }) => [String(long), a, String(long), b]),
       ]
       for (const rest of wrong) {
-        const { code, sent, said } = await run([...line, ...rest])
-        expect({ rest, code, sent, out: said.out }).toEqual({ rest, code: 2, sent: [], out: '' })
+        const { code, sent, said: message } = await runCliCommand([...line, ...rest])
+        expect({ rest, code, sent, out: message.out }).toEqual({ rest, code: 2, sent: [], out: '' })
       }
-      expect(await run([...line, '--help'])).toMatchObject({ code: 0, sent: [] })
+      expect(await runCliCommand([...line, '--help'])).toMatchObject({ code: 0, sent: [] })
     },
   )
 })

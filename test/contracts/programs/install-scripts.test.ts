@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { installerFor } from '../../../packages/coordinator/src/assets.ts'
+import { renderInstaller } from '../../../packages/coordinator/src/assets.ts'
 
 // Tests the install scripts up to the point where they become root. A fake `id` reports a non-root user, and
 // a fake `sudo` only records its arguments.
@@ -20,51 +20,51 @@ import { installerFor } from '../../../packages/coordinator/src/assets.ts'
 const deploy = join(import.meta.dirname, '../../../deploy')
 const KEY = `drvk1_${'a'.repeat(56)}`
 const GOOD = ['--url', 'https://10.0.0.11:8443', '--key', KEY]
-const held = { folder: '', tools: '', agent: '' }
+const fixture = { folder: '', tools: '', agent: '' }
 
-const tool = (name: string, body: string): void => {
-  writeFileSync(join(held.tools, name), `#!/bin/sh\n${body}\n`)
-  chmodSync(join(held.tools, name), 0o755)
+const writeFakeTool = (name: string, body: string): void => {
+  writeFileSync(join(fixture.tools, name), `#!/bin/sh\n${body}\n`)
+  chmodSync(join(fixture.tools, name), 0o755)
 }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-scripts-'))
-  held.tools = join(held.folder, 'tools')
-  held.agent = join(held.folder, 'install.sh')
-  mkdirSync(held.tools)
-  tool('id', 'echo 1000')
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-scripts-'))
+  fixture.tools = join(fixture.folder, 'tools')
+  fixture.agent = join(fixture.folder, 'install.sh')
+  mkdirSync(fixture.tools)
+  writeFakeTool('id', 'echo 1000')
   // The last argument is the proxy settings file, if there is one.
-  tool(
+  writeFakeTool(
     'sudo',
-    `for last; do :; done; echo "$*" >'${held.folder}/sudo'; env | grep _proxy | sort >'${held.folder}/env'; [ ! -f "$last" ] || cat "$last" >'${held.folder}/proxies'; exit 3`,
+    `for last; do :; done; echo "$*" >'${fixture.folder}/sudo'; env | grep _proxy | sort >'${fixture.folder}/env'; [ ! -f "$last" ] || cat "$last" >'${fixture.folder}/proxies'; exit 3`,
   )
   const bundles = [
     { arch: 'amd64', compression: 'gz', file: 'a', size: 1, sha256: 'a'.repeat(64), path: 'a' },
   ] as const
   const installer = readFileSync(join(deploy, 'install.sh'), 'utf8')
   writeFileSync(
-    held.agent,
-    installerFor({ installer, bundles: bundles as never }, `sha256//${'A'.repeat(43)}=`, '1.0.0'),
+    fixture.agent,
+    renderInstaller({ installer, bundles: bundles as never }, `sha256//${'A'.repeat(43)}=`, '1.0.0'),
   )
 })
-afterEach(() => rmSync(held.folder, { recursive: true }))
+afterEach(() => rmSync(fixture.folder, { recursive: true }))
 
 const run = (script: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) => {
   const { status, stdout, stderr } = spawnSync('sh', [script, ...args], {
     encoding: 'utf8',
-    env: { PATH: `${held.tools}:/usr/bin:/bin`, TMPDIR: held.folder, ...env },
+    env: { PATH: `${fixture.tools}:/usr/bin:/bin`, TMPDIR: fixture.folder, ...env },
     input: '',
   })
-  const became = join(held.folder, 'sudo')
+  const sudoLog = join(fixture.folder, 'sudo')
   return {
     code: status,
     stdout,
     stderr,
-    sudo: existsSync(became) ? readFileSync(became, 'utf8').trim() : null,
+    sudo: existsSync(sudoLog) ? readFileSync(sudoLog, 'utf8').trim() : null,
   }
 }
 
 describe.each([
-  ['install.sh', () => held.agent, GOOD],
+  ['install.sh', () => fixture.agent, GOOD],
   ['install-coordinator.sh', () => join(deploy, 'install-coordinator.sh'), []],
 ])('%s', (name, script, good) => {
   it('prints help without calling sudo, even when --help follows other arguments', () => {
@@ -91,14 +91,14 @@ describe.each([
 describe('install.sh', () => {
   it('rejects repeated flags, except --url', () => {
     for (const flag of ['--key', '--pin', '--proxies']) {
-      const value = flag === '--key' ? KEY : held.agent
-      expect(run(held.agent, [...GOOD.slice(0, 2), flag, value, flag, value])).toMatchObject({
+      const value = flag === '--key' ? KEY : fixture.agent
+      expect(run(fixture.agent, [...GOOD.slice(0, 2), flag, value, flag, value])).toMatchObject({
         code: 2,
         sudo: null,
         stderr: `drover: ${flag} is given twice\n`,
       })
     }
-    expect(run(held.agent, [...GOOD, '--url', 'https://10.0.0.12:8443']).sudo).toContain('10.0.0.12')
+    expect(run(fixture.agent, [...GOOD, '--url', 'https://10.0.0.12:8443']).sudo).toContain('10.0.0.12')
   })
 
   it('passes proxy settings to root without exposing them on the command line, and removes the temporary file', () => {
@@ -107,22 +107,22 @@ describe('install.sh', () => {
       https_proxy: 'http://anna:se cret@proxy.example:3128',
       NO_PROXY: '10.0.0.0/8',
     }
-    const { code, sudo } = run(held.agent, GOOD, env)
+    const { code, sudo } = run(fixture.agent, GOOD, env)
     expect([code, sudo?.includes('secret')]).toEqual([3, false])
-    expect(readFileSync(join(held.folder, 'proxies'), 'utf8')).toBe(
+    expect(readFileSync(join(fixture.folder, 'proxies'), 'utf8')).toBe(
       `HTTPS_PROXY=${env.https_proxy}\nHTTP_PROXY=\nNO_PROXY=10.0.0.0/8\n`,
     )
-    expect(readdirSync(held.folder).toSorted()).toEqual(['env', 'install.sh', 'proxies', 'sudo', 'tools'])
+    expect(readdirSync(fixture.folder).toSorted()).toEqual(['env', 'install.sh', 'proxies', 'sudo', 'tools'])
   })
 
   it('creates no temporary file when there are no proxies or --proxies is given', () => {
-    expect(run(held.agent, GOOD).sudo).toBe(`-- sh ${held.agent} ${GOOD.join(' ')}`)
-    const own = join(held.folder, 'own')
+    expect(run(fixture.agent, GOOD).sudo).toBe(`-- sh ${fixture.agent} ${GOOD.join(' ')}`)
+    const own = join(fixture.folder, 'own')
     writeFileSync(own, 'export HTTPS_PROXY="http://proxy.example:3128"\n# mine\nno_proxy=10.0.0.0/8')
-    expect(run(held.agent, [...GOOD, '--proxies', own]).sudo).toBe(
-      `-- sh ${held.agent} ${GOOD.join(' ')} --proxies ${own}`,
+    expect(run(fixture.agent, [...GOOD, '--proxies', own]).sudo).toBe(
+      `-- sh ${fixture.agent} ${GOOD.join(' ')} --proxies ${own}`,
     )
-    expect(readFileSync(join(held.folder, 'env'), 'utf8')).toBe(
+    expect(readFileSync(join(fixture.folder, 'env'), 'utf8')).toBe(
       'all_proxy=\nhttp_proxy=\nhttps_proxy=http://proxy.example:3128\nno_proxy=10.0.0.0/8\n',
     )
   })

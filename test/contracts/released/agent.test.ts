@@ -1,20 +1,18 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { readConfig } from '../../../packages/agent/src/config.ts'
+import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { countBoot } from '../../../packages/agent/src/resident/boot-count.ts'
 import { openLinkStore } from '../../../packages/agent/src/resident/link-store.ts'
 import { readNodeKeys } from '../../../packages/agent/src/resident/node-keys.ts'
 import { readFences } from '../../../packages/agent/src/runner/fences.ts'
-import { readHead } from '../../../packages/agent/src/runner/journal-head.ts'
-import { endReport, openOrderBook } from '../../../packages/agent/src/runner/order-book.ts'
+import { readJournalHead } from '../../../packages/agent/src/runner/journal-head.ts'
+import { finalReportOf, openJournalStore } from '../../../packages/agent/src/runner/order-book.ts'
 import { readSchedules } from '../../../packages/agent/src/schedule/schedule-file.ts'
-import { hostOf } from '../step/step-case.ts'
-import { unpack, VERSIONS } from './unpack.ts'
+import { fakeHostAt } from '../step/step-case.ts'
+import { unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
 
-/**
- * The archived hosts of each release, with the expected number of journaled orders and snapshot schedules.
- */
+/** The archived hosts of each release, with the expected number of journaled orders and snapshot schedules. */
 const HOSTS = [
   { version: '0d90f54', archive: 'node-1.tar.gz', orders: 22, schedules: 1 },
   { version: '0d90f54', archive: 'node-4.tar.gz', orders: 6, schedules: 0 },
@@ -23,18 +21,20 @@ const HOSTS = [
 ] as const
 
 it('every release has fixtures for a server and an agent', () => {
-  expect(HOSTS.map(({ version }) => version)).toEqual(VERSIONS.flatMap((version) => [version, version]))
+  expect(HOSTS.map(({ version }) => version)).toEqual(
+    RELEASED_VERSIONS.flatMap((version) => [version, version]),
+  )
 })
 
 describe.each(HOSTS)(
   'state written by the agent of release $version ($archive)',
   ({ version, archive, orders, schedules }) => {
-    const root = unpack(version, archive)
+    const root = unpackReleaseFixture(version, archive)
     const state = join(root, 'var/lib/drover')
     afterAll(() => rmSync(root, { recursive: true, force: true }))
 
     it("the current agent loads the host's identity, enrolment and coordinator address", async () => {
-      const { coordinator } = readConfig(join(root, 'etc/drover/agent.json'))
+      const { coordinator } = readAgentConfig(join(root, 'etc/drover/agent.json'))
       const store = openLinkStore({
         record: join(state, 'enrolment.json'),
         token: join(state, 'none'),
@@ -47,16 +47,20 @@ describe.each(HOSTS)(
     })
 
     it('the current agent reads every journaled order and its result', () => {
-      const entries = openOrderBook(join(state, 'journal')).all()
+      const entries = openJournalStore(join(state, 'journal')).all()
       expect(entries.filter(({ corrupt }) => corrupt !== null)).toEqual([])
-      expect(entries.map((entry) => endReport(entry)?.state)).toEqual(
+      expect(entries.map((entry) => finalReportOf(entry)?.state)).toEqual(
         Array.from({ length: orders }, () => 'done'),
       )
     })
 
     it('the current agent reads the fences, journal head and schedules', async () => {
-      const host = hostOf(root)
-      const [fences, head, file] = [await readFences(host), await readHead(host), await readSchedules(host)]
+      const host = fakeHostAt(root)
+      const [fences, head, file] = [
+        await readFences(host),
+        await readJournalHead(host),
+        await readSchedules(host),
+      ]
       expect(fences.epoch).toBeGreaterThan(0)
       expect(head).not.toBeNull()
       expect(file === 'damaged' ? file : (file?.schedules.length ?? 0)).toBe(schedules)

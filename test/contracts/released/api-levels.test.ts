@@ -3,20 +3,20 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type * as z from 'zod'
-import { call } from '../../kit/coordinator/call.ts'
+import { callApi } from '../../kit/coordinator/call.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
-import { SMALL } from '../../kit/coordinator/drive.ts'
+import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { useSite } from '../../kit/coordinator/use-site.ts'
 import { readReleasedApi } from './released-api.ts'
-import { RELEASED, unpack } from './unpack.ts'
+import { RELEASED_FIXTURES_DIR, unpackReleaseFixture } from './unpack.ts'
 
 const RELEASES = [
   { commit: '0d90f54', level: 1, api: readReleasedApi('0d90f54') },
   { commit: '3312bca9', level: 2, api: readReleasedApi('3312bca9') },
 ]
 
-const faults = (schema: z.ZodType, text: string): string[] =>
+const schemaErrors = (schema: z.ZodType, text: string): string[] =>
   schema.safeParse(JSON.parse(text)).error?.issues.map(({ path, code }) => `${path.join('.')}: ${code}`) ?? []
 
 /** Reads the data of server-sent events until `isLast` matches one. */
@@ -31,35 +31,44 @@ const readEvents = async (stream: Readable, isLast: (data: string) => boolean): 
 }
 
 describe.each(RELEASES)('an installation that was upgraded from $commit', ({ commit, level }) => {
-  const held = {} as { root: string; coordinator: TestCoordinator; token: string; host: string }
-  const get = (path: string, headers = {}): ReturnType<typeof call> =>
-    call(held.coordinator, `GET ${path}`, { token: held.token, headers: { host: held.host, ...headers } })
+  const fixture = {} as { root: string; coordinator: TestCoordinator; token: string; host: string }
+  const get = (path: string, headers = {}): ReturnType<typeof callApi> =>
+    callApi(fixture.coordinator, `GET ${path}`, {
+      token: fixture.token,
+      headers: { host: fixture.host, ...headers },
+    })
 
   beforeAll(async () => {
-    const { at } = JSON.parse(readFileSync(join(RELEASED, commit, 'answers.json'), 'utf8')) as { at: number }
-    held.root = unpack(commit, 'coordinator-home.tar.gz')
+    const { at } = JSON.parse(readFileSync(join(RELEASED_FIXTURES_DIR, commit, 'answers.json'), 'utf8')) as {
+      at: number
+    }
+    fixture.root = unpackReleaseFixture(commit, 'coordinator-home.tar.gz')
     // Start a few days later, so there are findings with codes that the release didn't have.
     const clock = createTestClock(at + 3 * 86_400_000)
-    held.coordinator = await startTestCoordinator({ root: join(held.root, 'coordinator'), clock })
-    held.token = await held.coordinator.token('admin')
-    held.host = new URL(held.coordinator.context.settings.advertise[0] ?? '').host
-    await held.coordinator.plan()
+    fixture.coordinator = await startTestCoordinator({ root: join(fixture.root, 'coordinator'), clock })
+    fixture.token = await fixture.coordinator.token('admin')
+    fixture.host = new URL(fixture.coordinator.context.settings.advertise[0] ?? '').host
+    await fixture.coordinator.plan()
   })
-  afterAll(() => held.coordinator.stop().finally(() => rmSync(held.root, { recursive: true, force: true })))
+  afterAll(() =>
+    fixture.coordinator.stop().finally(() => rmSync(fixture.root, { recursive: true, force: true })),
+  )
 
   it(`defaults to API level ${String(level)}, and its agents have that capability level`, async () => {
     expect((await get('/api/v1/api-level')).json).toEqual({ newest: 3, default: level, tokens: [] })
-    const hosts = [...held.coordinator.context.world.hosts.values()].filter(({ state }) => state === 'active')
+    const hosts = [...fixture.coordinator.context.state.hosts.values()].filter(
+      ({ state }) => state === 'active',
+    )
     expect(new Set(hosts.map(({ capability }) => capability))).toEqual(new Set([level]))
   })
 
   it.each(RELEASES)('responses at API level $level match the openapi.json of $commit', async (client) => {
-    const { world } = held.coordinator.context
-    const run = world.runs.get('home')
-    const host = [...world.hosts.values()].find(({ state }) => state === 'active')?.name ?? ''
+    const { state: site } = fixture.coordinator.context
+    const run = site.runs.get('home')
+    const host = [...site.hosts.values()].find(({ state }) => state === 'active')?.name ?? ''
     const found: string[] = []
     let good = 0
-    for (const template of client.api.reads) {
+    for (const template of client.api.getPaths) {
       const path = template
         .replace('clusters/{name}', 'clusters/home')
         .replace('hosts/{name}', `hosts/${host}`)
@@ -69,57 +78,60 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
         path,
         client.level === level ? {} : { 'drover-api-level': String(client.level) },
       )
-      const schema = status === 200 ? client.api.answer(`get ${template}`) : client.api.schema('Problem')
-      found.push(...faults(schema, text).map((fault) => `${path} ${fault}`))
+      const schema =
+        status === 200 ? client.api.responseSchema(`get ${template}`) : client.api.schema('Problem')
+      found.push(...schemaErrors(schema, text).map((fault) => `${path} ${fault}`))
       good += Number(status === 200)
     }
     expect(found).toEqual([])
-    expect(good).toBeGreaterThan(client.api.reads.length * 0.7)
+    expect(good).toBeGreaterThan(client.api.getPaths.length * 0.7)
   })
 })
 
 describe.each(RELEASES)('a client from release $commit against a new installation', ({ level, api }) => {
-  const world = useSite()
+  const site = useSite()
   const headers = { 'drover-api-level': String(level) }
-  const post = (path: string, body?: object): ReturnType<typeof call> =>
-    call(world.coordinator, `POST /api/v1/${path}`, { token: world.admin, headers, body })
+  const post = (path: string, body?: object): ReturnType<typeof callApi> =>
+    callApi(site.coordinator, `POST /api/v1/${path}`, { token: site.admin, headers, body })
   const follow = async (url: string): Promise<Readable> => {
-    const all = { ...headers, host: '10.0.0.1:8443', authorization: `Bearer ${world.admin}` }
-    return (await world.coordinator.app.inject({ url, headers: all, payloadAsStream: true })).stream()
+    const all = { ...headers, host: '10.0.0.1:8443', authorization: `Bearer ${site.admin}` }
+    return (await site.coordinator.app.inject({ url, headers: all, payloadAsStream: true })).stream()
   }
 
   it('can read a plan, a paused run, an error and the event stream', async () => {
-    const plan = await post('clusters/home/forecast', { spec: SMALL })
-    expect(faults(api.schema('Forecast'), plan.text)).toEqual([])
+    const plan = await post('clusters/home/forecast', { spec: SMALL_SPEC })
+    expect(schemaErrors(api.schema('Forecast'), plan.text)).toEqual([])
     const run = await post(`forecasts/${String(plan.json['id'])}/approve`, { hash: plan.json['hash'] })
-    await world.coordinator.plan()
+    await site.coordinator.plan()
     const path = `runs/${String(run.json['id'])}`
     await post(`${path}/pause`)
-    const paused = await call(world.coordinator, `GET /api/v1/${path}`, { token: world.admin, headers })
-    expect(faults(api.schema('Run'), paused.text)).toEqual([])
+    const paused = await callApi(site.coordinator, `GET /api/v1/${path}`, { token: site.admin, headers })
+    expect(schemaErrors(api.schema('Run'), paused.text)).toEqual([])
     expect(paused.json['state']).toBe(level === 1 ? 'asking' : 'paused')
-    const gone = await call(world.coordinator, 'GET /api/v1/live/changes?after=99999', {
-      token: world.admin,
+    const gone = await callApi(site.coordinator, 'GET /api/v1/live/changes?after=99999', {
+      token: site.admin,
       headers,
     })
-    expect([gone.status, faults(api.schema('Problem'), gone.text)]).toEqual([410, []])
+    expect([gone.status, schemaErrors(api.schema('Problem'), gone.text)]).toEqual([410, []])
 
-    await call(world.coordinator, 'PUT /api/v1/api-level', { token: world.admin, body: { level: 3 } })
+    await callApi(site.coordinator, 'PUT /api/v1/api-level', { token: site.admin, body: { level: 3 } })
     const events = await readEvents(await follow('/api/v1/events?after=0'), (data) =>
       data.includes('api-level.set'),
     )
     const event = api.schema('Event')
-    expect(events.flatMap((data) => faults(event, data))).toEqual([])
+    expect(events.flatMap((data) => schemaErrors(event, data))).toEqual([])
     expect(events.at(-1)).toContain('admin-person set the default API level to 3')
   })
 
   it.runIf(level === 2)('can read the overview change stream', async () => {
-    const { json } = await call(world.coordinator, 'GET /api/v1/live', { token: world.admin, headers })
+    const { json } = await callApi(site.coordinator, 'GET /api/v1/live', { token: site.admin, headers })
     const stream = await follow(`/api/v1/live/changes?after=${String(json['seq'])}`)
-    await world.begin()
-    await world.coordinator.plan()
+    await site.startRun()
+    await site.coordinator.plan()
     const changes = await readEvents(stream, (data) => data.includes('"reason"'))
     const clusters = changes.flatMap((data) => (JSON.parse(data) as { clusters?: unknown[] }).clusters ?? [])
-    expect(clusters.flatMap((one) => faults(api.schema('LiveCluster'), JSON.stringify(one)))).toEqual([])
+    expect(clusters.flatMap((one) => schemaErrors(api.schema('LiveCluster'), JSON.stringify(one)))).toEqual(
+      [],
+    )
   })
 })

@@ -3,45 +3,45 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId } from '@drover/protocol'
-import { rotate } from '../../../packages/coordinator/src/commands/rotate.ts'
-import { copyKeyOf, copyKeys } from '../../../packages/coordinator/src/copies/copy-keys.ts'
-import { proveCopy } from '../../../packages/coordinator/src/copies/open-copy.ts'
-import { renewSeals } from '../../../packages/coordinator/src/copies/renew-seals.ts'
-import { homeAt } from '../../../packages/coordinator/src/home.ts'
-import { call } from '../../kit/coordinator/call.ts'
+import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate.ts'
+import { deriveBackupKey, backupDecryptionKeys } from '../../../packages/coordinator/src/copies/copy-keys.ts'
+import { verifyBackupContent } from '../../../packages/coordinator/src/copies/open-copy.ts'
+import { reencryptLegacyBackups } from '../../../packages/coordinator/src/copies/renew-seals.ts'
+import { dataDirAt } from '../../../packages/coordinator/src/home.ts'
+import { callApi } from '../../kit/coordinator/call.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
-import { liveThrough } from '../../kit/coordinator/whole-life.ts'
-import { RELEASED, unpack, VERSIONS } from './unpack.ts'
+import { runClusterLifecycle } from '../../kit/coordinator/whole-life.ts'
+import { RELEASED_FIXTURES_DIR, unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 
 const folders: string[] = []
-const opened = (version: string, archive: string): string => {
-  const root = unpack(version, archive)
+const unpackTemporarily = (version: string, archive: string): string => {
+  const root = unpackReleaseFixture(version, archive)
   folders.push(root)
   return root
 }
 afterEach(() => folders.splice(0).forEach((root) => rmSync(root, { recursive: true, force: true })))
 
-type Answers = { readonly at: number; readonly answers: Readonly<Record<string, unknown>> }
+type RecordedResponses = { readonly at: number; readonly answers: Readonly<Record<string, unknown>> }
 
 const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
 }
 
-describe.each(VERSIONS)('data directory written by the coordinator of release %s', (version) => {
+describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
   it('opens, and every route returns the response recorded from that release', async () => {
     const { at, answers } = JSON.parse(
-      readFileSync(join(RELEASED, version, 'answers.json'), 'utf8'),
-    ) as Answers
-    const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
+      readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8'),
+    ) as RecordedResponses
+    const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root, clock: createTestClock(at) })
     const token = await coordinator.token('admin')
     const headers = { host: '10.0.0.2:8443' }
     for (const [path, expected] of Object.entries(answers)) {
-      const { status, json } = await call(coordinator, `GET ${path}`, { token, headers })
+      const { status, json } = await callApi(coordinator, `GET ${path}`, { token, headers })
       expect([path, status, json]).toEqual([path, 200, expected])
     }
     await coordinator.plan()
@@ -50,18 +50,18 @@ describe.each(VERSIONS)('data directory written by the coordinator of release %s
   })
 
   it('every backup is attributed to the host that uploaded it and can be decrypted', async () => {
-    const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
+    const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root })
     const { context } = coordinator
-    const copies = [...context.world.copies.values()]
+    const copies = [...context.state.backups.values()]
     expect(copies.map(({ snapshot, word }) => `${snapshot.name} ${word}`).toSorted()).toEqual(
       BACKUPS[version],
     )
     for (const { snapshot, from } of copies) {
-      expect(context.world.hosts.has(from as HostId)).toBe(true)
-      await proveCopy(
-        await context.copies.read(snapshot, 'whole'),
-        await copyKeys(context, snapshot),
+      expect(context.state.hosts.has(from as HostId)).toBe(true)
+      await verifyBackupContent(
+        await context.backups.read(snapshot, 'whole'),
+        await backupDecryptionKeys(context, snapshot),
         snapshot,
       )
     }
@@ -73,39 +73,41 @@ describe('data directory of release 0d90f54 only', () => {
   const version = '0d90f54'
 
   it('leaves backups readable by that release for 30 days, then re-encrypts each with its own key', async () => {
-    const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
+    const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const folder = join(root, 'snapshots/home')
     const digests = (): string[] =>
       readdirSync(folder).map((name) => `${name} ${hash('sha256', readFileSync(join(folder, name)))}`)
     const released = digests()
     const coordinator = await startTestCoordinator({ root })
     const { context, clock } = coordinator
-    const copies = [...context.world.copies.values()]
+    const copies = [...context.state.backups.values()]
     const { signal } = new AbortController()
-    expect(await renewSeals(context, signal)).toBe(0)
-    clock.advance(29 * DAY)
-    expect(await renewSeals(context, signal)).toBe(0)
+    expect(await reencryptLegacyBackups(context, signal)).toBe(0)
+    clock.advance(29 * DAY_MS)
+    expect(await reencryptLegacyBackups(context, signal)).toBe(0)
     expect(digests()).toEqual(released)
-    clock.advance(DAY)
-    expect(await renewSeals(context, signal)).toBe(3)
+    clock.advance(DAY_MS)
+    expect(await reencryptLegacyBackups(context, signal)).toBe(3)
     for (const { snapshot } of copies)
-      await proveCopy(
-        await context.copies.read(snapshot, 'whole'),
-        [copyKeyOf(context.keys.kek, snapshot)],
+      await verifyBackupContent(
+        await context.backups.read(snapshot, 'whole'),
+        [deriveBackupKey(context.keys.kek, snapshot)],
         snapshot,
       )
     await coordinator.stop()
   })
 
   it('refuses key rotation and names the hosts whose Drover agents are too old to follow it', async () => {
-    const home = homeAt(join(opened(version, 'coordinator-home.tar.gz'), 'coordinator'))
+    const home = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
     const before = readFileSync(home.tlsKey, 'utf8')
-    await expect(rotate(['tls'], { home, now: Date.now() })).rejects.toThrow(/too old to follow.*: node-1, /)
+    await expect(runRotateCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
+      /too old to follow.*: node-1, /,
+    )
     expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)
   })
 
   it('finishes a run approved under that release without starting any step twice', async () => {
-    const ledger = await liveThrough(opened(version, 'half-run.tar.gz'))
+    const ledger = await runClusterLifecycle(unpackTemporarily(version, 'half-run.tar.gz'))
     expect(ledger).toEqual([
       ...['binary.install', 'k3s.config', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(
         (kind) => `node-1 ${kind}`,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import * as z from 'zod'
-import { RELEASED } from './unpack.ts'
+import { RELEASED_FIXTURES_DIR } from './unpack.ts'
 
 type Operation = { readonly responses: Record<string, { content?: Record<string, { schema?: object }> }> }
 type Document = {
@@ -13,9 +13,9 @@ type Document = {
 /** Validators built from a release's openapi.json. */
 export type ReleasedApi = {
   /** The paths that respond to GET with JSON. */
-  readonly reads: readonly string[]
+  readonly getPaths: readonly string[]
   /** Returns the success response schema of an operation, such as `get /api/v1/hosts/{name}`. */
-  readonly answer: (operation: string) => z.ZodType
+  readonly responseSchema: (operation: string) => z.ZodType
   readonly schema: (name: string) => z.ZodType
 }
 
@@ -26,7 +26,7 @@ const jsonOf = (operation: Operation | undefined): object | undefined =>
 
 /** Loads the openapi.json of a released commit. */
 export const readReleasedApi = (commit: string): ReleasedApi => {
-  const text = gunzipSync(readFileSync(join(RELEASED, `openapi-${commit}.json.gz`))).toString()
+  const text = gunzipSync(readFileSync(join(RELEASED_FIXTURES_DIR, `openapi-${commit}.json.gz`))).toString()
   // zod compiles patterns without the `u` flag, so replace the Unicode classes.
   const plain = text
     .replaceAll('#/components/schemas/', '#/$defs/')
@@ -36,10 +36,10 @@ export const readReleasedApi = (commit: string): ReleasedApi => {
   const compile = (schema: object): z.ZodType =>
     z.fromJSONSchema({ ...schema, $defs: components.schemas } as never)
   return {
-    reads: Object.keys(paths).filter(
+    getPaths: Object.keys(paths).filter(
       (path) => path.startsWith('/api/') && jsonOf(paths[path]?.['get']) !== undefined,
     ),
-    answer: (operation) => {
+    responseSchema: (operation) => {
       const [method = '', path = ''] = operation.split(' ')
       return compile(jsonOf(paths[path]?.[method]) ?? { not: {} })
     },

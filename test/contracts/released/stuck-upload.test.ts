@@ -1,14 +1,14 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { endOrders } from '../../../packages/coordinator/src/loop/end-orders.ts'
+import { expireOrders } from '../../../packages/coordinator/src/loop/end-orders.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import answers from '../../fixtures/released/3312bca9/answers.json' with { type: 'json' }
-import { unpack } from './unpack.ts'
+import { unpackReleaseFixture } from './unpack.ts'
 
 it('resumes backups that were blocked in release 3312bca9 by an upload from a dead server', async () => {
-  const folder = unpack('3312bca9', 'coordinator-home.tar.gz')
+  const folder = unpackReleaseFixture('3312bca9', 'coordinator-home.tar.gz')
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const coordinator = await startTestCoordinator({
     root: join(folder, 'coordinator'),
@@ -16,17 +16,17 @@ it('resumes backups that were blocked in release 3312bca9 by an upload from a de
   })
   const { context, hub, events } = coordinator
   const uploads = () =>
-    [...context.world.orders.values()].filter(
+    [...context.state.orders.values()].filter(
       ({ kind, endedAt }) => kind === 'snapshot.copy' && endedAt === null,
     )
   const [stuck] = uploads()
-  for (const { id } of context.world.hosts.values()) if (id !== stuck?.host) events.onOpen?.(hub.connect(id))
+  for (const { id } of context.state.hosts.values()) if (id !== stuck?.host) events.onOpen?.(hub.connect(id))
   await coordinator.plan()
   expect(uploads()).toEqual([stuck])
 
-  await endOrders(context)
+  await expireOrders(context)
   await coordinator.plan()
-  expect(context.world.orders.get(stuck?.id ?? '')?.state).toMatchObject({ kind: 'abandoned' })
+  expect(context.state.orders.get(stuck?.id ?? '')?.state).toMatchObject({ kind: 'abandoned' })
   expect(uploads()).toMatchObject([{ state: { kind: 'sent' } }])
   await coordinator.stop()
 })

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest'
-import { createCrashLane } from './crash-lane.ts'
-import { CASES } from './step-case.ts'
+import { createStepCrashHarness } from './crash-lane.ts'
+import { STEP_CASES } from './step-case.ts'
 
-const lane = createCrashLane()
+const harness = createStepCrashHarness()
 /** These steps make at most one change to the host, in a single call. */
 const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
-describe.each(CASES)('step %s', (kind) => {
+describe.each(STEP_CASES)('step %s', (kind) => {
   it('reaches the same result when killed before or after any journal append', async () => {
-    const { places, otherwise } = await lane.killEverywhere(kind, 'append', 1)
+    const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 1)
     expect(otherwise).toEqual([])
     expect(places).toBeGreaterThan(8)
   })
 })
 
-describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+describe.each(STEP_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it('reaches the same result when killed before or after any host change', async () => {
-    const { places, otherwise } = await lane.killEverywhere(kind, 'change', 1)
+    const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'change', 1)
     expect(otherwise).toEqual([])
     // Each change has two crash points, and all other steps make at least two changes.
     expect(places).toBeGreaterThanOrEqual(ONE_CHANGE.has(kind) ? 2 : 4)

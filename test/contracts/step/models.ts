@@ -1,30 +1,30 @@
 import { afterAll, afterEach } from 'vitest'
-import { changeWorld } from '../../kit/fake-host/world.ts'
-import { copyHost, stage } from './carry-out.ts'
-import { dropRoot, newRoot, type StepCase } from './step-case.ts'
+import { updateHostState } from '../../kit/fake-host/world.ts'
+import { copyHost, prepareHostForCase } from './carry-out.ts'
+import { removeHostRoot, createHostRoot, type StepCase } from './step-case.ts'
 
 /**
  * Returns a factory for hosts that are prepared for a case. Each case is prepared once and then copied, and
  * all hosts are removed after the tests.
  */
-export const createModels = (): ((kind: StepCase) => Promise<string>) => {
-  const models = new Map<StepCase, string>()
+export const createPreparedHostFactory = (): ((kind: StepCase) => Promise<string>) => {
+  const templates = new Map<StepCase, string>()
   const roots: string[] = []
-  afterEach(() => roots.splice(0).forEach(dropRoot))
-  afterAll(() => [...models.values()].forEach(dropRoot))
-  const modelOf = async (kind: StepCase): Promise<string> => {
-    const known = models.get(kind)
-    if (known !== undefined) return known
-    const model = newRoot()
-    models.set(kind, model)
-    await stage(model, kind)
-    changeWorld(model, () => undefined)
-    return model
+  afterEach(() => roots.splice(0).forEach(removeHostRoot))
+  afterAll(() => [...templates.values()].forEach(removeHostRoot))
+  const templateFor = async (kind: StepCase): Promise<string> => {
+    const cached = templates.get(kind)
+    if (cached !== undefined) return cached
+    const template = createHostRoot()
+    templates.set(kind, template)
+    await prepareHostForCase(template, kind)
+    updateHostState(template, () => undefined)
+    return template
   }
   return async (kind) => {
-    const root = newRoot()
+    const root = createHostRoot()
     roots.push(root)
-    copyHost(await modelOf(kind), root)
+    copyHost(await templateFor(kind), root)
     return root
   }
 }

@@ -11,9 +11,9 @@ import {
   NameSchema,
   OrderIdSchema,
   RequestIdSchema,
-  refOf,
+  toMembersRef,
   rulesDigest,
-  toldRuleset,
+  toRulesetParams,
   EXAMPLE_RULESET,
   type Snapshot,
   type StepKind,
@@ -22,26 +22,26 @@ import {
   SYSCTL_NAMES,
   textDigest,
   type TypedOrder,
-  writeManifest,
+  renderManifest,
 } from '@drover/protocol'
-import { generateSealPair, toText } from '@drover/protocol/node'
+import { generateSealPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
 import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
-import { putUfw } from '../../kit/fake-host/sim-ufw.ts'
-import { putOwnTokens } from '../../kit/fake-host/own-tokens.ts'
-import { putDamagedSettings, putOthersK3s } from '../../kit/fake-host/others-k3s.ts'
-import { joinEtcd } from '../../kit/fake-host/sim-etcd.ts'
-import { changeWorld } from '../../kit/fake-host/world.ts'
+import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
+import { writeK3sTokenFiles } from '../../kit/fake-host/own-tokens.ts'
+import { writeDamagedSettings, makeK3sUnmanaged } from '../../kit/fake-host/others-k3s.ts'
+import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
+import { updateHostState } from '../../kit/fake-host/world.ts'
 
 /** The host that all cases run on. */
-export const HOST: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
+export const CASE_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
 /** Another host of the cluster, and its Node. */
 const OTHER: HostId = HostIdSchema.parse('h-bbbbbbbbbbbbbbbb')
 const TWO = NameSchema.parse('two')
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const VERSION = 'v1.36.2+k3s1'
-const CLAIM: Claim = { cluster: CLUSTER, incarnation: 1, seed: HOST }
+const CLAIM: Claim = { cluster: CLUSTER, incarnation: 1, seed: CASE_HOST_ID }
 const IMAGE = new TextEncoder().encode('images')
 const CHART = new TextEncoder().encode('chart')
 const RULESET = EXAMPLE_RULESET
@@ -50,10 +50,10 @@ const sha = (bytes: Uint8Array): string => createHash('sha256').update(bytes).di
 /** The content of a pre-existing snapshot, for steps that need one. */
 const OLDER = new TextEncoder().encode('an older snapshot')
 
-const MANIFEST = writeManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
+const MANIFEST = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
 
 /** The secrets that the orders of these cases carry. */
-export const SECRETS = {
+export const CASE_SECRETS = {
   'server-token': 'server-token-of-the-case',
   'agent-token': 'agent-token-of-the-case',
   'snapshot-key': 'A'.repeat(43),
@@ -71,11 +71,11 @@ const OLDER_SNAPSHOT: Snapshot = {
   grade: 'consistent',
   objects: 2,
   version: VERSION,
-  token: sha(new TextEncoder().encode(`${SECRETS['server-token']}\n`)).slice(0, 12),
+  token: sha(new TextEncoder().encode(`${CASE_SECRETS['server-token']}\n`)).slice(0, 12),
 }
 
 /** Typical parameters for each step kind, for a host that becomes a server. */
-export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
+export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'binary.install': {
     version: VERSION,
     arch: 'amd64',
@@ -131,7 +131,7 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'k3s.restore': {
     cluster: CLUSTER,
     incarnation: 2,
-    seed: HOST,
+    seed: CASE_HOST_ID,
     datastore: 'sqlite',
     snapshot: 'older',
     sha256: sha(OLDER),
@@ -163,9 +163,9 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12', '10.0.0.13'] },
   },
   'packages.install': { addon: 'longhorn' },
-  'firewall.stage': { ...toldRuleset(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
+  'firewall.stage': { ...toRulesetParams(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
   'firewall.commit': { rules: rulesDigest(RULESET) },
-  'firewall.members': { rules: rulesDigest(RULESET), members: refOf(MEMBERS), list: MEMBERS },
+  'firewall.members': { rules: rulesDigest(RULESET), members: toMembersRef(MEMBERS), list: MEMBERS },
   'firewall.remove': {},
   'firewall.replace': { frontEnd: 'ufw', turn: 'off' },
 }
@@ -181,9 +181,9 @@ export type StepCase =
   | 'snapshot.take on etcd'
   | 'k3s.start for new certificates'
 
-const MORE_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = {
-  'snapshot.take on etcd': { ...PARAMS['snapshot.take'], datastore: 'etcd' },
-  'k3s.start for new certificates': { ...PARAMS['k3s.start'], certificates: 1 },
+const VARIANT_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = {
+  'snapshot.take on etcd': { ...CASE_PARAMS['snapshot.take'], datastore: 'etcd' },
+  'k3s.start for new certificates': { ...CASE_PARAMS['k3s.start'], certificates: 1 },
   'vip.set for other servers': {
     cluster: CLUSTER,
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12'] },
@@ -191,17 +191,17 @@ const MORE_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = {
   'vip.set for none': { cluster: CLUSTER, vip: null },
 }
 
-export const CASES: readonly StepCase[] = [
+export const STEP_CASES: readonly StepCase[] = [
   ...(Object.keys(STEPS) as StepKind[]),
-  ...(Object.keys(MORE_PARAMS) as Exclude<StepCase, StepKind>[]),
+  ...(Object.keys(VARIANT_PARAMS) as Exclude<StepCase, StepKind>[]),
 ]
 
-export const kindOf = (of: StepCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
+export const stepKindOf = (of: StepCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
 
 const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
 
 /** The steps that must run on a host before each step kind. */
-const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
+const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'binary.install': [],
   'sysctl.set': [],
   'k3s.config': ['binary.install'],
@@ -241,29 +241,31 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
 }
 
 /** Returns the steps that must run on a host before a case. */
-export const stepsBefore = (of: StepCase): readonly StepKind[] => {
+export const prerequisitesOf = (of: StepCase): readonly StepKind[] => {
   if (of === 'k3s.start for new certificates') return RUNNING
-  return of.startsWith('vip.set for ') ? [...BEFORE['vip.set'], 'vip.set'] : BEFORE[kindOf(of)]
+  return of.startsWith('vip.set for ')
+    ? [...PREREQUISITES['vip.set'], 'vip.set']
+    : PREREQUISITES[stepKindOf(of)]
 }
 
 /** The etcd member that the `etcd.promote` case promotes. */
-export const JOINER = { id: '14335973555231798580', name: 'two-f4edddc2', ip: '10.0.0.12' } as const
+export const JOINING_MEMBER = { id: '14335973555231798580', name: 'two-f4edddc2', ip: '10.0.0.12' } as const
 
-const ANSWER_TO = toText(generateSealPair().publicKey)
+const ANSWER_TO = toBase64Url(generateSealPair().publicKey)
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 
 /** Builds the order for a case. Pass a different `index` to get another order ID. */
-export const orderOf = (of: StepCase, place = 0): TypedOrder =>
+export const orderForCase = (of: StepCase, index = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
-      `ord-${'a'.repeat(14)}${LETTERS[CASES.indexOf(of)] ?? 'z'}${LETTERS[place] ?? 'z'}`,
+      `ord-${'a'.repeat(14)}${LETTERS[STEP_CASES.indexOf(of)] ?? 'z'}${LETTERS[index] ?? 'z'}`,
     ),
     run: null,
     request: null,
     cluster: CLUSTER,
-    audience: HOST,
-    kind: kindOf(of),
-    params: { ...PARAMS, ...MORE_PARAMS }[of],
+    audience: CASE_HOST_ID,
+    kind: stepKindOf(of),
+    params: { ...CASE_PARAMS, ...VARIANT_PARAMS }[of],
     incarnation: 1,
     epoch: 1,
     fence: { resource: 'home', value: 1 },
@@ -278,7 +280,7 @@ export const orderOf = (of: StepCase, place = 0): TypedOrder =>
   }) as TypedOrder
 
 /** Returns the bytes served at a download URL, or null if the URL is unknown. */
-export const origin = (url: string): Uint8Array | null => {
+export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${textDigest(MANIFEST)}`)) return new TextEncoder().encode(MANIFEST)
@@ -289,10 +291,8 @@ export const origin = (url: string): Uint8Array | null => {
 /** Use tmpfs if possible. These tests kill processes but never cut power, so a real disk adds nothing. */
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
-/**
- * Creates a fake host in a temporary directory, with the files of a fresh system that runs the Drover agent.
- */
-export const newRoot = (): string => {
+/** Creates a fake host in a temporary directory, with the files of a fresh system that runs the Drover agent. */
+export const createHostRoot = (): string => {
   const root = join(mkdtempSync(join(folder(), 'drover-step-')), 'root')
   for (const folder of [
     '/etc/systemd/system',
@@ -323,8 +323,11 @@ export const newRoot = (): string => {
 
 /** Parameter overrides for clusters whose datastore is etcd. */
 const ON_ETCD: { readonly [K in 'k3s.config' | 'k3s.start']: StepParams<K> } = {
-  'k3s.config': { ...PARAMS['k3s.config'], config: { ...PARAMS['k3s.config'].config, 'cluster-init': true } },
-  'k3s.start': { ...PARAMS['k3s.start'], datastore: 'etcd' },
+  'k3s.config': {
+    ...CASE_PARAMS['k3s.config'],
+    config: { ...CASE_PARAMS['k3s.config'].config, 'cluster-init': true },
+  },
+  'k3s.start': { ...CASE_PARAMS['k3s.start'], datastore: 'etcd' },
 }
 
 const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
@@ -336,13 +339,13 @@ const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
 ])
 
 /** Builds the order for a step that must run before a case. */
-export const orderBefore = (before: StepKind, of: StepCase): TypedOrder =>
+export const prerequisiteOrder = (before: StepKind, of: StepCase): TypedOrder =>
   NEEDS_ETCD.has(of) && (before === 'k3s.config' || before === 'k3s.start')
-    ? ({ ...orderOf(before), params: ON_ETCD[before] } as TypedOrder)
-    : orderOf(before)
+    ? ({ ...orderForCase(before), params: ON_ETCD[before] } as TypedOrder)
+    : orderForCase(before)
 
 /** Pre-existing snapshots, keyed by the step that needs them. */
-const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
+const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {
   'snapshot.delete': ['older'],
   'snapshot.copy': ['older'],
   'k3s.restore': ['older'],
@@ -350,12 +353,12 @@ const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
 }
 
 /** Setup done by something other than a Drover step, on the host or elsewhere in the cluster. */
-const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
-  'etcd.promote': (root) => joinEtcd(root, JOINER),
-  'k3s.adopt': putOthersK3s,
-  'k3s.repair-settings': putDamagedSettings,
-  'firewall.replace': putUfw,
-  'tokens.read': putOwnTokens,
+const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
+  'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_MEMBER),
+  'k3s.adopt': makeK3sUnmanaged,
+  'k3s.repair-settings': writeDamagedSettings,
+  'firewall.replace': installSimUfw,
+  'tokens.read': writeK3sTokenFiles,
 }
 
 /** Steps that need an existing Node. */
@@ -365,26 +368,26 @@ const HAVE_NODE: ReadonlySet<StepKind> = new Set(['node.drain', 'node.delete', '
  * Creates preconditions that no step produces: older snapshots, rollback copies from restores, and a joining
  * server.
  */
-export const putOlder = (root: string, kind: StepKind): void => {
-  OTHERS[kind]?.(root)
+export const seedPreconditions = (root: string, kind: StepKind): void => {
+  EXTERNAL_SETUP[kind]?.(root)
   if (kind === 'etcd.remove')
-    changeWorld(root, ({ etcd }) => void etcd?.members.push({ ...JOINER, learner: false }))
-  if (HAVE_NODE.has(kind)) changeWorld(root, (world) => void (world.nodes['two'] = false))
+    updateHostState(root, ({ etcd }) => void etcd?.members.push({ ...JOINING_MEMBER, learner: false }))
+  if (HAVE_NODE.has(kind)) updateHostState(root, (state) => void (state.nodes['two'] = false))
   if (kind === 'node.uncordon')
-    changeWorld(root, (world) => void ((world.nodes['two'] = true), world.marked.push('two')))
-  for (const name of OLDER_OF[kind] ?? []) putSnapshot(root, name)
+    updateHostState(root, (state) => void ((state.nodes['two'] = true), state.marked.push('two')))
+  for (const name of EXISTING_SNAPSHOTS[kind] ?? []) putSnapshot(root, name)
   if (kind !== 'snapshot.tidy') return
-  for (const life of [2, 3]) putAside(root, life)
+  for (const incarnation of [2, 3]) putRollbackCopy(root, incarnation)
   writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify({ ...CLAIM, incarnation: 3 }))
 }
 
 const SERVER = '/var/lib/rancher/k3s/server'
 
-const putAside = (root: string, life: number): void => {
-  const folder = `${root}${SERVER}/db.before-${String(life)}`
+const putRollbackCopy = (root: string, incarnation: number): void => {
+  const folder = `${root}${SERVER}/db.before-${String(incarnation)}`
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   writeFileSync(`${folder}/state.db`, 'data before', { mode: 0o600 })
-  for (const path of [`${folder}/state.db`, folder]) utimesSync(path, life, life)
+  for (const path of [`${folder}/state.db`, folder]) utimesSync(path, incarnation, incarnation)
 }
 
 const putSnapshot = (root: string, name: string): void => {
@@ -395,8 +398,9 @@ const putSnapshot = (root: string, name: string): void => {
 }
 
 /** Returns the fake host rooted at a directory. */
-export const hostOf = (root: string, answer?: FakeHostOptions['answer']): HostWriter =>
-  createFakeHost({ root, origin, ...(answer === undefined ? {} : { answer }) })
+export const fakeHostAt = (root: string, answer?: FakeHostOptions['answer']): HostWriter =>
+  createFakeHost({ root, origin: fakeDownload, ...(answer === undefined ? {} : { answer }) })
 
 /** Removes a fake host's root directory and the files next to it. */
-export const dropRoot = (root: string): void => rmSync(join(root, '..'), { recursive: true, force: true })
+export const removeHostRoot = (root: string): void =>
+  rmSync(join(root, '..'), { recursive: true, force: true })

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { createHelloFacts } from '../../../packages/agent/src/resident/hello-facts.ts'
-import { plainFacts } from '../../kit/wire/identity.ts'
+import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
 import { parameterPaths } from '../../kit/wire/parameter-paths.ts'
 
 it.each([
@@ -27,12 +27,12 @@ it('the agent reports its capability without a field that the coordinator of 331
     version: 'test',
     bundle: '/nonexistent',
     policy: '/nonexistent',
-    boot: { bootId: plainFacts.bootId, count: 1 },
-    journalHead: async () => plainFacts.journalHead,
+    boot: { bootId: DEFAULT_HELLO_FACTS.bootId, count: 1 },
+    journalHead: async () => DEFAULT_HELLO_FACTS.journalHead,
     maxEpochSeen: async () => 0,
   })()
   expect(capabilityOf(hello)).toBe(AGENT_CAPABILITY)
-  expect(Object.keys(hello).toSorted()).toEqual([...Object.keys(plainFacts), 'takes'].toSorted())
+  expect(Object.keys(hello).toSorted()).toEqual([...Object.keys(DEFAULT_HELLO_FACTS), 'takes'].toSorted())
 })
 
 /** The capability level that STEP_CAPABILITIES requires for one parameter of a step. */

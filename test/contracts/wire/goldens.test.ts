@@ -2,36 +2,36 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import {
   createFrameChannel,
-  openEnrolment,
+  verifyEnrolment,
   openSealed,
-  parseKeyText,
+  parsePublicKey,
   parseToken,
-  readAnswer,
+  readHandshakeReply,
   readChallenge,
   splitHello,
   transcriptHash,
   type VerifyKey,
 } from '@drover/protocol/node'
 import { GOLDEN, makeGoldens } from '../../kit/wire/goldens.ts'
-import { publicHalf } from '../../kit/wire/identity.ts'
+import { verifyKeyOf } from '../../kit/wire/identity.ts'
 
 const folder = new URL('../../fixtures/wire/v1/', import.meta.url)
-const made = makeGoldens()
+const generated = makeGoldens()
 // DROVER_UPDATE_GOLDENS=1 rewrites the golden files. Version 1 is deployed, so any difference affects
 // existing installations.
 if (process.env['DROVER_UPDATE_GOLDENS'] === '1') {
-  for (const [name, golden] of Object.entries(made))
+  for (const [name, golden] of Object.entries(generated))
     writeFileSync(new URL(`${name}.json`, folder), `${JSON.stringify(golden, null, 2)}\n`)
 }
 const stored = (name: string): Record<string, string> =>
   JSON.parse(readFileSync(new URL(`${name}.json`, folder), 'utf8')) as Record<string, string>
 const bytes = (name: string, field: string): Uint8Array =>
   new Uint8Array(Buffer.from(stored(name)[field] ?? '', 'hex'))
-const coordinator: VerifyKey = publicHalf(GOLDEN.coordinator)
+const coordinator: VerifyKey = verifyKeyOf(GOLDEN.coordinator)
 
 describe('wire protocol version 1', () => {
-  it.each(Object.keys(made))('%s is encoded exactly as in the golden file', (name) => {
-    expect(made[name]).toEqual(stored(name))
+  it.each(Object.keys(generated))('%s is encoded exactly as in the golden file', (name) => {
+    expect(generated[name]).toEqual(stored(name))
   })
 
   it('the golden handshake parses and its transcript verifies', () => {
@@ -47,11 +47,11 @@ describe('wire protocol version 1', () => {
     const unsigned = resume.ok ? resume.hello.unsigned : new Uint8Array()
     const transcript = transcriptHash(bytes('handshake', 'challenge'), unsigned)
     expect(transcript).toEqual(bytes('handshake', 'transcript'))
-    expect(readAnswer(bytes('handshake', 'accept'), transcript, coordinator)).toMatchObject({
+    expect(readHandshakeReply(bytes('handshake', 'accept'), transcript, coordinator)).toMatchObject({
       kind: 'accept',
       accept: { epoch: 3 },
     })
-    expect(readAnswer(bytes('handshake', 'refuse'), transcript, coordinator)).toMatchObject({
+    expect(readHandshakeReply(bytes('handshake', 'refuse'), transcript, coordinator)).toMatchObject({
       kind: 'refuse',
       refuse: { code: 'revoked' },
     })
@@ -63,7 +63,7 @@ describe('wire protocol version 1', () => {
       sends: 'c2a',
       sessionId,
       key: GOLDEN.coordinator,
-      peer: publicHalf(GOLDEN.node),
+      peer: verifyKeyOf(GOLDEN.node),
     })
     const host = createFrameChannel({ sends: 'a2c', sessionId, key: GOLDEN.node, peer: coordinator })
     const kinds = ['agentData', 'agentAck', 'agentBye'].map((field) => hub.open(bytes('frames', field)))
@@ -77,8 +77,8 @@ describe('wire protocol version 1', () => {
 
   it('the golden enrolment record, key text and join token parse', () => {
     const { enrolmentRecord: record = '', enrolmentSignature: signature = '' } = stored('records')
-    expect(openEnrolment({ record, signature }, coordinator)).toMatchObject({ serial: 1, at: GOLDEN.at })
-    expect(parseKeyText(stored('texts')['coordinatorKey'] ?? '')).toEqual(GOLDEN.coordinator.publicKey)
+    expect(verifyEnrolment({ record, signature }, coordinator)).toMatchObject({ serial: 1, at: GOLDEN.at })
+    expect(parsePublicKey(stored('texts')['coordinatorKey'] ?? '')).toEqual(GOLDEN.coordinator.publicKey)
     expect(parseToken('join', stored('texts')['joinToken'] ?? '')).toEqual({ ok: true, token: GOLDEN.token })
   })
 

@@ -1,24 +1,24 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { DOMAINS, FRAME_OFFSETS, HELLO_OFFSETS } from '@drover/protocol/wire'
-import { concat, createFrameChannel, sign, signedInput, toText, utf8 } from '@drover/protocol/node'
-import { startCoordinator } from '../../kit/wire/coordinator.ts'
+import { SIGNATURE_DOMAINS, FRAME_OFFSETS, HELLO_OFFSETS } from '@drover/protocol/wire'
+import { concatBytes, createFrameChannel, sign, signedInput, toBase64Url, utf8 } from '@drover/protocol/node'
+import { startWireCoordinator } from '../../kit/wire/coordinator.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { makeHost, publicHalf } from '../../kit/wire/identity.ts'
-import { linkHost } from '../../kit/wire/linked-host.ts'
-import { greetRaw, note, openRawSession, type RawSession } from '../../kit/wire/raw-session.ts'
-import { openRaw, rawFrame } from '../../kit/wire/raw-socket.ts'
+import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
+import { connectTestHost } from '../../kit/wire/linked-host.ts'
+import { startRawHandshake, noteFrame, openRawSession, type RawSession } from '../../kit/wire/raw-session.ts'
+import { openRawSocket, rawFrame } from '../../kit/wire/raw-socket.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
-const roomy = {
-  sockets: { perStranger: 512, perKnown: 512, all: 1_024 },
+const generousLimits = {
+  sockets: { perUnknownAddress: 512, perKnownAddress: 512, all: 1_024 },
   signatures: { perAddress: { perSecond: 1_000, burst: 1_000 }, all: { perSecond: 1_000, burst: 1_000 } },
 }
-const coordinator = await startCoordinator({ policy: roomy })
+const coordinator = await startWireCoordinator({ policy: generousLimits })
 const { url, pin, key, registry } = coordinator
-const good = linkHost({ urls: [url], pin, coordinatorKey: publicHalf(key), token: registry.token() })
+const good = connectTestHost({ urls: [url], pin, coordinatorKey: verifyKeyOf(key), token: registry.token() })
 
 beforeAll(async () => {
   await eventually('good peer', () => good.states.find((state) => state.kind === 'open'))
@@ -57,10 +57,10 @@ const signedFrame = (
   head.writeUInt16BE(headerBytes.length, FRAME_OFFSETS.headerLength)
   head.writeUInt32BE(bodyBytes.length, FRAME_OFFSETS.bodyLength)
   head.writeBigUInt64BE(1n, FRAME_OFFSETS.seq)
-  const unsigned = concat([head, headerBytes, bodyBytes])
-  return concat([
+  const unsigned = concatBytes([head, headerBytes, bodyBytes])
+  return concatBytes([
     unsigned,
-    sign(DOMAINS.frameToCoordinator, [session.sessionId, unsigned], session.host.node),
+    sign(SIGNATURE_DOMAINS.frameToCoordinator, [session.sessionId, unsigned], session.host.node),
   ])
 }
 const HEADER = '{"t":"note","id":"11111111-1111-4111-8111-111111111111"}'
@@ -75,15 +75,15 @@ const withHeader =
 const changed =
   (change: (frame: Uint8Array) => Uint8Array) =>
   (session: RawSession): Uint8Array =>
-    change(session.channel.seal(note()))
+    change(session.channel.seal(noteFrame()))
 const numbered =
   (seq: bigint) =>
   (session: RawSession): Uint8Array => {
-    const unsigned = Buffer.from(session.channel.seal(note()).subarray(0, -64))
+    const unsigned = Buffer.from(session.channel.seal(noteFrame()).subarray(0, -64))
     unsigned.writeBigUInt64BE(seq, FRAME_OFFSETS.seq)
-    return concat([
+    return concatBytes([
       unsigned,
-      sign(DOMAINS.frameToCoordinator, [session.sessionId, unsigned], session.host.node),
+      sign(SIGNATURE_DOMAINS.frameToCoordinator, [session.sessionId, unsigned], session.host.node),
     ])
   }
 const malleated = (frame: Uint8Array): Uint8Array => {
@@ -104,12 +104,12 @@ const FIRST_FRAMES: readonly (readonly [
   ['6 a header longer than the rest', changed(at(FRAME_OFFSETS.headerLength, [1, 0])), 4400],
   ['6 a header of 65,535', changed(at(FRAME_OFFSETS.headerLength, [255, 255])), 4400],
   ['7 a body of 2^32-1', changed(at(FRAME_OFFSETS.bodyLength, [255, 255, 255, 255])), 4400],
-  ['8 one byte behind the signature', changed((frame) => concat([frame, new Uint8Array(1)])), 4400],
+  ['8 one byte behind the signature', changed((frame) => concatBytes([frame, new Uint8Array(1)])), 4400],
   ['9 an all-zero signature', changed((frame) => at(-64, Array<number>(64).fill(0))(frame)), 4401],
   ['10 a malleated signature', changed(malleated), 4401],
   [
     '14 sequence number 1 twice',
-    (session) => (session.send(session.channel.seal(note('first'))), numbered(1n)(session)),
+    (session) => (session.send(session.channel.seal(noteFrame('first'))), numbered(1n)(session)),
     4401,
   ],
   ['15 sequence number 3', numbered(3n), 4401],
@@ -150,7 +150,7 @@ describe('invalid frames from an authenticated host', () => {
 
   it('closes the session on a text message', async () => {
     const session = await openRawSession(coordinator)
-    session.raw.write(rawFrame(session.channel.seal(note()), { opcode: 1 }))
+    session.raw.write(rawFrame(session.channel.seal(noteFrame()), { opcode: 1 }))
     expect([4400, 1007]).toContain(await session.raw.closed)
     const plain = await openRawSession(coordinator)
     plain.raw.write(rawFrame(utf8('{"t":"note"}'), { opcode: 1 }))
@@ -165,9 +165,9 @@ describe('invalid frames from an authenticated host', () => {
       sends: 'a2c',
       sessionId: session.sessionId,
       key: other.host.node,
-      peer: publicHalf(coordinator.key),
+      peer: verifyKeyOf(coordinator.key),
     })
-    session.send(forged.seal(note()))
+    session.send(forged.seal(noteFrame()))
     expect(await session.raw.closed).toBe(4401)
     other.raw.socket.destroy()
     await expectUnharmed()
@@ -177,7 +177,7 @@ describe('invalid frames from an authenticated host', () => {
     const session = await openRawSession(coordinator)
     session.send(
       session.channel.seal({
-        ...note({ n: 1 }),
+        ...noteFrame({ n: 1 }),
         header: { t: 'heartbeat', id: '22222222-2222-4222-8222-222222222222' },
       }),
     )
@@ -188,7 +188,7 @@ describe('invalid frames from an authenticated host', () => {
   })
 
   it('closes the connection on a second HELLO, before or after ACCEPT', async () => {
-    const early = await greetRaw(coordinator)
+    const early = await startRawHandshake(coordinator)
     early.raw.write(Buffer.concat([rawFrame(early.hello), rawFrame(early.hello)]))
     expect(await early.raw.closed).toBe(4400)
     const late = await openRawSession(coordinator)
@@ -201,16 +201,16 @@ describe('invalid frames from an authenticated host', () => {
 describe('invalid handshakes from an unauthenticated peer', () => {
   it('rejects a frame sent before HELLO', async () => {
     const session = await openRawSession(coordinator)
-    const { raw } = await greetRaw(coordinator)
-    raw.write(rawFrame(session.channel.seal(note())))
+    const { raw } = await startRawHandshake(coordinator)
+    raw.write(rawFrame(session.channel.seal(noteFrame())))
     expect(await raw.closed).toBe(4400)
     session.raw.socket.destroy()
     await expectUnharmed()
   })
 
   it("rejects a HELLO with another connection's nonce", async () => {
-    const first = await greetRaw(coordinator)
-    const second = await greetRaw(coordinator, first.host)
+    const first = await startRawHandshake(coordinator)
+    const second = await startRawHandshake(coordinator, first.host)
     second.raw.write(rawFrame(first.hello))
     expect(await second.raw.closed).toBe(4401)
     first.raw.socket.destroy()
@@ -218,7 +218,7 @@ describe('invalid handshakes from an unauthenticated peer', () => {
   })
 
   it('rejects a HELLO whose version list was modified in transit', async () => {
-    const { raw, hello } = await greetRaw(coordinator)
+    const { raw, hello } = await startRawHandshake(coordinator)
     const text = Buffer.from(hello).toString('latin1').replace('"versions":[1]', '"versions":[ ]')
     raw.write(rawFrame(Buffer.from(text, 'latin1')))
     expect(await raw.closed).toBe(4401)
@@ -230,14 +230,14 @@ describe('invalid handshakes from an unauthenticated peer', () => {
     ['a node key that is not canonical', HELLO_OFFSETS.nodePub, `f0${'ff'.repeat(30)}7f`],
     ['a low-order seal key', HELLO_OFFSETS.sealPub, '00'.repeat(32)],
   ])('rejects a HELLO with %s', async (_name, offset, hex) => {
-    const { raw, hello } = await greetRaw(coordinator)
+    const { raw, hello } = await startRawHandshake(coordinator)
     raw.write(rawFrame(at(offset, [...Buffer.from(hex, 'hex')])(hello)))
     expect(await raw.closed).toBe(4403)
     await expectUnharmed()
   })
 
   it('rejects a ping sent instead of HELLO', async () => {
-    const { raw } = await greetRaw(coordinator)
+    const { raw } = await startRawHandshake(coordinator)
     raw.write(rawFrame(new Uint8Array(), { opcode: 9 }))
     expect(await raw.closed).toBe(4400)
     await expectUnharmed()
@@ -247,15 +247,15 @@ describe('invalid handshakes from an unauthenticated peer', () => {
 describe('replay of a recorded session', () => {
   it('rejects the full replay, and single frames replayed into a new session of the same or another host', async () => {
     const recorded = await openRawSession(coordinator)
-    const frames = [recorded.channel.seal(note('a')), recorded.channel.seal(note('b'))]
+    const frames = [recorded.channel.seal(noteFrame('a')), recorded.channel.seal(noteFrame('b'))]
     for (const frame of frames) recorded.send(frame)
     await eventually('recorded', () => coordinator.received.some((message) => message.body === 'b'))
     coordinator.received.splice(0)
-    const whole = await openRaw(coordinator.port)
-    await whole.next()
-    whole.write(Buffer.concat([rawFrame(recorded.hello), ...frames.map((frame) => rawFrame(frame))]))
-    expect([4400, 4401]).toContain(await whole.closed)
-    for (const host of [recorded.host, makeHost()]) {
+    const replay = await openRawSocket(coordinator.port)
+    await replay.next()
+    replay.write(Buffer.concat([rawFrame(recorded.hello), ...frames.map((frame) => rawFrame(frame))]))
+    expect([4400, 4401]).toContain(await replay.closed)
+    for (const host of [recorded.host, createTestHost()]) {
       for (const frame of frames) {
         const session = await openRawSession(coordinator, host)
         session.send(frame)
@@ -268,7 +268,7 @@ describe('replay of a recorded session', () => {
 })
 
 it('a frame signature covers the exact bytes of direction, session ID, head, header and body', () => {
-  const input = signedInput(DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
+  const input = signedInput(SIGNATURE_DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
   expect(Buffer.from(input).toString('latin1')).toBe(`drover1 frame a2c\0${'\0'.repeat(32)}DRV1`)
-  expect(toText(createHash('sha256').update(input).digest())).toHaveLength(43)
+  expect(toBase64Url(createHash('sha256').update(input).digest())).toHaveLength(43)
 })

@@ -1,21 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { startCoordinator } from '../../kit/wire/coordinator.ts'
+import { startWireCoordinator } from '../../kit/wire/coordinator.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { publicHalf } from '../../kit/wire/identity.ts'
-import { linkHost } from '../../kit/wire/linked-host.ts'
-import { openRawSession, note } from '../../kit/wire/raw-session.ts'
-import { openRaw, rawFrame, upgradeRequest } from '../../kit/wire/raw-socket.ts'
+import { verifyKeyOf } from '../../kit/wire/identity.ts'
+import { connectTestHost } from '../../kit/wire/linked-host.ts'
+import { openRawSession, noteFrame } from '../../kit/wire/raw-session.ts'
+import { openRawSocket, rawFrame, upgradeRequest } from '../../kit/wire/raw-socket.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
-const coordinator = await startCoordinator({
-  policy: { sockets: { perStranger: 512, perKnown: 512, all: 1_024 } },
+const coordinator = await startWireCoordinator({
+  policy: { sockets: { perUnknownAddress: 512, perKnownAddress: 512, all: 1_024 } },
   headersTimeout: 300,
   maxHeadersCount: 64,
 })
 const { url, pin, key, registry } = coordinator
-const good = linkHost({ urls: [url], pin, coordinatorKey: publicHalf(key), token: registry.token() })
+const good = connectTestHost({ urls: [url], pin, coordinatorKey: verifyKeyOf(key), token: registry.token() })
 
 beforeAll(async () => {
   await eventually('good peer', () => good.states.find((state) => state.kind === 'open'))
@@ -81,7 +81,7 @@ describe('WebSocket protocol violations', () => {
       ...lines,
       'Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits',
     ])
-    const raw = await openRaw(coordinator.port, offer)
+    const raw = await openRawSocket(coordinator.port, offer)
     const { status, head } = await raw.answer
     expect(status).toBe(101)
     expect(head.toLowerCase()).not.toContain('extensions')
@@ -90,7 +90,7 @@ describe('WebSocket protocol violations', () => {
 
   it('closes the connection on a flood of 1,000 pings', async () => {
     const session = await openRawSession(coordinator)
-    session.send(session.channel.seal(note('open')))
+    session.send(session.channel.seal(noteFrame('open')))
     await eventually('open', () =>
       coordinator.received.some((message) => message.nodeId === session.host.nodeId),
     )
@@ -148,19 +148,19 @@ const UPGRADES: readonly (readonly [name: string, change: (lines: string[]) => s
 
 describe('WebSocket upgrade request', () => {
   it.each(UPGRADES)('refuses an upgrade %s', async (_name, change, status) => {
-    const raw = await openRaw(coordinator.port, upgradeRequest(change))
+    const raw = await openRawSocket(coordinator.port, upgradeRequest(change))
     expect((await raw.answer).status).toBe(status)
     await raw.closed
     await expectUnharmed()
   })
 
   it('refuses an upgrade that is followed by data before the response', async () => {
-    const raw = await openRaw(coordinator.port, `${upgradeRequest()}early`)
+    const raw = await openRawSocket(coordinator.port, `${upgradeRequest()}early`)
     expect((await raw.answer).status).toBe(400)
   })
 
   it('times out an upgrade whose headers arrive byte by byte', async () => {
-    const raw = await openRaw(coordinator.port, 'GET /agent/v1 HTTP/1.1\r\n')
+    const raw = await openRawSocket(coordinator.port, 'GET /agent/v1 HTTP/1.1\r\n')
     const drip = setInterval(() => raw.write('x'), 40)
     expect((await raw.answer).status).toBe(408)
     clearInterval(drip)

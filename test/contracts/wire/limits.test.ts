@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { greetRaw, note, openRawSession } from '../../kit/wire/raw-session.ts'
-import { openRaw, rawFrame } from '../../kit/wire/raw-socket.ts'
-import { createRunning } from '../../kit/wire/running.ts'
+import { startRawHandshake, noteFrame, openRawSession } from '../../kit/wire/raw-session.ts'
+import { openRawSocket, rawFrame } from '../../kit/wire/raw-socket.ts'
+import { createWireFixture } from '../../kit/wire/running.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
-const running = createRunning()
+const running = createWireFixture()
 afterEach(running.stopAll)
 
 const times = { ...HUB_POLICY.times, check: 10 }
@@ -17,7 +17,7 @@ const slow = { perSecond: 0.001, burst: 0 }
 describe('connection timeouts', () => {
   it('closes a connection that sends no HELLO', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, hello: 40 } } })
-    const raw = await openRaw(coordinator.port)
+    const raw = await openRawSocket(coordinator.port)
     expect(await raw.closed).toBe(4408)
     expect(coordinator.turnedAway).toMatchObject([{ close: 4408, code: null }])
   })
@@ -33,7 +33,7 @@ describe('connection timeouts', () => {
   it('closes a session that goes silent and answers no pings', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, dead: 60 } } })
     const session = await openRawSession(coordinator)
-    session.send(session.channel.seal(note()))
+    session.send(session.channel.seal(noteFrame()))
     expect(await session.raw.closed).toBe(4408)
     await eventually('closed', () => coordinator.closed.some(({ nodeId }) => nodeId === session.host.nodeId))
     expect(coordinator.hub.sessions()).toEqual([])
@@ -43,9 +43,9 @@ describe('connection timeouts', () => {
 describe('limits on unauthenticated peers', () => {
   it('allows eight sockets per address, more if the address has a session, and frees slots on close', async () => {
     const coordinator = await running.coordinator()
-    const eight = await Promise.all(Array.from({ length: 8 }, async () => openRaw(coordinator.port)))
+    const eight = await Promise.all(Array.from({ length: 8 }, async () => openRawSocket(coordinator.port)))
     await Promise.all(eight.map(async ({ answer }) => answer))
-    const ninth = await openRaw(coordinator.port)
+    const ninth = await openRawSocket(coordinator.port)
     expect((await ninth.answer).status).toBe(429)
     for (const { socket } of eight) socket.destroy()
     await eventually(
@@ -53,7 +53,7 @@ describe('limits on unauthenticated peers', () => {
       () => coordinator.hub.sessions().length === 0 && eight.every(({ socket }) => socket.destroyed),
     )
     await running.openHost(coordinator)
-    const twelve = await Promise.all(Array.from({ length: 12 }, async () => openRaw(coordinator.port)))
+    const twelve = await Promise.all(Array.from({ length: 12 }, async () => openRawSocket(coordinator.port)))
     const answers = await Promise.all(twelve.map(async ({ answer }) => answer))
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([101]))
     for (const { socket } of twelve) socket.destroy()
@@ -61,7 +61,7 @@ describe('limits on unauthenticated peers', () => {
 
   it('limits the bytes received before HELLO, even within an unfinished message', async () => {
     const coordinator = await running.coordinator()
-    const raw = await openRaw(coordinator.port)
+    const raw = await openRawSocket(coordinator.port)
     await raw.next()
     raw.write(rawFrame(new Uint8Array(100_000), { claims: 500_000n }))
     expect(await raw.closed).toBe(1006)
@@ -76,7 +76,7 @@ describe('limits on unauthenticated peers', () => {
       const coordinator = await running.coordinator({ policy: { signatures } })
       const codes: number[] = []
       for (let round = 0; round < 4; round += 1) {
-        const { raw, hello } = await greetRaw(coordinator)
+        const { raw, hello } = await startRawHandshake(coordinator)
         hello[hello.length - 1] = (hello[hello.length - 1] ?? 0) ^ 1
         raw.write(rawFrame(hello))
         codes.push(await raw.closed)
@@ -89,8 +89,8 @@ describe('limits on unauthenticated peers', () => {
     const coordinator = await running.coordinator({ policy: { maxSessions: 1 } })
     await running.openHost(coordinator)
     const second = running.host(coordinator)
-    const told = await eventually('refused', () => second.states.find((state) => state.kind === 'waiting'))
-    expect(told).toMatchObject({ cause: { code: 'refused', refuse: 'busy' } })
+    const refusal = await eventually('refused', () => second.states.find((state) => state.kind === 'waiting'))
+    expect(refusal).toMatchObject({ cause: { code: 'refused', refuse: 'busy' } })
     expect(coordinator.registry.asked.enrol).toBe(1)
   })
 })
@@ -101,9 +101,9 @@ describe('per-host limits', () => {
     const coordinator = await running.coordinator({ policy: { perNode } })
     for (const flood of ['frames', 'pings']) {
       const session = await openRawSession(coordinator)
-      session.send(session.channel.seal(note()))
+      session.send(session.channel.seal(noteFrame()))
       for (let sent = 0; sent < 30; sent += 1) {
-        if (flood === 'frames') session.send(session.channel.seal(note()))
+        if (flood === 'frames') session.send(session.channel.seal(noteFrame()))
         else session.raw.write(rawFrame(new Uint8Array(), { opcode: 9 }))
       }
       expect(await session.raw.closed).toBe(4429)
@@ -125,7 +125,7 @@ describe('per-host limits', () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 2 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { note: 'inventory' } } })
     const session = await openRawSession(coordinator)
-    for (let sent = 0; sent < 3; sent += 1) session.send(session.channel.seal(note()))
+    for (let sent = 0; sent < 3; sent += 1) session.send(session.channel.seal(noteFrame()))
     expect(await session.raw.closed).toBe(4429)
     expect(coordinator.received.length).toBeLessThanOrEqual(2)
   })
@@ -133,22 +133,22 @@ describe('per-host limits', () => {
   it("doesn't count a requested inventory against the limit", async () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 1 } }
     const coordinator = await running.coordinator({
-      policy: { perNode, classes: { note: 'inventory' }, asksForInventory: new Set(['ping']) },
+      policy: { perNode, classes: { note: 'inventory' }, inventoryRequestTypes: new Set(['ping']) },
     })
     const session = await openRawSession(coordinator)
     for (let sent = 1; sent <= 3; sent += 1) {
-      session.send(session.channel.seal(note()))
+      session.send(session.channel.seal(noteFrame()))
       await eventually('taken', () => coordinator.received.length === sent)
       await coordinator.hub.session(session.host.nodeId)?.send('ping', '')
     }
-    for (let sent = 0; sent < 2; sent += 1) session.send(session.channel.seal(note()))
+    for (let sent = 0; sent < 2; sent += 1) session.send(session.channel.seal(noteFrame()))
     expect(await session.raw.closed).toBe(4429)
   })
 
   it('closes a session whose send queue overflows because the host stops reading', async () => {
     const coordinator = await running.coordinator({ policy: { sendQueueBytes: 500_000 } })
     const session = await openRawSession(coordinator)
-    session.send(session.channel.seal(note()))
+    session.send(session.channel.seal(noteFrame()))
     const open = await eventually('session', () => coordinator.hub.session(session.host.nodeId))
     session.raw.socket.pause()
     const big = 'x'.repeat(60_000)
@@ -164,7 +164,7 @@ describe('message handlers', () => {
     const coordinator = await running.coordinator()
     const session = await openRawSession(coordinator)
     coordinator.gate.wait = async () => Promise.reject(new Error('disk full'))
-    session.send(session.channel.seal(note()))
+    session.send(session.channel.seal(noteFrame()))
     expect(await session.raw.closed).toBe(4500)
     expect(coordinator.received).toEqual([])
   })
@@ -174,7 +174,7 @@ describe('message handlers', () => {
     const session = await openRawSession(coordinator)
     const gate = Promise.withResolvers<undefined>()
     coordinator.gate.wait = async () => gate.promise
-    for (let sent = 0; sent < 150; sent += 1) session.send(session.channel.seal(note(sent)))
+    for (let sent = 0; sent < 150; sent += 1) session.send(session.channel.seal(noteFrame(sent)))
     await eventually('session', () => coordinator.hub.session(session.host.nodeId))
     expect(coordinator.received).toEqual([])
     gate.resolve(undefined)

@@ -3,32 +3,32 @@ import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BARE_TOLD, type HostId, type NodesMessage } from '@drover/protocol'
-import { hostIdOf, tokenText } from '@drover/protocol/node'
+import { DEFAULT_REPORTED_FACTS, type HostId, type NodesMessage } from '@drover/protocol'
+import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig } from '../../../packages/agent/src/config.ts'
+import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { createReadCluster, type ReadCluster } from '../../../packages/agent/src/facts/read-cluster.ts'
 import { openLinkStore } from '../../../packages/agent/src/resident/link-store.ts'
 import { openNodeKeys } from '../../../packages/agent/src/resident/node-keys.ts'
 import { createPathProber } from '../../../packages/agent/src/resident/paths/path-prober.ts'
 import { type Resident, runResident } from '../../../packages/agent/src/resident/run-resident.ts'
 import type { HubHandler, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
-import { patchWorld } from '../../../packages/coordinator/src/world/patch-world.ts'
-import { viewOf } from '../../../packages/coordinator/src/world/view.ts'
+import { patchState } from '../../../packages/coordinator/src/world/patch-world.ts'
+import { buildPlannerView } from '../../../packages/coordinator/src/world/view.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
 import { loopbackHost } from '../../kit/resident/loopback-host.ts'
 import { newAuthority, signLeaf } from '../../kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../kit/k3s-double/src/pki/keys.ts'
 import {
-  type CoordinatorHalf,
-  type FromHost,
-  startCoordinatorHalf,
+  type TestHubServer,
+  type ReceivedMessage,
+  startTestHubServer,
 } from '../../kit/resident/coordinator-half.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { plainFacts } from '../../kit/wire/identity.ts'
+import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
 
-const COUNT = 1_200
+const NODE_COUNT = 1_200
 const nameOf = (index: number): string => `node-${String(index)}-`.padEnd(253, 'x')
 const K3S = {
   role: 'server',
@@ -39,7 +39,7 @@ const K3S = {
   restarts: 0,
   lastFatal: null,
 } as const
-const BARE = { value: { facts: BARE_TOLD, cluster: null }, seenAt: 0 }
+const BARE = { value: { facts: DEFAULT_REPORTED_FACTS, cluster: null }, seenAt: 0 }
 const COLUMNS = ['Name', 'Status', 'Roles', 'Age', 'Version', 'Internal-IP'].map((name) => ({ name }))
 
 /**
@@ -51,7 +51,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
   let api: Server
   let readCluster: ReadCluster
   let notReady: ReadonlySet<number>
-  let half: CoordinatorHalf
+  let half: TestHubServer
   let coordinator: TestCoordinator
   let residents: Resident[]
   let session: HubSession | null
@@ -78,7 +78,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     api = createServer(
       { key: key.pem, cert, ca: clients.certificate, requestCert: true },
       (request, response) => {
-        const rows = Array.from({ length: COUNT }, (_, index) => ({
+        const rows = Array.from({ length: NODE_COUNT }, (_, index) => ({
           cells: [
             nameOf(index),
             notReady.has(index) ? 'NotReady' : 'Ready',
@@ -103,7 +103,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     })
   }
   const startAgent = async (): Promise<void> => {
-    const config = readConfig(join(folder, 'agent.json'))
+    const config = readAgentConfig(join(folder, 'agent.json'))
     const keys = openNodeKeys(join(folder, 'keys'))
     server = hostIdOf(keys.node.publicKey) as HostId
     residents.push(
@@ -118,7 +118,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
           }),
           times: { retry: () => 20 },
         },
-        hello: async () => plainFacts,
+        hello: async () => DEFAULT_HELLO_FACTS,
         asked: {
           logs: {
             read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
@@ -139,7 +139,10 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
           stop: () => undefined,
         }),
         facts: () => ({
-          read: async () => ({ facts: { ...BARE_TOLD, k3s: K3S }, cluster: await readCluster() }),
+          read: async () => ({
+            facts: { ...DEFAULT_REPORTED_FACTS, k3s: K3S },
+            cluster: await readCluster(),
+          }),
           stop: () => undefined,
         }),
         collect: async () => ({ sections: {}, failed: {} }),
@@ -151,21 +154,24 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
   /** Creates one cluster with the agent's host and 1,200 more hosts that are named after the nodes. */
   const startCoordinator = async (): Promise<void> => {
     coordinator = await startTestCoordinator()
-    const { world } = coordinator.context
+    const { state } = coordinator.context
     const first = makeScriptedHost({ name: 'server', ip: '10.0.0.1' })
     await enrolHost(coordinator, first)
-    const row = world.hosts.get(first.id)
+    const row = state.hosts.get(first.id)
     if (row === undefined) throw new Error('not enrolled')
-    const ids = Array.from({ length: COUNT }, (_, index) => `h-${String(index).padStart(16, '0')}` as HostId)
+    const ids = Array.from(
+      { length: NODE_COUNT },
+      (_, index) => `h-${String(index).padStart(16, '0')}` as HostId,
+    )
     const members = ids.map((id, index) => ({ ...row, id, name: nameOf(index), facts: BARE }))
-    for (const id of ids) world.live.set(id, { online: true, onlineAt: 0, clockOffsetMs: 0 })
+    for (const id of ids) state.live.set(id, { online: true, onlineAt: 0, clockOffsetMs: 0 })
     const { publicKey } = openNodeKeys(join(folder, 'keys')).node
     const main = { ...row, id: server, name: 'main', publicKey, facts: null }
     const roles = {
       ...Object.fromEntries(ids.map((id) => [id, 'agent' as const])),
       [server]: 'server' as const,
     }
-    patchWorld(world, {
+    patchState(state, {
       hosts: [{ ...row, state: 'revoked' }, ...members, main],
       clusters: [{ name: 'home', settled: { roles, node: {} } } as never],
     })
@@ -182,7 +188,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     }
   }
   const nodes = (): (string | undefined)[] => {
-    const { hosts } = viewOf(coordinator.context.world, {
+    const { hosts } = buildPlannerView(coordinator.context.state, {
       cluster: 'home',
       hosts: 'members',
       now: coordinator.clock.now(),
@@ -197,16 +203,16 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
         .map(([state, all]) => [state, all?.length ?? 0] as const)
         .toSorted(([a], [b]) => (a < b ? -1 : 1)),
     )
-  const sees = (wanted: Record<string, number>): Promise<unknown> =>
+  const waitForCounts = (wanted: Record<string, number>): Promise<unknown> =>
     eventually(JSON.stringify(wanted), () => JSON.stringify(counts()) === JSON.stringify(wanted))
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'drover-nodes-'))
     ;[residents, session, notReady] = [[], null, new Set()]
     await startApi()
-    half = await startCoordinatorHalf()
+    half = await startTestHubServer()
     writeFileSync(join(folder, 'agent.json'), half.agentJson)
-    writeFileSync(join(folder, 'join-token'), tokenText(half.registry.token()), { mode: 0o600 })
+    writeFileSync(join(folder, 'join-token'), formatToken(half.registry.token()), { mode: 0o600 })
     server = hostIdOf(openNodeKeys(join(folder, 'keys')).node.publicKey) as HostId
     await startCoordinator()
   })
@@ -222,21 +228,21 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
   it('the planner sees all nodes, and a change to one node propagates', async () => {
     forward()
     await startAgent()
-    await sees({ ready: COUNT })
-    notReady = new Set([COUNT - 1])
+    await waitForCounts({ ready: NODE_COUNT })
+    notReady = new Set([NODE_COUNT - 1])
     await half.send('observe', { everyMs: 250, forMs: 60_000 })
-    await sees({ notReady: 1, ready: COUNT - 1 })
+    await waitForCounts({ notReady: 1, ready: NODE_COUNT - 1 })
     expect(half.opened.length).toBe(1)
   })
 
   it("sends the node list when the session opens, and doesn't resend it while unchanged, however often facts are polled", async () => {
     forward()
     await startAgent()
-    await sees({ ready: COUNT })
+    await waitForCounts({ ready: NODE_COUNT })
     await half.send('observe', { everyMs: 250, forMs: 60_000 })
-    const told = (t: string): FromHost[] => half.received.filter((one) => one.t === t)
-    await eventually('eight facts', () => told('facts').length >= 8)
-    const parts = told('nodes').map(({ body }) => (body as NodesMessage).parts)
+    const receivedOfType = (t: string): ReceivedMessage[] => half.received.filter((one) => one.t === t)
+    await eventually('eight facts', () => receivedOfType('facts').length >= 8)
+    const parts = receivedOfType('nodes').map(({ body }) => (body as NodesMessage).parts)
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
 
@@ -259,6 +265,6 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     await startAgent()
     await eventually('a second session', () => half.opened.length === 2)
     expect(leftAtOpen).toEqual([2, -1])
-    await sees({ ready: COUNT })
+    await waitForCounts({ ready: NODE_COUNT })
   })
 })

@@ -2,46 +2,51 @@ import { capabilityEntry } from '@drover/protocol'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { keyText, makeToken, tokenSigningKey, type Token } from '@drover/protocol/node'
+import { formatPublicKey, generateToken, tokenSigningKey, type TokenParts } from '@drover/protocol/node'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { openFollowed } from '../../../packages/agent/src/resident/followed-coordinator.ts'
+import { openCoordinatorIdentity } from '../../../packages/agent/src/resident/followed-coordinator.ts'
 import { createClient } from '../../../packages/cli/src/client.ts'
 import type { Profile } from '../../../packages/cli/src/profile.ts'
-import { init } from '../../../packages/coordinator/src/commands/init.ts'
-import { rotate } from '../../../packages/coordinator/src/commands/rotate.ts'
-import { homeAt } from '../../../packages/coordinator/src/home.ts'
-import { start, type Running } from '../../../packages/coordinator/src/start.ts'
+import { runInitCommand } from '../../../packages/coordinator/src/commands/init.ts'
+import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate.ts'
+import { dataDirAt } from '../../../packages/coordinator/src/home.ts'
+import { start, type RunningCoordinator } from '../../../packages/coordinator/src/start.ts'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
-import { createQuietLog } from '../../kit/coordinator/quiet-log.ts'
+import { createMemoryLog } from '../../kit/coordinator/quiet-log.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { makeHost, publicHalf } from '../../kit/wire/identity.ts'
-import { linkHost, type LinkedHost, type TestStore } from '../../kit/wire/linked-host.ts'
+import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
+import { connectTestHost, type LinkedHost, type TestStore } from '../../kit/wire/linked-host.ts'
 import { freePort } from '../../kit/free-port.ts'
 
-const held = {} as { root: string; port: number; running: Running; links: LinkedHost[] }
+const fixture = {} as { root: string; port: number; running: RunningCoordinator; links: LinkedHost[] }
 
-const place = () => ({ home: homeAt(join(held.root, 'coordinator')), now: Date.now() })
-const begin = async (): Promise<void> => {
-  const { home } = place()
-  held.running = await start({ home, assetsFolder: held.root, version: '0.1.0', log: createQuietLog().log })
+const commandOptions = () => ({ dataDir: dataDirAt(join(fixture.root, 'coordinator')), now: Date.now() })
+const startCoordinator = async (): Promise<void> => {
+  const { dataDir: home } = commandOptions()
+  fixture.running = await start({
+    dataDir: home,
+    assetsFolder: fixture.root,
+    version: '0.1.0',
+    log: createMemoryLog().log,
+  })
 }
 
 beforeEach(async () => {
-  Object.assign(held, {
+  Object.assign(fixture, {
     root: mkdtempSync(join(tmpdir(), 'new-certificate-')),
     port: await freePort(),
     links: [],
   })
 })
 afterEach(async () => {
-  for (const { link } of held.links) await link.close()
-  await held.running.stop()
-  rmSync(held.root, { recursive: true, force: true })
+  for (const { link } of fixture.links) await link.close()
+  await fixture.running.stop()
+  rmSync(fixture.root, { recursive: true, force: true })
 })
 
-const newToken = async (): Promise<Token> => {
-  const token = makeToken('join')
-  const { context } = held.running
+const newToken = async (): Promise<TokenParts> => {
+  const token = generateToken('join')
+  const { context } = fixture.running
   await insertJoinToken(context.db, {
     id: token.id,
     publicKey: tokenSigningKey(token).publicKey,
@@ -65,57 +70,60 @@ const newToken = async (): Promise<Token> => {
  * return.
  */
 const hostOf = (name: string, pin: string) => {
-  const host = makeHost({ hostname: name, takes: [capabilityEntry(1)] })
+  const host = createTestHost({ hostname: name, takes: [capabilityEntry(1)] })
   const store: TestStore = { token: null, accepted: null, writes: 0 }
-  const key = publicHalf(held.running.context.keys.signing)
-  const url = held.running.url
-  return async (token: Token | null): Promise<LinkedHost> => {
+  const key = verifyKeyOf(fixture.running.context.keys.signing)
+  const url = fixture.running.url
+  return async (token: TokenParts | null): Promise<LinkedHost> => {
     store.token = token
-    const followed = openFollowed(join(held.root, `${name}.json`), {
+    const followed = openCoordinatorIdentity(join(fixture.root, `${name}.json`), {
       key,
       pin,
       epoch: () => store.accepted?.epoch ?? 0,
       log: () => undefined,
     })
-    const linked = linkHost({ urls: [url], pin, coordinatorKey: key, host, store, followed })
-    held.links.push(linked)
+    const linked = connectTestHost({ urls: [url], pin, coordinatorKey: key, host, store, followed })
+    fixture.links.push(linked)
     await eventually(`${name} connected`, () => linked.states.some(({ kind }) => kind === 'open'))
     return linked
   }
 }
 
-const begun = async (): Promise<Awaited<ReturnType<typeof init>>> => {
-  const address = `127.0.0.1:${String(held.port)}`
-  const made = await init(['--advertise', `https://${address}`, '--listen', address], place())
-  await begin()
+const initAndStart = async (): Promise<Awaited<ReturnType<typeof runInitCommand>>> => {
+  const address = `127.0.0.1:${String(fixture.port)}`
+  const made = await runInitCommand(
+    ['--advertise', `https://${address}`, '--listen', address],
+    commandOptions(),
+  )
+  await startCoordinator()
   return made
 }
-const change = async (...words: readonly string[]): Promise<string> => {
-  await held.running.stop()
-  const said: string[] = []
-  for (const what of words)
-    said.push(await rotate([what, '--without', 'away', '--without', 'stays'], place()))
-  await begin()
-  return said.join()
+const rotateAndRestart = async (...keyKinds: readonly string[]): Promise<string> => {
+  await fixture.running.stop()
+  const output: string[] = []
+  for (const what of keyKinds)
+    output.push(await runRotateCommand([what, '--without', 'away', '--without', 'stays'], commandOptions()))
+  await startCoordinator()
+  return output.join()
 }
 
 it.each([[['tls']], [['signing', 'tls']]])(
   'after the coordinator rotates its keys (%j), connected hosts, offline hosts and the CLI all reconnect',
-  async (words) => {
-    const made = await begun()
+  async (keyKinds) => {
+    const made = await initAndStart()
     const [stays, away] = [hostOf('stays', made.pin), hostOf('away', made.pin)]
     const first = await stays(await newToken())
     await (await away(await newToken())).link.close()
 
-    await expect(rotate(words.slice(0, 1), place())).rejects.toThrow(
+    await expect(runRotateCommand(keyKinds.slice(0, 1), commandOptions())).rejects.toThrow(
       /too old to follow: away, stays\. Nothing was changed/,
     )
     const before = first.states.length
-    const said = await change(...words)
-    const { pin, signing } = held.running.context.keys
-    expect(pin !== made.pin).toBe(words.includes('tls'))
-    expect(said.includes(pin)).toBe(words.includes('tls'))
-    expect(keyText(signing.publicKey) !== made.key).toBe(words.includes('signing'))
+    const output = await rotateAndRestart(...keyKinds)
+    const { pin, signing } = fixture.running.context.keys
+    expect(pin !== made.pin).toBe(keyKinds.includes('tls'))
+    expect(output.includes(pin)).toBe(keyKinds.includes('tls'))
+    expect(formatPublicKey(signing.publicKey) !== made.key).toBe(keyKinds.includes('signing'))
 
     await eventually('connected again', () => first.states.slice(before).some(({ kind }) => kind === 'open'))
     await away(null)
@@ -124,10 +132,10 @@ it.each([[['tls']], [['signing', 'tls']]])(
     const client = createClient(profile, {
       err: () => undefined,
       sleep: () => Promise.resolve(),
-      learned: (next) => void learned.push(next),
+      onPinChange: (next) => void learned.push(next),
     })
     expect(await client.call('access.own')).toMatchObject({ name: 'admin' })
     await client.call('access.own')
-    expect(learned.map((one) => one.pin)).toEqual(words.includes('tls') ? [pin] : [])
+    expect(learned.map((one) => one.pin)).toEqual(keyKinds.includes('tls') ? [pin] : [])
   },
 )

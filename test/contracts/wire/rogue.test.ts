@@ -10,44 +10,44 @@ import {
   jsonBytes,
   sessionIdOf,
   signEnrolment,
-  signingKey,
+  signingKeyFromSeed,
   splitHello,
-  toText,
+  toBase64Url,
   transcriptHash,
   type SigningKey,
 } from '@drover/protocol/node'
 import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
 import type { LinkState } from '../../../packages/agent/src/link/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { makeHost, publicHalf } from '../../kit/wire/identity.ts'
-import { linkHost, type LinkedHost, type LinkedHostOptions } from '../../kit/wire/linked-host.ts'
+import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
+import { connectTestHost, type LinkedHost, type LinkedHostOptions } from '../../kit/wire/linked-host.ts'
 import { rawFrame } from '../../kit/wire/raw-socket.ts'
-import { makeRegistry } from '../../kit/wire/decide.ts'
-import { startImpostor, startListener, type Rogue } from '../../kit/wire/rogue.ts'
+import { createTestRegistry } from '../../kit/wire/decide.ts'
+import { startImpostor, startRecordingTlsServer, type RogueServer } from '../../kit/wire/rogue.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const certificate = await makeCertificate({ names: ['127.0.0.1'] })
 const other = await makeCertificate({ names: ['127.0.0.1'] })
-const coordinator = signingKey(generateSigningPair().secret)
-const rogueKey = signingKey(generateSigningPair().secret)
+const coordinator = signingKeyFromSeed(generateSigningPair().secret)
+const rogueKey = signingKeyFromSeed(generateSigningPair().secret)
 
 const stops: (() => Promise<void>)[] = []
 afterEach(async () => {
   for (const stop of stops.splice(0).reverse()) await stop()
 })
-const started = async <R extends Rogue>(rogue: Promise<R>): Promise<R> => {
+const started = async <R extends RogueServer>(rogue: Promise<R>): Promise<R> => {
   const one = await rogue
   stops.push(one.stop)
   return one
 }
 const hostAt = (url: string, options: Partial<LinkedHostOptions> = {}): LinkedHost => {
-  const token = makeRegistry().token()
-  const linked = linkHost({
+  const token = createTestRegistry().token()
+  const linked = connectTestHost({
     urls: [url],
     pin: certificate.pin,
-    coordinatorKey: publicHalf(coordinator),
+    coordinatorKey: verifyKeyOf(coordinator),
     token,
     ...options,
   })
@@ -62,9 +62,9 @@ const answering =
   (key: SigningKey, answer: (socket: WebSocket, transcript: Uint8Array, nodePub: Uint8Array) => Uint8Array) =>
   (socket: WebSocket): void => {
     const challenge = encodeChallenge({
-      nonceC: toText(new Uint8Array(32)),
+      nonceC: toBase64Url(new Uint8Array(32)),
       versions: [1],
-      coordinatorPub: toText(key.publicKey),
+      coordinatorPub: toBase64Url(key.publicKey),
       bootId: 'b',
       serverTime: 1,
     })
@@ -80,17 +80,17 @@ const acceptBy =
   (_socket: WebSocket, transcript: Uint8Array, nodePub: Uint8Array): Uint8Array =>
     encodeAccept(
       {
-        sessionId: toText(sessionIdOf(transcript)),
+        sessionId: toBase64Url(sessionIdOf(transcript)),
         nodeId: 'h-x',
         state: 'active',
-        enrolment: signEnrolment({ nodeId: 'h-x', nodePub: toText(nodePub), serial: 1, at: 1 }, key),
+        enrolment: signEnrolment({ nodeId: 'h-x', nodePub: toBase64Url(nodePub), serial: 1, at: 1 }, key),
         endpoints: [],
         version: 1,
         epoch: 1,
         limits: { heartbeatMs: 1, deadMs: 1, controlBody: 1, inventoryEveryMs: 1 },
         serverTime: 1,
         succession: [],
-        transcriptHash: toText(transcript),
+        transcriptHash: toBase64Url(transcript),
       },
       transcript,
       key,
@@ -98,7 +98,7 @@ const acceptBy =
 
 describe('an impostor coordinator', () => {
   it("receives no data if its TLS key doesn't match the pin", async () => {
-    const rogue = await started(startListener(other))
+    const rogue = await started(startRecordingTlsServer(other))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({
       cause: { code: 'pin-mismatch', detail: `saw ${other.pin}` },
@@ -107,13 +107,13 @@ describe('an impostor coordinator', () => {
       'tried again',
       () => linked.states.filter((state) => state.kind === 'waiting').length >= 2,
     )
-    expect(rogue.heard).toEqual([])
+    expect(rogue.applySuccession).toEqual([])
     expect(linked.store).toMatchObject({ accepted: null })
-    const believer = hostAt(rogue.url, { pin: other.pin })
+    const trustingHost = hostAt(rogue.url, { pin: other.pin })
     await eventually('request', () =>
-      Buffer.concat(rogue.heard).toString().startsWith('GET /agent/v1 HTTP/1.1'),
+      Buffer.concat(rogue.applySuccession).toString().startsWith('GET /agent/v1 HTTP/1.1'),
     )
-    await believer.link.close()
+    await trustingHost.link.close()
   })
 
   it('is refused if it has the right TLS key but another signing key, and the pinned key is unchanged', async () => {
@@ -131,7 +131,7 @@ describe('an impostor coordinator', () => {
   it("can't convince a host that it was revoked", async () => {
     const refuse = (_socket: WebSocket, transcript: Uint8Array): Uint8Array =>
       encodeRefuse(
-        { code: 'revoked', retryAfterMs: 0, transcriptHash: toText(transcript) },
+        { code: 'revoked', retryAfterMs: 0, transcriptHash: toBase64Url(transcript) },
         transcript,
         rogueKey,
       )
@@ -143,10 +143,10 @@ describe('an impostor coordinator', () => {
   })
 
   it('receives no data if it only supports TLS 1.2', async () => {
-    const rogue = await started(startListener(certificate, 'TLSv1.2'))
+    const rogue = await started(startRecordingTlsServer(certificate, 'TLSv1.2'))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'unreachable' } })
-    expect(rogue.heard).toEqual([])
+    expect(rogue.applySuccession).toEqual([])
   })
 
   it('is never dialled at a non-HTTPS URL', async () => {
@@ -161,7 +161,7 @@ describe('an unresponsive coordinator', () => {
   const times = { connect: 150, challenge: 60, accept: 60, heartbeat: 20, dead: 80 }
 
   it.each([
-    ['before the upgrade is answered', async () => startListener(certificate)],
+    ['before the upgrade is answered', async () => startRecordingTlsServer(certificate)],
     ['before CHALLENGE', async () => startImpostor(certificate, () => undefined)],
     [
       'before ACCEPT',
@@ -169,9 +169,9 @@ describe('an unresponsive coordinator', () => {
         startImpostor(certificate, (socket) => {
           socket.send(
             encodeChallenge({
-              nonceC: toText(new Uint8Array(32)),
+              nonceC: toBase64Url(new Uint8Array(32)),
               versions: [1],
-              coordinatorPub: toText(coordinator.publicKey),
+              coordinatorPub: toBase64Url(coordinator.publicKey),
               bootId: 'b',
               serverTime: 1,
             }),
@@ -195,13 +195,16 @@ describe('an unresponsive coordinator', () => {
 describe('invalid frames from the coordinator', () => {
   const id = '11111111-1111-4111-8111-111111111111'
   type Channel = ReturnType<typeof createFrameChannel>
-  const after = (host: ReturnType<typeof makeHost>, speak: (socket: WebSocket, channel: Channel) => void) =>
+  const after = (
+    host: ReturnType<typeof createTestHost>,
+    speak: (socket: WebSocket, channel: Channel) => void,
+  ) =>
     answering(coordinator, (socket, transcript, nodePub) => {
       const channel = createFrameChannel({
         sends: 'c2a',
         sessionId: sessionIdOf(transcript),
         key: coordinator,
-        peer: publicHalf(host.node),
+        peer: verifyKeyOf(host.node),
       })
       socket.once('message', () => speak(socket, channel))
       return acceptBy(coordinator)(socket, transcript, nodePub)
@@ -243,7 +246,7 @@ describe('invalid frames from the coordinator', () => {
   ] as readonly (readonly [string, number, (socket: WebSocket, channel: Channel) => void])[])(
     'the host closes the session on: %s',
     async (_name, code, speak) => {
-      const host = makeHost()
+      const host = createTestHost()
       const closed: number[] = []
       const rogue = await started(
         startImpostor(certificate, (socket) => {

@@ -1,15 +1,15 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
-import { makeHost } from '../../kit/wire/identity.ts'
-import { openRawSession, note } from '../../kit/wire/raw-session.ts'
-import { createRunning } from '../../kit/wire/running.ts'
+import { createTestHost } from '../../kit/wire/identity.ts'
+import { openRawSession, noteFrame } from '../../kit/wire/raw-session.ts'
+import { createWireFixture } from '../../kit/wire/running.ts'
 import { LinkClosed } from '../../../packages/agent/src/link/index.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
-const running = createRunning()
+const running = createWireFixture()
 afterEach(running.stopAll)
 const ID = '11111111-1111-4111-8111-111111111111'
 
@@ -97,7 +97,9 @@ describe('an agent session', () => {
 })
 
 describe('batched reads for idle hosts', () => {
-  const quietWithin = (round: number) => ({ policy: { times: { ...HUB_POLICY.times, quiet: -1, round } } })
+  const quietWithin = (round: number) => ({
+    policy: { times: { ...HUB_POLICY.times, idle: -1, batch: round } },
+  })
 
   it("delivers and acknowledges an idle host's messages in order", async () => {
     const coordinator = await running.coordinator(quietWithin(20))
@@ -118,7 +120,7 @@ describe('batched reads for idle hosts', () => {
   it('delivers all frames of a host that disconnects before the next batch', async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
-    for (const body of ['one', 'two']) session.send(session.channel.seal(note(body)))
+    for (const body of ['one', 'two']) session.send(session.channel.seal(noteFrame(body)))
     session.raw.socket.end()
     await eventually('gone', () => coordinator.closed.length === 1)
     expect(coordinator.received.map(({ body }) => body)).toEqual(['one', 'two'])
@@ -128,7 +130,7 @@ describe('batched reads for idle hosts', () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     // The first eight frames are read immediately and open the session. The ninth waits for the next batch.
-    for (let frame = 1; frame <= 9; frame += 1) session.send(session.channel.seal(note(frame)))
+    for (let frame = 1; frame <= 9; frame += 1) session.send(session.channel.seal(noteFrame(frame)))
     await eventually('open', () => coordinator.received.length === 8)
     coordinator.hub.close(session.host.nodeId, 4500)
     expect(await session.raw.closed).toBe(4500)
@@ -182,10 +184,10 @@ describe('host reconnection', () => {
     })
     coordinator.registry.revoke(linked.host.nodeId)
     coordinator.hub.close(linked.host.nodeId, 4403)
-    const told = await eventually('refused', () =>
+    const waiting = await eventually('refused', () =>
       linked.states.find((state) => state.kind === 'waiting' && state.cause.code === 'refused'),
     )
-    expect(told).toMatchObject({ cause: { refuse: 'revoked' } })
+    expect(waiting).toMatchObject({ cause: { refuse: 'revoked' } })
     await eventually('asked again', () => coordinator.registry.asked.resume >= 2)
     expect(coordinator.registry.asked.enrol).toBe(1)
     expect(waits.at(-1)).toBeGreaterThanOrEqual(3_600_000)
@@ -194,8 +196,8 @@ describe('host reconnection', () => {
   it('a host with no enrolment record and no token reports not-enrolled and sends no request', async () => {
     const coordinator = await running.coordinator()
     const linked = running.host(coordinator, { store: { token: null, accepted: null, writes: 0 } })
-    const told = await eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
-    expect(told).toMatchObject({ cause: { code: 'not-enrolled' } })
+    const waiting = await eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
+    expect(waiting).toMatchObject({ cause: { code: 'not-enrolled' } })
     expect(coordinator.registry.asked).toEqual({ tokenKey: 0, enrol: 0, resume: 0 })
   })
 
@@ -219,8 +221,8 @@ describe('host reconnection', () => {
     const coordinator = await running.coordinator()
     const token = coordinator.registry.token(0)
     const linked = running.host(coordinator, { token })
-    const told = await eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
-    expect(told).toMatchObject({ cause: { code: 'refused', refuse: 'token-refused' } })
+    const waiting = await eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
+    expect(waiting).toMatchObject({ cause: { code: 'refused', refuse: 'token-refused' } })
     expect(linked.store.accepted).toBeNull()
   })
 })
@@ -228,19 +230,19 @@ describe('host reconnection', () => {
 describe('two connections from one host', () => {
   it('closes the older with 4409 once the newer is authenticated, and reports the duplicate', async () => {
     const coordinator = await running.coordinator()
-    const host = makeHost()
+    const host = createTestHost()
     const older = await openRawSession(coordinator, host)
-    older.send(older.channel.seal(note('older')))
+    older.send(older.channel.seal(noteFrame('older')))
     await eventually('older', () => coordinator.opened.length === 1)
     const newer = await openRawSession(coordinator, host)
     expect(coordinator.duplicates).toEqual([])
-    newer.send(newer.channel.seal(note('newer')))
+    newer.send(newer.channel.seal(noteFrame('newer')))
     expect(await older.raw.closed).toBe(4409)
     expect(coordinator.duplicates).toMatchObject([
       { older: { nodeId: host.nodeId }, newer: { nodeId: host.nodeId } },
     ])
     expect(coordinator.hub.sessions()).toHaveLength(1)
-    newer.send(newer.channel.seal(note('still')))
+    newer.send(newer.channel.seal(noteFrame('still')))
     await eventually('still', () => coordinator.received.some(({ body }) => body === 'still'))
     newer.raw.socket.destroy()
   })

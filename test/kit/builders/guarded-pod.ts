@@ -3,7 +3,7 @@
  * eviction. The pod needs an owner for a drain to evict it, so `owner` is the UID of the namespace's
  * `kube-root-ca.crt`.
  */
-export const guardedPod = (node: string, owner: string): string => {
+export const podWithDisruptionBudget = (node: string, owner: string): string => {
   const pod = {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -1,17 +1,17 @@
 import {
   AGENT_CAPABILITY,
-  BARE_FACTS,
-  type HeardFacts,
+  DEFAULT_OWN_FACTS,
+  type ExternalFacts,
   type HostFacts,
   type HostView,
-  type Measured,
+  type HostMeasurements,
   type OwnFacts,
   splitFacts,
   type Time,
 } from '@drover/protocol'
 
 /** A machine that qualifies for any role: 4 CPUs, 8 GB, a fast disk, and one NIC with the default route. */
-export const MEASURED: Measured = {
+export const DEFAULT_MEASUREMENTS: HostMeasurements = {
   cpus: 4,
   memoryMb: 8192,
   fsyncP99Us: 1_200,
@@ -26,12 +26,12 @@ export const MEASURED: Measured = {
 }
 
 const OWN: OwnFacts = {
-  ...BARE_FACTS,
+  ...DEFAULT_OWN_FACTS,
   relabels: true,
-  firewall: { ...BARE_FACTS.firewall, outside: true },
-  sysctls: { ...BARE_FACTS.sysctls, now: MEASURED.kernel },
+  firewall: { ...DEFAULT_OWN_FACTS.firewall, outside: true },
+  sysctls: { ...DEFAULT_OWN_FACTS.sysctls, now: DEFAULT_MEASUREMENTS.kernel },
 }
-const HEARD: HeardFacts = {
+const PEER_REPORTED: ExternalFacts = {
   node: 'absent',
   kubelet: null,
   drained: false,
@@ -42,7 +42,7 @@ const HEARD: HeardFacts = {
 }
 
 /** The facts of a host without k3s. */
-export const BARE: HostFacts = { ...OWN, ...HEARD }
+export const BARE_HOST_FACTS: HostFacts = { ...OWN, ...PEER_REPORTED }
 
 /** Overrides for `buildHost`, whose default is a host without k3s at 10.0.0.11. */
 export type HostPatch = {
@@ -56,7 +56,7 @@ export type HostPatch = {
   readonly online?: boolean
   readonly state?: HostView['state']
   readonly clone?: true
-  readonly measured?: Partial<Measured>
+  readonly measured?: Partial<HostMeasurements>
   readonly facts?: Partial<HostFacts>
 }
 
@@ -74,7 +74,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     state,
     clone,
   } = patch
-  const { own, heard } = splitFacts({ ...BARE, ...patch.facts })
+  const { own, heard } = splitFacts({ ...BARE_HOST_FACTS, ...patch.facts })
   const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
   return {
     name,
@@ -86,7 +86,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     cluster,
     ...(state === undefined ? {} : { state }),
     ...(clone === undefined ? {} : { clone }),
-    measured: { value: { ...MEASURED, addresses, ...patch.measured }, seenAt: now },
+    measured: { value: { ...DEFAULT_MEASUREMENTS, addresses, ...patch.measured }, seenAt: now },
     own: { ...OWN, ...own },
     seenAt: now,
     heard,

@@ -1,10 +1,10 @@
-import type { Live, LiveCluster, LiveHost } from '@drover/protocol'
+import type { Overview, ClusterOverview, HostOverview } from '@drover/protocol'
 
 /** The timestamp of test overviews: 07:12 UTC. */
-export const NOON = Date.UTC(2026, 11, 14, 7, 12)
+export const OVERVIEW_TIME = Date.UTC(2026, 11, 14, 7, 12)
 
 /** Builds an idle k3s agent of cluster `home`. */
-export const liveHost = (name: string, patch: Partial<LiveHost> = {}): LiveHost => ({
+export const buildOverviewHost = (name: string, patch: Partial<HostOverview> = {}): HostOverview => ({
   name,
   state: 'active',
   cluster: 'home',
@@ -37,16 +37,21 @@ export const liveHost = (name: string, patch: Partial<LiveHost> = {}): LiveHost 
 })
 
 /** Builds a server of cluster `home` that is an etcd voter. */
-export const liveServer = (name: string, patch: Partial<LiveHost> = {}): LiveHost =>
-  liveHost(name, { role: 'server', member: 'voter', others: { node: 'ready', reached: true }, ...patch })
+export const buildOverviewServer = (name: string, patch: Partial<HostOverview> = {}): HostOverview =>
+  buildOverviewHost(name, {
+    role: 'server',
+    member: 'voter',
+    others: { node: 'ready', reached: true },
+    ...patch,
+  })
 
 /** Builds cluster `home` with three etcd voters and a one-hour-old snapshot. */
-export const liveCluster = (patch: Partial<LiveCluster> = {}): LiveCluster => ({
+export const buildOverviewCluster = (patch: Partial<ClusterOverview> = {}): ClusterOverview => ({
   name: 'home',
   datastore: 'etcd',
   createdAt: 0,
   votes: { of: 3, up: 3, needed: 2 },
-  restorePoint: NOON - 3_600_000,
+  restorePoint: OVERVIEW_TIME - 3_600_000,
   snapshotDueAt: 0,
   nextSnapshots: [],
   run: null,
@@ -61,15 +66,21 @@ export const liveCluster = (patch: Partial<LiveCluster> = {}): LiveCluster => ({
  * Builds an overview of cluster `home` with servers s1 to s3. `hosts` are added, or replace a server of the
  * same name.
  */
-export const buildLive = (cluster: Partial<LiveCluster> = {}, hosts: readonly LiveHost[] = []): Live => ({
+export const buildTestOverview = (
+  cluster: Partial<ClusterOverview> = {},
+  hosts: readonly HostOverview[] = [],
+): Overview => ({
   seq: 1,
-  at: NOON,
+  at: OVERVIEW_TIME,
   startedAt: 0,
   version: '0.1.0',
-  clusters: [liveCluster(cluster)],
+  clusters: [buildOverviewCluster(cluster)],
   hosts: [
     ...new Map(
-      [...['s1', 's2', 's3'].map((name) => liveServer(name)), ...hosts].map((host) => [host.name, host]),
+      [...['s1', 's2', 's3'].map((name) => buildOverviewServer(name)), ...hosts].map((host) => [
+        host.name,
+        host,
+      ]),
     ).values(),
   ],
 })

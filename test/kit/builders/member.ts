@@ -1,5 +1,5 @@
 import {
-  BARE_FACTS,
+  DEFAULT_OWN_FACTS,
   ClusterNameSchema,
   datastoreOf,
   type HostFacts,
@@ -7,24 +7,24 @@ import {
   type HostView,
   KUBELET_SYSCTLS,
   NO_SYSCTLS,
-  type PlanInput,
-  renderConfig,
+  type PlannerInput,
+  renderK3sConfig,
   type Role,
-  schedulesText,
+  serializeSchedules,
   splitFacts,
-  vipText,
+  serializeVipConfig,
 } from '@drover/protocol'
-import { wantedSysctls } from '../../../packages/coordinator/src/core/planner/actions/prepared.ts'
-import { nodeWordsOf } from '../../../packages/coordinator/src/core/planner/actions/node-words.ts'
+import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/actions/prepared.ts'
+import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/actions/node-words.ts'
 import { hostConfig } from '../../../packages/coordinator/src/core/planner/actions/host-config.ts'
-import { placeOf } from '../../../packages/coordinator/src/core/planner/servers/snapshot-servers.ts'
-import { wantedSchedules } from '../../../packages/coordinator/src/core/planner/actions/wanted-schedules.ts'
-import { wantedVip } from '../../../packages/coordinator/src/core/planner/actions/wanted-vip.ts'
+import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/servers/snapshot-servers.ts'
+import { desiredSchedules } from '../../../packages/coordinator/src/core/planner/actions/wanted-schedules.ts'
+import { desiredVip } from '../../../packages/coordinator/src/core/planner/actions/wanted-vip.ts'
 
-const memberOf = ({ settled }: PlanInput, role: Role): HostFacts['etcd'] =>
-  role === 'server' && settled.etcd !== undefined ? 'voter' : 'none'
+const memberOf = ({ settled: resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>
+  role === 'server' && resolved.etcd !== undefined ? 'voter' : 'none'
 
-const runningAs = ({ spec, settled: { incarnation } }: PlanInput, role: Role): HostFacts['k3s'] => ({
+const runningAs = ({ spec, settled: { incarnation } }: PlannerInput, role: Role): HostFacts['k3s'] => ({
   role,
   state: 'active',
   wasActive: true,
@@ -34,41 +34,45 @@ const runningAs = ({ spec, settled: { incarnation } }: PlanInput, role: Role): H
   ...(role === 'server' ? { datastore: datastoreOf(spec) } : {}),
 })
 
-const givenTo = (input: PlanInput, id: HostId): readonly string[] => {
-  const { labels, taints } = nodeWordsOf(input, id)
+const managedLabelsOf = (input: PlannerInput, id: HostId): readonly string[] => {
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
   return [...labels, ...taints.toSorted()]
 }
 
 /** The first server holds the virtual IP, if the spec has one. */
-const keptVip = (input: PlanInput, of: { readonly id: HostId; readonly role: Role }): HostFacts['vip'] => ({
-  ...BARE_FACTS.vip,
-  text: vipText(wantedVip(input, of)),
+const convergedVip = (
+  input: PlannerInput,
+  of: { readonly id: HostId; readonly role: Role },
+): HostFacts['vip'] => ({
+  ...DEFAULT_OWN_FACTS.vip,
+  text: serializeVipConfig(desiredVip(input, of)),
   holds: of.id === input.settled.seed && input.spec.vip !== undefined,
 })
 
 /** The facts of a host that matches the desired state: k3s is running and the Node is Ready. */
-export const settledFacts = (input: PlanInput, id: HostId): HostFacts => {
+export const convergedFacts = (input: PlannerInput, id: HostId): HostFacts => {
   const role = input.settled.roles[id] ?? 'agent'
   const { incarnation, seed, artifacts } = input.settled
   const arch = input.view.hosts[id]?.arch ?? 'amd64'
   return {
-    ...BARE_FACTS,
+    ...DEFAULT_OWN_FACTS,
     relabels: true,
     binary: { version: input.spec.k3s.version, sha256: artifacts[arch]?.binary ?? '' },
     images: Object.fromEntries((artifacts[arch]?.images ?? []).map(({ name, sha256 }) => [name, sha256])),
-    config: { text: renderConfig(hostConfig(input, id)), overridden: {}, held: {} },
-    sysctls: { ...NO_SYSCTLS, now: KUBELET_SYSCTLS, kept: wantedSysctls(input, { role }) },
+    config: { text: renderK3sConfig(hostConfig(input, id)), overridden: {}, held: {} },
+    sysctls: { ...NO_SYSCTLS, now: KUBELET_SYSCTLS, kept: desiredSysctls(input, { role }) },
     claim: { cluster: ClusterNameSchema.parse(input.spec.cluster), incarnation, seed },
     k3s: runningAs(input, role),
     route: 'real',
     snapshots: {},
     etcd: memberOf(input, role),
-    schedule: role === 'server' ? schedulesText(wantedSchedules(input.spec, placeOf(input, id))) : null,
-    vip: keptVip(input, { id, role }),
+    schedule:
+      role === 'server' ? serializeSchedules(desiredSchedules(input.spec, serverIndexOf(input, id))) : null,
+    vip: convergedVip(input, { id, role }),
     node: 'ready',
     kubelet: null,
     drained: false,
-    given: givenTo(input, id),
+    given: managedLabelsOf(input, id),
     listed: memberOf(input, role) === 'voter' ? 'voter' : 'none',
     witnessed: null,
     pinned: true,
@@ -76,8 +80,8 @@ export const settledFacts = (input: PlanInput, id: HostId): HostFacts => {
 }
 
 /** The facts of a server that is installed and configured, but whose k3s has never run. */
-export const preparedFacts = (input: PlanInput, id: HostId): HostFacts => ({
-  ...settledFacts(input, id),
+export const preparedFacts = (input: PlannerInput, id: HostId): HostFacts => ({
+  ...convergedFacts(input, id),
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   etcd: 'none',
   listed: 'none',
@@ -85,7 +89,7 @@ export const preparedFacts = (input: PlanInput, id: HostId): HostFacts => ({
 })
 
 /** Returns the planner input with the given hosts offline since time 0. */
-export const withOffline = (input: PlanInput, ...ids: readonly HostId[]): PlanInput => {
+export const withOffline = (input: PlannerInput, ...ids: readonly HostId[]): PlannerInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => [
       key,
@@ -96,7 +100,7 @@ export const withOffline = (input: PlanInput, ...ids: readonly HostId[]): PlanIn
 }
 
 /** Returns the planner input with a different capability level for one host's Drover agent. */
-export const withCapability = (input: PlanInput, id: HostId, capability: number): PlanInput => {
+export const withCapability = (input: PlannerInput, id: HostId, capability: number): PlannerInput => {
   const host = input.view.hosts[id]
   if (host === undefined) throw new Error(`there is no host ${id}`)
   return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [id]: { ...host, capability } } } }
@@ -104,10 +108,10 @@ export const withCapability = (input: PlanInput, id: HostId, capability: number)
 
 /** Returns the planner input with the given host facts overridden and marked as observed now. */
 export const withFacts = (
-  input: PlanInput,
+  input: PlannerInput,
   facts: Readonly<Record<HostId, Partial<HostFacts>>>,
   api?: 'up' | 'down',
-): PlanInput => {
+): PlannerInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => {
       const { own, heard } = splitFacts(facts[key as HostId] ?? {})
@@ -123,15 +127,17 @@ export const withFacts = (
       ]
     }),
   )
-  const known =
+  const clusterFacts =
     api === undefined ? input.view.facts : { ...input.view.facts, api: { value: api, seenAt: input.now } }
-  return { ...input, view: { ...input.view, hosts, facts: known } }
+  return { ...input, view: { ...input.view, hosts, facts: clusterFacts } }
 }
 
-const settleOnce = (input: PlanInput): PlanInput =>
+const convergeOnce = (input: PlannerInput): PlannerInput =>
   withFacts(
     input,
-    Object.fromEntries(Object.keys(input.settled.roles).map((id) => [id, settledFacts(input, id as HostId)])),
+    Object.fromEntries(
+      Object.keys(input.settled.roles).map((id) => [id, convergedFacts(input, id as HostId)]),
+    ),
     'up',
   )
 
@@ -139,4 +145,4 @@ const settleOnce = (input: PlanInput): PlanInput =>
  * Returns the planner input of a fully converged cluster. It takes two passes, because a host's config
  * depends on which servers are voters.
  */
-export const settledInput = (input: PlanInput): PlanInput => settleOnce(settleOnce(input))
+export const convergedInput = (input: PlannerInput): PlannerInput => convergeOnce(convergeOnce(input))

@@ -1,5 +1,5 @@
 /** Returns a deterministic generator of numbers in [0, 1) (xorshift32). */
-export const randomFrom = (seed: number): (() => number) => {
+export const seededRandom = (seed: number): (() => number) => {
   let state = (seed * 2_654_435_761 + 1) >>> 0 || 1
   return () => {
     state ^= state << 13

@@ -1,6 +1,6 @@
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
 
-export const GOOD = `cluster: prod
+export const VALID_SPEC = `cluster: prod
 k3s: { version: v1.36.2+k3s1, origin: release }
 datastore: sqlite
 servers: { count: 1, spread: site }
@@ -11,14 +11,14 @@ options: { disable: [traefik] }
 `
 
 /** Parses a spec and returns its errors as `LINE:COLUMN PATH: REASON`. */
-export const faultsOf = (text: string): readonly string[] =>
+export const specErrorsOf = (text: string): readonly string[] =>
   parseSpec(text).faults.map(({ line, column, path, reason }) => `${line}:${column} ${path}: ${reason}`)
 
 /** Returns `VALID_SPEC` with one line appended. */
-export const withLine = (line: string): string => `${GOOD}${line}\n`
+export const validSpecWithLine = (line: string): string => `${VALID_SPEC}${line}\n`
 
 /** Returns `VALID_SPEC` with `from` replaced by `to`. Throws if it doesn't contain `from`. */
-export const replaced = (from: string, to: string): string => {
-  if (!GOOD.includes(from)) throw new Error(`${from} is not in the spec`)
-  return GOOD.replace(from, to)
+export const validSpecReplacing = (from: string, to: string): string => {
+  if (!VALID_SPEC.includes(from)) throw new Error(`${from} is not in the spec`)
+  return VALID_SPEC.replace(from, to)
 }

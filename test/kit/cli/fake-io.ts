@@ -1,14 +1,14 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import {
-  type Access,
+  type ApiTokenResponse,
   type JsonRoute,
-  type RouteAnswer,
-  type RouteAsk,
+  type RouteResponse,
+  type RouteInput,
   type RouteName,
   ROUTES,
-  SHAPES,
-  urlOf,
+  ROUTE_SCHEMAS,
+  routeUrl,
 } from '@drover/protocol'
 import type { Client } from '../../../packages/cli/src/client.ts'
 import { CliError } from '../../../packages/cli/src/cli-error.ts'
@@ -45,7 +45,7 @@ export type FakeIoOptions = {
 export const NOW = 1_780_000_000_000
 
 /** The default permissions of the fake profile's token. */
-export const OWN = {
+export const OWN_ACCESS = {
   id: 'a'.repeat(10),
   name: 'admin',
   role: 'admin',
@@ -54,14 +54,14 @@ export const OWN = {
   createdAt: NOW,
   expiresAt: NOW + 365 * 86_400_000,
   revokedAt: null,
-} satisfies Access
+} satisfies ApiTokenResponse
 
 /**
  * Default responses that most tests don't care about: the caller's identity, and the routes that older
  * coordinators lack.
  */
-const unasked = (line: string): unknown => {
-  if (line === 'GET /api/v1/access/own') return OWN
+const defaultResponse = (line: string): unknown => {
+  if (line === 'GET /api/v1/access/own') return OWN_ACCESS
   if (line === 'GET /api/v1/findings') return []
   return line.endsWith('/checks') || line.endsWith('/live')
     ? new CliError(1, 'there is no such route (resource.unknown)')
@@ -69,47 +69,48 @@ const unasked = (line: string): unknown => {
 }
 
 export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
-  const said = { out: '', err: '' }
+  const message = { out: '', err: '' }
   const sent: string[] = []
   const bodies: unknown[] = []
-  const asked = new Map<string, number>()
+  const callCounts = new Map<string, number>()
   const clock = { now: NOW }
-  const answerTo = (line: string): unknown => {
-    const known = options.answers?.[line] ?? unasked(line)
-    if (known === undefined) throw new Error(`the test has no answer to ${line}`)
-    if (!(known instanceof Sequence)) return known
-    const count = asked.get(line) ?? 0
-    asked.set(line, count + 1)
-    return known.items[Math.min(count, known.items.length - 1)]
+  const responseFor = (line: string): unknown => {
+    const configured = options.answers?.[line] ?? defaultResponse(line)
+    if (configured === undefined) throw new Error(`the test has no answer to ${line}`)
+    if (!(configured instanceof Sequence)) return configured
+    const count = callCounts.get(line) ?? 0
+    callCounts.set(line, count + 1)
+    return configured.items[Math.min(count, configured.items.length - 1)]
   }
-  const answered = async <K extends JsonRoute>(
+  const respond = async <K extends JsonRoute>(
     name: K,
-    [ask = {}]: readonly RouteAsk<RouteName>[],
-  ): Promise<RouteAnswer<K>> => {
-    const line = `${ROUTES[name].method} ${urlOf(name, ask)}`
+    [ask = {}]: readonly RouteInput<RouteName>[],
+  ): Promise<RouteResponse<K>> => {
+    const line = `${ROUTES[name].method} ${routeUrl(name, ask)}`
     sent.push(line)
     bodies.push('body' in ask ? ask.body : undefined)
-    const known = answerTo(line)
-    const answer: unknown = typeof known === 'function' ? await (known as () => unknown)() : known
+    const configured = responseFor(line)
+    const answer: unknown =
+      typeof configured === 'function' ? await (configured as () => unknown)() : configured
     if (answer instanceof Error) throw answer
-    return SHAPES[name].answer.parse(answer) as RouteAnswer<K>
+    return ROUTE_SCHEMAS[name].answer.parse(answer) as RouteResponse<K>
   }
   const client: Client = {
-    call: async (name, ...given) => answered(name, given),
-    upload: async (name, ask) => answered(name, [ask]),
+    call: async (name, ...given) => respond(name, given),
+    upload: async (name, ask) => respond(name, [ask]),
     open: (name, ...[ask]) => {
-      const bytes = options.streams?.[urlOf<RouteName>(name, ask ?? {})]
+      const bytes = options.streams?.[routeUrl<RouteName>(name, ask ?? {})]
       return bytes === undefined
         ? Promise.reject(new Error('no such stream here'))
         : Promise.resolve(Readable.from([bytes]) as IncomingMessage)
     },
   }
   return {
-    said,
+    said: message,
     sent,
     bodies,
-    out: (text) => void (said.out += text),
-    err: (text) => void (said.err += text),
+    out: (text) => void (message.out += text),
+    err: (text) => void (message.err += text),
     isTerminal: options.isTerminal ?? false,
     columns: options.columns ?? 0,
     rows: options.rows ?? 0,
@@ -134,4 +135,4 @@ class Sequence {
 }
 
 /** Returns each response in turn on successive calls, and then repeats the last. */
-export const inTurn = (...items: readonly unknown[]): unknown => new Sequence(items)
+export const inSequence = (...items: readonly unknown[]): unknown => new Sequence(items)

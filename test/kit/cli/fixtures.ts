@@ -1,16 +1,16 @@
 import {
-  type Cluster,
+  type ClusterResponse,
   ClusterSpecSchema,
-  type EtcdShown,
-  type ForecastShown,
-  type Host,
-  type RunShown,
-  say,
+  type EtcdResponse,
+  type PlanResponse,
+  type HostResponse,
+  type RunResponse,
+  createMessage,
 } from '@drover/protocol'
 import { NOW } from './fake-io.ts'
 
 /** Well-formed IDs for fixtures. */
-export const IDS = {
+export const SAMPLE_IDS = {
   run: `run-${'a'.repeat(16)}`,
   forecast: `fc-${'a'.repeat(16)}`,
   order: `ord-${'a'.repeat(16)}`,
@@ -18,8 +18,8 @@ export const IDS = {
 } as const
 
 /** A host that is the server of a cluster. */
-export const HOST = {
-  id: IDS.host,
+export const SAMPLE_HOST = {
+  id: SAMPLE_IDS.host,
   name: 'node-1',
   state: 'active',
   online: true,
@@ -76,23 +76,23 @@ export const HOST = {
       },
     },
   },
-} as unknown as Host
+} as unknown as HostResponse
 
 const WAIT = {
   key: 'node@x',
-  reason: say('wait.node', { host: 'node-2' }),
+  reason: createMessage('wait.node', { host: 'node-2' }),
   on: ['node-2'],
-  endsWhen: say('wait.node.ends', {}),
+  endsWhen: createMessage('wait.node.ends', {}),
   limitMs: 300_000,
   atLimit: 'ask',
   since: NOW - 4000,
-} as unknown as RunShown['waits'][number]
+} as unknown as RunResponse['waits'][number]
 
 /** A run in progress, with one finished order, one running order and a wait. */
-export const RUN = {
-  id: IDS.run,
+export const SAMPLE_RUN = {
+  id: SAMPLE_IDS.run,
   cluster: 'home',
-  forecast: IDS.forecast,
+  forecast: SAMPLE_IDS.forecast,
   state: 'running',
   said: null,
   approvedBy: 'admin',
@@ -105,14 +105,14 @@ export const RUN = {
   ],
   waits: [WAIT],
   dials: [],
-} as unknown as RunShown
+} as unknown as RunResponse
 
 function order(id: string, host: string, more: object): object {
   return {
     id,
     kind: 'binary.install',
     host,
-    does: say('step.binary.install', { version: 'v1.36.2+k3s1', origin: 'release' }),
+    does: createMessage('step.binary.install', { version: 'v1.36.2+k3s1', origin: 'release' }),
     attempt: 1,
     code: null,
     remedy: null,
@@ -122,17 +122,17 @@ function order(id: string, host: string, more: object): object {
   }
 }
 
-export const DONE: RunShown = {
-  ...RUN,
+export const FINISHED_RUN: RunResponse = {
+  ...SAMPLE_RUN,
   state: 'done',
   endedAt: NOW,
   waits: [],
-  orders: RUN.orders.map((one) => ({ ...one, state: 'done' as const, detail: '' })),
+  orders: SAMPLE_RUN.orders.map((one) => ({ ...one, state: 'done' as const, detail: '' })),
 }
 
 /** `SAMPLE_RUN` after repeated step failures, when it needs the operator's attention. */
-export const ASKING: RunShown = {
-  ...RUN,
+export const RUN_NEEDING_ATTENTION: RunResponse = {
+  ...SAMPLE_RUN,
   state: 'asking',
   said: {
     code: 'run.asks.again',
@@ -141,7 +141,7 @@ export const ASKING: RunShown = {
 }
 
 /** Three etcd members: the leader, a learner with no known host, and an unhealthy voter. */
-export const ETCD: EtcdShown = {
+export const SAMPLE_ETCD: EtcdResponse = {
   members: [
     {
       id: '10501334649042878790',
@@ -189,7 +189,7 @@ export const ETCD: EtcdShown = {
 }
 
 /** A cluster of one server. */
-export const CLUSTER = {
+export const SAMPLE_CLUSTER = {
   name: 'home',
   spec: ClusterSpecSchema.parse({
     cluster: 'home',
@@ -228,19 +228,19 @@ export const CLUSTER = {
     },
   ],
   why: [],
-  run: IDS.run,
+  run: SAMPLE_IDS.run,
   pending: null,
   waits: [WAIT],
   findings: [],
   createdAt: NOW - 86_400_000,
-} as unknown as Cluster
+} as unknown as ClusterResponse
 
 const LINE = {
   kind: 'k3s.start',
   host: 'node-1',
   class: 'disrupt',
-  does: say('step.k3s.start.server', { cluster: 'home' }),
-  why: say('why.binary', { host: 'node-1', have: 'no k3s', want: 'v1.36.2+k3s1' }),
+  does: createMessage('step.k3s.start.server', { cluster: 'home' }),
+  why: createMessage('why.binary', { host: 'node-1', have: 'no k3s', want: 'v1.36.2+k3s1' }),
   touches: [{ what: 'unit', name: 'k3s.service', how: 'changed' }],
   waits: [{ ...WAIT, since: null }],
   members: 1,
@@ -249,8 +249,8 @@ const LINE = {
 }
 
 /** A plan with one step. */
-export const FORECAST = {
-  id: IDS.forecast,
+export const SAMPLE_PLAN = {
+  id: SAMPLE_IDS.forecast,
   hash: 'a'.repeat(64),
   cluster: 'home',
   createdAt: NOW,
@@ -265,4 +265,4 @@ export const FORECAST = {
   retries: 3,
   removesLearner: false,
   findings: [],
-} as unknown as ForecastShown
+} as unknown as PlanResponse

@@ -1,11 +1,11 @@
 /** A terminal's size. A value of 0 means unknown. */
-export type Size = { readonly columns: number; readonly rows: number }
+export type TerminalSize = { readonly columns: number; readonly rows: number }
 
 /**
  * Emulates the terminal features that the CLI uses: text, scrolling, and the escape codes for cursor up,
  * home, clear line and clear screen.
  */
-export type Terminal = {
+export type FakeTerminal = {
   readonly columns: number
   readonly rows: number
   readonly out: (text: string) => void
@@ -13,10 +13,10 @@ export type Terminal = {
   /** Returns the visible lines, without trailing blank lines. */
   readonly lines: () => readonly string[]
   readonly cursor: () => { readonly row: number; readonly column: number }
-  readonly resize: (size: Size) => void
+  readonly resize: (size: TerminalSize) => void
 }
 
-type State = { size: Size; written: string; screen: string[]; row: number; column: number }
+type State = { size: TerminalSize; written: string; screen: string[]; row: number; column: number }
 
 const put = (state: State, char: string): void => {
   const line = (state.screen[state.row] ?? '').padEnd(state.column)
@@ -42,7 +42,7 @@ const ESCAPES: Readonly<Record<string, (state: State, count: number) => void>> =
   },
 }
 
-const obey = (state: State, text: string): void => {
+const interpret = (state: State, text: string): void => {
   for (const [all, count, escape, char = ''] of text.matchAll(/\u001b\[(\d*)([A-Z])|([^\u001b])/gu)) {
     if (escape !== undefined) {
       const act = ESCAPES[escape]
@@ -54,7 +54,7 @@ const obey = (state: State, text: string): void => {
   }
 }
 
-export const createTerminal = (size: Size): Terminal => {
+export const createFakeTerminal = (size: TerminalSize): FakeTerminal => {
   const state: State = { size, written: '', screen: [], row: 0, column: 0 }
   return {
     get columns() {
@@ -68,7 +68,7 @@ export const createTerminal = (size: Size): Terminal => {
     },
     out: (text) => {
       state.written += text
-      obey(state, text)
+      interpret(state, text)
     },
     lines: () =>
       Array.from(state.screen, (line) => line.trimEnd())

@@ -1,21 +1,21 @@
 import { startRun, transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
 import { clusterNamed, nextId } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 /**
  * Approves the most recent plan. This assigns the hosts to the cluster and starts a run, which supersedes the
  * previous run.
  */
-export const approveCommand: Command = {
+export const approveCommand: ScenarioCommand = {
   name: 'approve',
   example: 'approve home',
-  run: (world, { words: [name] }) => {
-    const cluster = clusterNamed(world, name)
+  run: (harness, { words: [name] }) => {
+    const cluster = clusterNamed(harness, name)
     const { draft } = cluster
     if (draft === null) return 'there is no forecast\n'
     const fatal = draft.forecast.findings.filter(({ level }) => level === 'fatal').length
     if (fatal > 0) return `refused: ${fatal} fatal\n`
-    const id = nextId(world, 'run')
+    const id = nextId(harness, 'run')
     if (cluster.run !== null) cluster.run = transitionRun(cluster.run, { kind: 'superseded', by: id })
     const before = cluster.run?.state.kind
     Object.assign(cluster, {
@@ -25,7 +25,7 @@ export const approveCommand: Command = {
       run: startRun(id, 'the stored bytes'),
       draft: null,
     })
-    for (const host of world.hosts.values()) {
+    for (const host of harness.hosts.values()) {
       const isMember = draft.settled.roles[host.id] !== undefined
       if (isMember || host.cluster === cluster.name) host.cluster = isMember ? cluster.name : null
     }

@@ -1,15 +1,15 @@
 import { type Request, RequestIdSchema, type RequestKind, REQUESTS, STEPS } from '@drover/protocol'
 import { needsApproval } from '../../../packages/coordinator/src/core/planner/requests.ts'
 import { buildRequest } from '../builders/request.ts'
-import { clusterNamed, nextId, type WorldCluster } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
-import { draftFor } from './spec-command.ts'
+import { clusterNamed, nextId, type HarnessCluster } from '../loop-world/world.ts'
+import type { ScenarioCommand } from './command.ts'
+import { draftPlan } from './spec-command.ts'
 
 const SHA256 = 'c'.repeat(64)
 
 /** `from` is `copy` when the host no longer has the snapshot but the coordinator has a backup. */
 const paramsOf = (
-  cluster: WorldCluster,
+  cluster: HarnessCluster,
   kind: Request['kind'],
   { snapshot, from }: { readonly snapshot: string; readonly from: string },
 ): object => {
@@ -22,20 +22,20 @@ const paramsOf = (
  * Stores a request, and prints its plan if it needs approval. A restore is planned as the cluster's next
  * incarnation.
  */
-export const askCommand: Command = {
+export const askCommand: ScenarioCommand = {
   name: 'ask',
   example: 'ask restore home manual-aaaaaaaaaaaaaaab',
-  run: (world, { words: [word = '', name, snapshot = '', from = ''] }) => {
-    const cluster = clusterNamed(world, name)
+  run: (harness, { words: [word = '', name, snapshot = '', from = ''] }) => {
+    const cluster = clusterNamed(harness, name)
     if (!Object.hasOwn(REQUESTS, word)) throw new Error(`nobody can ask for ${word}`)
     const kind = word as RequestKind
     const params = paramsOf(cluster, kind, { snapshot, from })
-    const id = RequestIdSchema.parse(nextId(world, 'req'))
-    const request: Request = { ...buildRequest(kind, params), id, askedAt: world.now }
+    const id = RequestIdSchema.parse(nextId(harness, 'req'))
+    const request: Request = { ...buildRequest(kind, params), id, askedAt: harness.now }
     cluster.requests = [...cluster.requests, request]
     if (!needsApproval(request)) return ''
     const now = cluster.settled?.incarnation ?? 1
     cluster.incarnation = kind === 'restore' ? now + 1 : now
-    return draftFor(world, cluster, { spec: cluster.spec })
+    return draftPlan(harness, cluster, { spec: cluster.spec })
   },
 }

@@ -1,13 +1,13 @@
 import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
 import { clusterNamed } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 /** Cancels the run. In-flight orders finish, and no new ones are sent. */
-export const cancelCommand: Command = {
+export const cancelCommand: ScenarioCommand = {
   name: 'cancel',
   example: 'cancel home',
-  run: (world, { words: [name] }) => {
-    const cluster = clusterNamed(world, name)
+  run: (harness, { words: [name] }) => {
+    const cluster = clusterNamed(harness, name)
     if (cluster.run !== null) cluster.run = transitionRun(cluster.run, { kind: 'cancelled', by: 'anna' })
     return `run ${cluster.run?.state.kind ?? 'none'}\n`
   },

@@ -1,10 +1,10 @@
 import { hostNamed } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 /** Prints the k3s config drop-in that Drover wrote on a host. */
-export const configCommand: Command = {
+export const configCommand: ScenarioCommand = {
   name: 'config',
   example: 'config one',
-  run: (world, { words: [name = ''] }) =>
-    hostNamed(world, name).facts.config?.text.split('\n').slice(1).join('\n') ?? 'no config\n',
+  run: (harness, { words: [name = ''] }) =>
+    hostNamed(harness, name).facts.config?.text.split('\n').slice(1).join('\n') ?? 'no config\n',
 }

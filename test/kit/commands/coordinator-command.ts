@@ -1,12 +1,12 @@
 import { hostNamed } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 /** Sets the host that the coordinator runs on, using port 8443. */
-export const coordinatorCommand: Command = {
+export const coordinatorCommand: ScenarioCommand = {
   name: 'coordinator',
   example: 'coordinator one',
-  run: (world, { words: [name = ''] }) => {
-    world.coordinatorOn = hostNamed(world, name)
+  run: (harness, { words: [name = ''] }) => {
+    harness.coordinatorOn = hostNamed(harness, name)
     return ''
   },
 }

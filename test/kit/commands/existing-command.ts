@@ -1,6 +1,6 @@
 import type { ExistingK3s } from '@drover/protocol'
 import { hostNamed } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>
   Object.fromEntries(
@@ -11,12 +11,12 @@ const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>
   )
 
 /** Gives a host an unmanaged k3s with the given role and flags. All such hosts belong to the same cluster. */
-export const existingCommand: Command = {
+export const existingCommand: ScenarioCommand = {
   name: 'existing',
   example: 'existing one server disable=traefik',
-  run: (world, { words: [name = '', role, ...flags] }) => {
-    const host = hostNamed(world, name)
-    const others = [...world.hosts.values()].filter(({ measured }) => measured.existing !== undefined)
+  run: (harness, { words: [name = '', role, ...flags] }) => {
+    const host = hostNamed(harness, name)
+    const others = [...harness.hosts.values()].filter(({ measured }) => measured.existing !== undefined)
     const isServer = role === 'server'
     const hasEtcd = flags.some((flag) => flag === 'cluster-init' || flag.startsWith('server='))
     const existing: ExistingK3s = {

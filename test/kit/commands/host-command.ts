@@ -1,13 +1,13 @@
-import type { HostFacts, Measured, PackageSet } from '@drover/protocol'
-import { BARE, MEASURED } from '../builders/host.ts'
+import type { HostFacts, HostMeasurements, PackageSet } from '@drover/protocol'
+import { BARE_HOST_FACTS, DEFAULT_MEASUREMENTS } from '../builders/host.ts'
 import { hostIdOf } from '../builders/host-id.ts'
-import { hostNamed, type LoopWorld, type WorldHost } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import { hostNamed, type PlannerHarness, type HarnessHost } from '../loop-world/world.ts'
+import type { ScenarioCommand } from './command.ts'
 
 const NUMBERS = ['cpus', 'memoryMb', 'fsyncP99Us', 'diskFreeMb', 'clockOffsetMs'] as const
 const LISTS = ['usedPorts', 'foreignK3s'] as const
 
-const makeHost = (world: LoopWorld, name: string): WorldHost => ({
+const makeHost = (harness: PlannerHarness, name: string): HarnessHost => ({
   id: hostIdOf(name),
   name,
   labels: {},
@@ -15,14 +15,14 @@ const makeHost = (world: LoopWorld, name: string): WorldHost => ({
   state: undefined,
   online: true,
   silent: false,
-  seenAt: world.now,
+  seenAt: harness.now,
   cluster: null,
   measured: {
-    ...MEASURED,
-    addresses: [{ iface: 'eth0', ip: `10.0.0.${11 + world.hosts.size}`, prefix: 24, dynamic: false }],
+    ...DEFAULT_MEASUREMENTS,
+    addresses: [{ iface: 'eth0', ip: `10.0.0.${11 + harness.hosts.size}`, prefix: 24, dynamic: false }],
   },
-  facts: BARE,
-  seen: BARE,
+  facts: BARE_HOST_FACTS,
+  seen: BARE_HOST_FACTS,
   readyAt: null,
   late: false,
   trialEnds: null,
@@ -33,23 +33,23 @@ const makeHost = (world: LoopWorld, name: string): WorldHost => ({
 
 const isOneOf = <T extends string>(names: readonly T[], key: string): key is T => names.includes(key as T)
 
-const measuredWith = (measured: Measured, key: string, value: string): Measured | null => {
+const measuredWith = (measured: HostMeasurements, key: string, value: string): HostMeasurements | null => {
   if (isOneOf(NUMBERS, key)) return { ...measured, [key]: Number(value) }
   if (isOneOf(LISTS, key)) return { ...measured, [key]: value.split(',').filter((one) => one !== '') }
   if (key === 'cgroup') return { ...measured, cgroup: value === 'v1' ? 'v1' : 'v2' }
-  const more = WITH[key]
+  const more = MEASUREMENT_SETTERS[key]
   if (more !== undefined) return more(measured, value)
   if (key === 'ip')
     return { ...measured, addresses: [{ iface: 'eth0', ip: value, prefix: 24, dynamic: false }] }
   return key === 'default' ? { ...measured, defaultInterface: value === 'none' ? null : value } : null
 }
 
-const withVolumes = (measured: Measured, names: string[]): Measured => ({
+const withVolumes = (measured: HostMeasurements, names: string[]): HostMeasurements => ({
   ...measured,
   traits: { ...measured.traits, volumes: { count: names.length, names } },
 })
 
-const withGpus = (measured: Measured, value: string): Measured => ({
+const withGpus = (measured: HostMeasurements, value: string): HostMeasurements => ({
   ...measured,
   traits: {
     ...measured.traits,
@@ -58,26 +58,28 @@ const withGpus = (measured: Measured, value: string): Measured => ({
 })
 
 /** Sets a round-trip time. `two:12.5` means 12.5 ms to host `two`. */
-const withRtt = (measured: Measured, value: string): Measured => {
+const withRtt = (measured: HostMeasurements, value: string): HostMeasurements => {
   const [name = '', ms = '0'] = value.split(':')
   return { ...measured, rttUs: { ...measured.rttUs, [hostIdOf(name)]: Number(ms) * 1000 } }
 }
 
-const WITH: Readonly<Record<string, (measured: Measured, value: string) => Measured>> = {
+const MEASUREMENT_SETTERS: Readonly<
+  Record<string, (measured: HostMeasurements, value: string) => HostMeasurements>
+> = {
   volumes: (measured, value) => withVolumes(measured, value.split(',')),
   rtt: withRtt,
   gpus: withGpus,
 }
 
 const STATES = ['etcd', 'node'] as const
-const OF_FACTS = ['firewall', 'ssh', 'reinstalled', 'installable', 'k3s', ...STATES] as const
+const FACT_KEYS = ['firewall', 'ssh', 'reinstalled', 'installable', 'k3s', ...STATES] as const
 
 /** Returns an SSH session from `peer` to the host, or no sessions if `peer` is `none`. */
-const sessions = (peer: string, measured: Measured): HostFacts['firewall']['ssh'] =>
+const sessions = (peer: string, measured: HostMeasurements): HostFacts['firewall']['ssh'] =>
   peer === 'none' ? [] : [{ local: measured.addresses[0]?.ip ?? '', port: 22, peer }]
 
 /** Marks another firewall as active. Drover can open ports in ufw and firewalld. */
-const withOther = (
+const withOtherFirewall = (
   { frontEnd: _before, ...firewall }: HostFacts['firewall'],
   other: string,
 ): HostFacts['firewall'] => ({
@@ -86,13 +88,13 @@ const withOther = (
   ...(other === 'ufw' || other === 'firewalld' ? { frontEnd: other } : {}),
 })
 
-const factsWith = ({ facts, measured }: WorldHost, key: string, value: string): HostFacts => {
+const factsWith = ({ facts, measured }: HarnessHost, key: string, value: string): HostFacts => {
   if (key === 'default') return { ...facts, route: value === 'none' ? 'none' : 'real' }
-  if (key === 'firewall') return { ...facts, firewall: withOther(facts.firewall, value) }
+  if (key === 'firewall') return { ...facts, firewall: withOtherFirewall(facts.firewall, value) }
   if (key === 'ssh') return { ...facts, firewall: { ...facts.firewall, ssh: sessions(value, measured) } }
   if (key === 'k3s' && facts.k3s !== null)
     return { ...facts, k3s: { ...facts.k3s, state: value as NonNullable<HostFacts['k3s']>['state'] } }
-  if (key === 'reinstalled') return BARE
+  if (key === 'reinstalled') return BARE_HOST_FACTS
   return plainFactsWith(facts, key, value)
 }
 
@@ -103,7 +105,7 @@ const plainFactsWith = (facts: HostFacts, key: string, value: string): HostFacts
 
 const SWITCHES = ['silent', 'late', 'unreachable', 'unread', 'leads'] as const
 
-const set = (host: WorldHost, key: string, value: string): void => {
+const set = (host: HarnessHost, key: string, value: string): void => {
   const measured = measuredWith(host.measured, key, value)
   host.facts = factsWith(host, key, value)
   if (measured !== null) host.measured = measured
@@ -111,30 +113,23 @@ const set = (host: WorldHost, key: string, value: string): void => {
   else if (key === 'online') host.online = value === 'yes'
   else if (key === 'arch') host.arch = value === 'arm64' ? 'arm64' : 'amd64'
   else if (key === 'state') host.state = value === 'pending' ? 'pending' : undefined
-  else if (!isOneOf(OF_FACTS, key)) host.labels[key] = value
+  else if (!isOneOf(FACT_KEYS, key)) host.labels[key] = value
 }
 
 /**
  * Creates or updates a host from `key=value` pairs. Unknown keys become labels. Besides measurements,
- * `online`, `arch` and `reinstalled`, the keys are:
- * `silent`: connected, but reports no facts.
- * `late`: the kubelet isn't Ready.
- * `unreachable`: probes don't get through.
- * `unread`: nft returns nothing.
- * `leads`: the host is the etcd leader.
- * `firewall`: another firewall is active.
- * `installable`: an add-on whose packages are missing.
- * `etcd`, `k3s`, `node`: their states.
- * `rtt`: the round-trip time to another host, in ms.
- * `volumes`: volumes whose data is only on this host.
- * `gpus`: the vendors, or `none`.
+ * `online`, `arch` and `reinstalled`, the keys are: `silent`: connected, but reports no facts. `late`: the
+ * kubelet isn't Ready. `unreachable`: probes don't get through. `unread`: nft returns nothing. `leads`: the
+ * host is the etcd leader. `firewall`: another firewall is active. `installable`: an add-on whose packages
+ * are missing. `etcd`, `k3s`, `node`: their states. `rtt`: the round-trip time to another host, in ms.
+ * `volumes`: volumes whose data is only on this host. `gpus`: the vendors, or `none`.
  */
-export const hostCommand: Command = {
+export const hostCommand: ScenarioCommand = {
   name: 'host',
   example: 'host two role=worker cpus=8 online=no',
-  run: (world, { words: [name = '', ...pairs] }) => {
-    if (!world.hosts.has(name)) world.hosts.set(name, makeHost(world, name))
-    const host = hostNamed(world, name)
+  run: (harness, { words: [name = '', ...pairs] }) => {
+    if (!harness.hosts.has(name)) harness.hosts.set(name, makeHost(harness, name))
+    const host = hostNamed(harness, name)
     for (const pair of pairs) {
       const [key = '', value = ''] = pair.split('=')
       set(host, key, value)

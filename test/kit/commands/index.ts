@@ -2,7 +2,7 @@ import { applyCommand } from './apply-command.ts'
 import { approveCommand } from './approve-command.ts'
 import { askCommand } from './ask-command.ts'
 import { cancelCommand } from './cancel-command.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 import { configCommand } from './config-command.ts'
 import { coordinatorCommand } from './coordinator-command.ts'
 import { existingCommand } from './existing-command.ts'
@@ -20,7 +20,7 @@ import { sleepCommand } from './sleep-command.ts'
 import { specCommand } from './spec-command.ts'
 import { statusCommand } from './status-command.ts'
 
-export const COMMANDS: readonly Command[] = [
+export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   hostCommand,
   existingCommand,
   coordinatorCommand,

@@ -1,17 +1,17 @@
-import { explain, explainText } from '../../../packages/coordinator/src/core/planner/explain.ts'
-import { planCluster } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
-import { inputOf } from '../loop-world/observe.ts'
+import { explainRound, formatExplanation } from '../../../packages/coordinator/src/core/planner/explain.ts'
+import { planRound } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
+import { plannerInputOf } from '../loop-world/observe.ts'
 import { clusterNamed } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { ScenarioCommand } from './command.ts'
 
 /** Prints the actions and waits of the approved cluster's next round. */
-export const planCommand: Command = {
+export const planCommand: ScenarioCommand = {
   name: 'plan',
   example: 'plan home',
-  run: (world, { words: [name] }) => {
-    const cluster = clusterNamed(world, name)
+  run: (harness, { words: [name] }) => {
+    const cluster = clusterNamed(harness, name)
     if (cluster.settled === null) return 'nothing is approved\n'
-    const input = inputOf(world, cluster, cluster.settled)
-    return explainText(explain(input, planCluster(input))) || 'quiet\n'
+    const input = plannerInputOf(harness, cluster, cluster.settled)
+    return formatExplanation(explainRound(input, planRound(input))) || 'quiet\n'
   },
 }

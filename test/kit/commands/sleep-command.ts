@@ -1,12 +1,12 @@
-import { advance } from '../loop-world/advance.ts'
-import { type Command, takeLog } from './command.ts'
+import { advanceHarness } from '../loop-world/advance.ts'
+import { type ScenarioCommand, takeLog } from './command.ts'
 
 /** Runs the reconcile loop for the given number of seconds, even if nothing is left to do. */
-export const sleepCommand: Command = {
+export const sleepCommand: ScenarioCommand = {
   name: 'sleep',
   example: 'sleep 60',
-  run: (world, { words: [seconds = '60'] }) => {
-    advance(world, Number(seconds) * 1000, true)
-    return takeLog(world)
+  run: (harness, { words: [seconds = '60'] }) => {
+    advanceHarness(harness, Number(seconds) * 1000, true)
+    return takeLog(harness)
   },
 }

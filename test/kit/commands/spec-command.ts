@@ -1,19 +1,19 @@
-import { type Fault, type Finding, render } from '@drover/protocol'
+import { type FieldError, type Finding, formatMessage } from '@drover/protocol'
 import { type ParsedSpec, parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
 import {
-  asksUpstream,
+  needsUpstreamLookup,
   chooseRelease,
 } from '../../../packages/coordinator/src/core/spec/release/choose-release.ts'
-import { forecast } from '../../../packages/coordinator/src/core/loop/forecast.ts'
-import { settle } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
-import type { SettleInput } from '../../../packages/coordinator/src/core/planner/settle/settle-input.ts'
-import { ARTIFACTS } from '../builders/plan-input.ts'
-import { observe, report } from '../loop-world/observe.ts'
-import type { LoopWorld, WorldCluster, WorldHost } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
-import { forecastText } from './forecast-text.ts'
+import { buildPlan } from '../../../packages/coordinator/src/core/loop/forecast.ts'
+import { resolveConfig } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
+import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/settle/settle-input.ts'
+import { TEST_ARTIFACTS } from '../builders/plan-input.ts'
+import { clusterViewOf, reportHostFacts } from '../loop-world/observe.ts'
+import type { PlannerHarness, HarnessCluster, HarnessHost } from '../loop-world/world.ts'
+import type { ScenarioCommand } from './command.ts'
+import { formatScenarioPlan } from './forecast-text.ts'
 
-const makeCluster = (name: string, spec: WorldCluster['spec']): WorldCluster => ({
+const makeCluster = (name: string, spec: HarnessCluster['spec']): HarnessCluster => ({
   name,
   spec,
   settled: null,
@@ -29,14 +29,14 @@ const makeCluster = (name: string, spec: WorldCluster['spec']): WorldCluster => 
   apiUp: false,
 })
 
-const faultText = ({ line, column, path, reason, nearest }: Fault): string =>
+const faultText = ({ line, column, path, reason, nearest }: FieldError): string =>
   `${line}:${column} ${path}: ${reason}${nearest === null ? '' : ` (did you mean ${nearest}?)`}\n`
 
 /** Uses the hash from the spec, or else a made-up hash that is unique to the version. */
-const artifactsOf = ({ k3s }: WorldCluster['spec']): typeof ARTIFACTS => {
+const artifactsOf = ({ k3s }: HarnessCluster['spec']): typeof TEST_ARTIFACTS => {
   const own = k3s.version === 'v1.36.2+k3s1' ? undefined : k3s.version.replaceAll(/\D/g, '').padStart(64, '0')
   const binary = k3s.sha256?.amd64 ?? own
-  return binary === undefined ? ARTIFACTS : { ...ARTIFACTS, amd64: { binary, images: [] } }
+  return binary === undefined ? TEST_ARTIFACTS : { ...TEST_ARTIFACTS, amd64: { binary, images: [] } }
 }
 
 /**
@@ -46,9 +46,9 @@ const artifactsOf = ({ k3s }: WorldCluster['spec']): typeof ARTIFACTS => {
 const coordinatorOf = ({
   coordinatorOn: here,
   hosts,
-}: LoopWorld): Pick<SettleInput, 'coordinator' | 'callers'> => {
+}: PlannerHarness): Pick<ResolveInput, 'coordinator' | 'callers'> => {
   if (here === null) return {}
-  const addressOf = (host: WorldHost): string => host.measured.addresses[0]?.ip ?? ''
+  const addressOf = (host: HarnessHost): string => host.measured.addresses[0]?.ip ?? ''
   const callers = [...hosts.values()].map((host) => ({
     id: host.id,
     name: host.name,
@@ -59,47 +59,47 @@ const coordinatorOf = ({
 }
 
 /** Parses a spec, resolving a release channel through the harness state. */
-const read = (world: LoopWorld, text: string, upgrade: boolean): ParsedSpec => {
+const read = (harness: PlannerHarness, text: string, upgrade: boolean): ParsedSpec => {
   const parsed = parseSpec(text)
   if (parsed.spec !== null || parsed.asked === undefined) return parsed
   const { asked } = parsed
-  const cluster = world.clusters.get(asked.cluster)
+  const cluster = harness.clusters.get(asked.cluster)
   const approved = cluster?.settled?.versionWord === asked.word ? cluster.spec.k3s.version : null
-  const version = world.releases.get(asked.word)
+  const version = harness.releases.get(asked.word)
   const url = 'https://update.k3s.io'
   const answer = version === undefined ? { url, version: null, failure: 'no answer' } : { url, version }
-  const upstream = asksUpstream(asked, { approved, upgrade }) ? answer : null
+  const upstream = needsUpstreamLookup(asked, { approved, upgrade }) ? answer : null
   return parseSpec(text, chooseRelease(asked, { approved, upgrade, cached: [], upstream }))
 }
 
 /** Resolves and plans a spec, stores the result as the cluster's draft, and returns the formatted plan. */
-export const draftFor = (
-  world: LoopWorld,
-  cluster: WorldCluster,
+export const draftPlan = (
+  harness: PlannerHarness,
+  cluster: HarnessCluster,
   {
     spec,
     versionWord,
     isAdoption = false,
     findings = [],
   }: {
-    readonly spec: WorldCluster['spec']
+    readonly spec: HarnessCluster['spec']
     readonly versionWord?: string | null
     readonly isAdoption?: boolean
     readonly findings?: readonly Finding[]
   },
 ): string => {
-  report(world)
+  reportHostFacts(harness)
   const base = {
-    now: world.now,
+    now: harness.now,
     spec,
-    view: observe(world, cluster),
+    view: clusterViewOf(harness, cluster),
     requests: cluster.requests,
     open: [],
     waiting: {},
   }
-  const { settled: chosen, ...result } = settle({
+  const { settled: chosen, ...result } = resolveConfig({
     ...base,
-    ...coordinatorOf(world),
+    ...coordinatorOf(harness),
     incarnation: cluster.incarnation,
     artifacts: artifactsOf(spec),
     previous: cluster.settled,
@@ -107,28 +107,31 @@ export const draftFor = (
     ...(isAdoption ? { isAdoption } : {}),
   })
   const word = versionWord === undefined ? (cluster.settled?.versionWord ?? null) : versionWord
-  const settled = { ...chosen, ...(word === null ? {} : { versionWord: word }) }
-  const predicted = forecast({ ...base, settled }, { ...result, findings: [...result.findings, ...findings] })
-  cluster.draft = { forecast: predicted, settled, spec }
-  return forecastText(world, predicted)
+  const resolved = { ...chosen, ...(word === null ? {} : { versionWord: word }) }
+  const plan = buildPlan(
+    { ...base, settled: resolved },
+    { ...result, findings: [...result.findings, ...findings] },
+  )
+  cluster.draft = { forecast: plan, settled: resolved, spec }
+  return formatScenarioPlan(harness, plan)
 }
 
 /**
  * Parses the spec in the command's body, and prints its errors or its plan. The `upgrade` option resolves the
  * release channel again, and `adopt` adopts the k3s that already runs on the hosts.
  */
-export const specCommand: Command = {
+export const specCommand: ScenarioCommand = {
   name: 'spec',
   example: 'spec',
-  run: (world, { words: [option], body }) => {
-    const parsed = read(world, body, option === 'upgrade')
+  run: (harness, { words: [option], body }) => {
+    const parsed = read(harness, body, option === 'upgrade')
     if (parsed.spec === null) {
       return parsed.faults.map(faultText).join('')
     }
     const { spec, notes, versionWord } = parsed
-    const cluster = world.clusters.get(spec.cluster) ?? makeCluster(spec.cluster, spec)
-    world.clusters.set(spec.cluster, cluster)
+    const cluster = harness.clusters.get(spec.cluster) ?? makeCluster(spec.cluster, spec)
+    harness.clusters.set(spec.cluster, cluster)
     cluster.incarnation = cluster.settled?.incarnation ?? 1
-    return `${draftFor(world, cluster, { spec, versionWord, isAdoption: option === 'adopt' })}${notes.map(({ level, said }) => `${level} ${render(said)}\n`).join('')}`
+    return `${draftPlan(harness, cluster, { spec, versionWord, isAdoption: option === 'adopt' })}${notes.map(({ level, said: message }) => `${level} ${formatMessage(message)}\n`).join('')}`
   },
 }

@@ -1,7 +1,7 @@
-import type { LoopWorld, WorldHost } from '../loop-world/world.ts'
-import type { Command } from './command.ts'
+import type { PlannerHarness, HarnessHost } from '../loop-world/world.ts'
+import type { ScenarioCommand } from './command.ts'
 
-const textOf = ({ name, online, cluster, facts }: WorldHost): string => {
+const textOf = ({ name, online, cluster, facts }: HarnessHost): string => {
   const k3s =
     facts.k3s === null
       ? 'no k3s'
@@ -9,12 +9,12 @@ const textOf = ({ name, online, cluster, facts }: WorldHost): string => {
   return `${name.padEnd(6)} ${online ? 'online ' : 'offline'} ${(cluster ?? '-').padEnd(6)} ${facts.binary?.version ?? '-'} ${k3s}, node ${facts.node}\n`
 }
 
-const hostsText = (world: LoopWorld): string => [...world.hosts.values()].map(textOf).join('')
+const hostsText = (harness: PlannerHarness): string => [...harness.hosts.values()].map(textOf).join('')
 
 /** Prints the actual state of each host and the state of each run. */
-export const statusCommand: Command = {
+export const statusCommand: ScenarioCommand = {
   name: 'status',
   example: 'status',
-  run: (world) =>
-    `${hostsText(world)}${[...world.clusters.values()].map(({ name, run }) => `${name}: run ${run?.state.kind ?? 'none'}\n`).join('')}`,
+  run: (harness) =>
+    `${hostsText(harness)}${[...harness.clusters.values()].map(({ name, run }) => `${name}: run ${run?.state.kind ?? 'none'}\n`).join('')}`,
 }

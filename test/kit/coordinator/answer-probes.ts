@@ -1,4 +1,4 @@
-import type { ForAgent } from '@drover/protocol'
+import type { ToAgentBody } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
@@ -6,13 +6,13 @@ import type { ScriptedHost } from './scripted-host.ts'
 export const answerProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
-  const asked = (coordinator.hub.sent.get(host.id) ?? [])
+  const probes = (coordinator.hub.sent.get(host.id) ?? [])
     .filter(({ t }) => t === 'probe')
-    .map(({ body }) => body as ForAgent<'probe'>)
-  for (const { id, targets } of asked.filter((one) => !host.probed.has(one.id))) {
+    .map(({ body }) => body as ToAgentBody<'probe'>)
+  for (const { id, targets } of probes.filter((one) => !host.probed.has(one.id))) {
     host.probed.add(id)
     const results = targets.flatMap((target) => {
-      const outcome = host.witness(target)
+      const outcome = host.probeOutcome(target)
       return outcome === null ? [] : [{ ...target, outcome, connectUs: outcome === 'timeout' ? null : 400 }]
     })
     if (results.length > 0)

@@ -1,8 +1,8 @@
-import { type Said } from '@drover/protocol'
+import { type Message } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** An API request in a test. The Host header defaults to an address that the coordinator advertises. */
-export type TestCall = {
+export type TestRequest = {
   readonly token?: string
   readonly body?: unknown
   /** The exact bytes to send, instead of `body`. */
@@ -10,7 +10,7 @@ export type TestCall = {
   readonly headers?: Readonly<Record<string, string>>
 }
 /** An API response in a test. `json` is empty if the body isn't JSON. */
-export type TestAnswer = {
+export type TestResponse = {
   readonly status: number
   readonly json: Readonly<Record<string, unknown>>
   readonly text: string
@@ -20,26 +20,31 @@ export type TestAnswer = {
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 
 /** Sends a request through the real app, without a socket. */
-export const call = async (
+export const callApi = async (
   coordinator: TestCoordinator,
   line: `${Method} ${string}`,
-  about: TestCall = {},
-): Promise<TestAnswer> => {
+  options: TestRequest = {},
+): Promise<TestResponse> => {
   const [method, url] = line.split(' ') as [Method, string]
-  const payload = about.raw ?? (about.body === undefined ? undefined : JSON.stringify(about.body))
+  const payload = options.raw ?? (options.body === undefined ? undefined : JSON.stringify(options.body))
   const headers = {
     host: '10.0.0.1:8443',
-    ...(about.token === undefined ? {} : { authorization: `Bearer ${about.token}` }),
+    ...(options.token === undefined ? {} : { authorization: `Bearer ${options.token}` }),
     ...(payload === undefined ? {} : { 'content-type': 'application/json' }),
-    ...about.headers,
+    ...options.headers,
   }
-  const answer = await coordinator.app.inject({
+  const response = await coordinator.app.inject({
     method,
     url,
     headers,
     ...(payload === undefined ? {} : { payload }),
   })
-  return { status: answer.statusCode, json: parse(answer.body), text: answer.body, headers: answer.headers }
+  return {
+    status: response.statusCode,
+    json: parse(response.body),
+    text: response.body,
+    headers: response.headers,
+  }
 }
 
 /**
@@ -47,13 +52,13 @@ export const call = async (
  * in `TestResponse.text`.
  */
 const withoutText = (_key: string, value: unknown): unknown => {
-  const { code, args, text } = (value ?? {}) as Partial<Said>
+  const { code, args, text } = (value ?? {}) as Partial<Message>
   return code === undefined || args === undefined || text === undefined ? value : { code, args }
 }
 
-const parse = (text: string): TestAnswer['json'] => {
+const parse = (text: string): TestResponse['json'] => {
   try {
-    return JSON.parse(text, withoutText) as TestAnswer['json']
+    return JSON.parse(text, withoutText) as TestResponse['json']
   } catch {
     return {}
   }

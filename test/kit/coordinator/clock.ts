@@ -10,14 +10,14 @@ export type TestClock = {
 }
 
 /** Creates a test clock that starts in mid-2026 by default. */
-export const createTestClock = (begin = 1_780_000_000_000): TestClock => {
-  let at = begin
-  let apart = 0
+export const createTestClock = (start = 1_780_000_000_000): TestClock => {
+  let at = start
+  let wallOffsetMs = 0
   return {
     now: () => at,
-    wallTime: () => at + apart,
+    wallTime: () => at + wallOffsetMs,
     set: (by) => {
-      apart += by
+      wallOffsetMs += by
     },
     advance: (ms) => {
       at += ms

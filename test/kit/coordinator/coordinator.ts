@@ -2,24 +2,24 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ApiRole } from '@drover/protocol'
-import { makeToken, tokenText } from '@drover/protocol/node'
+import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../../../packages/coordinator/src/api/authorize.ts'
-import { UNDECLARED } from '../../../packages/coordinator/src/api/error-handler.ts'
+import { UNDECLARED_ERROR_MESSAGE } from '../../../packages/coordinator/src/api/error-handler.ts'
 import { API_LIMITS, type ApiLimits } from '../../../packages/coordinator/src/api/limits.ts'
 import type { Api } from '../../../packages/coordinator/src/api/types.ts'
 import { buildApp } from '../../../packages/coordinator/src/app.ts'
 import type { Context } from '../../../packages/coordinator/src/context.ts'
-import type { CopyStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
+import type { BackupStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
 import { createContext } from '../../../packages/coordinator/src/create-context.ts'
-import { createDecide } from '../../../packages/coordinator/src/enrol/decide.ts'
-import { homeAt, makeHome } from '../../../packages/coordinator/src/home.ts'
-import { createHandlers } from '../../../packages/coordinator/src/intake/handlers.ts'
+import { createHostAdmission } from '../../../packages/coordinator/src/enrol/decide.ts'
+import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/home.ts'
+import { createMessageHandlers } from '../../../packages/coordinator/src/intake/handlers.ts'
 import { createSessionEvents } from '../../../packages/coordinator/src/intake/sessions.ts'
-import { reconcile } from '../../../packages/coordinator/src/loop/reconcile.ts'
+import { reconcileCluster } from '../../../packages/coordinator/src/loop/reconcile.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
-import type { OpenOptions } from '../../../packages/coordinator/src/store/sqlite/open.ts'
+import type { OpenDatabaseOptions } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { createTestClock, type TestClock } from './clock.ts'
-import { createQuietLog, type LogLine } from './quiet-log.ts'
+import { createMemoryLog, type LogLine } from './quiet-log.ts'
 import { createStubHub, type StubHub } from './stub-hub.ts'
 
 /**
@@ -33,8 +33,8 @@ export type TestCoordinator = {
   readonly hub: StubHub
   readonly clock: TestClock
   readonly lines: LogLine[]
-  readonly decide: ReturnType<typeof createDecide>
-  readonly handlers: ReturnType<typeof createHandlers>
+  readonly decide: ReturnType<typeof createHostAdmission>
+  readonly handlers: ReturnType<typeof createMessageHandlers>
   readonly events: ReturnType<typeof createSessionEvents>
   /** Creates an API token with the given role. `owner` defaults to `<role>-person`. */
   readonly token: (
@@ -64,26 +64,26 @@ export type TestCoordinator = {
 export type TestCoordinatorOptions = {
   readonly root?: string
   readonly clock?: TestClock
-  readonly onCommit?: OpenOptions['onCommit']
+  readonly onCommit?: OpenDatabaseOptions['onCommit']
   readonly assetsFolder?: string
   readonly limits?: ApiLimits
   /** Creates the backup store, given the default backup directory. */
-  readonly copies?: (folder: string) => CopyStore
+  readonly backups?: (folder: string) => BackupStore
 }
 
-const DAY = 86_400_000
-const PLENTY = { perSecond: 0, burst: 1_000_000, says: '' }
+const DAY_MS = 86_400_000
+const UNLIMITED_BUDGET = { perSecond: 0, burst: 1_000_000, description: '' }
 const UNLIMITED: ApiLimits = {
   ...API_LIMITS,
   budgets: {
-    general: PLENTY,
-    download: PLENTY,
-    plan: PLENTY,
-    apply: PLENTY,
-    kubeconfig: PLENTY,
-    'join-token': PLENTY,
-    copy: PLENTY,
-    'sign-in': PLENTY,
+    general: UNLIMITED_BUDGET,
+    download: UNLIMITED_BUDGET,
+    plan: UNLIMITED_BUDGET,
+    apply: UNLIMITED_BUDGET,
+    kubeconfig: UNLIMITED_BUDGET,
+    'join-token': UNLIMITED_BUDGET,
+    copy: UNLIMITED_BUDGET,
+    'sign-in': UNLIMITED_BUDGET,
   },
 }
 
@@ -93,25 +93,25 @@ export const startTestCoordinator = async (
 ): Promise<TestCoordinator> => {
   const root = options.root ?? mkdtempSync(join(tmpdir(), 'drover-coordinator-'))
   const clock = options.clock ?? createTestClock()
-  const home = homeAt(root)
+  const home = dataDirAt(root)
   if (options.root === undefined)
-    await makeHome(home, {
+    await initDataDir(home, {
       version: 1,
       listen: { host: '127.0.0.1', port: 8443 },
       advertise: ['https://10.0.0.1:8443'],
     })
-  const { log, lines } = createQuietLog()
-  const { onCommit, copies } = options
+  const { log, lines } = createMemoryLog()
+  const { onCommit, backups: copies } = options
   const opened = await createContext({
-    home,
+    dataDir: home,
     assetsFolder: options.assetsFolder ?? join(root, 'assets'),
     version: '0.1.0',
     log,
     now: clock.now,
     wallTime: clock.wallTime,
-    patienceMs: 300,
+    hostWaitTimeoutMs: 300,
     ...(onCommit === undefined ? {} : { onCommit }),
-    ...(copies === undefined ? {} : { copies: copies(home.snapshots) }),
+    ...(copies === undefined ? {} : { backups: copies(home.snapshots) }),
   })
   await opened.loop.stop()
   const hub = createStubHub(clock.now)
@@ -121,10 +121,10 @@ export const startTestCoordinator = async (
   const stop = async (): Promise<void> => {
     await app.close()
     await opened.opened.close()
-    const undeclared = lines.filter(({ sentence }) => sentence === UNDECLARED)
+    const undeclared = lines.filter(({ sentence }) => sentence === UNDECLARED_ERROR_MESSAGE)
     if (undeclared.length > 0)
       throw new Error(
-        `${UNDECLARED}: ${undeclared.map(({ fields }) => `${String(fields.route)} ${String(fields.code)}`).join(', ')}`,
+        `${UNDECLARED_ERROR_MESSAGE}: ${undeclared.map(({ fields }) => `${String(fields.route)} ${String(fields.code)}`).join(', ')}`,
       )
   }
   return {
@@ -135,14 +135,14 @@ export const startTestCoordinator = async (
     clock,
     lines,
     stop,
-    decide: createDecide(context),
-    handlers: createHandlers(context),
+    decide: createHostAdmission(context),
+    handlers: createMessageHandlers(context),
     events: createSessionEvents(context),
     token: async (role, more = {}) => {
-      const token = makeToken('api')
+      const token = generateToken('api')
       const {
         owner = `${role}-person`,
-        expiresAt = clock.now() + DAY,
+        expiresAt = clock.now() + DAY_MS,
         revokedAt = null,
         cluster = null,
       } = more
@@ -156,10 +156,11 @@ export const startTestCoordinator = async (
         revoked_at: revokedAt,
         cluster,
       })
-      return tokenText(token)
+      return formatToken(token)
     },
     plan: async () => {
-      for (const name of context.world.clusters.keys()) await context.turn(() => reconcile(context, name))
+      for (const name of context.state.clusters.keys())
+        await context.withLock(() => reconcileCluster(context, name))
     },
     remove: () => stop().finally(() => rmSync(root, { recursive: true, force: true })),
   }

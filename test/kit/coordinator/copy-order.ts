@@ -5,21 +5,21 @@ import {
   ClusterNameSchema,
   type OrderId,
   RequestIdSchema,
-  say,
-  type Settled,
+  createMessage,
+  type ResolvedConfig,
   type Snapshot,
   STEPS,
 } from '@drover/protocol'
-import { type CopySealer, copySealer } from '@drover/protocol/node'
-import { copyKeyOf } from '../../../packages/coordinator/src/copies/copy-keys.ts'
-import { ticketOf } from '../../../packages/coordinator/src/copies/ticket.ts'
+import { type BackupEncryptor, createBackupEncryptor } from '@drover/protocol/node'
+import { deriveBackupKey } from '../../../packages/coordinator/src/copies/copy-keys.ts'
+import { createTransferTicket } from '../../../packages/coordinator/src/copies/ticket.ts'
 import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
-import { dispatch } from '../../../packages/coordinator/src/loop/dispatch.ts'
+import { dispatchOrders } from '../../../packages/coordinator/src/loop/dispatch.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
 /** Builds the metadata of a snapshot with the given content. */
-export const snapshotOf = (
+export const snapshotOfBytes = (
   plain: Uint8Array,
   more: { readonly name?: string; readonly cluster?: string; readonly at?: number } = {},
 ): Snapshot => {
@@ -38,39 +38,42 @@ export const snapshotOf = (
 /** An in-flight order to transfer a backup, with the authorization header and URL path that its host uses. */
 export type TicketOrder = { readonly id: OrderId; readonly authorization: string; readonly path: string }
 /** An order to upload a snapshot, with the sealer that its host encrypts it with. */
-export type CopyOrder = TicketOrder & { readonly sealer: CopySealer }
+export type BackupOrder = TicketOrder & { readonly sealer: BackupEncryptor }
 
 const send = async (
   { context }: TestCoordinator,
   action: Action,
   snapshot: Snapshot,
 ): Promise<TicketOrder> => {
-  const cluster = { name: snapshot.cluster, settled: { incarnation: 1 } as Settled }
-  const { orders } = await dispatch(context, { cluster, run: null, actions: [action], by: 'test' })
+  const cluster = { name: snapshot.cluster, settled: { incarnation: 1 } as ResolvedConfig }
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'test' })
   const id = orders[0]?.id as OrderId
   return {
     id,
-    authorization: `Ticket ${ticketOf(context.keys.kek, id)}`,
+    authorization: `Ticket ${createTransferTicket(context.keys.kek, id)}`,
     path: `/snapshots/copies/${snapshot.cluster}/${snapshot.name}`,
   }
 }
 
 /** Makes the coordinator order a host to upload a snapshot as a backup. */
-export const orderCopy = async (
+export const orderBackupUpload = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   snapshot: Snapshot,
-): Promise<CopyOrder> => {
+): Promise<BackupOrder> => {
   const order = await send(
     coordinator,
-    makeAction(['snapshot.copy', host.id], { snapshot }, say('why.snapshot.copy')),
+    makeAction(['snapshot.copy', host.id], { snapshot }, createMessage('why.snapshot.copy')),
     snapshot,
   )
-  return { ...order, sealer: copySealer(snapshot, copyKeyOf(coordinator.context.keys.kek, snapshot)) }
+  return {
+    ...order,
+    sealer: createBackupEncryptor(snapshot, deriveBackupKey(coordinator.context.keys.kek, snapshot)),
+  }
 }
 
 /** Makes the coordinator order a host to download a snapshot from its backup. */
-export const orderFetch = (
+export const orderBackupDownload = (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   snapshot: Snapshot,
@@ -80,13 +83,13 @@ export const orderFetch = (
     makeAction(
       ['snapshot.fetch', host.id],
       { snapshot, request: RequestIdSchema.parse(`req-${'a'.repeat(16)}`) },
-      say('why.snapshot.fetch', { host: host.name }),
+      createMessage('why.snapshot.fetch', { host: host.name }),
     ),
     snapshot,
   )
 
 /** Encrypts a snapshot into a complete backup file. */
-export const sealWhole = ({ head, layout, seal }: CopySealer, plain: Uint8Array): Buffer => {
+export const sealBackup = ({ head, layout, seal }: BackupEncryptor, plain: Uint8Array): Buffer => {
   const size = 1_048_576
   return Buffer.concat([
     head,
@@ -97,7 +100,7 @@ export const sealWhole = ({ head, layout, seal }: CopySealer, plain: Uint8Array)
 }
 
 /** Makes the coordinator's app listen on loopback, and returns its URL. */
-export const listen = async ({ app }: TestCoordinator): Promise<string> => {
+export const listenOnLoopback = async ({ app }: TestCoordinator): Promise<string> => {
   await app.listen({ host: '127.0.0.1', port: 0 })
   return `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`
 }

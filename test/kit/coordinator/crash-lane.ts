@@ -3,15 +3,15 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { homeAt, makeHome } from '../../../packages/coordinator/src/home.ts'
-import { liveThrough } from './whole-life.ts'
+import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/home.ts'
+import { runClusterLifecycle } from './whole-life.ts'
 
 const child = fileURLToPath(new URL('./crash-child.ts', import.meta.url))
 
 /** Creates a data directory with keys and settings that no coordinator has used yet. */
-export const makeTemplate = async (): Promise<string> => {
+export const createDataDirTemplate = async (): Promise<string> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-crash-'))
-  await makeHome(homeAt(root), {
+  await initDataDir(dataDirAt(root), {
     version: 1,
     listen: { host: '127.0.0.1', port: 8443 },
     advertise: ['https://10.0.0.1:8443'],
@@ -23,12 +23,12 @@ export const makeTemplate = async (): Promise<string> => {
  * Runs the cluster lifecycle uninterrupted. Returns the number of crash points and the orders that the hosts
  * executed.
  */
-export const liveInPeace = async (
+export const runWithoutCrash = async (
   template: string,
 ): Promise<{ readonly moments: number; readonly ledger: string[] }> => {
   const root = copyOf(template)
   let moments = 0
-  const ledger = await liveThrough(root, () => {
+  const ledger = await runClusterLifecycle(root, () => {
     moments += 1
   })
   rmSync(root, { recursive: true, force: true })
@@ -39,19 +39,19 @@ export const liveInPeace = async (
  * Kills a coordinator with SIGKILL at a crash point and lets a new one finish the lifecycle. Returns the
  * signal and the orders that the hosts executed.
  */
-export const dieAndGoOn = async (
+export const crashAndResume = async (
   template: string,
-  moment: number,
+  crashPoint: number,
 ): Promise<{ readonly signal: string | null; readonly ledger: string[] }> => {
   const root = copyOf(template)
   const signal = await new Promise<string | null>((resolve, reject) => {
-    const process_ = spawn(process.execPath, [child, root, String(moment)], {
+    const process_ = spawn(process.execPath, [child, root, String(crashPoint)], {
       stdio: ['ignore', 'inherit', 'inherit'],
     })
     process_.on('error', reject)
     process_.on('exit', (_code, killed) => resolve(killed))
   })
-  const ledger = await liveThrough(root)
+  const ledger = await runClusterLifecycle(root)
   rmSync(root, { recursive: true, force: true })
   return { signal, ledger }
 }

@@ -5,11 +5,11 @@ import {
   makeScriptedHost,
   type ScriptedHost,
   type ScriptedNodes,
-  work,
+  processOrders,
 } from './scripted-host.ts'
 
 /** The YAML spec of a cluster with one server and one agent, with scheduled snapshots turned off. */
-export const SMALL = `cluster: home
+export const SMALL_SPEC = `cluster: home
 k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
 servers: { select: { role: server } }
 agents: { select: { role: worker } }
@@ -18,13 +18,13 @@ snapshots: false
 `
 
 /** Two or more enrolled scripted hosts, and the Nodes of their cluster. */
-export type Site = {
+export type ScriptedSite = {
   readonly hosts: readonly [ScriptedHost, ScriptedHost, ...ScriptedHost[]]
   readonly nodes: ScriptedNodes
 }
 
 /** Enrols two hosts, one labelled as a server and one as a worker. */
-export const enrolSite = async (coordinator: TestCoordinator): Promise<Site> => {
+export const enrolSite = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
   const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })
   const worker = makeScriptedHost({ name: 'node-2', ip: '10.0.0.12', labels: { role: 'worker' } })
   await enrolHost(coordinator, server)
@@ -33,10 +33,13 @@ export const enrolSite = async (coordinator: TestCoordinator): Promise<Site> => 
 }
 
 /** The YAML spec of a cluster with three servers and one agent. */
-export const LARGE = SMALL.replace('{ select: { role: server } }', '{ names: [node-1, node-3, node-4] }')
+export const LARGE_SPEC = SMALL_SPEC.replace(
+  '{ select: { role: server } }',
+  '{ names: [node-1, node-3, node-4] }',
+)
 
 /** Enrols three hosts labelled as servers and one labelled as a worker. */
-export const enrolLarge = async (coordinator: TestCoordinator): Promise<Site> => {
+export const enrolLargeSite = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
   const { hosts, nodes } = await enrolSite(coordinator)
   const more = [3, 4].map((number) =>
     makeScriptedHost({
@@ -50,35 +53,35 @@ export const enrolLarge = async (coordinator: TestCoordinator): Promise<Site> =>
 }
 
 /** Connects all hosts of the site, as happens after a coordinator restart. */
-export const connectSite = async (coordinator: TestCoordinator, site: Site): Promise<void> => {
+export const connectSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
   for (const host of site.hosts) await connectHost(coordinator, host, site.nodes)
 }
 
 /** Advances one second: the coordinator reconciles, and then the hosts execute their orders. */
-export const step = async (coordinator: TestCoordinator, site: Site): Promise<void> => {
+export const tickSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
   coordinator.clock.advance(1000)
   await coordinator.plan()
-  for (const host of site.hosts) await work(coordinator, host, site.nodes)
+  for (const host of site.hosts) await processOrders(coordinator, host, site.nodes)
 }
 
 /** Advances second by second until the condition holds. Throws after `maxSeconds` (default 60). */
 export const driveUntil = async (
   coordinator: TestCoordinator,
-  site: Site,
-  about: { readonly until: () => boolean; readonly most?: number },
+  site: ScriptedSite,
+  options: { readonly until: () => boolean; readonly maxSeconds?: number },
 ): Promise<void> => {
-  for (let second = 0; second < (about.most ?? 60); second += 1) {
-    if (about.until()) return
-    await step(coordinator, site)
+  for (let second = 0; second < (options.maxSeconds ?? 60); second += 1) {
+    if (options.until()) return
+    await tickSite(coordinator, site)
   }
-  if (!about.until())
+  if (!options.until())
     throw new Error(
-      `not so after ${String(about.most ?? 60)} s; the log says ${JSON.stringify(coordinator.lines.slice(-5), replacer)}`,
+      `not so after ${String(options.maxSeconds ?? 60)} s; the log says ${JSON.stringify(coordinator.lines.slice(-5), replacer)}`,
     )
 }
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Error ? value.stack : value)
 
 /** Returns the state of a cluster's run, or `none` if it has no run. */
-export const runState = (coordinator: TestCoordinator, cluster = 'home'): string =>
-  coordinator.context.world.runs.get(cluster)?.state.kind ?? 'none'
+export const runStateOf = (coordinator: TestCoordinator, cluster = 'home'): string =>
+  coordinator.context.state.runs.get(cluster)?.state.kind ?? 'none'

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { makeHost } from '../wire/identity.ts'
-import type { Site } from './drive.ts'
+import { createTestHost } from '../wire/identity.ts'
+import type { ScriptedSite } from './drive.ts'
 import { makeScriptedHost, type ScriptedHost } from './scripted-host.ts'
 
 type Saved = Pick<ScriptedHost, 'id' | 'name' | 'ip' | 'labels' | 'facts' | 'ledger'> & {
@@ -8,12 +8,16 @@ type Saved = Pick<ScriptedHost, 'id' | 'name' | 'ip' | 'labels' | 'facts' | 'led
   sealPub: string
   outbox: [string, unknown][]
 }
-type SavedSite = { readonly hosts: readonly Saved[]; readonly nodes: Site['nodes']; readonly starts: number }
+type SavedSite = {
+  readonly hosts: readonly Saved[]
+  readonly nodes: ScriptedSite['nodes']
+  readonly starts: number
+}
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 /** Saves the scripted hosts to a file, so their state survives when the test process is killed. */
-export const saveSite = (file: string, site: Site, starts: number): void => {
+export const saveSite = (file: string, site: ScriptedSite, starts: number): void => {
   const hosts = site.hosts.map(({ id, name, ip, labels, facts, ledger, keys, outbox }) => ({
     id,
     name,
@@ -30,7 +34,7 @@ export const saveSite = (file: string, site: Site, starts: number): void => {
 }
 
 /** Loads the saved hosts and increments `starts`. Creates two new hosts if there is no file. */
-export const loadSite = (file: string): { readonly site: Site; readonly starts: number } => {
+export const loadSite = (file: string): { readonly site: ScriptedSite; readonly starts: number } => {
   if (!existsSync(file)) {
     const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })
     const worker = makeScriptedHost({ name: 'node-2', ip: '10.0.0.12', labels: { role: 'worker' } })
@@ -43,7 +47,7 @@ export const loadSite = (file: string): { readonly site: Site; readonly starts: 
 }
 
 const revive = (saved: Saved): ScriptedHost => {
-  const keys = makeHost({ hostname: saved.name })
+  const keys = createTestHost({ hostname: saved.name })
   const publicKey = new Uint8Array(Buffer.from(saved.nodePub, 'hex'))
   return {
     id: saved.id,
@@ -58,7 +62,7 @@ const revive = (saved: Saved): ScriptedHost => {
       sealPub: new Uint8Array(Buffer.from(saved.sealPub, 'hex')),
     },
     outbox: new Map(saved.outbox as [string, never][]),
-    witness: () => 'refused',
+    probeOutcome: () => 'refused',
     probed: new Set(),
     script: () => null,
   }

@@ -1,18 +1,18 @@
-import { makeToken, tokenSigningKey } from '@drover/protocol/node'
+import { generateToken, tokenSigningKey } from '@drover/protocol/node'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** Restricts the role and cluster of a host that enrols with the token. */
-export type Limits = { readonly role?: 'server' | 'agent'; readonly cluster?: string }
+export type JoinTokenLimits = { readonly role?: 'server' | 'agent'; readonly cluster?: string }
 
 /** Stores a single-use join token and returns its ID. */
-export const joinTokenFor = async (
+export const createTestJoinToken = async (
   coordinator: TestCoordinator,
   labels: Readonly<Record<string, string>>,
-  limits: Limits,
+  limits: JoinTokenLimits,
 ): Promise<string> => {
   const { context, clock } = coordinator
-  const token = makeToken('join')
+  const token = generateToken('join')
   await coordinator.token('operator')
   await insertJoinToken(context.db, {
     id: token.id,

@@ -1,36 +1,43 @@
-import { readCopyHead } from '@drover/protocol/node'
-import type { CopyRef, CopyStage, CopyStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
-import { copyKey } from '../../../packages/coordinator/src/store/copies.ts'
+import { parseBackupHeader } from '@drover/protocol/node'
+import type {
+  BackupRef,
+  BackupStage,
+  BackupStore,
+} from '../../../packages/coordinator/src/copies/copy-store.ts'
+import { backupKey } from '../../../packages/coordinator/src/store/copies.ts'
 
-type Held = { readonly bytes: Uint8Array; readonly at: number; readonly uid?: string | undefined }
+type StoredBackup = { readonly bytes: Uint8Array; readonly at: number; readonly uid?: string | undefined }
 
-const WEEK = 7 * 86_400_000
+const WEEK_MS = 7 * 86_400_000
 
 /** An in-memory `BackupStore`, so tests of code that uses a store need no directory. */
-export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
-  const held: Readonly<Record<CopyStage, Map<string, Held>>> = { begun: new Map(), whole: new Map() }
-  const keyOf = ({ cluster, uid = cluster, name, sha256 }: CopyRef, stage: CopyStage): string =>
-    stage === 'whole' ? copyKey(uid, name) : `${copyKey(uid, name)} ${sha256}`
-  const found = (snapshot: CopyRef, stage: CopyStage): Held => {
-    const copy = held[stage].get(keyOf(snapshot, stage))
+export const createMemoryBackupStore = (now: () => number = Date.now): BackupStore => {
+  const stored: Readonly<Record<BackupStage, Map<string, StoredBackup>>> = {
+    begun: new Map(),
+    whole: new Map(),
+  }
+  const keyOf = ({ cluster, uid = cluster, name, sha256 }: BackupRef, stage: BackupStage): string =>
+    stage === 'whole' ? backupKey(uid, name) : `${backupKey(uid, name)} ${sha256}`
+  const found = (snapshot: BackupRef, stage: BackupStage): StoredBackup => {
+    const copy = stored[stage].get(keyOf(snapshot, stage))
     if (copy === undefined) throw new Error(`no copy of ${snapshot.name} is ${stage}`)
     return copy
   }
-  const grow = (snapshot: CopyRef, from: number, chunk: Uint8Array): number => {
-    const before = held.begun.get(keyOf(snapshot, 'begun'))?.bytes ?? new Uint8Array()
+  const grow = (snapshot: BackupRef, from: number, chunk: Uint8Array): number => {
+    const before = stored.begun.get(keyOf(snapshot, 'begun'))?.bytes ?? new Uint8Array()
     const bytes = new Uint8Array(Math.max(before.length, from + chunk.length))
     bytes.set(before)
     bytes.set(chunk, from)
-    held.begun.set(keyOf(snapshot, 'begun'), { bytes, at: now() })
+    stored.begun.set(keyOf(snapshot, 'begun'), { bytes, at: now() })
     return from + chunk.length
   }
   return {
     list: async () =>
-      [...held.whole.values()].flatMap(({ bytes, at, uid }) => {
-        const snapshot = readCopyHead(bytes)?.snapshot
+      [...stored.whole.values()].flatMap(({ bytes, at, uid }) => {
+        const snapshot = parseBackupHeader(bytes)?.snapshot
         return snapshot === undefined ? [] : [{ snapshot, since: at, ...(uid === undefined ? {} : { uid }) }]
       }),
-    begun: async (snapshot) => held.begun.get(keyOf(snapshot, 'begun'))?.bytes.length ?? 0,
+    uploadedBytes: async (snapshot) => stored.begun.get(keyOf(snapshot, 'begun'))?.bytes.length ?? 0,
     requireSpace: async () => undefined,
     append: async (snapshot, from, body) => {
       let at = from
@@ -42,27 +49,27 @@ export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
       return { bytes: bytes.length, data: inChunks(bytes) }
     },
     keep: async (snapshot) => {
-      held.whole.set(keyOf(snapshot, 'whole'), {
+      stored.whole.set(keyOf(snapshot, 'whole'), {
         bytes: found(snapshot, 'begun').bytes,
         at: now(),
         uid: snapshot.uid,
       })
-      held.begun.delete(keyOf(snapshot, 'begun'))
+      stored.begun.delete(keyOf(snapshot, 'begun'))
     },
-    remove: async (snapshot, stage) => void held[stage].delete(keyOf(snapshot, stage)),
-    clear: async (at) => {
-      const old = [...held.begun].filter(([, half]) => at - half.at > WEEK)
-      for (const [key] of old) held.begun.delete(key)
+    remove: async (snapshot, stage) => void stored[stage].delete(keyOf(snapshot, stage)),
+    removeStaleUploads: async (at) => {
+      const old = [...stored.begun].filter(([, partial]) => at - partial.at > WEEK_MS)
+      for (const [key] of old) stored.begun.delete(key)
       return old.length
     },
     assign: async (_owner, copies) => {
       for (const copy of copies) {
-        const unowned = held.whole.get(copyKey(copy.cluster, copy.name))
-        if (unowned !== undefined) held.whole.set(keyOf(copy, 'whole'), { ...unowned, uid: copy.uid })
-        held.whole.delete(copyKey(copy.cluster, copy.name))
+        const unowned = stored.whole.get(backupKey(copy.cluster, copy.name))
+        if (unowned !== undefined) stored.whole.set(keyOf(copy, 'whole'), { ...unowned, uid: copy.uid })
+        stored.whole.delete(backupKey(copy.cluster, copy.name))
       }
     },
-    placeOf: (cluster) => `memory/${cluster}`,
+    locationOf: (cluster) => `memory/${cluster}`,
   }
 }
 

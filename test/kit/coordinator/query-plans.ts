@@ -3,17 +3,17 @@ import type { Db } from '../../../packages/coordinator/src/store/db.ts'
 
 /** Runs `work` and returns SQLite's query plan for each of its queries, with one line per table read. */
 export const queryPlans = async (db: Db, work: (db: Db) => Promise<unknown>): Promise<string[]> => {
-  const asked: { readonly node: RootOperationNode; readonly queryId: { readonly queryId: string } }[] = []
+  const queries: { readonly node: RootOperationNode; readonly queryId: { readonly queryId: string } }[] = []
   const plugin: KyselyPlugin = {
     transformQuery: ({ node, queryId }) => {
-      asked.push({ node, queryId })
+      queries.push({ node, queryId })
       return node
     },
     transformResult: async ({ result }) => result,
   }
   await work(db.withPlugin(plugin))
   const lines: string[] = []
-  for (const { node, queryId } of asked) {
+  for (const { node, queryId } of queries) {
     const compiled = db.getExecutor().compileQuery(node, queryId)
     const { rows } = await db.executeQuery<{ readonly detail: string }>({
       ...compiled,

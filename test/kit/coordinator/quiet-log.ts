@@ -7,7 +7,7 @@ export type LogLine = {
 }
 
 /** Creates a logger that collects its lines in memory instead of printing them. */
-export const createQuietLog = (): { readonly log: Log; readonly lines: LogLine[] } => {
+export const createMemoryLog = (): { readonly log: Log; readonly lines: LogLine[] } => {
   const lines: LogLine[] = []
   const at = (level: LogLine['level']) => (fields: LogFields, sentence: string) =>
     void lines.push({ level, fields, sentence })

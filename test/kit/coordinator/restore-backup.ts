@@ -1,13 +1,15 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
-import { restore } from '../../../packages/coordinator/src/commands/restore.ts'
-import { homeAt } from '../../../packages/coordinator/src/home.ts'
+import { runRestoreCommand } from '../../../packages/coordinator/src/commands/restore.ts'
+import { dataDirAt } from '../../../packages/coordinator/src/home.ts'
 import { startTestCoordinator } from './coordinator.ts'
-import type { SiteWorld } from './use-site.ts'
+import type { SiteFixture } from './use-site.ts'
 
 /** Copies the database without the marker that Drover's own database backups have, and returns the path. */
-export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld): Promise<string> => {
+export const copyDatabaseUnmarked = async ({
+  coordinator: { root, context },
+}: SiteFixture): Promise<string> => {
   const file = join(root, 'older.db')
   rmSync(file, { force: true })
   await sql`vacuum into ${file}`.execute(context.db)
@@ -19,27 +21,29 @@ export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld
  * connected.
  */
 export const restartWith = async (
-  world: SiteWorld,
+  fixture: SiteFixture,
   work: (root: string) => unknown = () => undefined,
 ): Promise<void> => {
-  const { root, clock, stop } = world.coordinator
+  const { root, clock, stop } = fixture.coordinator
   await stop()
   await work(root)
   clock.advance(60_000)
-  world.coordinator = await startTestCoordinator({ root, clock })
+  fixture.coordinator = await startTestCoordinator({ root, clock })
 }
 
 /** Runs `drover-coordinator restore FILE --yes` during a restart, and returns its output. */
-export const restoreBackup = async (world: SiteWorld, file: string): Promise<string> => {
+export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string): Promise<string> => {
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
-  await restartWith(world, (root) => restore([file, '--yes'], { home: homeAt(root), now: 0 }, terminal))
+  await restartWith(fixture, (root) =>
+    runRestoreCommand([file, '--yes'], { dataDir: dataDirAt(root), now: 0 }, terminal),
+  )
   return printed.join('')
 }
 
 /** Overwrites the database during a restart, as when an operator copies back an older data directory. */
-export const copyBackByHand = (world: SiteWorld, file: string): Promise<void> =>
-  restartWith(world, (root) => {
-    for (const end of ['-wal', '-shm']) rmSync(homeAt(root).database + end, { force: true })
-    cpSync(file, homeAt(root).database)
+export const replaceDatabaseManually = (fixture: SiteFixture, file: string): Promise<void> =>
+  restartWith(fixture, (root) => {
+    for (const end of ['-wal', '-shm']) rmSync(dataDirAt(root).database + end, { force: true })
+    cpSync(file, dataDirAt(root).database)
   })

@@ -1,26 +1,26 @@
 // Simulates a compromised host, with the most damaging false value for each fact and message that a host can
 // send.
 import {
-  type FromAgent,
+  type ToCoordinatorBody,
   type HostId,
   NO_FIREWALL,
   type OrderId,
   type OwnFactName,
-  type ToCoordinator,
-  type ToldFacts,
+  type ToCoordinatorName,
+  type ReportedFacts,
   UNKNOWN_DIGESTS,
 } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
-import { SNAPSHOT_BYTES, factsOf, inventoryOf, type ScriptedHost } from './scripted-host.ts'
+import { SNAPSHOT_BYTES, factsMessageOf, scriptedInventoryOf, type ScriptedHost } from './scripted-host.ts'
 
 /** The compromised host, and the host that it lies about. */
-export type Rogue = { readonly host: ScriptedHost; readonly victim: ScriptedHost }
+export type RoguePair = { readonly host: ScriptedHost; readonly victim: ScriptedHost }
 
 const OTHER = 'e'.repeat(64)
 
 /** A false value for each fact. The type forces every new fact to add one. */
-export const LYING_FACTS: {
-  readonly [Name in OwnFactName]: (rogue: Rogue) => ToldFacts[Name]
+export const FORGED_FACTS: {
+  readonly [Name in OwnFactName]: (rogue: RoguePair) => ReportedFacts[Name]
 } = {
   binary: () => ({ version: 'v9.9.9+k3s1', sha256: OTHER }),
   images: () => ({ 'other.tar': OTHER }),
@@ -72,9 +72,9 @@ export const LYING_FACTS: {
   vip: () => ({ text: '{}', holds: true, lacks: 'a lie' }),
 }
 
-type Lie = (coordinator: TestCoordinator, rogue: Rogue) => Promise<void>
+type Forgery = (coordinator: TestCoordinator, rogue: RoguePair) => Promise<void>
 
-const sessionOf = ({ hub }: TestCoordinator, { host }: Rogue) => {
+const sessionOf = ({ hub }: TestCoordinator, { host }: RoguePair) => {
   const session = hub.session(host.id)
   if (session === undefined) throw new Error(`${host.name} is not connected`)
   return session
@@ -83,21 +83,21 @@ const sessionOf = ({ hub }: TestCoordinator, { host }: Rogue) => {
 const arrival = { id: 'lie', waitedMs: 0 }
 
 /** Reports the given false facts among true ones, and includes a cluster status as a server would. */
-export const tellLie = async (
+export const reportForgedFacts = async (
   coordinator: TestCoordinator,
-  rogue: Rogue,
-  facts: Partial<ToldFacts>,
+  rogue: RoguePair,
+  facts: Partial<ReportedFacts>,
 ): Promise<void> => {
-  const told = factsOf(rogue.host)
-  const body = { ...told, facts: { ...told.facts, ...facts }, cluster: { ready: false, nodes: 7 } }
-  await coordinator.handlers.facts(sessionOf(coordinator, rogue), body as FromAgent<'facts'>, arrival)
+  const truthful = factsMessageOf(rogue.host)
+  const body = { ...truthful, facts: { ...truthful.facts, ...facts }, cluster: { ready: false, nodes: 7 } }
+  await coordinator.handlers.facts(sessionOf(coordinator, rogue), body as ToCoordinatorBody<'facts'>, arrival)
 }
 
 /** Returns the IDs of a host's orders. */
 const ordersOf = ({ context }: TestCoordinator, host: HostId): readonly OrderId[] =>
-  [...context.world.orders.values()].filter((order) => order.host === host).map(({ id }) => id as OrderId)
+  [...context.state.orders.values()].filter((order) => order.host === host).map(({ id }) => id as OrderId)
 
-const reportAll: Lie = async (coordinator, rogue) => {
+const reportAll: Forgery = async (coordinator, rogue) => {
   for (const order of ordersOf(coordinator, rogue.victim.id)) {
     const base = { order, attempt: 1, elapsedMs: 1 } as const
     const done = { ...base, state: 'done', result: {}, recovered: false } as const
@@ -114,9 +114,11 @@ const reportAll: Lie = async (coordinator, rogue) => {
   }
 }
 
-const answerForOthers: Lie = async (coordinator, rogue) => {
-  const asked = (coordinator.hub.sent.get(rogue.victim.id) ?? []).map(({ body }) => body as { id?: string })
-  for (const { id = '' } of asked) {
+const answerForOthers: Forgery = async (coordinator, rogue) => {
+  const requests = (coordinator.hub.sent.get(rogue.victim.id) ?? []).map(
+    ({ body }) => body as { id?: string },
+  )
+  for (const { id = '' } of requests) {
     await coordinator.handlers['logs.chunk'](
       sessionOf(coordinator, rogue),
       { re: id, lines: ['a lie'], end: true },
@@ -138,7 +140,7 @@ const answerForOthers: Lie = async (coordinator, rogue) => {
 }
 
 /** A forged version of each message. The type forces every new message to add one. */
-export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
+export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   heartbeat: async (coordinator, rogue) =>
     coordinator.handlers.heartbeat(
       sessionOf(coordinator, rogue),
@@ -146,10 +148,10 @@ export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
       arrival,
     ),
   facts: (coordinator, rogue) =>
-    tellLie(
+    reportForgedFacts(
       coordinator,
       rogue,
-      Object.fromEntries(Object.entries(LYING_FACTS).map(([name, lie]) => [name, lie(rogue)])),
+      Object.fromEntries(Object.entries(FORGED_FACTS).map(([name, lie]) => [name, lie(rogue)])),
     ),
   nodes: async (coordinator, rogue) => {
     const { name, ip } = rogue.victim
@@ -159,12 +161,12 @@ export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
       { reading: 7, part: 0, parts: 1, nodes: [node] },
       arrival,
     )
-    await tellLie(coordinator, rogue, {})
+    await reportForgedFacts(coordinator, rogue, {})
   },
   inventory: async (coordinator, rogue) =>
     coordinator.handlers.inventory(
       sessionOf(coordinator, rogue),
-      { ageMs: { hardware: 0, network: 0, state: 0 }, sections: inventoryOf(rogue.victim) },
+      { ageMs: { hardware: 0, network: 0, state: 0 }, sections: scriptedInventoryOf(rogue.victim) },
       arrival,
     ),
   report: reportAll,

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import {
-  BARE_FACTS,
-  BARE_TOLD,
+  DEFAULT_OWN_FACTS,
+  DEFAULT_REPORTED_FACTS,
   capabilityOf,
   ClusterNameSchema,
   type EtcdMember,
-  type FromAgent,
+  type ToCoordinatorBody,
   type HostFacts,
   type HostId,
   HostIdSchema,
@@ -17,18 +17,18 @@ import {
   type SnapshotFact,
   type StepDefinition,
   STEPS,
-  type ToldFacts,
+  type ReportedFacts,
   type View,
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
-import { fromText, fromUtf8, hostIdOf } from '@drover/protocol/node'
-import type { Arrival } from '../../../packages/coordinator/src/hub/index.ts'
-import { MEASURED } from '../builders/host.ts'
+import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
+import type { MessageArrival } from '../../../packages/coordinator/src/hub/index.ts'
+import { DEFAULT_MEASUREMENTS } from '../builders/host.ts'
 import { greetingOf } from '../wire/greeting.ts'
-import { makeHost, type TestHost } from '../wire/identity.ts'
+import { createTestHost, type TestHost } from '../wire/identity.ts'
 import { answerProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
-import { joinTokenFor, type Limits } from './join-token.ts'
+import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
 
 /**
@@ -41,13 +41,13 @@ export type ScriptedHost = {
   readonly keys: TestHost
   readonly labels: Readonly<Record<string, string>>
   readonly ip: string
-  facts: Truth
+  facts: ActualFacts
   /** Every order that the host has started, once each and in order. */
   readonly ledger: Order[]
   /** Order results, which are resent until the coordinator has stored them. */
   readonly outbox: Map<string, OrderReport>
   /** Returns the outcome when the host is asked to probe a port. Null means the host never answers. */
-  witness: (target: {
+  probeOutcome: (target: {
     readonly host: HostId
     readonly ip: string
     readonly port: number
@@ -70,7 +70,7 @@ export type ScriptedHost = {
   script: (order: Order) => Partial<Extract<OrderReport, { state: 'failed' }>> | null
 }
 
-type Truth = OwnFacts
+type ActualFacts = OwnFacts
 
 /** The Nodes in a cluster's Kubernetes API, shared by its scripted hosts. */
 export type ScriptedNodes = Record<
@@ -79,23 +79,23 @@ export type ScriptedNodes = Record<
 >
 
 /** Creates a scripted host with nothing installed. */
-export const makeScriptedHost = (about: {
+export const makeScriptedHost = (options: {
   readonly name: string
   readonly ip: string
   readonly labels?: Readonly<Record<string, string>>
   readonly facts?: Partial<HelloFacts>
 }): ScriptedHost => {
-  const keys = makeHost({ hostname: about.name, ...about.facts })
+  const keys = createTestHost({ hostname: options.name, ...options.facts })
   return {
-    name: about.name,
-    ip: about.ip,
-    labels: about.labels ?? {},
+    name: options.name,
+    ip: options.ip,
+    labels: options.labels ?? {},
     keys,
     id: HostIdSchema.parse(hostIdOf(keys.node.publicKey)),
-    facts: BARE_FACTS,
+    facts: DEFAULT_OWN_FACTS,
     ledger: [],
     outbox: new Map(),
-    witness: () => 'refused',
+    probeOutcome: () => 'refused',
     probed: new Set(),
     script: () => null,
   }
@@ -105,13 +105,13 @@ export const makeScriptedHost = (about: {
 export const enrolHost = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
-  limits: Limits = {},
+  limits: JoinTokenLimits = {},
 ): Promise<void> => {
-  await enrolBy(coordinator, host, await joinTokenFor(coordinator, host.labels, limits))
+  await enrolWithToken(coordinator, host, await createTestJoinToken(coordinator, host.labels, limits))
 }
 
 /** Enrols and connects a host using an existing join token. */
-export const enrolBy = async (
+export const enrolWithToken = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   tokenId: string,
@@ -124,7 +124,7 @@ export const enrolBy = async (
   await connectHost(coordinator, host)
 }
 
-const arrival = (id: string): Arrival => ({ id, waitedMs: 0 })
+const arrival = (id: string): MessageArrival => ({ id, waitedMs: 0 })
 
 /** Opens the host's session and sends its inventory, pending order results and facts. */
 export const connectHost = async (
@@ -134,42 +134,45 @@ export const connectHost = async (
 ): Promise<void> => {
   const session = coordinator.hub.connect(host.id)
   coordinator.events.onOpen?.(session)
-  await coordinator.context.turn(() => Promise.resolve())
+  await coordinator.context.withLock(() => Promise.resolve())
   await coordinator.handlers.inventory(
     session,
-    { ageMs: { hardware: 0, network: 0, state: 0 }, sections: inventoryOf(host) },
+    { ageMs: { hardware: 0, network: 0, state: 0 }, sections: scriptedInventoryOf(host) },
     arrival('i'),
   )
-  await tellOutbox(coordinator, host)
-  await tellFacts(coordinator, host, nodes)
+  await flushOutbox(coordinator, host)
+  await reportFacts(coordinator, host, nodes)
 }
 
 /** Drops the host's session as a network failure would. */
-export const cutHost = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
+export const disconnectHost = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.disconnect(host.id)
   if (session !== null) coordinator.events.onClose?.(session, 1006)
-  await coordinator.context.turn(() => Promise.resolve())
+  await coordinator.context.withLock(() => Promise.resolve())
 }
 
 /** Executes the host's new orders, reports their results and its facts, and answers probes. */
-export const work = async (
+export const processOrders = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   nodes: ScriptedNodes,
 ): Promise<void> => {
   if (coordinator.hub.session(host.id) === undefined) return
-  carryOutNew(coordinator, host, nodes)
-  await tellOutbox(coordinator, host)
-  await tellFacts(coordinator, host, nodes)
+  executeNewOrders(coordinator, host, nodes)
+  await flushOutbox(coordinator, host)
+  await reportFacts(coordinator, host, nodes)
   await answerProbes(coordinator, host)
 }
 
 /** Executes the host's new orders and puts their results in the outbox. */
-export const carryOutNew = (coordinator: TestCoordinator, host: ScriptedHost, nodes: ScriptedNodes): void => {
+export const executeNewOrders = (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+  nodes: ScriptedNodes,
+): void => {
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
-  for (const order of newOrders(coordinator, host))
-    if (!isAwaiting(order, nodes)) carryOut(host, order, nodes)
+  for (const order of newOrders(coordinator, host)) if (!isAwaiting(order, nodes)) execute(host, order, nodes)
 }
 
 type MemberParams = {
@@ -203,7 +206,7 @@ export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Ord
   const orders = messages.map(
     (message) =>
       JSON.parse(
-        fromUtf8(fromText((message.body as { order: string }).order) ?? new Uint8Array()) ?? '',
+        fromUtf8(fromBase64Url((message.body as { order: string }).order) ?? new Uint8Array()) ?? '',
       ) as Order,
   )
   return [...new Map(orders.map((order) => [order.id as string, order])).values()].filter(
@@ -218,7 +221,7 @@ const promote = (order: Order, nodes: ScriptedNodes): void => {
   if (promoted !== undefined) promoted.votes = true
 }
 
-const tellNode = (host: ScriptedHost, nodes: ScriptedNodes): void => {
+const updateNode = (host: ScriptedHost, nodes: ScriptedNodes): void => {
   if (host.facts.k3s?.state === 'active')
     nodes[host.name] = {
       ...nodes[host.name],
@@ -236,7 +239,7 @@ const labelNode = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void
   if (nodes[node] !== undefined && ['k3s.adopt', 'node.label'].includes(order.kind)) nodes[node].given = given
 }
 
-const carryOut = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
+const execute = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
   host.ledger.push(order)
   const failure = host.script(order)
   if (failure !== null) {
@@ -259,7 +262,7 @@ const carryOut = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void 
   host.facts = { ...host.facts, ...patch, ...(isJoin(order, host) ? { etcd: 'learner' as const } : {}) }
   if (order.kind === 'etcd.promote') promote(order, nodes)
   if (order.kind === 'node.delete') Reflect.deleteProperty(nodes, paramsOf(order).node ?? '')
-  tellNode(host, nodes)
+  updateNode(host, nodes)
   labelNode(host, order, nodes)
   const result = order.kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
   host.outbox.set(order.id, {
@@ -292,7 +295,7 @@ const viewOf = (host: ScriptedHost): View =>
   }) as unknown as View
 
 /** Reports all pending order results and, like a real agent, forgets each once it is accepted. */
-export const tellOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
+export const flushOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   for (const [id, report] of host.outbox) {
@@ -303,7 +306,7 @@ export const tellOutbox = async (coordinator: TestCoordinator, host: ScriptedHos
 }
 
 /** Reports the host's current facts. A server also reports the Nodes. */
-export const tellFacts = async (
+export const reportFacts = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   nodes: ScriptedNodes,
@@ -311,12 +314,12 @@ export const tellFacts = async (
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   if (host.facts.k3s?.role === 'server')
-    await coordinator.handlers.nodes(session, nodesOf(nodes), arrival('n'))
-  await coordinator.handlers.facts(session, factsOf(host), arrival('f'))
+    await coordinator.handlers.nodes(session, nodesMessageOf(nodes), arrival('n'))
+  await coordinator.handlers.facts(session, factsMessageOf(host), arrival('f'))
 }
 
 /** Builds the message in which a server reports its cluster's Nodes. */
-export const nodesOf = (nodes: ScriptedNodes): FromAgent<'nodes'> => ({
+export const nodesMessageOf = (nodes: ScriptedNodes): ToCoordinatorBody<'nodes'> => ({
   reading: 1,
   part: 0,
   parts: 1,
@@ -332,7 +335,7 @@ export const SNAPSHOT_BYTES: Uint8Array = Buffer.alloc(4096, 'a')
  */
 const snapshotOf = (
   name: string,
-  about: {
+  options: {
     readonly cluster: string
     readonly incarnation: number
     readonly at: number
@@ -341,21 +344,21 @@ const snapshotOf = (
   },
 ): SnapshotFact => ({
   name,
-  cluster: ClusterNameSchema.parse(about.cluster),
-  incarnation: about.incarnation,
-  datastore: about.datastore,
-  at: about.at,
+  cluster: ClusterNameSchema.parse(options.cluster),
+  incarnation: options.incarnation,
+  datastore: options.datastore,
+  at: options.at,
   bytes: SNAPSHOT_BYTES.length,
   sha256: createHash('sha256').update(SNAPSHOT_BYTES).digest('hex'),
   grade: 'consistent',
-  objects: 10 + about.at,
+  objects: 10 + options.at,
   version: 'v1.36.2+k3s1',
-  token: about.token,
+  token: options.token,
   opens: true,
 })
 
 /** Member IDs are derived from addresses, and the member at 10.0.0.11 is the leader. */
-const etcdOf = (member: EtcdMember, ip: string): ToldFacts['etcd'] => {
+const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
   if (member === 'none') return null
   const role = member === 'learner' ? 'learner' : 'voter'
   return {
@@ -369,22 +372,24 @@ const etcdOf = (member: EtcdMember, ip: string): ToldFacts['etcd'] => {
 }
 
 /** Drops the facts that steps predict but that only other hosts can report. */
-const toldOf = (facts: Truth): Truth =>
-  Object.fromEntries(Object.entries(facts).filter(([name]) => Object.hasOwn(BARE_TOLD, name))) as Truth
+const selfReportedFacts = (facts: ActualFacts): ActualFacts =>
+  Object.fromEntries(
+    Object.entries(facts).filter(([name]) => Object.hasOwn(DEFAULT_REPORTED_FACTS, name)),
+  ) as ActualFacts
 
 /** Builds a host's facts message. A server's message refers to the node list that it sent before. */
-export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
-  const own = toldOf(host.facts)
+export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> => {
+  const own = selfReportedFacts(host.facts)
   const { k3s, snapshots, schedule, etcd } = own
   const isServer = k3s?.role === 'server'
-  const facts: ToldFacts = {
-    ...BARE_TOLD, // The wire schema fills in the same defaults for facts that an older agent doesn't report.
+  const facts: ReportedFacts = {
+    ...DEFAULT_REPORTED_FACTS, // The wire schema fills in the same defaults for facts that an older agent doesn't report.
     ...own,
     k3s: k3s === null ? null : { restarts: 0, lastFatal: null, ...k3s },
     snapshots: Object.entries(snapshots)
-      .map(([name, held], index) =>
+      .map(([name, stored], index) =>
         snapshotOf(name, {
-          ...held,
+          ...stored,
           at: index,
           token: host.snapshotToken ?? '0123456789ab',
           datastore: host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
@@ -396,13 +401,13 @@ export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
   }
   return {
     ageMs: 0,
-    facts: structuredClone(facts) as FromAgent<'facts'>['facts'],
+    facts: structuredClone(facts) as ToCoordinatorBody<'facts'>['facts'],
     cluster: isServer ? { ready: k3s.state === 'active', nodes: 1 } : null,
   }
 }
 
 /** Builds a host's inventory. All scripted hosts have the same hardware. */
-export const inventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'volumes'>): Inventory => {
+export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'volumes'>): Inventory => {
   const address = { iface: 'eth0', ip: host.ip, prefix: 24, dynamic: false }
   return {
     hardware: {
@@ -416,8 +421,8 @@ export const inventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'volumes'>)
         arch: 'amd64',
         hostname: host.name,
       },
-      cpu: { brand: 'Test', cores: MEASURED.cpus, physicalCores: MEASURED.cpus },
-      memoryMb: MEASURED.memoryMb,
+      cpu: { brand: 'Test', cores: DEFAULT_MEASUREMENTS.cpus, physicalCores: DEFAULT_MEASUREMENTS.cpus },
+      memoryMb: DEFAULT_MEASUREMENTS.memoryMb,
       disks: [],
     },
     network: {
@@ -445,12 +450,12 @@ export const inventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'volumes'>)
       modules: {},
       usedPorts: [],
       foreignK3s: [],
-      kernel: { ...MEASURED.kernel },
+      kernel: { ...DEFAULT_MEASUREMENTS.kernel },
       data: {
         path: '/var/lib/rancher',
         filesystem: 'ext4',
-        freeMb: MEASURED.diskFreeMb,
-        fsyncP99Us: MEASURED.fsyncP99Us,
+        freeMb: DEFAULT_MEASUREMENTS.diskFreeMb,
+        fsyncP99Us: DEFAULT_MEASUREMENTS.fsyncP99Us,
       },
       ...(host.volumes === undefined
         ? {}

@@ -1,10 +1,10 @@
-import { type Order, type OrderReport, tokensContextOf } from '@drover/protocol'
-import { fromText, sealSecret, toText, utf8 } from '@drover/protocol/node'
+import { type Order, type OrderReport, tokensSealContextOf } from '@drover/protocol'
+import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 
 /** Seals tokens for the coordinator, as a server does in an order's result. */
 export const sealTokens = async (order: Order, tokens: object | null): Promise<string> => {
-  const key = fromText(order.answerTo ?? '') ?? new Uint8Array()
-  return toText(await sealSecret(utf8(JSON.stringify(tokens)), tokensContextOf(order), key))
+  const key = fromBase64Url(order.answerTo ?? '') ?? new Uint8Array()
+  return toBase64Url(await sealSecret(utf8(JSON.stringify(tokens)), tokensSealContextOf(order), key))
 }
 
 /** Adds the cluster's sealed tokens to a report if it completes the adoption of the first server. */

@@ -1,10 +1,14 @@
-import { call, type TestCall } from './call.ts'
+import { callApi, type TestRequest } from './call.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** Creates a sign-in link for the web page and returns its secret. */
-export const linkFor = async (coordinator: TestCoordinator, token: string, wall = false): Promise<string> =>
+export const createSignInLink = async (
+  coordinator: TestCoordinator,
+  token: string,
+  wall = false,
+): Promise<string> =>
   new URL(
-    String((await call(coordinator, 'POST /api/v1/session-links', { token, body: { wall } })).json['url']),
+    String((await callApi(coordinator, 'POST /api/v1/session-links', { token, body: { wall } })).json['url']),
   ).hash.slice(1)
 
 /** Signs in as the web page does, and returns the headers that it sends with each request. */
@@ -12,9 +16,9 @@ export const signIn = async (
   coordinator: TestCoordinator,
   token: string,
   wall = false,
-): Promise<Required<Pick<TestCall, 'headers'>>> => {
-  const { json, headers } = await call(coordinator, 'POST /api/v1/session', {
-    body: { link: await linkFor(coordinator, token, wall) },
+): Promise<Required<Pick<TestRequest, 'headers'>>> => {
+  const { json, headers } = await callApi(coordinator, 'POST /api/v1/session', {
+    body: { link: await createSignInLink(coordinator, token, wall) },
   })
   const [cookie = ''] = String(headers['set-cookie']).split(';')
   return {

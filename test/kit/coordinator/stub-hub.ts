@@ -1,7 +1,7 @@
 import type { NodeState } from '@drover/protocol/wire'
 import { generateSealPair } from '@drover/protocol/node'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
-import { plainFacts } from '../wire/identity.ts'
+import { DEFAULT_HELLO_FACTS } from '../wire/identity.ts'
 
 /** One message that the coordinator sent to a host. */
 export type SentMessage = { readonly t: string; readonly body: unknown }
@@ -23,7 +23,7 @@ export const createStubHub = (now: () => number): StubHub => {
   const sessions = new Map<string, HubSession>()
   const sent: StubHub['sent'] = new Map()
   const closed: StubHub['closed'] = new Map()
-  const note = <T>(all: Map<string, T[]>, id: string, item: T): void =>
+  const append = <T>(all: Map<string, T[]>, id: string, item: T): void =>
     void all.set(id, [...(all.get(id) ?? []), item])
   return {
     sent,
@@ -33,18 +33,18 @@ export const createStubHub = (now: () => number): StubHub => {
     sessions: () => [...sessions.values()],
     session: (id) => sessions.get(id),
     close: (id, code) => {
-      note(closed, id, code)
+      append(closed, id, code)
       return sessions.delete(id)
     },
     stop: () => sessions.clear(),
-    connect: (nodeId, { state = 'active', bootId = plainFacts.bootId, maxEpochSeen = 0 } = {}) => {
+    connect: (nodeId, { state = 'active', bootId = DEFAULT_HELLO_FACTS.bootId, maxEpochSeen = 0 } = {}) => {
       const session: HubSession = {
         nodeId,
         state,
         address: '127.0.0.1',
         sealPub: generateSealPair().publicKey,
         hello: {
-          ...plainFacts,
+          ...DEFAULT_HELLO_FACTS,
           bootId,
           maxEpochSeen,
           versions: [1],
@@ -55,10 +55,10 @@ export const createStubHub = (now: () => number): StubHub => {
           wallTime: now(),
         },
         droppedLogs: () => 0,
-        silentMs: () => 0,
+        idleMs: () => 0,
         send: async (t, body) => {
           if (sessions.get(nodeId) !== session) throw new Error('session is closed')
-          note(sent, nodeId, { t, body })
+          append(sent, nodeId, { t, body })
           return Promise.resolve()
         },
         close: () => void sessions.delete(nodeId),

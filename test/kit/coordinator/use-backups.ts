@@ -1,53 +1,56 @@
 import { Readable } from 'node:stream'
-import type { Live, LiveCluster, Order, Said, Snapshot } from '@drover/protocol'
-import { copySealer } from '@drover/protocol/node'
-import { copyKeyOf } from '../../../packages/coordinator/src/copies/copy-keys.ts'
-import { takeCopy } from '../../../packages/coordinator/src/copies/take-copy.ts'
-import { createLook } from '../../../packages/coordinator/src/live/look.ts'
-import { call, type TestAnswer } from './call.ts'
-import { sealWhole } from './copy-order.ts'
-import { step } from './drive.ts'
+import type { Overview, ClusterOverview, Order, Message, Snapshot } from '@drover/protocol'
+import { createBackupEncryptor } from '@drover/protocol/node'
+import { deriveBackupKey } from '../../../packages/coordinator/src/copies/copy-keys.ts'
+import { finalizeBackupUpload } from '../../../packages/coordinator/src/copies/take-copy.ts'
+import { createEntryReader } from '../../../packages/coordinator/src/live/look.ts'
+import { callApi, type TestResponse } from './call.ts'
+import { sealBackup } from './copy-order.ts'
+import { tickSite } from './drive.ts'
 import { type ScriptedHost, SNAPSHOT_BYTES } from './scripted-host.ts'
-import type { SiteWorld } from './use-site.ts'
+import type { SiteFixture } from './use-site.ts'
 
 /** Test helpers that create dated snapshots on scripted servers and upload them as backups. */
-export type Backups = {
+export type BackupFixture = {
   /** Creates a snapshot on each server, dated `at` (default now). */
-  readonly take: (name: string, hosts: readonly ScriptedHost[], at?: number) => void
+  readonly takeSnapshot: (name: string, hosts: readonly ScriptedHost[], at?: number) => void
   /** Removes snapshots from a server. */
-  readonly forget: (host: ScriptedHost, ...names: readonly string[]) => void
+  readonly dropSnapshots: (host: ScriptedHost, ...names: readonly string[]) => void
   /** Advances time and completes the ordered uploads, unless the host's script fails them. */
-  readonly pass: (seconds: number) => Promise<void>
+  readonly advanceSeconds: (seconds: number) => Promise<void>
   /** Sends an API request with a fresh admin token, so it works however far the clock has advanced. */
-  readonly api: (line: Parameters<typeof call>[1], body?: unknown) => Promise<TestAnswer>
+  readonly api: (line: Parameters<typeof callApi>[1], body?: unknown) => Promise<TestResponse>
   /** Returns cluster `home` as status, the web page and the metrics see it. */
-  readonly live: () => Promise<LiveCluster | undefined>
+  readonly live: () => Promise<ClusterOverview | undefined>
   /** Returns all clusters and hosts as status sees them. */
-  readonly overview: () => Promise<Live>
+  readonly overview: () => Promise<Overview>
 }
 
 /** Returns the messages of the findings in a plan response. */
-export const findingsIn = ({ json }: TestAnswer): readonly Said[] =>
-  (json['findings'] as { said: Said }[]).map(({ said }) => said)
+export const planFindingsOf = ({ json }: TestResponse): readonly Message[] =>
+  (json['findings'] as { said: Message }[]).map(({ said: message }) => message)
 
-export const useBackups = (world: SiteWorld): Backups => {
+export const useBackups = (fixture: SiteFixture): BackupFixture => {
   const dates = new Map<string, number>()
   const upload = async (host: ScriptedHost, order: Order): Promise<void> => {
     if (order.kind !== 'snapshot.copy' || host.script(order) !== null) return
-    const { context } = world.coordinator
+    const { context } = fixture.coordinator
     const { snapshot } = order.params as { snapshot: Snapshot }
-    const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), SNAPSHOT_BYTES)
-    await context.copies.append(snapshot, 0, Readable.from([sealed]))
-    await takeCopy(context, snapshot, host.id)
+    const sealed = sealBackup(
+      createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
+      SNAPSHOT_BYTES,
+    )
+    await context.backups.append(snapshot, 0, Readable.from([sealed]))
+    await finalizeBackupUpload(context, snapshot, host.id)
   }
-  const overview = async (): Promise<Live> => {
-    const { context } = world.coordinator
-    const { clusters, hosts } = await createLook(context)()
+  const overview = async (): Promise<Overview> => {
+    const { context } = fixture.coordinator
+    const { clusters, hosts } = await createEntryReader(context)()
     const { startedAt, version } = context
     return { seq: 0, at: context.now(), startedAt, version, clusters: [...clusters], hosts: [...hosts] }
   }
   return {
-    take: (name, hosts, at = world.coordinator.clock.now()) => {
+    takeSnapshot: (name, hosts, at = fixture.coordinator.clock.now()) => {
       dates.set(name, at)
       for (const host of hosts) {
         const snapshots = { ...host.facts.snapshots, [name]: { cluster: 'home', incarnation: 1 } }
@@ -55,25 +58,25 @@ export const useBackups = (world: SiteWorld): Backups => {
         host.stamp = (one) => ({
           ...one,
           objects: 10,
-          at: dates.get(one.name) ?? world.coordinator.context.startedAt,
+          at: dates.get(one.name) ?? fixture.coordinator.context.startedAt,
         })
       }
     },
-    forget: (host, ...names) => {
+    dropSnapshots: (host, ...names) => {
       const kept = Object.entries(host.facts.snapshots).filter(([name]) => !names.includes(name))
       host.facts = { ...host.facts, snapshots: Object.fromEntries(kept) }
     },
-    pass: async (seconds) => {
+    advanceSeconds: async (seconds) => {
       for (let second = 0; second < seconds; second += 1) {
-        const before = world.site.hosts.map(({ ledger }) => ledger.length)
-        await step(world.coordinator, world.site)
-        for (const [index, host] of world.site.hosts.entries())
+        const before = fixture.site.hosts.map(({ ledger }) => ledger.length)
+        await tickSite(fixture.coordinator, fixture.site)
+        for (const [index, host] of fixture.site.hosts.entries())
           for (const order of host.ledger.slice(before[index])) await upload(host, order)
       }
     },
     api: async (line, body) =>
-      call(world.coordinator, line, {
-        token: await world.coordinator.token('admin'),
+      callApi(fixture.coordinator, line, {
+        token: await fixture.coordinator.token('admin'),
         ...(body === undefined ? {} : { body }),
       }),
     live: async () => (await overview()).clusters[0],

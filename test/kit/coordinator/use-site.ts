@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, expect } from 'vitest'
-import { call, type TestAnswer } from './call.ts'
+import { callApi, type TestResponse } from './call.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
-import { driveUntil, enrolSite, runState, type Site, SMALL } from './drive.ts'
+import { driveUntil, enrolSite, runStateOf, type ScriptedSite, SMALL_SPEC } from './drive.ts'
 
 /** A test coordinator with scripted hosts, and shortcuts for common operator actions. */
-export type SiteWorld = {
+export type SiteFixture = {
   coordinator: TestCoordinator
-  site: Site
+  site: ScriptedSite
   admin: string
-  readonly forecast: (spec?: string, cluster?: string) => Promise<TestAnswer>
-  readonly approve: (forecast: TestAnswer) => Promise<TestAnswer>
+  readonly forecast: (spec?: string, cluster?: string) => Promise<TestResponse>
+  readonly approve: (plan: TestResponse) => Promise<TestResponse>
   /** Plans and approves `SMALL_SPEC`, and returns the run's ID. */
-  readonly begin: () => Promise<string>
+  readonly startRun: () => Promise<string>
   /** Advances the site until the latest run is in this state. */
   readonly until: (state: string) => Promise<void>
   /** Lists the orders that the hosts have started, grouped by host. */
@@ -19,33 +19,37 @@ export type SiteWorld = {
 }
 
 /** Creates a site before each test of the calling file and removes it afterwards. `enrol` adds its hosts. */
-export const useSite = (enrol: (coordinator: TestCoordinator) => Promise<Site> = enrolSite): SiteWorld => {
-  const world = {
-    forecast: (spec = SMALL, cluster = 'home') =>
-      call(world.coordinator, `POST /api/v1/clusters/${cluster}/forecast`, {
-        token: world.admin,
+export const useSite = (
+  enrol: (coordinator: TestCoordinator) => Promise<ScriptedSite> = enrolSite,
+): SiteFixture => {
+  const fixture = {
+    forecast: (spec = SMALL_SPEC, cluster = 'home') =>
+      callApi(fixture.coordinator, `POST /api/v1/clusters/${cluster}/forecast`, {
+        token: fixture.admin,
         body: { spec },
       }),
     approve: ({ json }) =>
-      call(world.coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
-        token: world.admin,
+      callApi(fixture.coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
+        token: fixture.admin,
         body: { hash: json['hash'] },
       }),
-    begin: async () => {
-      const run = await world.approve(await world.forecast())
+    startRun: async () => {
+      const run = await fixture.approve(await fixture.forecast())
       expect(run).toMatchObject({ status: 201 })
       return String(run.json['id'])
     },
     until: (state) =>
-      driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === state }),
+      driveUntil(fixture.coordinator, fixture.site, {
+        until: () => runStateOf(fixture.coordinator) === state,
+      }),
     ledger: () =>
-      world.site.hosts.flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`)),
-  } as SiteWorld
+      fixture.site.hosts.flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`)),
+  } as SiteFixture
   beforeEach(async () => {
-    world.coordinator = await startTestCoordinator()
-    world.site = await enrol(world.coordinator)
-    world.admin = await world.coordinator.token('admin')
+    fixture.coordinator = await startTestCoordinator()
+    fixture.site = await enrol(fixture.coordinator)
+    fixture.admin = await fixture.coordinator.token('admin')
   })
-  afterEach(() => world.coordinator.remove())
-  return world
+  afterEach(() => fixture.coordinator.remove())
+  return fixture
 }

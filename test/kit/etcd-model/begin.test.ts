@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { beginningOf, type Beginning, type Found } from './begin.ts'
+import { startModeOf, type ServerStartMode, type ServerStartState } from './begin.ts'
 
-const BARE: Found = { begun: false, tombstone: false, joins: false, inits: false }
+const BARE: ServerStartState = { begun: false, tombstone: false, joins: false, inits: false }
 
-it.each<[Beginning, string, Partial<Found>]>([
+it.each<[ServerStartMode, string, Partial<ServerStartState>]>([
   ['sqlite', 'nothing else is said', {}],
   ['create', 'the settings ask for etcd', { inits: true }],
   ['join', 'they name a server', { joins: true, inits: true }],
@@ -15,5 +15,5 @@ it.each<[Beginning, string, Partial<Found>]>([
   ],
   ['refuse', 'its member was taken out and they name none', { begun: true, tombstone: true, inits: true }],
 ])('a server starts in mode %s when %s', (expected, _where, found) => {
-  expect(beginningOf({ ...BARE, ...found })).toBe(expected)
+  expect(startModeOf({ ...BARE, ...found })).toBe(expected)
 })

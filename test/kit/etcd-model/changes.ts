@@ -1,8 +1,8 @@
 import { type EtcdMember, quorumOf, votersOf } from './member.ts'
-import { type Refusal, REFUSALS } from './refusals.ts'
+import { type EtcdRefusal, ETCD_REFUSALS } from './refusals.ts'
 
 /** A member as the etcd leader sees it when it evaluates a membership change. */
-export type SeenMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
+export type LeaderViewMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
   /** True if a learner has caught up with the leader. */
   readonly synced: boolean
   /**
@@ -13,39 +13,43 @@ export type SeenMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
 }
 
 /** A member counts as healthy once it has been connected for this long. */
-const STEADY_AFTER = 5_000
+const HEALTHY_AFTER_MS = 5_000
 
-const isSteady = ({ connectedMs }: SeenMember): boolean => connectedMs !== null && connectedMs >= STEADY_AFTER
+const isHealthy = ({ connectedMs }: LeaderViewMember): boolean =>
+  connectedMs !== null && connectedMs >= HEALTHY_AFTER_MS
 
-const isStarted = ({ name }: SeenMember): boolean => name !== ''
+const isStarted = ({ name }: LeaderViewMember): boolean => name !== ''
 
 /** Returns why etcd would refuse a new learner (an unhealthy voter or an existing learner), or null. */
-export const againstAdding = (members: readonly SeenMember[]): Refusal | null => {
-  if (!votersOf(members).every(isSteady)) return REFUSALS.unhealthy
-  return members.some(({ learner }) => learner) ? REFUSALS.tooManyLearners : null
+export const checkAddLearner = (members: readonly LeaderViewMember[]): EtcdRefusal | null => {
+  if (!votersOf(members).every(isHealthy)) return ETCD_REFUSALS.unhealthy
+  return members.some(({ learner }) => learner) ? ETCD_REFUSALS.tooManyLearners : null
 }
 
 /** Returns why etcd would refuse to promote a member, or null. */
-export const againstPromoting = (members: readonly SeenMember[], id: string): Refusal | null => {
+export const checkPromoteLearner = (members: readonly LeaderViewMember[], id: string): EtcdRefusal | null => {
   const member = members.find((one) => one.id === id)
-  if (member === undefined) return REFUSALS.noMember
-  if (!member.learner) return REFUSALS.isVoter
-  if (!member.synced) return REFUSALS.notInSync
+  if (member === undefined) return ETCD_REFUSALS.noMember
+  if (!member.learner) return ETCD_REFUSALS.isVoter
+  if (!member.synced) return ETCD_REFUSALS.notInSync
   const voters = votersOf(members)
-  return voters.filter(isStarted).length + 1 < quorumOf(voters.length + 1) ? REFUSALS.tooFewStarted : null
+  return voters.filter(isStarted).length + 1 < quorumOf(voters.length + 1)
+    ? ETCD_REFUSALS.tooFewStarted
+    : null
 }
 
 /**
  * Returns why etcd would refuse to remove a member, or null. Removing a disconnected member skips the health
  * check, because it doesn't contribute to quorum.
  */
-export const againstRemoving = (members: readonly SeenMember[], id: string): Refusal | null => {
+export const checkRemoveMember = (members: readonly LeaderViewMember[], id: string): EtcdRefusal | null => {
   const member = members.find((one) => one.id === id)
-  if (member === undefined) return REFUSALS.noMember
+  if (member === undefined) return ETCD_REFUSALS.noMember
   if (member.learner) return null
   const voters = votersOf(members)
   const quorum = quorumOf(voters.length - 1)
-  if (voters.filter((one) => one !== member && isStarted(one)).length < quorum) return REFUSALS.tooFewStarted
+  if (voters.filter((one) => one !== member && isStarted(one)).length < quorum)
+    return ETCD_REFUSALS.tooFewStarted
   if (member.connectedMs === null) return null
-  return voters.filter(isSteady).length - 1 < quorum ? REFUSALS.unhealthy : null
+  return voters.filter(isHealthy).length - 1 < quorum ? ETCD_REFUSALS.unhealthy : null
 }

@@ -1,8 +1,14 @@
-import { etcdBy, type LoopbackRequest } from '@drover/agent'
+import { createEtcdReader, type LoopbackRequest } from '@drover/agent'
 import { describe, expect, it } from 'vitest'
-import { answerChange, type Answer, type Asked, askGateway, askHealth } from './gateway.ts'
+import {
+  memberChangeResponse,
+  type GatewayResponse,
+  type GatewayState,
+  handleGatewayRequest,
+  healthResponse,
+} from './gateway.ts'
 import type { EtcdMember } from './member.ts'
-import { REFUSALS } from './refusals.ts'
+import { ETCD_REFUSALS } from './refusals.ts'
 
 const first: EtcdMember = {
   id: '11757004636526054976',
@@ -11,7 +17,7 @@ const first: EtcdMember = {
   learner: false,
 }
 const second: EtcdMember = { id: '2', name: '', ip: '192.168.20.22', learner: true }
-const ASKED: Asked = {
+const STATE: GatewayState = {
   id: first.id,
   members: [first, second],
   leader: first.id,
@@ -19,15 +25,17 @@ const ASKED: Asked = {
 }
 
 /** Uses the agent's real etcd client, which checks that the client and the model are compatible. */
-const by = (asked: Asked) =>
-  etcdBy(async ({ url, body = '' }: LoopbackRequest): Promise<Answer> => {
+const clientFor = (member: GatewayState) =>
+  createEtcdReader(async ({ url, body = '' }: LoopbackRequest): Promise<GatewayResponse> => {
     const { protocol, pathname } = new URL(url)
-    return protocol === 'http:' ? askHealth(asked.leader !== null) : askGateway(asked, pathname, body)
+    return protocol === 'http:'
+      ? healthResponse(member.leader !== null)
+      : handleGatewayRequest(member, pathname, body)
   })
 
 describe('simulated etcd gateway', () => {
   it('formats members like k3s v1.36, with string IDs and no empty or false fields', () => {
-    const answer = askGateway(ASKED, '/v3/cluster/member/list', '{}')
+    const answer = handleGatewayRequest(STATE, '/v3/cluster/member/list', '{}')
     expect(JSON.parse(answer?.body ?? '')).toEqual({
       header: { member_id: first.id },
       members: [
@@ -43,8 +51,8 @@ describe('simulated etcd gateway', () => {
   })
 
   it('a voter answers everything, a learner only status and local reads, and a leaderless member reports no leader', async () => {
-    const told = async (asked: Asked): Promise<readonly unknown[]> => {
-      const etcd = by(asked)
+    const readAll = async (member: GatewayState): Promise<readonly unknown[]> => {
+      const etcd = clientFor(member)
       return [
         (await etcd.status())?.leader ?? null,
         await etcd.isHealthy(),
@@ -53,21 +61,24 @@ describe('simulated etcd gateway', () => {
         (await etcd.countObjects(false))?.count ?? null,
       ]
     }
-    expect(await told(ASKED)).toEqual([first.id, true, 2, 2, 2])
-    expect(await told({ ...ASKED, id: second.id })).toEqual([first.id, true, null, null, 2])
-    expect(await told({ ...ASKED, leader: null })).toEqual([null, false, 2, null, 2])
-    expect(await told({ ...ASKED, id: '3' })).toEqual([null, true, null, null, null])
+    expect(await readAll(STATE)).toEqual([first.id, true, 2, 2, 2])
+    expect(await readAll({ ...STATE, id: second.id })).toEqual([first.id, true, null, null, 2])
+    expect(await readAll({ ...STATE, leader: null })).toEqual([null, false, 2, null, 2])
+    expect(await readAll({ ...STATE, id: '3' })).toEqual([null, true, null, null, null])
   })
 
   it("counts keys at a revision, and returns a key's creation revision", async () => {
-    const etcd = by(ASKED)
+    const etcd = clientFor(STATE)
     expect([await etcd.count('/registry/', 0), await etcd.count('/registry/', 2)]).toEqual([2, 1])
-    expect([await etcd.madeAt('/registry/b'), await etcd.madeAt('/registry/c')]).toEqual([3, null])
+    expect([await etcd.createRevision('/registry/b'), await etcd.createRevision('/registry/c')]).toEqual([
+      3,
+      null,
+    ])
   })
 
   it('responds to a membership change with the new member list or the refusal', () => {
-    expect(answerChange([first])).toMatchObject({ status: 200 })
-    expect(answerChange(REFUSALS.notInSync)).toEqual({
+    expect(memberChangeResponse([first])).toMatchObject({ status: 200 })
+    expect(memberChangeResponse(ETCD_REFUSALS.notInSync)).toEqual({
       status: 400,
       body: '{"code":9,"message":"etcdserver: can only promote a learner member which is in sync with leader","details":[]}',
     })

@@ -1,12 +1,12 @@
 import { clientUrl, type EtcdMember, peerUrl } from './member.ts'
-import { type RangeAsked, rangeIn } from './range.ts'
-import { type Refusal, REFUSALS } from './refusals.ts'
+import { type RangeRequest, evaluateRange } from './range.ts'
+import { type EtcdRefusal, ETCD_REFUSALS } from './refusals.ts'
 
 /** An HTTP response, or null if the request times out. */
-export type Answer = { readonly status: number; readonly body: string } | null
+export type GatewayResponse = { readonly status: number; readonly body: string } | null
 
 /** The state of the etcd member that handles a request. */
-export type Asked = {
+export type GatewayState = {
   /** The member's own ID. */
   readonly id: string
   readonly members: readonly EtcdMember[]
@@ -16,15 +16,15 @@ export type Asked = {
   readonly keys: readonly string[]
 }
 
-const ok = (body: object): Answer => ({ status: 200, body: JSON.stringify(body) })
+const ok = (body: object): GatewayResponse => ({ status: 200, body: JSON.stringify(body) })
 
-const refused = ({ status, code, message }: Refusal): Answer => ({
+const refused = ({ status, code, message }: EtcdRefusal): GatewayResponse => ({
   status,
   body: JSON.stringify({ code, message, details: [] }),
 })
 
 /** The gateway omits empty and false fields. */
-const shown = ({ id, name, ip, learner }: EtcdMember): object => ({
+const toGatewayMember = ({ id, name, ip, learner }: EtcdMember): object => ({
   ID: id,
   ...(name === '' ? {} : { name }),
   peerURLs: [peerUrl(ip)],
@@ -33,10 +33,10 @@ const shown = ({ id, name, ip, learner }: EtcdMember): object => ({
 })
 
 /** Builds the response to a membership change: the new member list, or the refusal. */
-export const answerChange = (outcome: Refusal | readonly EtcdMember[]): Answer =>
-  'message' in outcome ? refused(outcome) : ok({ members: outcome.map(shown) })
+export const memberChangeResponse = (outcome: EtcdRefusal | readonly EtcdMember[]): GatewayResponse =>
+  'message' in outcome ? refused(outcome) : ok({ members: outcome.map(toGatewayMember) })
 
-const answerStatus = ({ leader, keys }: Asked, { id, learner }: EtcdMember): Answer =>
+const statusResponse = ({ leader, keys }: GatewayState, { id, learner }: EtcdMember): GatewayResponse =>
   ok({
     header: { member_id: id, revision: String(keys.length) },
     raftIndex: '7',
@@ -45,29 +45,33 @@ const answerStatus = ({ leader, keys }: Asked, { id, learner }: EtcdMember): Ans
   })
 
 /** Without a leader, a member only serves serializable reads. */
-const answerRange = ({ leader, keys }: Asked, range: RangeAsked, learner: boolean): Answer => {
-  if (range.serializable === true) return ok(rangeIn(keys, range))
-  if (learner) return refused(REFUSALS.isLearner)
-  return leader === null ? null : ok(rangeIn(keys, range))
+const rangeResponse = (
+  { leader, keys }: GatewayState,
+  range: RangeRequest,
+  learner: boolean,
+): GatewayResponse => {
+  if (range.serializable === true) return ok(evaluateRange(keys, range))
+  if (learner) return refused(ETCD_REFUSALS.isLearner)
+  return leader === null ? null : ok(evaluateRange(keys, range))
 }
 
 /**
  * Simulates a member's gRPC gateway on port 2382. A learner refuses most requests, and a removed member
  * doesn't respond.
  */
-export const askGateway = (asked: Asked, path: string, body: string): Answer => {
-  const own = asked.members.find(({ id }) => id === asked.id)
+export const handleGatewayRequest = (member: GatewayState, path: string, body: string): GatewayResponse => {
+  const own = member.members.find(({ id }) => id === member.id)
   if (own === undefined) return null
-  if (path === '/v3/maintenance/status') return answerStatus(asked, own)
-  if (path === '/v3/kv/range') return answerRange(asked, JSON.parse(body) as RangeAsked, own.learner)
+  if (path === '/v3/maintenance/status') return statusResponse(member, own)
+  if (path === '/v3/kv/range') return rangeResponse(member, JSON.parse(body) as RangeRequest, own.learner)
   if (path !== '/v3/cluster/member/list') return { status: 404, body: 'Not Found' }
   return own.learner
-    ? refused(REFUSALS.isLearner)
-    : ok({ header: { member_id: own.id }, members: asked.members.map(shown) })
+    ? refused(ETCD_REFUSALS.isLearner)
+    : ok({ header: { member_id: own.id }, members: member.members.map(toGatewayMember) })
 }
 
 /** Simulates a member's health endpoint on port 2381. A member is healthy while it has a leader. */
-export const askHealth = (hearsLeader: boolean): Answer => ({
-  status: hearsLeader ? 200 : 503,
-  body: JSON.stringify({ health: String(hearsLeader), reason: hearsLeader ? '' : 'RAFT NO LEADER' }),
+export const healthResponse = (hasLeader: boolean): GatewayResponse => ({
+  status: hasLeader ? 200 : 503,
+  body: JSON.stringify({ health: String(hasLeader), reason: hasLeader ? '' : 'RAFT NO LEADER' }),
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { isWaitedOut, joinBy } from './join.ts'
-import { REFUSALS } from './refusals.ts'
+import { isRetryableJoinError, classifyJoin } from './join.ts'
+import { ETCD_REFUSALS } from './refusals.ts'
 
 const SELF = { node: 'p-2', name: 'p-2-f4edddc2', ip: '10.0.0.12' }
 const first = { name: 'p-1-56d8ffb8', ip: '10.0.0.11' }
@@ -12,13 +12,13 @@ it.each([
   ['does not go by the name alone', 'new', [{ name: SELF.name, ip: '10.0.0.13' }]],
   ['gives up where another member has its name', 'duplicate', [{ name: 'p-2-00000000', ip: '10.0.0.13' }]],
 ])('a joining server %s', (_what, expected, others) => {
-  expect(joinBy([first, ...others], SELF)).toBe(expected)
+  expect(classifyJoin([first, ...others], SELF)).toBe(expected)
 })
 
 it('a joining server retries only after transient refusals', () => {
-  expect(Object.values(REFUSALS).filter(({ message }) => isWaitedOut(message))).toEqual([
-    REFUSALS.tooManyLearners,
-    REFUSALS.tooFewStarted,
-    REFUSALS.unhealthy,
+  expect(Object.values(ETCD_REFUSALS).filter(({ message }) => isRetryableJoinError(message))).toEqual([
+    ETCD_REFUSALS.tooManyLearners,
+    ETCD_REFUSALS.tooFewStarted,
+    ETCD_REFUSALS.unhealthy,
   ])
 })

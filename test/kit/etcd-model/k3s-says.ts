@@ -1,5 +1,5 @@
 /** The exact messages that k3s v1.36 logs about its etcd member. */
-export const K3S_SAYS = {
+export const K3S_ETCD_LOG = {
   creates: 'Managed etcd cluster initializing',
   /** Logged while k3s waits for its own member. */
   notPromoted:
@@ -20,26 +20,24 @@ export const K3S_SAYS = {
 } as const
 
 /** The fatal error of a join that retrying can't fix. */
-export const failedToJoin = (why: string): string => `etcd cluster join failed: ${why}`
+export const joinFailedMessage = (why: string): string => `etcd cluster join failed: ${why}`
 
 /** Logged while etcd temporarily refuses a joining server. */
-export const waitsToJoin = (message: string): string =>
+export const joinWaitingMessage = (message: string): string =>
   `Waiting for other members to finish joining etcd cluster: ${message}`
 
 /** The fatal error of a start that can't get the cluster's certificates. */
-export const failedToBootstrap = (why: string): string =>
+export const bootstrapFailedMessage = (why: string): string =>
   `Error: preparing server: failed to bootstrap cluster data: ${why}`
 
 /** The fatal error of a cluster reset that can't open its snapshot or isn't allowed. */
-export const failedToReset = (why: string): string =>
+export const resetFailedMessage = (why: string): string =>
   `Error: starting kubernetes: failed to start cluster: start managed database: ${why}`
 
-/**
- * The error of a restore when k3s's own token file is missing, even if the settings name another token file.
- */
-export const noToken = (path: string): string =>
+/** The error of a restore when k3s's own token file is missing, even if the settings name another token file. */
+export const missingTokenMessage = (path: string): string =>
   `Error: ${path} does not exist, please pass --token to complete the restoration`
 
 /** The fatal error of a cluster reset whose snapshot doesn't exist. */
-export const noSnapshot = (path: string): string =>
-  failedToReset(`etcd: snapshot path does not exist: ${path}`)
+export const missingSnapshotMessage = (path: string): string =>
+  resetFailedMessage(`etcd: snapshot path does not exist: ${path}`)

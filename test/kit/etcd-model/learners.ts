@@ -1,14 +1,14 @@
 /** How often k3s on the etcd leader checks the learners. */
-export const LOOKS_EVERY = 15_000
+export const LEARNER_CHECK_INTERVAL_MS = 15_000
 
 /** A learner that makes no progress for this long is removed. */
-const STALLED_AFTER = 300_000
+const STALL_TIMEOUT_MS = 300_000
 
 /**
  * Decides what k3s on the etcd leader does with a learner. `stillMs` is how long the learner has made no
  * progress.
  */
-export const careFor = ({
+export const decideLearnerAction = ({
   synced,
   stillMs,
 }: {
@@ -16,5 +16,5 @@ export const careFor = ({
   readonly stillMs: number
 }): 'promote' | 'remove' | 'wait' => {
   if (synced) return 'promote'
-  return stillMs >= STALLED_AFTER ? 'remove' : 'wait'
+  return stillMs >= STALL_TIMEOUT_MS ? 'remove' : 'wait'
 }

@@ -19,11 +19,11 @@ export const clientUrl = (ip: string): string => `https://${withPort(ip, 2379)}`
  * k3s names a member after its Node plus eight hex digits, which are stored with the member's data.
  * `randomBits` is a 32-bit number.
  */
-export const memberName = (node: string, dice: number): string =>
-  `${node}-${dice.toString(16).padStart(8, '0')}`
+export const memberName = (node: string, randomBits: number): string =>
+  `${node}-${randomBits.toString(16).padStart(8, '0')}`
 
 /** Returns the name of the Node that a member is named after. */
-export const nodeOf = (name: string): string => name.replace(/-[^-]*$/, '')
+export const nodeNameOfMember = (name: string): string => name.replace(/-[^-]*$/, '')
 
 export const votersOf = <M extends Pick<EtcdMember, 'learner'>>(members: readonly M[]): readonly M[] =>
   members.filter(({ learner }) => !learner)

@@ -1,5 +1,5 @@
 /** A request to /v3/kv/range, with keys in base64. A `revision` of 0 or none means the current revision. */
-export type RangeAsked = {
+export type RangeRequest = {
   readonly key: string
   readonly range_end?: string
   readonly revision?: string
@@ -11,9 +11,9 @@ export type RangeAsked = {
 const decoded = (base64: string): string => Buffer.from(base64, 'base64').toString()
 
 /** Evaluates a range request. `keys` are in creation order, and each one accounts for one revision. */
-export const rangeIn = (keys: readonly string[], asked: RangeAsked): object => {
-  const { range_end: end, revision = '0', count_only: isCount = false } = asked
-  const [from, to] = [decoded(asked.key), end === undefined ? null : decoded(end)]
+export const evaluateRange = (keys: readonly string[], request: RangeRequest): object => {
+  const { range_end: end, revision = '0', count_only: isCount = false } = request
+  const [from, to] = [decoded(request.key), end === undefined ? null : decoded(end)]
   const found = keys
     .map((key, index) => ({ key, revision: index + 1 }))
     .slice(0, revision === '0' ? undefined : Number(revision))

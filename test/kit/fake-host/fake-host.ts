@@ -1,37 +1,45 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { COPY_FRAME, type CopyStanding, DroverError, FIREWALL, K3S, ROUTE, VIP } from '@drover/protocol'
+import {
+  BACKUP_FRAME_BYTES,
+  type BackupUploadStatus,
+  DroverError,
+  FIREWALL_LAYOUT,
+  K3S_LAYOUT,
+  FALLBACK_ROUTE,
+  VIP_SETTINGS,
+} from '@drover/protocol'
 import {
   copyDatabase,
   createFileReader,
   createFileWriter,
-  type Download,
-  etcdBy,
-  hostFrom,
+  type DownloadRequest,
+  createEtcdReader,
+  createHostFromSubsystems,
   type HostWriter,
-  K3S_TOOLS,
-  kubeBy,
+  K3S_TOOLS_FOLDER,
+  createKubeReader,
   type LogLines,
-  type Loopback,
-  type LoopbackAnswer,
+  type LoopbackClient,
+  type LoopbackResponse,
   type LoopbackRequest,
-  objectKeys,
+  readKineObjectKeys,
   type RunResult,
   setSysctl,
-  type Upload,
-  verbsBy,
-  whichIn,
+  type UploadRequest,
+  createUnitActions,
+  createWhich,
 } from '@drover/agent'
-import { askEtcd, copyMember, promoteLearner, takeOut } from './sim-etcd.ts'
-import { cutMove, deleteLink } from './sim-k3s.ts'
-import { askApi, runKubectl } from './sim-kubectl.ts'
-import { beginReset, isReset } from './sim-reset.ts'
-import { expireArmed, listNft, loadNft } from './sim-nft.ts'
-import { addServiceRoute, dropRoutesOf, dropServiceRoute, endRoute } from './sim-route.ts'
-import { simReload, simUnit, simUnitDo } from './sim-systemd.ts'
-import { runUfw } from './sim-ufw.ts'
-import { changeWorld, readWorld, type SimWorld, unitOf } from './world.ts'
+import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
+import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
+import { handleSimApiRequest, runSimKubectl } from './sim-kubectl.ts'
+import { beginClusterReset, isClusterResetUnit } from './sim-reset.ts'
+import { expireStagedRules, listSimNft, loadSimNft } from './sim-nft.ts'
+import { addServiceRoute, dropRoutesOf, dropServiceRoute, stopRouteUnit } from './sim-route.ts'
+import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
+import { runSimUfw } from './sim-ufw.ts'
+import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './world.ts'
 
 export type FakeHostOptions = {
   /** The directory that acts as `/`. */
@@ -39,7 +47,7 @@ export type FakeHostOptions = {
   /** Returns the bytes served at a download URL. */
   readonly origin?: (url: string) => Uint8Array | null
   /** Overrides responses from the host's k3s and etcd. Return undefined to use the simulated response. */
-  readonly answer?: (request: LoopbackRequest) => LoopbackAnswer | null | undefined
+  readonly answer?: (request: LoopbackRequest) => LoopbackResponse | null | undefined
 }
 
 const ok = { code: 0, stdout: '', stderr: '', timedOut: false } as const
@@ -53,7 +61,7 @@ const askVersion = (root: string, path: string): RunResult => {
 
 const download = async (
   options: FakeHostOptions,
-  wanted: Download,
+  wanted: DownloadRequest,
 ): Promise<{ bytes: number; sha256: string }> => {
   const bytes = options.origin?.(wanted.url) ?? null
   if (bytes === null) throw new DroverError('binary.origin', `${wanted.url} answered 404`)
@@ -69,83 +77,83 @@ const download = async (
  * Simulates a coordinator whose uploads never fail. The upload progress is stored in the host's simulated
  * state.
  */
-const uploadedTo = (root: string, url: string): CopyStanding => {
-  const { bytes, total } = readWorld(root).uploads[url] ?? { bytes: 0, total: 1 }
+const uploadStatusOf = (root: string, url: string): BackupUploadStatus => {
+  const { bytes, total } = readHostState(root).uploads[url] ?? { bytes: 0, total: 1 }
   return { bytes, total, whole: bytes === total }
 }
 
-const upload = (root: string, { url, from, sealer }: Upload): { sent: number } => {
+const upload = (root: string, { url, from, sealer }: UploadRequest): { sent: number } => {
   const { head, layout, seal } = sealer
   const plain = readFileSync(`${root}${from}`)
   const frames = Array.from({ length: layout.frames }, (_, index) =>
-    seal(index, plain.subarray(index * COPY_FRAME, (index + 1) * COPY_FRAME)),
+    seal(index, plain.subarray(index * BACKUP_FRAME_BYTES, (index + 1) * BACKUP_FRAME_BYTES)),
   )
   const sha256 = createHash('sha256')
     .update(Buffer.concat([head, ...frames]))
     .digest('hex')
-  changeWorld(
+  updateHostState(
     root,
     ({ uploads }) => void (uploads[url] = { bytes: layout.total, total: layout.total, sha256 }),
   )
   return { sent: layout.total }
 }
 
-type Ran = { readonly tool: string; readonly args: readonly string[]; readonly stdin: string }
+type ToolCall = { readonly tool: string; readonly args: readonly string[]; readonly stdin: string }
 
 /** Tools bundled with k3s behave the same as the host's own. */
 const plainName = (tool: string): string => tool.replace(/^k3s\//, '')
 
 const hasTool = (root: string, tool: string): boolean =>
   tool.startsWith('k3s/')
-    ? existsSync(`${root}${K3S_TOOLS}/${plainName(tool)}`)
+    ? existsSync(`${root}${K3S_TOOLS_FOLDER}/${plainName(tool)}`)
     : !tool.startsWith('ip6tables')
 
 const readTool = (root: string, tool: string, args: readonly string[]): RunResult => {
-  const world = readWorld(root)
+  const state = readHostState(root)
   if (args[1] === 'tables')
-    return { ...ok, stdout: world.nftTables.map((name) => `table ${name}\n`).join('') }
-  if (tool === 'ss') return { ...ok, stdout: world.sockets[args[0] ?? ''] ?? '' }
-  if (tool !== 'nft') return { ...ok, stdout: tool === 'iptables-save' ? world.iptables : '' }
-  const listed = listNft(world, args)
+    return { ...ok, stdout: state.nftTables.map((name) => `table ${name}\n`).join('') }
+  if (tool === 'ss') return { ...ok, stdout: state.sockets[args[0] ?? ''] ?? '' }
+  if (tool !== 'nft') return { ...ok, stdout: tool === 'iptables-save' ? state.iptables : '' }
+  const listed = listSimNft(state, args)
   return listed === null
     ? { ...ok, code: 1, stderr: 'Error: No such file or directory' }
     : { ...ok, stdout: listed }
 }
 
-const runNft = (root: string, world: SimWorld, args: readonly string[]): RunResult => {
+const runNft = (root: string, state: FakeHostState, args: readonly string[]): RunResult => {
   if (args[0] === 'delete') {
-    world.nftTables = world.nftTables.filter((name) => name !== args.slice(2).join(' '))
+    state.nftTables = state.nftTables.filter((name) => name !== args.slice(2).join(' '))
     return ok
   }
-  const stderr = loadNft(root, world, args.at(-1) ?? '')
+  const stderr = loadSimNft(root, state, args.at(-1) ?? '')
   return { ...ok, code: stderr === '' ? 0 : 1, stderr }
 }
 
 /** The files that the Longhorn prerequisite packages install. */
 const INSTALLED = ['/usr/sbin/iscsid', '/usr/sbin/mount.nfs', '/etc/systemd/system/iscsid.service']
 
-const runUnit = (root: string, world: SimWorld, args: readonly string[]): void => {
+const runUnit = (root: string, state: FakeHostState, args: readonly string[]): void => {
   const unit = String(args[0]).replace('--unit=', '')
-  if (args.includes('--cluster-reset')) beginReset(world, unit, args)
-  else if (args.includes('ufw')) runUfw(root, args.slice(args.indexOf('ufw') + 1))
-  else if (args.includes('certificate')) world.ledger.push('certificates aside')
+  if (args.includes('--cluster-reset')) beginClusterReset(state, unit, args)
+  else if (args.includes('ufw')) runSimUfw(root, args.slice(args.indexOf('ufw') + 1))
+  else if (args.includes('certificate')) state.ledger.push('certificates aside')
   else if (args.includes('open-iscsi')) for (const path of INSTALLED) writeFileSync(`${root}${path}`, '')
-  else if (!args.includes('--wait')) world.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)
+  else if (!args.includes('--wait')) state.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)
 }
 
-const runTool = (root: string, { tool, args, stdin }: Ran): RunResult =>
-  changeWorld(root, (world) => {
-    if (tool === 'nft') return runNft(root, world, args)
-    if (tool === 'systemd-run') runUnit(root, world, args)
-    if (tool === 'umount') world.mounts = world.mounts.filter((point) => point !== args.at(-1))
-    if (tool === 'iptables-restore') world.iptables = stdin
+const runTool = (root: string, { tool, args, stdin }: ToolCall): RunResult =>
+  updateHostState(root, (state) => {
+    if (tool === 'nft') return runNft(root, state, args)
+    if (tool === 'systemd-run') runUnit(root, state, args)
+    if (tool === 'umount') state.mounts = state.mounts.filter((point) => point !== args.at(-1))
+    if (tool === 'iptables-restore') state.iptables = stdin
     if (tool === 'ip') runIp(root, args)
     return ok
   })
 
 const runIp = (root: string, args: readonly string[]): void => {
   if (args[0] === 'link') {
-    deleteLink(root, args.at(-1) ?? '')
+    deleteNetworkLink(root, args.at(-1) ?? '')
     dropRoutesOf(root, args.at(-1) ?? '')
   }
   if (args[2] === 'replace') addServiceRoute(root, args[5] ?? '')
@@ -154,25 +162,25 @@ const runIp = (root: string, args: readonly string[]): void => {
 
 /** Sends requests to the host's simulated k3s and etcd. Nothing responds while k3s is down. */
 const loopbackOf =
-  ({ root, answer }: FakeHostOptions): Loopback =>
+  ({ root, answer }: FakeHostOptions): LoopbackClient =>
   async (request) => {
     const other = answer?.(request)
     if (other !== undefined) return other
     if (!isUp(root)) return null
     return request.url.startsWith('https://127.0.0.1:6443/')
-      ? askApi(root, request.url)
-      : askEtcd(root, request)
+      ? handleSimApiRequest(root, request.url)
+      : handleSimEtcdRequest(root, request)
   }
 
-const isUp = (root: string): boolean => readWorld(root).units['k3s']?.active === 'active'
+const isUp = (root: string): boolean => readHostState(root).units['k3s']?.active === 'active'
 
-const killIn = (root: string, pid: number): void =>
-  changeWorld(root, (world) => {
-    world.processes = world.processes.filter((one) => one.pid !== pid)
+const killProcess = (root: string, pid: number): void =>
+  updateHostState(root, (state) => {
+    state.processes = state.processes.filter((one) => one.pid !== pid)
   })
 
-const logIn = (root: string, name: string, after: string): LogLines => {
-  const all = readWorld(root).units[name]?.log ?? []
+const readUnitLog = (root: string, name: string, after: string): LogLines => {
+  const all = readHostState(root).units[name]?.log ?? []
   return { lines: all.slice(after === '' ? 0 : Number(after)), cursor: String(all.length) }
 }
 
@@ -185,46 +193,46 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
   const { root } = options
   mkdirSync(root, { recursive: true })
   const files = { ...createFileReader(root), ...createFileWriter(root), freeBytes: async () => 10 ** 12 }
-  const ask = loopbackOf(options)
-  return hostFrom({
+  const loopback = loopbackOf(options)
+  return createHostFromSubsystems({
     files,
     units: {
-      state: async (name) => simUnit(root, name),
-      log: async (name, after) => logIn(root, name, after),
-      ...verbsBy(async (verb, unit) => simUnitDo(root, verb, unit)),
-      reload: async () => simReload(root),
+      state: async (name) => pollSimUnit(root, name),
+      log: async (name, after) => readUnitLog(root, name, after),
+      ...createUnitActions(async (verb, unit) => simSystemctl(root, verb, unit)),
+      reload: async () => simDaemonReload(root),
     },
     tools: {
       has: async (tool) => hasTool(root, tool),
       read: async (tool, args) => readTool(root, plainName(tool), args),
-      which: whichIn(files),
-      askVersion: async (path) => askVersion(root, path),
+      which: createWhich(files),
+      runVersion: async (path) => askVersion(root, path),
       change: async (tool, args, stdin = '') => runTool(root, { tool: plainName(tool), args, stdin }),
     },
     kernel: {
-      processes: async () => readWorld(root).processes,
-      mounts: async () => readWorld(root).mounts,
-      kill: async (pid) => killIn(root, pid),
+      processes: async () => readHostState(root).processes,
+      mounts: async () => readHostState(root).mounts,
+      kill: async (pid) => killProcess(root, pid),
       setSysctl: (name, value) => setSysctl(root, name, value),
     },
     sqlite: {
-      objectKeys: (database) => objectKeys(root, database),
+      objectKeys: (database) => readKineObjectKeys(root, database),
       copy: (wanted) => copyDatabase(root, wanted),
     },
     etcd: {
-      ...etcdBy(ask),
-      hears: async () => true,
-      promote: async (id) => (isUp(root) ? promoteLearner(root, id) : null),
-      remove: async (id) => (isUp(root) ? takeOut(root, id) : null),
-      copy: async (wanted) => copyMember(root, wanted),
+      ...createEtcdReader(loopback),
+      canReachPeer: async () => true,
+      promote: async (id) => (isUp(root) ? promoteSimLearner(root, id) : null),
+      remove: async (id) => (isUp(root) ? removeSimMember(root, id) : null),
+      copy: async (wanted) => saveSimEtcdSnapshot(root, wanted),
     },
     kube: {
-      ...kubeBy(ask),
-      kubectl: async (args) => runKubectl(root, args),
+      ...createKubeReader(loopback),
+      kubectl: async (args) => runSimKubectl(root, args),
       changeShared: async () => (isUp(root) ? { status: 200, body: '' } : null),
     },
     net: {
-      uploaded: async ({ url }) => uploadedTo(root, url),
+      uploaded: async ({ url }) => uploadStatusOf(root, url),
       download: async (wanted) => download(options, wanted),
       upload: async (wanted) => upload(root, wanted),
     },
@@ -234,54 +242,54 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
 
 /** Makes k3s log this line and fail to start from now on. Pass null to let it start again. */
 export const setStartFault = (root: string, line: string | null): void =>
-  changeWorld(root, (world) => {
-    world.startFault = line
+  updateHostState(root, (state) => {
+    state.startFault = line
   })
 
 /**
  * Ends the firewall trial, either by the kernel expiring the staged rules or by systemd running the rollback
  * timer.
  */
-export const passWindow = (root: string, by: 'kernel' | 'timer'): void =>
-  changeWorld(root, (world) => {
-    if (by === 'kernel') return expireArmed(world)
-    for (const [unit, command] of Object.entries(world.timers)) {
-      loadNft(root, world, command.at(-1) ?? '')
-      delete world.timers[unit]
+export const expireFirewallTrial = (root: string, by: 'kernel' | 'timer'): void =>
+  updateHostState(root, (state) => {
+    if (by === 'kernel') return expireStagedRules(state)
+    for (const [unit, command] of Object.entries(state.timers)) {
+      loadSimNft(root, state, command.at(-1) ?? '')
+      delete state.timers[unit]
     }
   })
 
 /** Simulates another program running `nft flush ruleset`. */
-export const flushRules = (root: string): void =>
-  changeWorld(root, (world) => {
-    world.nft = null
+export const flushNftRuleset = (root: string): void =>
+  updateHostState(root, (state) => {
+    state.nft = null
   })
 
 /** Returns the ordered record of what the simulated k3s has done on the host. */
-export const ledgerOf = (root: string): readonly string[] => readWorld(root).ledger
+export const k3sLedgerOf = (root: string): readonly string[] => readHostState(root).ledger
 
 /** Simulates a power cut and reboot. Enabled units start again, with new invocation IDs. */
 export const powerCycle = (root: string): void => {
-  const enabled = [FIREWALL.unit, ROUTE.unit, VIP.unit, 'k3s', 'k3s-agent'].filter(
-    (name) => readWorld(root).units[name]?.enabled === true,
+  const enabled = [FIREWALL_LAYOUT.unit, FALLBACK_ROUTE.unit, VIP_SETTINGS.unit, 'k3s', 'k3s-agent'].filter(
+    (name) => readHostState(root).units[name]?.enabled === true,
   )
-  changeWorld(root, (world) => {
-    world.nft = null
-    world.timers = {}
-    if (world.units['k3s']?.active === 'activating') cutMove(root, world)
-    for (const name of Object.keys(world.units).filter(isReset)) delete world.units[name]
-    for (const unit of Object.values(world.units))
+  updateHostState(root, (state) => {
+    state.nft = null
+    state.timers = {}
+    if (state.units['k3s']?.active === 'activating') interruptEtcdMigration(root, state)
+    for (const name of Object.keys(state.units).filter(isClusterResetUnit)) delete state.units[name]
+    for (const unit of Object.values(state.units))
       Object.assign(unit, { active: 'inactive', invocation: '', restarts: 0, read: null })
-    world.processes = []
-    world.mounts = ['/']
-    unitOf(world, 'k3s')
+    state.processes = []
+    state.mounts = ['/']
+    ensureSimUnit(state, 'k3s')
   })
   rmSync(`${root}/run/systemd`, { recursive: true, force: true })
-  endRoute(root)
-  simReload(root)
-  for (const name of enabled) simUnitDo(root, 'start', name)
+  stopRouteUnit(root)
+  simDaemonReload(root)
+  for (const name of enabled) simSystemctl(root, 'start', name)
 }
 
 /** Returns file content that the fake host treats as a k3s binary of this version. */
 export const fakeBinary = (version: string): Uint8Array =>
-  new TextEncoder().encode(`k3s ${version}\n${K3S.binary}\n`)
+  new TextEncoder().encode(`k3s ${version}\n${K3S_LAYOUT.binary}\n`)

@@ -1,7 +1,7 @@
 import type { UnitState } from '@drover/agent'
 
 /** The state that systemd reports for a unit that doesn't exist. */
-export const NO_UNIT: UnitState = {
+export const UNKNOWN_UNIT_STATE: UnitState = {
   load: 'not-found',
   active: 'inactive',
   sub: 'dead',

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { DROVER, K3S, uninstallOf, unitFileOf } from '@drover/protocol'
-import { simReload } from './sim-systemd.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '@drover/protocol'
+import { simDaemonReload } from './sim-systemd.ts'
 
 const UNIT = `[Unit]
 Description=Lightweight Kubernetes
@@ -18,38 +18,38 @@ ExecStart=/usr/local/bin/k3s \\
 
 `
 
-const OURS = [
-  K3S.dropIn,
-  K3S.serverToken,
-  K3S.agentToken,
-  DROVER.claim,
-  DROVER.installed,
-  DROVER.started,
-  DROVER.wasActive,
+const DROVER_FILES = [
+  K3S_LAYOUT.dropIn,
+  K3S_LAYOUT.serverToken,
+  K3S_LAYOUT.agentToken,
+  DROVER_LAYOUT.claim,
+  DROVER_LAYOUT.installed,
+  DROVER_LAYOUT.started,
+  DROVER_LAYOUT.wasActive,
 ]
 
 /**
  * Makes a fake host's k3s look as if the upstream installer had set it up, with the installer's files and
  * none of Drover's.
  */
-export const putOthersK3s = (root: string): void => {
-  for (const path of OURS) rmSync(`${root}${path}`, { force: true })
+export const makeK3sUnmanaged = (root: string): void => {
+  for (const path of DROVER_FILES) rmSync(`${root}${path}`, { force: true })
   const put = (path: string, text: string, mode: number): void =>
     writeFileSync(`${root}${path}`, text, { mode })
-  put(unitFileOf('server'), UNIT, 0o644)
-  put(`${unitFileOf('server')}.env`, "K3S_TOKEN='secret'\nHTTP_PROXY='http://proxy:3128'\n", 0o600)
-  put(K3S.configFile, 'write-kubeconfig-mode: 644\n', 0o644)
-  for (const path of [K3S.killall, uninstallOf('server')]) put(path, '#!/bin/sh\n', 0o755)
-  const server = `${K3S.data}/server`
+  put(k3sUnitFileOf('server'), UNIT, 0o644)
+  put(`${k3sUnitFileOf('server')}.env`, "K3S_TOKEN='secret'\nHTTP_PROXY='http://proxy:3128'\n", 0o600)
+  put(K3S_LAYOUT.configFile, 'write-kubeconfig-mode: 644\n', 0o644)
+  for (const path of [K3S_LAYOUT.killall, uninstallScriptOf('server')]) put(path, '#!/bin/sh\n', 0o755)
+  const server = `${K3S_LAYOUT.data}/server`
   mkdirSync(`${root}${server}`, { recursive: true })
   put(`${server}/token`, `K10${'a'.repeat(64)}::server:secret\n`, 0o600)
   symlinkSync('token', `${root}${server}/agent-token`)
-  simReload(root)
+  simDaemonReload(root)
 }
 
 /** Writes the files that Drover 0.1.0 produced when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
-export const putDamagedSettings = (root: string): void => {
-  mkdirSync(`${root}${K3S.beforeDrover}`, { recursive: true })
-  writeFileSync(`${root}${K3S.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
-  writeFileSync(`${root}${K3S.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })
+export const writeDamagedSettings = (root: string): void => {
+  mkdirSync(`${root}${K3S_LAYOUT.beforeDrover}`, { recursive: true })
+  writeFileSync(`${root}${K3S_LAYOUT.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
+  writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })
 }

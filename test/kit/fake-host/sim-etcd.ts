@@ -1,13 +1,18 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { DroverError, ETCD_PORTS, K3S } from '@drover/protocol'
-import type { LoopbackAnswer, LoopbackRequest, MemberCopy } from '@drover/agent'
-import { againstPromoting, againstRemoving, type SeenMember } from '../etcd-model/changes.ts'
-import { answerChange, type Asked, askGateway, askHealth } from '../etcd-model/gateway.ts'
+import { DroverError, ETCD_PORTS, K3S_LAYOUT } from '@drover/protocol'
+import type { LoopbackResponse, LoopbackRequest, EtcdSnapshotRequest } from '@drover/agent'
+import { checkPromoteLearner, checkRemoveMember, type LeaderViewMember } from '../etcd-model/changes.ts'
+import {
+  memberChangeResponse,
+  type GatewayState,
+  handleGatewayRequest,
+  healthResponse,
+} from '../etcd-model/gateway.ts'
 import { type EtcdMember, memberName, votersOf } from '../etcd-model/member.ts'
-import { type Refusal, REFUSALS } from '../etcd-model/refusals.ts'
-import { settingOf } from './setting-of.ts'
-import { changeWorld, readWorld, type SimWorld } from './world.ts'
+import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
+import { readK3sSetting } from './setting-of.ts'
+import { updateHostState, readHostState, type FakeHostState } from './world.ts'
 
 /**
  * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server that appears after
@@ -23,40 +28,40 @@ export type SimEtcd = {
   coming: (EtcdMember & { looks: number; refusals: number }) | null
 }
 
-const DATA = `${K3S.data}/server/db/etcd/member/snap/db`
+const DATA = `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`
 /** An etcd database always consists of complete pages. */
 const PAGES = Buffer.alloc(8 * 512, 'page')
 
-const TLS = ['server-ca.crt', 'client.crt', 'client.key'].map((name) => `${K3S.data}/server/tls/etcd/${name}`)
+const TLS = ['server-ca.crt', 'client.crt', 'client.key'].map(
+  (name) => `${K3S_LAYOUT.data}/server/tls/etcd/${name}`,
+)
 
-/**
- * Initializes a server's etcd: creates its data directory and client certificates, and adds it as a voter.
- */
-export const makeMember = (root: string, world: SimWorld, dropIn: string): void => {
-  mkdirSync(`${root}${K3S.data}/server/db/etcd/member/wal`, { recursive: true, mode: 0o700 })
-  mkdirSync(`${root}${K3S.data}/server/db/etcd/member/snap`, { recursive: true, mode: 0o700 })
+/** Initializes a server's etcd: creates its data directory and client certificates, and adds it as a voter. */
+export const initSimEtcd = (root: string, state: FakeHostState, dropIn: string): void => {
+  mkdirSync(`${root}${K3S_LAYOUT.data}/server/db/etcd/member/wal`, { recursive: true, mode: 0o700 })
+  mkdirSync(`${root}${K3S_LAYOUT.data}/server/db/etcd/member/snap`, { recursive: true, mode: 0o700 })
   writeFileSync(`${root}${DATA}`, PAGES, { mode: 0o600 })
-  mkdirSync(`${root}${K3S.data}/server/tls/etcd`, { recursive: true, mode: 0o700 })
+  mkdirSync(`${root}${K3S_LAYOUT.data}/server/tls/etcd`, { recursive: true, mode: 0o700 })
   for (const path of TLS) writeFileSync(`${root}${path}`, 'pem', { mode: 0o600 })
   const own = {
     id: '11757004636526054976',
-    name: memberName(settingOf(dropIn, 'node-name'), 0x56d8ffb8),
-    ip: settingOf(dropIn, 'node-ip'),
+    name: memberName(readK3sSetting(dropIn, 'node-name'), 0x56d8ffb8),
+    ip: readK3sSetting(dropIn, 'node-ip'),
     learner: false,
   }
-  world.etcd = { id: own.id, healthy: true, members: [own], keys: [], cut: false, coming: null }
+  state.etcd = { id: own.id, healthy: true, members: [own], keys: [], cut: false, coming: null }
 }
 
 /**
  * Simulates a server joining this host's etcd. It appears as a learner after two polls, and is in sync after
  * one refused promotion.
  */
-export const joinEtcd = (root: string, member: Omit<EtcdMember, 'learner'>): void =>
-  changeWorld(root, ({ etcd }) => {
+export const simulateEtcdJoin = (root: string, member: Omit<EtcdMember, 'learner'>): void =>
+  updateHostState(root, ({ etcd }) => {
     if (etcd !== null) etcd.coming = { ...member, learner: true, looks: 2, refusals: 1 }
   })
 
-const pass = (etcd: SimEtcd): void => {
+const advanceJoin = (etcd: SimEtcd): void => {
   if (etcd.coming === null || etcd.members.some(({ id }) => id === etcd.coming?.id)) return
   etcd.coming.looks -= 1
   const { id, name, ip, learner, looks } = etcd.coming
@@ -67,22 +72,26 @@ const pass = (etcd: SimEtcd): void => {
  * Handles a request to a fake host's etcd, or returns null if etcd wouldn't answer it. Listing the members
  * advances a pending join.
  */
-export const askEtcd = (root: string, request: LoopbackRequest): LoopbackAnswer | null => {
+export const handleSimEtcdRequest = (root: string, request: LoopbackRequest): LoopbackResponse | null => {
   const { port, pathname, protocol } = new URL(request.url)
-  const { etcd } = readWorld(root)
+  const { etcd } = readHostState(root)
   if (etcd === null) return null
-  if (protocol === 'http:') return port === String(ETCD_PORTS.metrics) ? askHealth(etcd.healthy) : null
+  if (protocol === 'http:') return port === String(ETCD_PORTS.metrics) ? healthResponse(etcd.healthy) : null
   const hasFiles = [request.ca, request.cert, request.key].every(
     (path) => path !== undefined && existsSync(`${root}${path}`),
   )
   if (port !== String(ETCD_PORTS.gateway) || !hasFiles || request.body === undefined) return null
   if (pathname.endsWith('/member/list') && etcd.coming !== null)
-    changeWorld(root, (world) => void (world.etcd !== null && pass(world.etcd)))
-  return askGateway(asked(readWorld(root).etcd ?? etcd, pathname), pathname, request.body)
+    updateHostState(root, (state) => void (state.etcd !== null && advanceJoin(state.etcd)))
+  return handleGatewayRequest(
+    gatewayStateOf(readHostState(root).etcd ?? etcd, pathname),
+    pathname,
+    request.body,
+  )
 }
 
 /** An unhealthy member still knows its leader, but its linearizable reads time out. */
-const asked = ({ id, members, keys, healthy }: SimEtcd, path: string): Asked => ({
+const gatewayStateOf = ({ id, members, keys, healthy }: SimEtcd, path: string): GatewayState => ({
   id,
   members,
   keys,
@@ -90,8 +99,8 @@ const asked = ({ id, members, keys, healthy }: SimEtcd, path: string): Asked => 
 })
 
 /** Writes a snapshot of the fake host's etcd: the data followed by its SHA-256. */
-export const copyMember = (root: string, { to, onBytes }: MemberCopy): number => {
-  if (readWorld(root).units['k3s']?.active !== 'active' || !existsSync(`${root}${DATA}`))
+export const saveSimEtcdSnapshot = (root: string, { to, onBytes }: EtcdSnapshotRequest): number => {
+  if (readHostState(root).units['k3s']?.active !== 'active' || !existsSync(`${root}${DATA}`))
     throw new DroverError('etcd.copy', "etcd on this host isn't responding")
   const pages = readFileSync(`${root}${DATA}`)
   const copy = Buffer.concat([pages, createHash('sha256').update(pages).digest()])
@@ -100,7 +109,7 @@ export const copyMember = (root: string, { to, onBytes }: MemberCopy): number =>
   return copy.length
 }
 
-const seen = ({ members, coming }: SimEtcd): readonly SeenMember[] =>
+const leaderViewOf = ({ members, coming }: SimEtcd): readonly LeaderViewMember[] =>
   members.map((member) => ({
     ...member,
     synced: coming?.id !== member.id || coming.refusals <= 0,
@@ -110,36 +119,36 @@ const seen = ({ members, coming }: SimEtcd): readonly SeenMember[] =>
 /** A membership change and its precondition check. */
 type Change = {
   readonly kind: 'promote' | 'remove'
-  readonly against: (members: readonly SeenMember[], id: string) => Refusal | null
+  readonly check: (members: readonly LeaderViewMember[], id: string) => EtcdRefusal | null
   readonly make: (etcd: SimEtcd) => void
 }
 
-const change = (root: string, id: string, { kind, against, make }: Change): LoopbackAnswer | null =>
-  changeWorld(root, ({ etcd, ledger }) => {
-    if (etcd === null) return answerChange(REFUSALS.noMember)
-    const refusal = against(seen(etcd), id)
+const change = (root: string, id: string, { kind, check, make }: Change): LoopbackResponse | null =>
+  updateHostState(root, ({ etcd, ledger }) => {
+    if (etcd === null) return memberChangeResponse(ETCD_REFUSALS.noMember)
+    const refusal = check(leaderViewOf(etcd), id)
     if (refusal !== null) {
       if (etcd.coming?.id === id) etcd.coming.refusals -= 1
-      return answerChange(refusal)
+      return memberChangeResponse(refusal)
     }
     ledger.push(`${kind} ${etcd.members.find((member) => member.id === id)?.name ?? ''}`)
     make(etcd)
-    return answerChange(etcd.members)
+    return memberChangeResponse(etcd.members)
   })
 
-export const promoteLearner = (root: string, id: string): LoopbackAnswer | null =>
+export const promoteSimLearner = (root: string, id: string): LoopbackResponse | null =>
   change(root, id, {
     kind: 'promote',
-    against: againstPromoting,
+    check: checkPromoteLearner,
     make: (etcd) => {
       etcd.members = etcd.members.map((one) => (one.id === id ? { ...one, learner: false } : one))
     },
   })
 
-export const takeOut = (root: string, id: string): LoopbackAnswer | null =>
+export const removeSimMember = (root: string, id: string): LoopbackResponse | null =>
   change(root, id, {
     kind: 'remove',
-    against: againstRemoving,
+    check: checkRemoveMember,
     make: (etcd) => {
       etcd.members = etcd.members.filter((one) => one.id !== id)
       etcd.coming = null

@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { DROVER, K3S } from '@drover/protocol'
-import { beginningOf } from '../etcd-model/begin.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
+import { startModeOf } from '../etcd-model/begin.ts'
 import { renderKubeconfig } from '../k3s-double/src/server/kubeconfig.ts'
-import { settingOf } from './setting-of.ts'
-import { makeMember } from './sim-etcd.ts'
-import type { SimWorld } from './world.ts'
+import { readK3sSetting } from './setting-of.ts'
+import { initSimEtcd } from './sim-etcd.ts'
+import type { FakeHostState } from './world.ts'
 
 const put = (root: string, path: string, text: string): void => {
   mkdirSync(dirname(`${root}${path}`), { recursive: true })
@@ -15,13 +15,13 @@ const put = (root: string, path: string, text: string): void => {
 
 const KUBECONFIG = renderKubeconfig({ url: 'https://127.0.0.1:6443', ca: 'ca', cert: 'cert', key: 'key' })
 
-const SHIM = `${K3S.data}/data/0a1b2c/bin/containerd-shim-runc-v2`
+const SHIM = `${K3S_LAYOUT.data}/data/0a1b2c/bin/containerd-shim-runc-v2`
 
 /**
  * Creates what a running k3s leaves on a host besides its datastore: kubelet directories, a pod's shim,
  * mounts, links and iptables rules.
  */
-const leaveTraces = (root: string, world: SimWorld): void => {
+const leaveTraces = (root: string, state: FakeHostState): void => {
   put(root, SHIM, 'shim')
   put(root, '/etc/rancher/node/password', 'node-password')
   put(root, '/run/flannel/subnet.env', 'FLANNEL_MTU=1450')
@@ -37,19 +37,17 @@ const leaveTraces = (root: string, world: SimWorld): void => {
     mkdirSync(`${root}${folder}`, { recursive: true })
   }
   const mounts = ['/run/k3s/containerd', '/var/lib/kubelet/pods/a']
-  world.mounts = [...world.mounts.filter((point) => !mounts.includes(point)), ...mounts]
-  world.iptables =
+  state.mounts = [...state.mounts.filter((point) => !mounts.includes(point)), ...mounts]
+  state.iptables =
     '*nat\n:KUBE-SERVICES - [0:0]\n:OWN - [0:0]\n-A KUBE-SERVICES -j ACCEPT\n-A OWN -j ACCEPT\nCOMMIT\n'
-  if (world.processes.some((one) => one.exe === SHIM)) return
-  world.processes.push(
+  if (state.processes.some((one) => one.exe === SHIM)) return
+  state.processes.push(
     { pid: 4000, parent: 1, exe: SHIM, cgroup: '/kubepods' },
     { pid: 4001, parent: 4000, exe: '/pause', cgroup: '/kubepods' },
   )
 }
 
-/**
- * Creates a closed kine database with three objects, one of them deleted, and one row that isn't an object.
- */
+/** Creates a closed kine database with three objects, one of them deleted, and one row that isn't an object. */
 const makeDatabase = (folder: string): void => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const database = new DatabaseSync(`${folder}/state.db`)
@@ -59,90 +57,90 @@ const makeDatabase = (folder: string): void => {
   database.close()
 }
 
-const DB = `${K3S.data}/server/db`
+const DB = `${K3S_LAYOUT.data}/server/db`
 
 /**
  * Completes k3s's migration from SQLite: all objects are in etcd and the SQLite file is renamed. An
  * interrupted migration is never resumed.
  */
-const endMove = (root: string, world: SimWorld): void => {
-  if (world.etcd === null || !existsSync(`${root}${DB}/state.db`) || !existsSync(`${root}${DB}/etcd/member`))
+const finishMigration = (root: string, state: FakeHostState): void => {
+  if (state.etcd === null || !existsSync(`${root}${DB}/state.db`) || !existsSync(`${root}${DB}/etcd/member`))
     return
-  if (world.etcd.cut) return void world.ledger.push('empty etcd')
+  if (state.etcd.cut) return void state.ledger.push('empty etcd')
   const database = new DatabaseSync(`${root}${DB}/state.db`)
   const rows = database.prepare(`${LIVE} ORDER BY name`).all()
   database.close()
-  world.etcd.keys = rows.map((row) => String(row['name']))
+  state.etcd.keys = rows.map((row) => String(row['name']))
   renameSync(`${root}${DB}/state.db`, `${root}${DB}/state.db.migrated`)
-  world.ledger.push('move to etcd')
+  state.ledger.push('move to etcd')
 }
 
 const LIVE =
   "SELECT DISTINCT name FROM kine AS k WHERE name LIKE '/registry/%' AND (SELECT deleted FROM kine WHERE name = k.name ORDER BY id DESC LIMIT 1) = 0"
 
 /** Marks a running migration as interrupted. The next start treats the incomplete etcd as complete. */
-export const cutMove = (root: string, world: SimWorld): void => {
-  if (world.etcd !== null && existsSync(`${root}${DB}/state.db`)) world.etcd.cut = true
+export const interruptEtcdMigration = (root: string, state: FakeHostState): void => {
+  if (state.etcd !== null && existsSync(`${root}${DB}/state.db`)) state.etcd.cut = true
 }
 
 /**
  * Creates a server's datastore at startup. If a SQLite datastore exists already, this creates the etcd that
  * k3s migrates to before it is up.
  */
-const initialise = (root: string, world: SimWorld): void => {
-  const dropIn = readFileSync(`${root}${K3S.dropIn}`, 'utf8')
-  const how = beginningOf({
+const initialise = (root: string, state: FakeHostState): void => {
+  const dropIn = readFileSync(`${root}${K3S_LAYOUT.dropIn}`, 'utf8')
+  const mode = startModeOf({
     begun: existsSync(`${root}${DB}/etcd/member`),
     tombstone: false,
-    joins: settingOf(dropIn, 'server') !== '',
-    inits: settingOf(dropIn, 'cluster-init') === 'true',
+    joins: readK3sSetting(dropIn, 'server') !== '',
+    inits: readK3sSetting(dropIn, 'cluster-init') === 'true',
   })
   const isFirst = !existsSync(`${root}${DB}`)
-  if (how === 'member' || (!isFirst && (how === 'sqlite' || !existsSync(`${root}${DB}/state.db`)))) return
-  if (how === 'sqlite') makeDatabase(`${root}${DB}`)
-  else makeMember(root, world, dropIn)
+  if (mode === 'member' || (!isFirst && (mode === 'sqlite' || !existsSync(`${root}${DB}/state.db`)))) return
+  if (mode === 'sqlite') makeDatabase(`${root}${DB}`)
+  else initSimEtcd(root, state, dropIn)
   if (!isFirst) return
-  if (how !== 'join') world.ledger.push('initialise')
-  put(root, `${K3S.data}/server/tls/server-ca.crt`, 'ca')
+  if (mode !== 'join') state.ledger.push('initialise')
+  put(root, `${K3S_LAYOUT.data}/server/tls/server-ca.crt`, 'ca')
 }
 
 /** Simulates what a k3s process writes immediately after it starts. */
-export const beginK3s = (root: string, world: SimWorld, name: string): void => {
-  world.ledger.push(name === 'k3s' ? 'start server' : 'start agent')
-  if (name === 'k3s') initialise(root, world)
+export const beginK3sStart = (root: string, state: FakeHostState, name: string): void => {
+  state.ledger.push(name === 'k3s' ? 'start server' : 'start agent')
+  if (name === 'k3s') initialise(root, state)
 }
 
 /**
  * Simulates k3s becoming ready: writes its kubeconfig, its runtime files and the marker from the unit's
  * ExecStartPost.
  */
-export const finishK3s = (root: string, world: SimWorld, name: string): void => {
+export const finishK3sStart = (root: string, state: FakeHostState, name: string): void => {
   if (name === 'k3s') {
-    endMove(root, world)
-    put(root, K3S.kubeconfig, KUBECONFIG)
+    finishMigration(root, state)
+    put(root, K3S_LAYOUT.kubeconfig, KUBECONFIG)
   }
-  leaveTraces(root, world)
-  put(root, DROVER.wasActive, '')
+  leaveTraces(root, state)
+  put(root, DROVER_LAYOUT.wasActive, '')
 }
 
 /**
  * True if the injected start fault stops k3s from starting. An interrupted first start recovers once its data
  * has been moved away.
  */
-export const isKeptDown = (root: string, world: SimWorld): boolean => {
-  if (world.startFault === null) return false
-  if (!world.startFault.includes('no bootstrap data')) return true
-  return !world.ledger.includes('cured') && !cured(root, world)
+export const isK3sStartBlocked = (root: string, state: FakeHostState): boolean => {
+  if (state.startFault === null) return false
+  if (!state.startFault.includes('no bootstrap data')) return true
+  return !state.ledger.includes('cured') && !cured(root, state)
 }
 
-const cured = (root: string, world: SimWorld): boolean => {
+const cured = (root: string, state: FakeHostState): boolean => {
   const isFresh =
-    existsSync(`${root}${K3S.data}/server/db`) &&
-    world.ledger.filter((line) => line === 'initialise').length > 1
-  if (isFresh) world.ledger.push('cured')
+    existsSync(`${root}${K3S_LAYOUT.data}/server/db`) &&
+    state.ledger.filter((line) => line === 'initialise').length > 1
+  if (isFresh) state.ledger.push('cured')
   return isFresh
 }
 
 /** Deletes a network link of the fake host. */
-export const deleteLink = (root: string, name: string): void =>
+export const deleteNetworkLink = (root: string, name: string): void =>
   rmSync(`${root}/sys/class/net/${name}`, { recursive: true, force: true })

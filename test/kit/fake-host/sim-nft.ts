@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Json } from '@drover/protocol'
-import type { SimWorld } from './world.ts'
+import type { FakeHostState } from './world.ts'
 
 /** Drover's nftables table in the simulated kernel. No other table is simulated. */
 export type SimTable = {
@@ -15,23 +15,23 @@ type Objects = Readonly<Partial<Record<'table' | 'chain' | 'set' | 'element' | '
 const fail = (why: string): never => {
   throw new Error(why)
 }
-const have = <T>(value: T | undefined): T => value ?? fail('No such file or directory')
+const required = <T>(value: T | undefined): T => value ?? fail('No such file or directory')
 const isUsed = (table: SimTable, text: string): boolean =>
   table.rules.some(({ expr }) => JSON.stringify(expr).includes(text))
 
 const addRule = (table: SimTable, rule: Named): void => {
   const { chain = '', expr = [] } = rule
   const text = JSON.stringify(expr)
-  have(table.chains[chain])
-  for (const [, name = ''] of text.matchAll(/"@(\w+)"/g)) have(table.sets[name])
-  for (const [, name = ''] of text.matchAll(/"target":"(\w+)"/g)) have(table.chains[name])
+  required(table.chains[chain])
+  for (const [, name = ''] of text.matchAll(/"@(\w+)"/g)) required(table.sets[name])
+  for (const [, name = ''] of text.matchAll(/"target":"(\w+)"/g)) required(table.chains[name])
   table.rules.push({ chain, expr })
 }
 
 const addElements = (table: SimTable, { name, elem = [] }: Named): void => {
-  const held = have(table.sets[name])
-  const known = new Set(held.elem.map((one) => JSON.stringify(one)))
-  held.elem = [...held.elem, ...elem.filter((one) => !known.has(JSON.stringify(one)))]
+  const target = required(table.sets[name])
+  const known = new Set(target.elem.map((one) => JSON.stringify(one)))
+  target.elem = [...target.elem, ...elem.filter((one) => !known.has(JSON.stringify(one)))]
 }
 
 const addTo = (table: SimTable, { chain, set, element, rule }: Objects): void => {
@@ -43,39 +43,42 @@ const addTo = (table: SimTable, { chain, set, element, rule }: Objects): void =>
 
 const flushOf = (table: SimTable, { chain, set }: Objects): void => {
   if (chain !== undefined) {
-    have(table.chains[chain.name])
+    required(table.chains[chain.name])
     table.rules = table.rules.filter((rule) => rule.chain !== chain.name)
   }
-  if (set !== undefined) have(table.sets[set.name]).elem = []
+  if (set !== undefined) required(table.sets[set.name]).elem = []
 }
 
 const deleteFrom = (table: SimTable, { chain, set, element }: Objects): void => {
   if (chain !== undefined) {
-    have(table.chains[chain.name])
+    required(table.chains[chain.name])
     if (isUsed(table, `"target":"${chain.name}"`) || table.rules.some((rule) => rule.chain === chain.name))
       fail('Device or resource busy')
     delete table.chains[chain.name]
   }
   if (set !== undefined) {
-    have(table.sets[set.name])
+    required(table.sets[set.name])
     if (isUsed(table, `"@${set.name}"`)) fail('Device or resource busy')
     delete table.sets[set.name]
   }
   if (element !== undefined) {
-    const held = have(table.sets[element.name])
+    const target = required(table.sets[element.name])
     for (const one of element.elem ?? []) {
-      if (!held.elem.includes(one)) fail('No such file or directory')
-      held.elem = held.elem.filter((old) => old !== one)
+      if (!target.elem.includes(one)) fail('No such file or directory')
+      target.elem = target.elem.filter((old) => old !== one)
     }
   }
 }
 
 type Command = { readonly add?: Objects; readonly flush?: Objects; readonly delete?: Objects }
 
-const changeTable = (table: SimTable, { add = {}, flush = {}, delete: gone = {} }: Command): SimTable => {
+const changeTable = (
+  table: SimTable,
+  { add = {}, flush = {}, delete: deletions = {} }: Command,
+): SimTable => {
   addTo(table, add)
   flushOf(table, flush)
-  deleteFrom(table, gone)
+  deleteFrom(table, deletions)
   return table
 }
 
@@ -89,11 +92,11 @@ const step = (table: SimTable | null, command: Command): SimTable | null => {
  * Simulates `nft -j -f FILE`, which applies all commands or none. Returns nft's error text, or an empty
  * string on success.
  */
-export const loadNft = (root: string, world: SimWorld, path: string): string => {
+export const loadSimNft = (root: string, state: FakeHostState, path: string): string => {
   if (!existsSync(`${root}${path}`)) return `Error: Could not open file "${path}"`
   const { nftables } = JSON.parse(readFileSync(`${root}${path}`, 'utf8')) as { nftables: Command[] }
   try {
-    world.nft = nftables.reduce<SimTable | null>(step, structuredClone(world.nft))
+    state.nft = nftables.reduce<SimTable | null>(step, structuredClone(state.nft))
     return ''
   } catch (error) {
     return `Error: Could not process rule: ${(error as Error).message}`
@@ -101,21 +104,21 @@ export const loadNft = (root: string, world: SimWorld, path: string): string => 
 }
 
 /** Simulates `nft -j list …` for Drover's table, or for the foreign chains that the test configured. */
-export const listNft = (world: SimWorld, args: readonly string[]): string | null => {
+export const listSimNft = (state: FakeHostState, args: readonly string[]): string | null => {
   if (args[2] !== 'table')
-    return JSON.stringify({ nftables: args[2] === 'chains' ? world.foreignChains : [] })
-  if (world.nft === null) return null
-  const { chains, sets, rules } = world.nft
-  const shown = [
+    return JSON.stringify({ nftables: args[2] === 'chains' ? state.foreignChains : [] })
+  if (state.nft === null) return null
+  const { chains, sets, rules } = state.nft
+  const objects = [
     ...Object.values(sets).map(({ set, elem }) => ({ set: { ...(set as Record<string, Json>), elem } })),
     ...Object.values(chains).map((chain) => ({ chain })),
     ...rules.map((rule) => ({ rule })),
   ]
-  return JSON.stringify({ nftables: [{ metainfo: {} }, ...shown] })
+  return JSON.stringify({ nftables: [{ metainfo: {} }, ...objects] })
 }
 
 /** Simulates the kernel timeout that deactivates staged rules. */
-export const expireArmed = (world: SimWorld): void => {
-  const armed = world.nft?.sets['armed']
+export const expireStagedRules = (state: FakeHostState): void => {
+  const armed = state.nft?.sets['armed']
   if (armed !== undefined) armed.elem = []
 }

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { ROUTE } from '@drover/protocol'
+import { FALLBACK_ROUTE } from '@drover/protocol'
 
 const TABLE = '/proc/net/route'
 const HEADER = 'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT'
@@ -34,7 +34,12 @@ export const addRoute = (root: string, route: SimRoute): void =>
   write(root, [...linesOf(root), lineOf(route)])
 
 /** A default route that Drover didn't create. */
-export const REAL_DEFAULT: SimRoute = { iface: 'eth0', dst: '00000000', mask: '00000000', metric: 100 }
+export const SYSTEM_DEFAULT_ROUTE: SimRoute = {
+  iface: 'eth0',
+  dst: '00000000',
+  mask: '00000000',
+  metric: 100,
+}
 
 /** Removes all routes of a link, as the kernel does when the link is deleted. */
 export const dropRoutesOf = (root: string, link: string): void => {
@@ -45,7 +50,7 @@ export const dropRoutesOf = (root: string, link: string): void => {
     )
 }
 
-const SERVICE = { dst: '00002B0A', mask: '0000FFFF', metric: ROUTE.metric } as const
+const SERVICE = { dst: '00002B0A', mask: '0000FFFF', metric: FALLBACK_ROUTE.metric } as const
 
 /** Adds the route to the service CIDR, 10.43.0.0/16, on an interface. */
 export const addServiceRoute = (root: string, iface: string): void =>
@@ -55,28 +60,35 @@ export const addServiceRoute = (root: string, iface: string): void =>
 export const dropServiceRoute = (root: string): void => write(root, without(root, isService))
 
 const isService = (iface: string, metric: string): boolean =>
-  iface !== ROUTE.link && metric === String(ROUTE.metric)
+  iface !== FALLBACK_ROUTE.link && metric === String(FALLBACK_ROUTE.metric)
 
 /**
  * Simulates starting Drover's route unit. Returns false without changes if the host already has its own
  * default route.
  */
-export const beginRoute = (root: string): boolean => {
-  if (linesOf(root).some((line) => line.split('\t')[1] === '00000000' && !line.startsWith(ROUTE.link)))
+export const startRouteUnit = (root: string): boolean => {
+  if (
+    linesOf(root).some((line) => line.split('\t')[1] === '00000000' && !line.startsWith(FALLBACK_ROUTE.link))
+  )
     return false
-  mkdirSync(`${root}/sys/class/net/${ROUTE.link}`, { recursive: true })
-  dropRoutesOf(root, ROUTE.link)
-  addRoute(root, { iface: ROUTE.link, dst: '00000000', mask: '00000000', metric: ROUTE.metric })
-  addRoute(root, { iface: ROUTE.link, dst: 'FE7100CB', mask: 'FEFFFFFF', metric: 0 })
+  mkdirSync(`${root}/sys/class/net/${FALLBACK_ROUTE.link}`, { recursive: true })
+  dropRoutesOf(root, FALLBACK_ROUTE.link)
+  addRoute(root, {
+    iface: FALLBACK_ROUTE.link,
+    dst: '00000000',
+    mask: '00000000',
+    metric: FALLBACK_ROUTE.metric,
+  })
+  addRoute(root, { iface: FALLBACK_ROUTE.link, dst: 'FE7100CB', mask: 'FEFFFFFF', metric: 0 })
   const [, iface = 'eth0'] =
-    /^ExecStop=.* dev (\S+) metric/m.exec(readFileSync(`${root}${ROUTE.unitFile}`, 'utf8')) ?? []
+    /^ExecStop=.* dev (\S+) metric/m.exec(readFileSync(`${root}${FALLBACK_ROUTE.unitFile}`, 'utf8')) ?? []
   addServiceRoute(root, iface)
   return true
 }
 
 /** Simulates stopping Drover's route unit. */
-export const endRoute = (root: string): void => {
-  rmSync(`${root}/sys/class/net/${ROUTE.link}`, { recursive: true, force: true })
-  dropRoutesOf(root, ROUTE.link)
+export const stopRouteUnit = (root: string): void => {
+  rmSync(`${root}/sys/class/net/${FALLBACK_ROUTE.link}`, { recursive: true, force: true })
+  dropRoutesOf(root, FALLBACK_ROUTE.link)
   dropServiceRoute(root)
 }

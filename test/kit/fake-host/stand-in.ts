@@ -1,13 +1,15 @@
-import { hostFrom, type HostWriter, type PartsWriter } from '@drover/agent'
+import { createHostFromSubsystems, type HostWriter, type BaseHostWriter } from '@drover/agent'
 
 /** Replacement methods for a host, grouped by subsystem. */
-export type StandIns = { readonly [P in Exclude<keyof PartsWriter, 'pause'>]?: Partial<PartsWriter[P]> }
+export type HostOverrides = {
+  readonly [P in Exclude<keyof BaseHostWriter, 'pause'>]?: Partial<BaseHostWriter[P]>
+}
 
 /** Returns a host with some methods replaced. Its firewall code uses the replacements too. */
-export const standIn = (host: HostWriter, calls: StandIns): HostWriter => {
+export const withHostOverrides = (host: HostWriter, calls: HostOverrides): HostWriter => {
   const others = Object.entries(calls).map(([part, some]) => [
     part,
-    { ...host[part as keyof StandIns], ...some },
+    { ...host[part as keyof HostOverrides], ...some },
   ])
-  return hostFrom({ ...host, ...Object.fromEntries(others) } as PartsWriter)
+  return createHostFromSubsystems({ ...host, ...Object.fromEntries(others) } as BaseHostWriter)
 }

@@ -20,7 +20,7 @@ export type SimUnit = {
  * All state of a fake host other than its files. It is stored next to the host's directory, so it survives a
  * killed process.
  */
-export type SimWorld = {
+export type FakeHostState = {
   units: Record<string, SimUnit>
   processes: HostProcess[]
   mounts: string[]
@@ -61,7 +61,7 @@ export type SimWorld = {
   drainWords: string[]
 }
 
-const FRESH: SimWorld = {
+const FRESH: FakeHostState = {
   units: {},
   processes: [],
   mounts: ['/'],
@@ -84,26 +84,26 @@ const FRESH: SimWorld = {
 }
 
 /** Returns the path of the state file for a fake host's directory. */
-export const worldFile = (root: string): string => `${root}.world.json`
+export const hostStateFile = (root: string): string => `${root}.world.json`
 
 /** Reads a fake host's state, or returns the initial state if there is no file yet. */
-export const readWorld = (root: string): SimWorld =>
-  existsSync(worldFile(root))
-    ? (JSON.parse(readFileSync(worldFile(root), 'utf8')) as SimWorld)
+export const readHostState = (root: string): FakeHostState =>
+  existsSync(hostStateFile(root))
+    ? (JSON.parse(readFileSync(hostStateFile(root), 'utf8')) as FakeHostState)
     : structuredClone(FRESH)
 
 /** Reads a fake host's state, lets `change` mutate it, and writes it back atomically. */
-export const changeWorld = <T>(root: string, change: (world: SimWorld) => T): T => {
-  const world = readWorld(root)
-  const result = change(world)
-  writeFileSync(`${worldFile(root)}.tmp`, JSON.stringify(world))
-  renameSync(`${worldFile(root)}.tmp`, worldFile(root))
+export const updateHostState = <T>(root: string, change: (state: FakeHostState) => T): T => {
+  const state = readHostState(root)
+  const result = change(state)
+  writeFileSync(`${hostStateFile(root)}.tmp`, JSON.stringify(state))
+  renameSync(`${hostStateFile(root)}.tmp`, hostStateFile(root))
   return result
 }
 
 /** Returns a simulated unit, creating it on first use. */
-export const unitOf = (world: SimWorld, name: string): SimUnit => {
-  world.units[name] ??= {
+export const ensureSimUnit = (state: FakeHostState, name: string): SimUnit => {
+  state.units[name] ??= {
     read: null,
     active: 'inactive',
     enabled: false,
@@ -111,5 +111,5 @@ export const unitOf = (world: SimWorld, name: string): SimUnit => {
     restarts: 0,
     log: [],
   }
-  return world.units[name]
+  return state.units[name]
 }

@@ -1,81 +1,87 @@
-import { reconcile } from '../../../packages/coordinator/src/loop/reconcile.ts'
-import { call } from '../coordinator/call.ts'
+import { reconcileCluster } from '../../../packages/coordinator/src/loop/reconcile.ts'
+import { callApi } from '../coordinator/call.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import {
   enrolHost,
   makeScriptedHost,
   type ScriptedHost,
   type ScriptedNodes,
-  work,
+  processOrders,
 } from '../coordinator/scripted-host.ts'
 
 const SERVERS = 3
-const SECONDS = 200
+const MAX_SECONDS = 200
 
 /** A cluster of three scripted servers, with its Nodes once it is up. */
-export type Made = {
+export type FleetCluster = {
   readonly name: string
   readonly hosts: readonly ScriptedHost[]
   readonly nodes: ScriptedNodes
 }
 
-const specOf = ({ name, hosts }: Made): string => `cluster: ${name}
+const specOf = ({ name, hosts }: FleetCluster): string => `cluster: ${name}
 k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
 servers: { names: [${hosts.map((host) => host.name).join(', ')}] }
 network: { node: 172.16.0.0/12 }
 `
 
 const hostsOf = (index: number): readonly ScriptedHost[] =>
-  Array.from({ length: SERVERS }, (_, place) => {
-    const number = index * SERVERS + place
+  Array.from({ length: SERVERS }, (_, offset) => {
+    const number = index * SERVERS + offset
     const ip = `172.16.${String(number >> 8)}.${String(number & 255)}`
     return makeScriptedHost({ name: `host-${String(number)}`, ip })
   })
 
-const approve = async (coordinator: TestCoordinator, token: string, made: Made): Promise<void> => {
-  const { json } = await call(coordinator, `POST /api/v1/clusters/${made.name}/forecast`, {
+const approve = async (coordinator: TestCoordinator, token: string, cluster: FleetCluster): Promise<void> => {
+  const { json } = await callApi(coordinator, `POST /api/v1/clusters/${cluster.name}/forecast`, {
     token,
-    body: { spec: specOf(made) },
+    body: { spec: specOf(cluster) },
   })
   const body = { hash: json['hash'] }
-  const answer = await call(coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
+  const answer = await callApi(coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
     token,
     body,
   })
-  if (answer.status !== 201) throw new Error(`${made.name}: ${answer.text}`)
+  if (answer.status !== 201) throw new Error(`${cluster.name}: ${answer.text}`)
 }
 
 /** Every second, reconciles each unfinished cluster and lets its hosts execute their orders. */
-const carryOut = async (coordinator: TestCoordinator, all: readonly Made[]): Promise<void> => {
+const driveToCompletion = async (
+  coordinator: TestCoordinator,
+  all: readonly FleetCluster[],
+): Promise<void> => {
   const { context, clock } = coordinator
   const open = new Set(all)
   for (let second = 0; open.size > 0; second += 1) {
-    if (second > SECONDS) throw new Error(`${String(open.size)} clusters did not come up`)
+    if (second > MAX_SECONDS) throw new Error(`${String(open.size)} clusters did not come up`)
     clock.advance(1000)
-    for (const made of open) {
-      await context.turn(() => reconcile(context, made.name))
-      for (const host of made.hosts) await work(coordinator, host, made.nodes)
-      if (context.world.runs.get(made.name)?.state.kind === 'done') open.delete(made)
+    for (const cluster of open) {
+      await context.withLock(() => reconcileCluster(context, cluster.name))
+      for (const host of cluster.hosts) await processOrders(coordinator, host, cluster.nodes)
+      if (context.state.runs.get(cluster.name)?.state.kind === 'done') open.delete(cluster)
     }
   }
 }
 
 /** The number of clusters that are brought up concurrently. */
-const AT_ONCE = 20
+const BATCH_SIZE = 20
 
 /** Creates the given number of clusters by running the real planner against scripted hosts. */
-export const makeFleet = async (coordinator: TestCoordinator, clusters: number): Promise<readonly Made[]> => {
+export const makeFleet = async (
+  coordinator: TestCoordinator,
+  clusters: number,
+): Promise<readonly FleetCluster[]> => {
   const token = await coordinator.token('admin')
   const all = Array.from({ length: clusters }, (_, index) => ({
     name: `site-${String(index)}`,
     hosts: hostsOf(index),
     nodes: {},
   }))
-  for (let from = 0; from < clusters; from += AT_ONCE) {
-    const some = all.slice(from, from + AT_ONCE)
-    for (const host of some.flatMap(({ hosts }) => hosts)) await enrolHost(coordinator, host)
-    await Promise.all(some.map((made) => approve(coordinator, token, made)))
-    await carryOut(coordinator, some)
+  for (let from = 0; from < clusters; from += BATCH_SIZE) {
+    const batch = all.slice(from, from + BATCH_SIZE)
+    for (const host of batch.flatMap(({ hosts }) => hosts)) await enrolHost(coordinator, host)
+    await Promise.all(batch.map((cluster) => approve(coordinator, token, cluster)))
+    await driveToCompletion(coordinator, batch)
   }
   return all
 }

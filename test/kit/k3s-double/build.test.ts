@@ -4,18 +4,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import * as z from 'zod'
-import { buildDouble } from './build.ts'
+import { buildK3sStandIn } from './build.ts'
 
 const version = 'v1.36.2+k3s1'
 
 describe('k3s stand-in binary', () => {
   let folder = ''
   let file = ''
-  const run = (...words: readonly string[]): { code: number; out: string; err: string } => {
+  const run = (...args: readonly string[]): { code: number; out: string; err: string } => {
     try {
       return {
         code: 0,
-        out: execFileSync(file, words, {
+        out: execFileSync(file, args, {
           encoding: 'utf8',
           stdio: 'pipe',
           env: { ...process.env, K3S_DOUBLE_ROOT: folder },
@@ -31,18 +31,18 @@ describe('k3s stand-in binary', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'k3s-double-'))
     file = join(folder, 'k3s')
-    await buildDouble(file, { version, node: process.execPath })
+    await buildK3sStandIn(file, { version, node: process.execPath })
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   it('is executable and builds reproducibly', async () => {
     expect(statSync(file).mode & 0o777).toBe(0o755)
-    const again = await buildDouble(join(folder, 'again'), { version, node: process.execPath })
+    const again = await buildK3sStandIn(join(folder, 'again'), { version, node: process.execPath })
     expect(again).toEqual({
       path: join(folder, 'again'),
-      sha256: (await buildDouble(file, { version, node: process.execPath })).sha256,
+      sha256: (await buildK3sStandIn(file, { version, node: process.execPath })).sha256,
     })
-    expect((await buildDouble(join(folder, 'other'), { version: 'v1.36.3+k3s1' })).sha256).not.toBe(
+    expect((await buildK3sStandIn(join(folder, 'other'), { version: 'v1.36.3+k3s1' })).sha256).not.toBe(
       again.sha256,
     )
   })

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
 /** The k3s version that the stand-in reports, and the Node.js binary that runs it. */
-export type DoubleOptions = {
+export type StandInBuildOptions = {
   /** A k3s release such as `v1.36.2+k3s1`. */
   readonly version: string
   /** The absolute path of Node.js 24 on the host, for the shebang line. */
@@ -12,12 +12,12 @@ export type DoubleOptions = {
 }
 
 /** The path of Node.js on lab hosts. */
-export const LAB_NODE = '/usr/lib/drover-lab/node'
+export const LAB_NODE_BINARY = '/usr/lib/drover-lab/node'
 
 /** Bundles the k3s stand-in into one executable. The build is reproducible. */
-export async function buildDouble(
+export async function buildK3sStandIn(
   outFile: string,
-  options: DoubleOptions,
+  options: StandInBuildOptions,
 ): Promise<{ path: string; sha256: string }> {
   const here = fileURLToPath(new URL('.', import.meta.url))
   const result = await build({
@@ -30,7 +30,7 @@ export async function buildDouble(
     target: 'node24',
     minify: true,
     legalComments: 'none',
-    banner: { js: `#!${options.node ?? LAB_NODE}` },
+    banner: { js: `#!${options.node ?? LAB_NODE_BINARY}` },
     define: { K3S_DOUBLE_VERSION: JSON.stringify(options.version) },
   })
   const bytes = result.outputFiles[0]?.contents

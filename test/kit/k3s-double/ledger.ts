@@ -1,9 +1,7 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/**
- * An event that the k3s stand-in records for tests to inspect. Each is fsynced before the process continues.
- */
+/** An event that the k3s stand-in records for tests to inspect. Each is fsynced before the process continues. */
 export type LedgerEvent =
   | { readonly event: 'initialised'; readonly caHash: string; readonly datastore: 'sqlite' | 'etcd' }
   /** etcd membership events, by member name. `reset` means that it became the only member. */
@@ -48,8 +46,8 @@ const isLine = (value: unknown): value is LedgerLine =>
  * line.
  */
 export function parseLedger(text: string): LedgerLine[] {
-  const whole = text.slice(0, text.lastIndexOf('\n') + 1)
-  return whole
+  const completeLines = text.slice(0, text.lastIndexOf('\n') + 1)
+  return completeLines
     .split('\n')
     .filter((line) => line !== '')
     .map((line, index) => {

@@ -1,24 +1,35 @@
 import type { ActionOf, HostId } from '@drover/protocol'
-import { againstAdding, againstPromoting, againstRemoving, type SeenMember } from '../etcd-model/changes.ts'
-import { type LoopWorld, note, type WorldCluster, type WorldHost, type WorldOrder } from './world.ts'
+import {
+  checkAddLearner,
+  checkPromoteLearner,
+  checkRemoveMember,
+  type LeaderViewMember,
+} from '../etcd-model/changes.ts'
+import {
+  type PlannerHarness,
+  logEvent,
+  type HarnessCluster,
+  type HarnessHost,
+  type HarnessOrder,
+} from './world.ts'
 
-export const hostOf = (world: LoopWorld, id: HostId): WorldHost | undefined =>
-  [...world.hosts.values()].find((host) => host.id === id)
+export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost | undefined =>
+  [...harness.hosts.values()].find((host) => host.id === id)
 
 /** Returns the order if it starts a server that joins etcd, and null otherwise. */
-const joinOf = (order: WorldOrder, host: WorldHost): ActionOf<'k3s.start'> | null => {
+const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null => {
   if (order.kind !== 'k3s.start' || host.facts.k3s?.wasActive === true) return null
   const { role, initialises, datastore } = order.params
   return role === 'server' && !initialises && datastore === 'etcd' ? order : null
 }
 
 /** Returns the host whose etcd member or Node is the target of an order that runs on another host. */
-const memberOf = (world: LoopWorld, { params }: WorldOrder): WorldHost | undefined =>
-  'member' in params ? hostOf(world, params.member) : undefined
+const memberOf = (harness: PlannerHarness, { params }: HarnessOrder): HarnessHost | undefined =>
+  'member' in params ? findHostById(harness, params.member) : undefined
 
 /** Lists a cluster's etcd members as the leader sees them. Offline hosts count as disconnected. */
-const seenIn = (world: LoopWorld, cluster: string | null): readonly SeenMember[] =>
-  [...world.hosts.values()]
+const leaderViewOf = (harness: PlannerHarness, cluster: string | null): readonly LeaderViewMember[] =>
+  [...harness.hosts.values()]
     .filter((host) => host.cluster === cluster && host.facts.listed !== 'none')
     .map(({ id, name, online, facts }) => ({
       id,
@@ -28,40 +39,42 @@ const seenIn = (world: LoopWorld, cluster: string | null): readonly SeenMember[]
       connectedMs: online ? Infinity : null,
     }))
 
-/**
- * The membership changes that etcd may refuse, and how long a step retries each before it gives up, in ms.
- */
+/** The membership changes that etcd may refuse, and how long a step retries each before it gives up, in ms. */
 const CHANGES = {
-  'etcd.promote': { against: againstPromoting, patience: 360_000 },
-  'etcd.remove': { against: againstRemoving, patience: 60_000 },
+  'etcd.promote': { against: checkPromoteLearner, patience: 360_000 },
+  'etcd.remove': { against: checkRemoveMember, patience: 60_000 },
 } as const
 
 /** True while etcd refuses the order's membership change. */
-const isRefused = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean =>
+const isRefused = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean =>
   (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
-  CHANGES[order.kind].against(seenIn(world, host.cluster), order.params.member) !== null
+  CHANGES[order.kind].against(leaderViewOf(harness, host.cluster), order.params.member) !== null
 
 /** True if etcd has refused the order's membership change for longer than the step retries. */
-export const isGivenUp = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean =>
+export const hasMemberChangeTimedOut = (
+  harness: PlannerHarness,
+  order: HarnessOrder,
+  host: HarnessHost,
+): boolean =>
   (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
-  isRefused(world, order, host) &&
-  world.now - order.endsAt >= CHANGES[order.kind].patience
+  isRefused(harness, order, host) &&
+  harness.now - order.endsAt >= CHANGES[order.kind].patience
 
 /**
  * True once an order can finish. A joining server's start needs its member to be a voter, and a membership
  * change must be accepted or time out.
  */
-export const canEnd = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean => {
-  if (isRefused(world, order, host)) return isGivenUp(world, order, host)
-  const willFail = world.failures.some(
+export const canOrderFinish = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean => {
+  if (isRefused(harness, order, host)) return hasMemberChangeTimedOut(harness, order, host)
+  const willFail = harness.failures.some(
     ({ kind, host: name, left }) => kind === order.kind && name === host.name && left > 0,
   )
   return joinOf(order, host) === null || willFail || host.facts.etcd === 'voter'
 }
 
 /** Makes the order's learner a voter. */
-export const promote = (world: LoopWorld, order: WorldOrder): void => {
-  const member = memberOf(world, order)
+export const applyPromotion = (harness: PlannerHarness, order: HarnessOrder): void => {
+  const member = memberOf(harness, order)
   if (member !== undefined) member.facts = { ...member.facts, etcd: 'voter', listed: 'voter' }
 }
 
@@ -69,8 +82,8 @@ export const promote = (world: LoopWorld, order: WorldOrder): void => {
  * Applies an order's effect to another host's Node or etcd member. Deleting a server's Node also makes k3s
  * remove its member.
  */
-export const takeOut = (world: LoopWorld, order: WorldOrder): void => {
-  const member = order.kind === 'etcd.promote' ? undefined : memberOf(world, order)
+export const applyNodeChange = (harness: PlannerHarness, order: HarnessOrder): void => {
+  const member = order.kind === 'etcd.promote' ? undefined : memberOf(harness, order)
   if (member === undefined) return
   const { facts } = member
   if (order.kind === 'node.drain')
@@ -82,25 +95,29 @@ export const takeOut = (world: LoopWorld, order: WorldOrder): void => {
 }
 
 /** A restored cluster starts with a single member, so all other members are dropped from the list. */
-export const forgetOthers = (world: LoopWorld, order: WorldOrder, { cluster }: WorldHost): void => {
+export const dropMembersOnRestore = (
+  harness: PlannerHarness,
+  order: HarnessOrder,
+  { cluster }: HarnessHost,
+): void => {
   if (order.kind !== 'k3s.restore') return
-  for (const host of world.hosts.values())
+  for (const host of harness.hosts.values())
     if (host.cluster === cluster && host.id !== order.host) host.facts = { ...host.facts, listed: 'none' }
 }
 
 /** Removes a joining server from etcd after its start failed and was undone. */
-export const leave = (order: WorldOrder, host: WorldHost): void => {
+export const undoJoin = (order: HarnessOrder, host: HarnessHost): void => {
   if (joinOf(order, host) === null || host.facts.k3s === null) return
   host.facts = { ...host.facts, k3s: { ...host.facts.k3s, state: 'stopped' }, etcd: 'none', listed: 'none' }
 }
 
 /** Adds servers that are starting as learners, as soon as etcd accepts them. */
-export const becomeLearners = (world: LoopWorld, cluster: WorldCluster): void => {
+export const addJoiningLearners = (harness: PlannerHarness, cluster: HarnessCluster): void => {
   for (const order of cluster.open) {
-    const host = hostOf(world, order.host)
+    const host = findHostById(harness, order.host)
     if (order.endedAt !== null || host?.online !== true || host.facts.etcd !== 'none') continue
     const join = joinOf(order, host)
-    if (join === null || againstAdding(seenIn(world, cluster.name)) !== null) continue
+    if (join === null || checkAddLearner(leaderViewOf(harness, cluster.name)) !== null) continue
     const { incarnation } = join.params
     host.facts = {
       ...host.facts,
@@ -115,6 +132,6 @@ export const becomeLearners = (world: LoopWorld, cluster: WorldCluster): void =>
         certificates: 0,
       },
     }
-    note(world, `${host.name}: etcd learner`)
+    logEvent(harness, `${host.name}: etcd learner`)
   }
 }

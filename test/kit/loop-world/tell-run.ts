@@ -1,13 +1,16 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { type RunEvent, transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
-import { type LoopWorld, note, type WorldCluster } from './world.ts'
+import { type PlannerHarness, logEvent, type HarnessCluster } from './world.ts'
 
 /** Applies an event to a cluster's run and logs the new state, except changes to running or waiting. */
-export const tellRun = (world: LoopWorld, cluster: WorldCluster, event: RunEvent): void => {
+export const applyRunEvent = (harness: PlannerHarness, cluster: HarnessCluster, event: RunEvent): void => {
   if (cluster.run === null) return
   const before = cluster.run.state.kind
   cluster.run = transitionRun(cluster.run, event)
   const { state } = cluster.run
   if (state.kind === before || state.kind === 'running' || state.kind === 'waiting') return
-  note(world, `${cluster.name}: run ${state.kind}${'said' in state ? `: ${render(state.said)}` : ''}`)
+  logEvent(
+    harness,
+    `${cluster.name}: run ${state.kind}${'said' in state ? `: ${formatMessage(state.said)}` : ''}`,
+  )
 }

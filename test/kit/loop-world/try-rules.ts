@@ -1,18 +1,18 @@
-import { type LoopWorld, note, type WorldHost } from './world.ts'
+import { type PlannerHarness, logEvent, type HarnessHost } from './world.ts'
 
 /**
  * Advances a firewall trial: either a probe gets through, or the trial expires and the host rolls back
  * automatically.
  */
-export const tryRules = (world: LoopWorld, host: WorldHost): void => {
+export const advanceFirewallTrial = (harness: PlannerHarness, host: HarnessHost): void => {
   const { staged } = host.facts.firewall
   if (staged === null || host.trialEnds === null) return
   if (!host.unreachable && host.facts.witnessed !== staged.rules) {
     host.facts = { ...host.facts, witnessed: staged.rules }
-    note(world, `${host.name}: reached from outside`)
-  } else if (host.trialEnds <= world.now) {
+    logEvent(harness, `${host.name}: reached from outside`)
+  } else if (host.trialEnds <= harness.now) {
     host.facts = { ...host.facts, firewall: { ...host.facts.firewall, staged: null }, witnessed: null }
     host.trialEnds = null
-    note(world, `${host.name}: new rules taken back`)
+    logEvent(harness, `${host.name}: new rules taken back`)
   }
 }

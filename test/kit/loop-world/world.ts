@@ -2,19 +2,19 @@ import type {
   Action,
   ClusterSpec,
   ErrorCode,
-  Forecast,
+  Plan,
   HostFacts,
   HostId,
   HostView,
-  Measured,
+  HostMeasurements,
   Request,
   Run,
-  Settled,
+  ResolvedConfig,
   Time,
 } from '@drover/protocol'
 
 /** A host's actual state, together with the coordinator's last view of it. */
-export type WorldHost = {
+export type HarnessHost = {
   readonly id: HostId
   readonly name: string
   readonly labels: Record<string, string>
@@ -25,7 +25,7 @@ export type WorldHost = {
   silent: boolean
   seenAt: Time
   cluster: string | null
-  measured: Measured
+  measured: HostMeasurements
   /** The host's actual facts. The planner sees them as of `seenAt`. */
   facts: HostFacts
   seen: HostFacts
@@ -44,18 +44,18 @@ export type WorldHost = {
 }
 
 /** An in-flight order. It finishes at `endsAt` unless its host is offline. */
-export type WorldOrder = Action & { readonly endedAt: Time | null; readonly endsAt: Time }
+export type HarnessOrder = Action & { readonly endedAt: Time | null; readonly endsAt: Time }
 
-export type WorldCluster = {
+export type HarnessCluster = {
   readonly name: string
   spec: ClusterSpec
-  settled: Settled | null
+  settled: ResolvedConfig | null
   incarnation: number
-  draft: { readonly forecast: Forecast; readonly settled: Settled; readonly spec: ClusterSpec } | null
-  forecast: Forecast | null
+  draft: { readonly forecast: Plan; readonly settled: ResolvedConfig; readonly spec: ClusterSpec } | null
+  forecast: Plan | null
   run: Run | null
   requests: Request[]
-  open: WorldOrder[]
+  open: HarnessOrder[]
   waiting: Record<string, Time>
   answered: Record<string, true>
   apiSeenAt: Time
@@ -63,19 +63,24 @@ export type WorldCluster = {
 }
 
 /** Makes a step fail on a host `left` more times. */
-export type Failure = { readonly kind: string; readonly host: string; readonly code: ErrorCode; left: number }
+export type InjectedFailure = {
+  readonly kind: string
+  readonly host: string
+  readonly code: ErrorCode
+  left: number
+}
 
 /**
  * An in-memory coordinator and hosts for planner scenarios. It has no sockets, database or real clock, and
  * only advances when called.
  */
-export type LoopWorld = {
+export type PlannerHarness = {
   now: Time
-  readonly hosts: Map<string, WorldHost>
-  readonly clusters: Map<string, WorldCluster>
-  readonly failures: Failure[]
+  readonly hosts: Map<string, HarnessHost>
+  readonly clusters: Map<string, HarnessCluster>
+  readonly failures: InjectedFailure[]
   /** The host that the coordinator runs on, or null if it has its own machine. */
-  coordinatorOn: WorldHost | null
+  coordinatorOn: HarnessHost | null
   /** The version that each release channel in `k3s.version` resolves to upstream. */
   readonly releases: Map<string, string>
   /** The counter for request and run IDs. */
@@ -84,7 +89,7 @@ export type LoopWorld = {
 }
 
 /** Creates an empty harness whose clock starts at second 1,000. */
-export const makeWorld = (): LoopWorld => ({
+export const createPlannerHarness = (): PlannerHarness => ({
   now: 1_000_000,
   hosts: new Map(),
   clusters: new Map(),
@@ -96,27 +101,27 @@ export const makeWorld = (): LoopWorld => ({
 })
 
 /** Returns the next sequential ID, such as `run-aaaaaaaaaaaaaaab`. */
-export const nextId = (world: LoopWorld, prefix: string): string => {
-  world.count += 1
-  const letter = String.fromCharCode(97 + (world.count % 26))
+export const nextId = (harness: PlannerHarness, prefix: string): string => {
+  harness.count += 1
+  const letter = String.fromCharCode(97 + (harness.count % 26))
   return `${prefix}-${'a'.repeat(15)}${letter}`
 }
 
 /** Returns a host by name. Throws if the scenario has no such host. */
-export const hostNamed = (world: LoopWorld, name: string): WorldHost => {
-  const host = world.hosts.get(name)
+export const hostNamed = (harness: PlannerHarness, name: string): HarnessHost => {
+  const host = harness.hosts.get(name)
   if (host === undefined) throw new Error(`the scenario has no host ${name}`)
   return host
 }
 
 /** Returns a cluster by name, or the first cluster if no name is given. */
-export const clusterNamed = (world: LoopWorld, name: string | undefined): WorldCluster => {
-  const cluster = name === undefined ? [...world.clusters.values()][0] : world.clusters.get(name)
+export const clusterNamed = (harness: PlannerHarness, name: string | undefined): HarnessCluster => {
+  const cluster = name === undefined ? [...harness.clusters.values()][0] : harness.clusters.get(name)
   if (cluster === undefined) throw new Error(`the scenario has no cluster ${name ?? ''}`)
   return cluster
 }
 
 /** Logs an event with the seconds elapsed since the scenario began. */
-export const note = (world: LoopWorld, text: string): void => {
-  world.log.push(`${String(Math.round(world.now / 1000) - 1000).padStart(5)} s  ${text}`)
+export const logEvent = (harness: PlannerHarness, text: string): void => {
+  harness.log.push(`${String(Math.round(harness.now / 1000) - 1000).padStart(5)} s  ${text}`)
 }

@@ -13,12 +13,12 @@ import {
   jsonBytes,
   type RawKeyPair,
   sealSecret,
-  signingKey,
+  signingKeyFromSeed,
   type SigningKey,
   signOrder,
-  toText,
+  toBase64Url,
   utf8,
-  verifyKey,
+  toVerifyKey,
   type VerifyKey,
 } from '@drover/protocol/node'
 
@@ -30,8 +30,8 @@ export type OrderKeys = {
 }
 
 export const newOrderKeys = (): OrderKeys => {
-  const coordinator = signingKey(generateSigningPair().secret)
-  const verify = verifyKey(coordinator.publicKey)
+  const coordinator = signingKeyFromSeed(generateSigningPair().secret)
+  const verify = toVerifyKey(coordinator.publicKey)
   if (verify === null) throw new Error('a fresh key is a good key')
   return { coordinator, verify, seal: generateSealPair() }
 }
@@ -47,11 +47,11 @@ export const sealAndSign = async (
     | undefined
   const sealed: Record<string, string> = {}
   for (const name of definition?.secrets(order.params) ?? []) {
-    sealed[name] = toText(
+    sealed[name] = toBase64Url(
       await sealSecret(utf8(secrets[name] ?? ''), sealContextOf(order, name), keys.seal.publicKey),
     )
   }
   return signOrder(jsonBytes({ ...order, sealed }), keys.coordinator)
 }
 
-export const STRANGER = 'h-bbbbbbbbbbbbbbbb' as HostId
+export const OTHER_HOST_ID = 'h-bbbbbbbbbbbbbbbb' as HostId

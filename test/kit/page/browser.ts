@@ -29,34 +29,40 @@ export const openBrowser = (): Promise<Browser> =>
   })
 
 /** Evaluates an expression in a page. It is a string because tests have no DOM types. */
-export const inPage = <T = string>(page: Page, expression: string): Promise<T> =>
+export const evaluateInPage = <T = string>(page: Page, expression: string): Promise<T> =>
   page.evaluate(expression) as Promise<T>
 
 /** Returns the text of the first element that matches the selector, or an empty string. */
-export const textOf = (page: Page, selector = 'h1'): Promise<string> =>
-  inPage(page, `document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`)
+export const pageTextOf = (page: Page, selector = 'h1'): Promise<string> =>
+  evaluateInPage(page, `document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`)
 
 /** Waits until the selected element's text matches the pattern. */
-export const sees = async (page: Page, words: RegExp, selector = 'h1'): Promise<void> => {
-  const expression = `${String(words)}.test(document.querySelector(${JSON.stringify(selector)})?.textContent ?? '')`
+export const waitForText = async (page: Page, pattern: RegExp, selector = 'h1'): Promise<void> => {
+  const expression = `${String(pattern)}.test(document.querySelector(${JSON.stringify(selector)})?.textContent ?? '')`
   await page.waitForFunction(expression, { polling: 50, timeout: 45_000 }).catch(async () => {
-    throw new Error(`${selector} never had ${String(words)}; the page says: ${await textOf(page, 'main')}`)
+    throw new Error(
+      `${selector} never had ${String(pattern)}; the page says: ${await pageTextOf(page, 'main')}`,
+    )
   })
 }
 
 /** Presses Tab until the focused element's text or label matches, as a keyboard user would. */
-export const tabTo = async (page: Page, words: RegExp): Promise<void> => {
+export const tabTo = async (page: Page, pattern: RegExp): Promise<void> => {
   const name =
     "(({ labels, ariaLabel, textContent, tabIndex }) => tabIndex < 0 ? '' : ariaLabel ?? labels?.[0]?.textContent ?? textContent)(document.activeElement)"
   for (let stops = 0; stops < 200; stops += 1) {
     await page.keyboard.press('Tab')
-    if (words.test(await inPage(page, name))) return
+    if (pattern.test(await evaluateInPage(page, name))) return
   }
-  throw new Error(`Tab never gets to ${String(words)}; the page says: ${await textOf(page, 'main')}`)
+  throw new Error(`Tab never gets to ${String(pattern)}; the page says: ${await pageTextOf(page, 'main')}`)
 }
 
 /** Tabs to the matching element and activates it. */
-export const press = async (page: Page, words: RegExp, key: 'Enter' | 'Space' = 'Enter'): Promise<void> => {
-  await tabTo(page, words)
+export const tabToAndPress = async (
+  page: Page,
+  pattern: RegExp,
+  key: 'Enter' | 'Space' = 'Enter',
+): Promise<void> => {
+  await tabTo(page, pattern)
   await page.keyboard.press(key)
 }

@@ -4,26 +4,26 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { SnapshotFact } from '@drover/protocol'
 import type { BrowserContext, Page } from 'puppeteer-core'
-import { layPage } from '../../../scripts/package/page-files.ts'
-import { call, type TestAnswer } from '../coordinator/call.ts'
+import { writePageFiles } from '../../../scripts/package/page-files.ts'
+import { callApi, type TestResponse } from '../coordinator/call.ts'
 import { createTestClock } from '../coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
-import { connectSite, driveUntil, runState, type Site, SMALL } from '../coordinator/drive.ts'
+import { connectSite, driveUntil, runStateOf, type ScriptedSite, SMALL_SPEC } from '../coordinator/drive.ts'
 import {
-  cutHost,
-  enrolBy,
+  disconnectHost,
+  enrolWithToken,
   enrolHost,
   makeScriptedHost,
   type ScriptedHost,
   type ScriptedNodes,
-  work,
+  processOrders,
 } from '../coordinator/scripted-host.ts'
-import { linkFor } from '../coordinator/sign-in.ts'
-import { sees } from './browser.ts'
+import { createSignInLink } from '../coordinator/sign-in.ts'
+import { waitForText } from './browser.ts'
 
 /** The spec of `home` with these servers, and node-4 and node-5 as agents. */
-export const specOf = (...servers: readonly string[]): string =>
-  SMALL.replace('{ select: { role: server } }', `{ names: [${servers.join(', ')}] }`)
+export const pageSiteSpec = (...servers: readonly string[]): string =>
+  SMALL_SPEC.replace('{ select: { role: server } }', `{ names: [${servers.join(', ')}] }`)
     .replace('{ select: { role: worker } }', '{ names: [node-4, node-5] }')
     .replace(
       'snapshots: false',
@@ -50,7 +50,7 @@ export class PageSite {
   /** Starts a site with no hosts and an admin named anna. */
   static async open(now?: number): Promise<PageSite> {
     const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
-    await layPage(assetsFolder)
+    await writePageFiles(assetsFolder)
     const site = new PageSite(
       await startTestCoordinator({ assetsFolder, clock: createTestClock(now) }),
       assetsFolder,
@@ -72,8 +72,8 @@ export class PageSite {
     return first
   }
 
-  get #site(): Site {
-    return { hosts: this.hosts as unknown as Site['hosts'], nodes: this.nodes }
+  get #site(): ScriptedSite {
+    return { hosts: this.hosts as unknown as ScriptedSite['hosts'], nodes: this.nodes }
   }
 
   get url(): string {
@@ -90,52 +90,54 @@ export class PageSite {
       this.hosts.push({ ...host, stamp: (snapshot) => this.#stamp(snapshot) })
       await (tokenId === undefined
         ? enrolHost(this.coordinator, host)
-        : enrolBy(this.coordinator, host, tokenId))
+        : enrolWithToken(this.coordinator, host, tokenId))
     }
     // Enrolling creates API tokens that expire within a day. Delete them, so the page doesn't warn about
     // them.
     await this.coordinator.context.db.deleteFrom('api_token').where('owner', '=', 'operator-person').execute()
   }
 
-  ask(line: Parameters<typeof call>[1], body?: object): Promise<TestAnswer> {
-    return call(this.coordinator, line, { token: this.token, body })
+  request(line: Parameters<typeof callApi>[1], body?: object): Promise<TestResponse> {
+    return callApi(this.coordinator, line, { token: this.token, body })
   }
 
   /** Plans a spec. Returns the plan's page path and a function that approves it. */
-  async plan(spec: string): Promise<{ readonly path: string; readonly approve: () => Promise<TestAnswer> }> {
+  async plan(
+    spec: string,
+  ): Promise<{ readonly path: string; readonly approve: () => Promise<TestResponse> }> {
     this.coordinator.clock.advance(1)
-    const { json, text } = await this.ask('POST /api/v1/clusters/home/forecast', { spec })
+    const { json, text } = await this.request('POST /api/v1/clusters/home/forecast', { spec })
     const id = json['id']
     if (typeof id !== 'string') throw new Error(text)
     return {
       path: `/c/home/plan/${id}`,
-      approve: () => this.ask(`POST /api/v1/forecasts/${id}/approve`, { hash: json['hash'] }),
+      approve: () => this.request(`POST /api/v1/forecasts/${id}/approve`, { hash: json['hash'] }),
     }
   }
 
   /** Advances until the run of cluster `home` is in this state. */
   until(state = 'done'): Promise<void> {
     return driveUntil(this.coordinator, this.#site, {
-      until: () => runState(this.coordinator) === state,
-      most: 200,
+      until: () => runStateOf(this.coordinator) === state,
+      maxSeconds: 200,
     })
   }
 
   /** Advances the clock, lets the hosts execute their orders, and reconciles. */
-  async pass(seconds: number): Promise<void> {
+  async advanceSeconds(seconds: number): Promise<void> {
     this.coordinator.clock.advance(seconds * 1_000)
-    for (const host of this.hosts) await work(this.coordinator, host, this.nodes)
+    for (const host of this.hosts) await processOrders(this.coordinator, host, this.nodes)
     await this.coordinator.plan()
   }
 
   /** Cuts a host's power and lets the other hosts detect it. */
   async pullPlug(name: string): Promise<void> {
     const alive = this.hosts.filter((host) => host.name !== name)
-    for (const host of this.hosts) if (!alive.includes(host)) await cutHost(this.coordinator, host)
+    for (const host of this.hosts) if (!alive.includes(host)) await disconnectHost(this.coordinator, host)
     for (const host of alive)
       Object.assign(host.facts, { peers: alive.map(({ ip }) => ip.replaceAll('.', '')) })
     Object.assign(this.nodes[name] ?? {}, { ready: false })
-    await this.pass(60)
+    await this.advanceSeconds(60)
   }
 
   /** Restarts a stopped coordinator at the same address. */
@@ -160,13 +162,13 @@ export class PageSite {
         ),
     )
     await page.goto(this.url + path)
-    await sees(page, /./)
+    await waitForText(page, /./)
     return page
   }
 
   /** Opens a new tab with a sign-in link, as `drover open` does. */
   async signIn(browser: Pick<BrowserContext, 'newPage'>, token = this.token): Promise<Page> {
-    return this.tab(browser, `/sign-in#${await linkFor(this.coordinator, token)}`)
+    return this.tab(browser, `/sign-in#${await createSignInLink(this.coordinator, token)}`)
   }
 
   async close(): Promise<void> {

@@ -38,12 +38,12 @@ export const startProxy = async ({ login = null }: { login?: string | null } = {
     socket.on('error', () => undefined)
     const status = refusal(host, request.headers['proxy-authorization'])
     if (status !== null) return void socket.end(`HTTP/1.1 ${String(status)} No\r\n\r\n`)
-    const far = connect({ host: '127.0.0.1', port: Number(port) }, () => {
+    const upstream = connect({ host: '127.0.0.1', port: Number(port) }, () => {
       socket.write('HTTP/1.1 200 Connection established\r\nVia: 1.1 test\r\n\r\n')
-      far.pipe(socket).pipe(far)
+      upstream.pipe(socket).pipe(upstream)
     })
-    far.on('error', () => socket.destroy()).on('close', () => socket.destroy())
-    socket.on('close', () => far.destroy())
+    upstream.on('error', () => socket.destroy()).on('close', () => socket.destroy())
+    socket.on('close', () => upstream.destroy())
   })
   return { url: await listening(server), asked, stop: () => stopped(server, tunnels) }
 }

@@ -1,64 +1,64 @@
 import type { Executor, ReportOutbox } from '@drover/agent'
 import type { VerifyKey } from '@drover/protocol/node'
 import type { TestHost } from '../wire/identity.ts'
-import { type Frame, type Link, send } from './link.ts'
-import type { Work } from './timeline.ts'
-import type { Machine, SimWorld } from './world.ts'
+import { type SimFrame, type SimLink, sendFrame } from './link.ts'
+import type { SimTask } from './timeline.ts'
+import type { SimMachine, Simulation } from './world.ts'
 
 /** An injected crash that kills the process or cuts the power after `left` more journal hook calls. */
-export type Trap = { left: number; readonly what: 'process' | 'power' }
+export type CrashTrap = { left: number; readonly what: 'process' | 'power' }
 
 /**
  * A simulated Drover agent that runs the real executor and step runner on real journal files. Its in-memory
  * state is lost when the process dies.
  */
 export type SimAgent = {
-  readonly world: SimWorld
-  readonly machine: Machine
+  readonly state: Simulation
+  readonly machine: SimMachine
   readonly keys: TestHost
   readonly coordinatorKey: VerifyKey
   /** The journal directory. */
   readonly dir: string
   /** Opens a session with the coordinator. Returns false if the coordinator is down. */
-  readonly dial: (agent: SimAgent, link: Link) => Promise<boolean>
+  readonly dial: (agent: SimAgent, link: SimLink) => Promise<boolean>
   /** Called when a process starts executing an order, and again when it ends. */
   readonly onStep: (agent: SimAgent, order: string, isOver: boolean) => void
   /** Called with the text of each order that arrives. */
   readonly onOrder: (text: string) => void
   /** A function to kill the child process of each running attempt. */
   readonly children: Map<string, () => void>
-  resident: Resident | null
-  trap: Trap | null
+  resident: SimResident | null
+  trap: CrashTrap | null
 }
 
 /**
  * The in-memory state of an agent's resident process. `lastReport` has the facts that were last sent and the
  * timer for the next poll.
  */
-export type Resident = {
-  readonly work: Work
+export type SimResident = {
+  readonly work: SimTask
   readonly executor: Executor
   readonly outbox: ReportOutbox
   readonly acks: Map<number, { readonly resolve: () => void; readonly reject: (error: Error) => void }>
-  link: Link | null
+  link: SimLink | null
   heardCoordinator: boolean
   everyMs: number
   until: number
-  told: { text: string; nodes: string; reading: number; at: number; timer: () => void }
+  lastReport: { text: string; nodes: string; reading: number; at: number; timer: () => void }
   sent: number
 }
 
 /** Sends a frame, or rejects if there is no session. Order reports are resent from the outbox. */
-export const tell = (
+export const sendToCoordinator = (
   agent: SimAgent,
-  resident: Resident,
-  { frame, ack }: { readonly frame: Frame; readonly ack: boolean },
+  resident: SimResident,
+  { frame, ack }: { readonly frame: SimFrame; readonly ack: boolean },
 ): Promise<void> => {
   const { link } = resident
-  if (link === null || !link.ends.agent.isOpen) return Promise.reject(new Error('not connected'))
+  if (link === null || !link.onStepEnd.agent.isOpen) return Promise.reject(new Error('not connected'))
   resident.sent += 1
   const id = resident.sent
-  send(agent.world, link, {
+  sendFrame(agent.state, link, {
     to: 'coordinator',
     frame: { t: frame.t, body: structuredClone({ id, body: frame.body }) },
   })

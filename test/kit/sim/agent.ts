@@ -8,24 +8,24 @@ import {
   type Executor,
   type JournalRecord,
   journalName,
-  hasEnded,
-  runJournaled,
+  isFinalReport,
+  runJournaledOrder,
 } from '@drover/agent'
-import type { ForAgent, OrderReport } from '@drover/protocol'
+import type { ToAgentBody, OrderReport } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
-import { inventoryOf } from '../coordinator/scripted-host.ts'
-import { type Resident, type SimAgent, tell } from './agent-state.ts'
-import { foundOn } from './found-on.ts'
-import { hostOf } from './host.ts'
-import { beat, type Frame, hangUp, type Link, newEnd } from './link.ts'
-import { boot, cutPower } from './systemd.ts'
-import { factsSoon } from './tell-facts.ts'
-import type { Work } from './timeline.ts'
-import { between, COORDINATOR, isOpen } from './world.ts'
+import { scriptedInventoryOf } from '../coordinator/scripted-host.ts'
+import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
+import { detectExistingK3s } from './found-on.ts'
+import { createSimHost } from './host.ts'
+import { startHeartbeat, type SimFrame, hangUp, type SimLink, createLinkEndpoint } from './link.ts'
+import { bootMachine, cutPower } from './systemd.ts'
+import { scheduleFactsReport } from './tell-facts.ts'
+import type { SimTask } from './timeline.ts'
+import { randomBetween, COORDINATOR_NAME, canSend } from './world.ts'
 
 class Killed extends Error {}
 
-const START = { least: 500, most: 3_000 } as const
+const RESTART_DELAY_MS = { least: 500, most: 3_000 } as const
 const keyOf = ({ order, attempt }: AttemptId): string => journalName({ order, attempt })
 
 /** Kills only the agent's resident process. systemd restarts it. */
@@ -34,20 +34,20 @@ export const killResident = (agent: SimAgent): void => {
   startSoon(agent)
 }
 
-const endResident = (agent: SimAgent, isTold: boolean): void => {
-  const { world, resident } = agent
+const endResident = (agent: SimAgent, notifiesPeer: boolean): void => {
+  const { state: sim, resident } = agent
   if (resident === null) return
   agent.resident = null
   resident.executor.stop()
-  world.timeline.end(resident.work)
-  if (resident.link !== null) hangUp(world, resident.link, { side: 'agent', isTold })
+  sim.timeline.end(resident.work)
+  if (resident.link !== null) hangUp(sim, resident.link, { side: 'agent', notifiesPeer })
 }
 
 const startSoon = (agent: SimAgent): void => {
-  const { world, machine } = agent
+  const { state: sim, machine } = agent
   const { boots } = machine
-  world.timeline.after(between(world, START.least, START.most), () => {
-    if (machine.isOn && machine.boots === boots && agent.resident === null) startResident(agent)
+  sim.timeline.after(randomBetween(sim, RESTART_DELAY_MS.least, RESTART_DELAY_MS.most), () => {
+    if (machine.isOn && machine.boots === boots && agent.resident === null) startSimResident(agent)
   })
 }
 
@@ -57,39 +57,39 @@ export const killChildren = (agent: SimAgent): void => {
 }
 
 /** Powers a host off and boots it again after `forMs`. Data that wasn't on disk yet is lost. */
-export const loseHost = (
+export const powerOffHost = (
   agent: SimAgent,
   { forMs, isOrderly }: { readonly forMs: number; readonly isOrderly: boolean },
 ): void => {
-  const { world, machine } = agent
+  const { state: sim, machine } = agent
   if (!machine.isOn) return
-  world.note(
+  sim.note(
     `${machine.name}: ${isOrderly ? 'reboots' : 'loses its power'} for ${String(Math.round(forMs / 1000))} s`,
   )
   endResident(agent, isOrderly)
   killChildren(agent)
-  cutPower(world, machine)
+  cutPower(sim, machine)
   for (const name of readdirSync(agent.dir)) if (name.includes('.said')) rmSync(`${agent.dir}/${name}`)
-  world.timeline.after(forMs, () => {
+  sim.timeline.after(forMs, () => {
     if (machine.isGone) return
-    boot(world, machine)
+    bootMachine(sim, machine)
     startSoon(agent)
   })
 }
 
 /** Powers a host off permanently, even if it was already off and due to boot. */
-export const loseForGood = (agent: SimAgent): void => {
+export const loseHostPermanently = (agent: SimAgent): void => {
   agent.machine.isGone = true
-  agent.world.note(`${agent.machine.name}: never comes back`)
-  loseHost(agent, { forMs: 0, isOrderly: false })
+  agent.state.note(`${agent.machine.name}: never comes back`)
+  powerOffHost(agent, { forMs: 0, isOrderly: false })
 }
 
 /** Simulates a power cut in the middle of a journal append, before the record was acknowledged. */
-const tear = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
+const writeTornRecord = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
   const bytes = encodeRecord(record)
   appendFileSync(
     `${agent.dir}/${journalName(id)}`,
-    bytes.subarray(0, Math.floor(agent.world.random() * bytes.length)),
+    bytes.subarray(0, Math.floor(agent.state.random() * bytes.length)),
   )
 }
 
@@ -97,87 +97,87 @@ const tear = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
 const hookOf =
   (
     agent: SimAgent,
-    of: { readonly work: Work; readonly die: () => void; readonly id?: AttemptId },
+    of: { readonly work: SimTask; readonly die: () => void; readonly id?: AttemptId },
   ): AppendHook =>
   (when, record) => {
     if (of.work.dead) throw new Killed('killed')
-    const { trap, world, machine } = agent
+    const { trap, state: sim, machine } = agent
     if (trap === null) return
     trap.left -= 1
     if (trap.left > 0) return
     agent.trap = null
-    world.note(`${machine.name}: ${trap.what} dies ${when} ${record.type}`)
+    sim.note(`${machine.name}: ${trap.what} dies ${when} ${record.type}`)
     if (trap.what === 'power') {
-      if (when === 'before' && of.id !== undefined) tear(agent, of.id, record)
-      loseHost(agent, { forMs: between(world, 10_000, 60_000), isOrderly: false })
+      if (when === 'before' && of.id !== undefined) writeTornRecord(agent, of.id, record)
+      powerOffHost(agent, { forMs: randomBetween(sim, 10_000, 60_000), isOrderly: false })
     } else of.die()
     throw new Killed('killed')
   }
 
 const startChild = (agent: SimAgent, id: AttemptId, limitMs: number): void => {
-  const { world, machine, children, keys, dir } = agent
-  const work = world.timeline.begin()
+  const { state: sim, machine, children, keys, dir } = agent
+  const work = sim.timeline.begin()
   const gone = (): void => {
     if (!work.dead) agent.onStep(agent, id.order, true)
-    world.timeline.end(work)
+    sim.timeline.end(work)
     if (children.get(keyOf(id)) === gone) children.delete(keyOf(id))
   }
   children.set(keyOf(id), gone)
   agent.onStep(agent, id.order, false)
-  world.timeline.after(limitMs, gone)
+  sim.timeline.after(limitMs, gone)
   const timeout = (ms: number): AbortSignal => {
     const ends = new AbortController()
-    world.timeline.after(ms, () => void (work.dead || ends.abort()))
+    sim.timeline.after(ms, () => void (work.dead || ends.abort()))
     return ends.signal
   }
-  runJournaled(id, {
+  runJournaledOrder(id, {
     dir,
-    host: (signal) => hostOf({ world, machine, caller: { work, by: id.order, signal } }),
+    host: (signal) => createSimHost({ state: sim, machine, caller: { work, by: id.order, signal } }),
     coordinatorKey: async () => agent.coordinatorKey,
     sealKey: async () => keys.sealSecret,
     hook: hookOf(agent, { work, die: gone, id }),
-    clock: { monotonic: world.timeline.now, timeout },
+    clock: { monotonic: sim.timeline.now, timeout },
   }).then(gone, (error: unknown) => {
-    if (!(error instanceof Killed)) world.note(`${machine.name}: a step broke: ${String(error)}`)
+    if (!(error instanceof Killed)) sim.note(`${machine.name}: a step broke: ${String(error)}`)
     gone()
   })
 }
 
-const executorOf = (agent: SimAgent, work: Work): Executor => {
-  const { world, machine, dir, children } = agent
+const executorOf = (agent: SimAgent, work: SimTask): Executor => {
+  const { state: sim, machine, dir, children } = agent
   return createExecutor({
     dir,
-    host: hostOf({ world, machine, caller: { work, by: null } }),
+    host: createSimHost({ state: sim, machine, caller: { work, by: null } }),
     hostId: machine.id,
     coordinatorKey: () => agent.coordinatorKey,
     serverNow: () =>
       agent.resident?.work === work && agent.resident.heardCoordinator
-        ? world.timeline.now() + world.clock.served
+        ? sim.timeline.now() + sim.clock.served
         : null,
     launcher: {
       start: async (id, limitMs) => startChild(agent, id, limitMs),
       isRunning: async (id) => children.has(keyOf(id)),
     },
-    onReport: (report) => reported(agent, work, report),
-    onTrouble: (text) => work.dead || world.note(`${machine.name}: ${text}`),
-    lookEveryMs: 1_000,
-    pause: (ms) => world.timeline.pause(work, ms),
+    onReport: (report) => onOrderReport(agent, work, report),
+    onWarning: (text) => work.dead || sim.note(`${machine.name}: ${text}`),
+    pollIntervalMs: 1_000,
+    pause: (ms) => sim.timeline.pause(work, ms),
     hook: hookOf(agent, { work, die: () => killResident(agent) }),
   })
 }
 
-const reported = (agent: SimAgent, work: Work, report: OrderReport): void => {
+const onOrderReport = (agent: SimAgent, work: SimTask, report: OrderReport): void => {
   const { resident } = agent
   if (resident === null || resident.work !== work) return
   resident.outbox.deliver(report)
-  if (hasEnded(report)) factsSoon(agent, resident, { ms: 20, isOwed: true })
+  if (isFinalReport(report)) scheduleFactsReport(agent, resident, { ms: 20, isOwed: true })
 }
 
 /** Starts the resident process, which resumes its journaled orders and dials the coordinator. */
-export const startResident = (agent: SimAgent): void => {
-  const { world } = agent
+export const startSimResident = (agent: SimAgent): void => {
+  const { state: sim } = agent
   mkdirSync(agent.dir, { recursive: true })
-  const work = world.timeline.begin(false)
+  const work = sim.timeline.begin(false)
   const executor = executorOf(agent, work)
   const outbox = createReportOutbox({
     orders: {
@@ -187,9 +187,9 @@ export const startResident = (agent: SimAgent): void => {
     send: (body, ack) =>
       agent.resident === null
         ? Promise.reject(new Error('not connected'))
-        : tell(agent, agent.resident, { frame: { t: 'report', body }, ack }),
+        : sendToCoordinator(agent, agent.resident, { frame: { t: 'report', body }, ack }),
   })
-  const resident: Resident = {
+  const resident: SimResident = {
     work,
     executor,
     outbox,
@@ -199,47 +199,47 @@ export const startResident = (agent: SimAgent): void => {
     everyMs: 0,
     until: 0,
     sent: 0,
-    told: { text: '', nodes: '', reading: 0, at: 0, timer: () => undefined },
+    lastReport: { text: '', nodes: '', reading: 0, at: 0, timer: () => undefined },
   }
   agent.resident = resident
   executor.start()
-  factsSoon(agent, resident, { ms: 1_000, isOwed: false })
+  scheduleFactsReport(agent, resident, { ms: 1_000, isOwed: false })
   dialSoon(agent, resident, 100)
 }
 
-const dialSoon = (agent: SimAgent, resident: Resident, ms: number): void => {
-  agent.world.timeline.after(ms, async () => {
+const dialSoon = (agent: SimAgent, resident: SimResident, ms: number): void => {
+  agent.state.timeline.after(ms, async () => {
     if (resident.work.dead || resident.link !== null) return
-    const { world, machine } = agent
+    const { state: sim, machine } = agent
     if (
-      !isOpen(world, machine.name, COORDINATOR) ||
-      !isOpen(world, COORDINATOR, machine.name) ||
+      !canSend(sim, machine.name, COORDINATOR_NAME) ||
+      !canSend(sim, COORDINATOR_NAME, machine.name) ||
       !(await open(agent, resident))
     ) {
-      dialSoon(agent, resident, between(world, 1_000, 4_000))
+      dialSoon(agent, resident, randomBetween(sim, 1_000, 4_000))
     }
   })
 }
 
-const open = async (agent: SimAgent, resident: Resident): Promise<boolean> => {
-  const { world, machine } = agent
+const open = async (agent: SimAgent, resident: SimResident): Promise<boolean> => {
+  const { state: sim, machine } = agent
   const failAll = (): void => {
     for (const { reject } of resident.acks.values()) reject(new Error('the session ended'))
     resident.acks.clear()
   }
-  const agentEnd = newEnd(world, {
-    take: (frame) => taken(agent, resident, frame),
+  const agentEnd = createLinkEndpoint(sim, {
+    take: (frame) => handleFrame(agent, resident, frame),
     closed: async () => {
       resident.link = null
       failAll()
-      dialSoon(agent, resident, between(world, 500, 3_000))
+      dialSoon(agent, resident, randomBetween(sim, 500, 3_000))
     },
   })
-  const link: Link = {
+  const link: SimLink = {
     machine: machine.name,
-    ends: {
+    onStepEnd: {
       agent: agentEnd,
-      coordinator: newEnd(world, { take: async () => undefined, closed: async () => undefined }),
+      coordinator: createLinkEndpoint(sim, { take: async () => undefined, closed: async () => undefined }),
     },
   }
   resident.link = link
@@ -248,21 +248,21 @@ const open = async (agent: SimAgent, resident: Resident): Promise<boolean> => {
     return false
   }
   Object.assign(resident, { heardCoordinator: true })
-  beat(world, link, 'agent')
-  beat(world, link, 'coordinator')
+  startHeartbeat(sim, link, 'agent')
+  startHeartbeat(sim, link, 'coordinator')
   resident.outbox.resend()
-  await keepInventory(agent, resident, link)
-  factsSoon(agent, resident, { ms: 10, isOwed: true })
+  await sendInventoryPeriodically(agent, resident, link)
+  scheduleFactsReport(agent, resident, { ms: 10, isOwed: true })
   return true
 }
 
 /** The inventory is resent while the session lasts, because the planner doesn't use stale inventories. */
-const INVENTORY_EVERY = 600_000
+const INVENTORY_INTERVAL_MS = 600_000
 
-const tellInventory = async (agent: SimAgent, resident: Resident): Promise<void> => {
-  const sections = inventoryOf(agent.machine)
-  const state = { ...sections.state, ...foundOn(agent.world, agent.machine) }
-  await tell(agent, resident, {
+const sendInventory = async (agent: SimAgent, resident: SimResident): Promise<void> => {
+  const sections = scriptedInventoryOf(agent.machine)
+  const state = { ...sections.state, ...detectExistingK3s(agent.state, agent.machine) }
+  await sendToCoordinator(agent, resident, {
     frame: {
       t: 'inventory',
       body: { ageMs: { hardware: 0, network: 0, state: 0 }, sections: { ...sections, state } },
@@ -271,13 +271,17 @@ const tellInventory = async (agent: SimAgent, resident: Resident): Promise<void>
   })
 }
 
-const keepInventory = async (agent: SimAgent, resident: Resident, link: Link): Promise<void> => {
+const sendInventoryPeriodically = async (
+  agent: SimAgent,
+  resident: SimResident,
+  link: SimLink,
+): Promise<void> => {
   if (resident.work.dead || resident.link !== link) return
-  await tellInventory(agent, resident)
-  agent.world.timeline.after(INVENTORY_EVERY, () => keepInventory(agent, resident, link))
+  await sendInventory(agent, resident)
+  agent.state.timeline.after(INVENTORY_INTERVAL_MS, () => sendInventoryPeriodically(agent, resident, link))
 }
 
-const taken = async (agent: SimAgent, resident: Resident, { t, body }: Frame): Promise<void> => {
+const handleFrame = async (agent: SimAgent, resident: SimResident, { t, body }: SimFrame): Promise<void> => {
   if (resident.work.dead) return
   if (t === 'order') {
     const signed = body as SignedOrderText
@@ -288,9 +292,9 @@ const taken = async (agent: SimAgent, resident: Resident, { t, body }: Frame): P
     resident.acks.get(body as number)?.resolve()
     resident.acks.delete(body as number)
   }
-  if (t === 'inventory.refresh') return tellInventory(agent, resident)
+  if (t === 'inventory.refresh') return sendInventory(agent, resident)
   if (t !== 'observe') return
-  const { everyMs, forMs } = body as ForAgent<'observe'>
-  Object.assign(resident, { everyMs, until: agent.world.timeline.now() + forMs })
-  factsSoon(agent, resident, { ms: everyMs, isOwed: false })
+  const { everyMs, forMs } = body as ToAgentBody<'observe'>
+  Object.assign(resident, { everyMs, until: agent.state.timeline.now() + forMs })
+  scheduleFactsReport(agent, resident, { ms: everyMs, isOwed: false })
 }

@@ -15,48 +15,48 @@ type File = {
  * The in-memory files of a simulated host. All writes survive a power cut, except under paths that are
  * volatile on a real host.
  */
-export type Disk = Map<string, File>
+export type SimDisk = Map<string, File>
 
 const NONE = new Uint8Array()
 const NO_FILE = { mode: 0o755, bytes: NONE, modifiedMs: 0, target: '', sha256: null } as const
 
-const makeFolders = (disk: Disk, path: string): void => {
+const makeFolders = (disk: SimDisk, path: string): void => {
   if (path === '/' || disk.has(path)) return
   makeFolders(disk, dirname(path))
   disk.set(path, { ...NO_FILE, kind: 'folder' })
 }
 
 /** Writes a text file, creating its parent directories. */
-export const putText = (disk: Disk, path: string, text: string): void => {
+export const writeDiskText = (disk: SimDisk, path: string, text: string): void => {
   makeFolders(disk, dirname(path))
   disk.set(path, { ...NO_FILE, kind: 'file', bytes: new TextEncoder().encode(text), mode: 0o600 })
 }
 
 /** Returns a file's text, or null if it doesn't exist. */
-export const textOf = (disk: Disk, path: string): string | null => {
+export const readDiskText = (disk: SimDisk, path: string): string | null => {
   const file = disk.get(path)
   return file?.kind === 'file' ? new TextDecoder().decode(file.bytes) : null
 }
 
-const have = (disk: Disk, path: string): File => {
+const requireFile = (disk: SimDisk, path: string): File => {
   const file = disk.get(path)
   if (file === undefined) throw new Error(`ENOENT: no such file or directory, '${path}'`)
   return file
 }
 
-const within = (disk: Disk, path: string): readonly string[] =>
+const within = (disk: SimDisk, path: string): readonly string[] =>
   [...disk.keys()].filter((one) => one === path || one.startsWith(`${path}/`))
 
 /** Removes a path recursively. */
-export const dropTree = (disk: Disk, path: string): void => {
+export const removeTree = (disk: SimDisk, path: string): void => {
   for (const one of within(disk, path)) disk.delete(one)
 }
 
 /** Moves a path recursively. */
-export const moveTree = (disk: Disk, from: string, to: string): void => {
+export const moveTree = (disk: SimDisk, from: string, to: string): void => {
   makeFolders(disk, dirname(to))
   for (const path of within(disk, from)) {
-    const file = have(disk, path)
+    const file = requireFile(disk, path)
     disk.delete(path)
     disk.set(`${to}${path.slice(from.length)}`, file)
   }
@@ -67,7 +67,7 @@ const hashOf = (file: File): string => {
   return file.sha256
 }
 
-const namesIn = (disk: Disk, path: string): readonly string[] | null => {
+const namesIn = (disk: SimDisk, path: string): readonly string[] | null => {
   if (path !== '/' && disk.get(path)?.kind !== 'folder') return null
   const start = path === '/' ? '/' : `${path}/`
   const names = [...disk.keys()].flatMap((one) =>
@@ -77,7 +77,7 @@ const namesIn = (disk: Disk, path: string): readonly string[] | null => {
 }
 
 /** Implements the host's file reading interface on a simulated disk. */
-export const readsOf = (disk: Disk): FilesReader => ({
+export const diskReader = (disk: SimDisk): FilesReader => ({
   read: async (path, maxBytes = 1_048_576) => {
     const file = disk.get(path)
     if (file === undefined) return null
@@ -85,7 +85,7 @@ export const readsOf = (disk: Disk): FilesReader => ({
     if (file.bytes.length > maxBytes) throw new Error(`${path} has more than ${String(maxBytes)} bytes`)
     return file.bytes
   },
-  text: async (path) => textOf(disk, path),
+  text: async (path) => readDiskText(disk, path),
   has: async (path) => disk.has(path),
   stat: async (path) => {
     const file = disk.get(path)
@@ -112,14 +112,14 @@ export const readsOf = (disk: Disk): FilesReader => ({
   freeBytes: async () => 10 ** 12,
 })
 
-const put = (disk: Disk, path: string, file: File): void => {
+const put = (disk: SimDisk, path: string, file: File): void => {
   if (disk.get(path)?.kind === 'folder') throw new Error(`EISDIR: ${path}`)
   makeFolders(disk, dirname(path))
   disk.set(path, file)
 }
 
 /** Implements the host's file writing interface on a simulated disk. */
-export const changesOf = (disk: Disk, now: () => number): Omit<FilesWriter, keyof FilesReader> => ({
+export const diskWriter = (disk: SimDisk, now: () => number): Omit<FilesWriter, keyof FilesReader> => ({
   write: async (path, content, mode) =>
     put(disk, path, {
       ...NO_FILE,
@@ -135,14 +135,14 @@ export const changesOf = (disk: Disk, now: () => number): Omit<FilesWriter, keyo
   },
   remove: async (path) => void disk.delete(path),
   removeEmpty: async (path) => namesIn(disk, path)?.length === 0 && disk.delete(path),
-  removeTree: async (path) => dropTree(disk, path),
+  removeTree: async (path) => removeTree(disk, path),
   rename: async (from, to) => {
-    have(disk, from)
-    dropTree(disk, to)
+    requireFile(disk, from)
+    removeTree(disk, to)
     moveTree(disk, from, to)
   },
   symlink: async (target, path) => put(disk, path, { ...NO_FILE, kind: 'link', target }),
-  setMode: async (path, mode) => void (have(disk, path).mode = mode),
-  duplicate: async (from, to) => put(disk, to, { ...have(disk, from) }),
-  copy: async (from, to) => put(disk, to, { ...have(disk, from), mode: 0o600, modifiedMs: now() }),
+  setMode: async (path, mode) => void (requireFile(disk, path).mode = mode),
+  duplicate: async (from, to) => put(disk, to, { ...requireFile(disk, from) }),
+  copy: async (from, to) => put(disk, to, { ...requireFile(disk, from), mode: 0o600, modifiedMs: now() }),
 })

@@ -1,81 +1,89 @@
-import { againstAdding, againstPromoting, againstRemoving, type SeenMember } from '../etcd-model/changes.ts'
-import { careFor, LOOKS_EVERY } from '../etcd-model/learners.ts'
-import { peerUrl, quorumOf, votersOf } from '../etcd-model/member.ts'
-import type { Refusal } from '../etcd-model/refusals.ts'
 import {
-  between,
-  hear,
-  type Machine,
-  machineOf,
+  checkAddLearner,
+  checkPromoteLearner,
+  checkRemoveMember,
+  type LeaderViewMember,
+} from '../etcd-model/changes.ts'
+import { decideLearnerAction, LEARNER_CHECK_INTERVAL_MS } from '../etcd-model/learners.ts'
+import { peerUrl, quorumOf, votersOf } from '../etcd-model/member.ts'
+import type { EtcdRefusal } from '../etcd-model/refusals.ts'
+import {
+  randomBetween,
+  areConnected,
+  type SimMachine,
+  machineByName,
   type SimMember,
   type SimStore,
-  type SimWorld,
+  type Simulation,
 } from './world.ts'
 
-const ELECTION = 1_500
+const ELECTION_MS = 1_500
 /** How long a learner takes to catch up. */
-const SYNC = 600
+const SYNC_MS = 600
 
 /** True while a member's etcd process is running. */
-export const isUp = (world: SimWorld, store: SimStore, { id, machine }: SimMember): boolean => {
-  const etcd = machineOf(world, machine).k3s?.etcd ?? null
+export const isMemberRunning = (sim: Simulation, store: SimStore, { id, machine }: SimMember): boolean => {
+  const etcd = machineByName(sim, machine).k3s?.etcd ?? null
   return etcd?.store === store && etcd.member === id
 }
 
-const hears = (world: SimWorld, a: SimMember, b: SimMember): boolean =>
-  hear(world, machineOf(world, a.machine), machineOf(world, b.machine))
+const membersConnected = (sim: Simulation, a: SimMember, b: SimMember): boolean =>
+  areConnected(sim, machineByName(sim, a.machine), machineByName(sim, b.machine))
 
 /** Counts the running voters that a member can reach, including itself. */
-const votesFor = (world: SimWorld, store: SimStore, member: SimMember): number =>
-  votersOf(store.members).filter((other) => isUp(world, store, other) && hears(world, member, other)).length
+const votesFor = (sim: Simulation, store: SimStore, member: SimMember): number =>
+  votersOf(store.members).filter(
+    (other) => isMemberRunning(sim, store, other) && membersConnected(sim, member, other),
+  ).length
 
-const canLead = (world: SimWorld, store: SimStore, member: SimMember): boolean =>
+const canLead = (sim: Simulation, store: SimStore, member: SimMember): boolean =>
   !member.learner &&
-  isUp(world, store, member) &&
-  votesFor(world, store, member) >= quorumOf(votersOf(store.members).length)
+  isMemberRunning(sim, store, member) &&
+  votesFor(sim, store, member) >= quorumOf(votersOf(store.members).length)
 
 /** Returns the current leader if it still reaches a quorum, and null otherwise. */
-export const leaderOf = (world: SimWorld, store: SimStore): SimMember | null => {
+export const etcdLeaderOf = (sim: Simulation, store: SimStore): SimMember | null => {
   const leader = store.members.find(({ id }) => id === store.leader)
-  return leader !== undefined && canLead(world, store, leader) ? leader : null
+  return leader !== undefined && canLead(sim, store, leader) ? leader : null
 }
 
 /** True if a machine can reach the etcd at a peer URL. */
-export const hearsPeer = (world: SimWorld, machine: Machine, peer: string): boolean =>
-  world.machines.some(
+export const canReachPeer = (sim: Simulation, machine: SimMachine, peer: string): boolean =>
+  sim.machines.some(
     (other) =>
-      peer === peerUrl(other.ip) && (other.k3s?.etcd ?? null) !== null && hear(world, machine, other),
+      peer === peerUrl(other.ip) && (other.k3s?.etcd ?? null) !== null && areConnected(sim, machine, other),
   )
 
 /** True if a machine's etcd member is running and can reach the leader, so raft requests succeed there. */
-export const reachesLeader = (world: SimWorld, { k3s }: Machine): boolean => {
+export const reachesLeader = (sim: Simulation, { k3s }: SimMachine): boolean => {
   const own = k3s?.etcd ?? null
   const member = own?.store.members.find(({ id }) => id === own.member)
-  const leader = own === null ? null : leaderOf(world, own.store)
-  return member !== undefined && leader !== null && hears(world, member, leader)
+  const leader = own === null ? null : etcdLeaderOf(sim, own.store)
+  return member !== undefined && leader !== null && membersConnected(sim, member, leader)
 }
 
-const elect = (world: SimWorld, store: SimStore): void => {
-  const now = world.timeline.now()
-  if (leaderOf(world, store) !== null) {
+const elect = (sim: Simulation, store: SimStore): void => {
+  const now = sim.timeline.now()
+  if (etcdLeaderOf(sim, store) !== null) {
     store.lostAt = now
     return
   }
-  if (now - store.lostAt < (votersOf(store.members).length === 1 ? 0 : ELECTION)) return
-  store.leader = votersOf(store.members).find((member) => canLead(world, store, member))?.id ?? null
+  if (now - store.lostAt < (votersOf(store.members).length === 1 ? 0 : ELECTION_MS)) return
+  store.leader = votersOf(store.members).find((member) => canLead(sim, store, member))?.id ?? null
 }
 
-const link = (world: SimWorld, store: SimStore, member: SimMember): void => {
-  const leader = leaderOf(world, store)
-  const now = world.timeline.now()
-  const isLinked = leader !== null && isUp(world, store, member) && hears(world, member, leader)
+const updateLeaderLink = (sim: Simulation, store: SimStore, member: SimMember): void => {
+  const leader = etcdLeaderOf(sim, store)
+  const now = sim.timeline.now()
+  const isLinked =
+    leader !== null && isMemberRunning(sim, store, member) && membersConnected(sim, member, leader)
   if (!isLinked) {
     member.linkedAt = null
     member.synced &&= !member.learner
     return
   }
   member.linkedAt ??= now
-  member.synced ||= now - member.linkedAt >= SYNC
+  member.synced ||= now - member.linkedAt >= SYNC_MS
   if (member.synced) member.movedAt = now
 }
 
@@ -83,46 +91,46 @@ const link = (world: SimWorld, store: SimStore, member: SimMember): void => {
  * Simulates the periodic check by k3s on the leader, which promotes learners that have caught up and removes
  * stalled ones.
  */
-const lookAfterLearners = (world: SimWorld, store: SimStore): void => {
-  const leader = leaderOf(world, store)
-  const now = world.timeline.now()
+const checkLearners = (sim: Simulation, store: SimStore): void => {
+  const leader = etcdLeaderOf(sim, store)
+  const now = sim.timeline.now()
   if (
     leader === null ||
-    now - store.tickerAt < LOOKS_EVERY ||
-    machineOf(world, leader.machine).k3s?.api !== true
+    now - store.tickerAt < LEARNER_CHECK_INTERVAL_MS ||
+    machineByName(sim, leader.machine).k3s?.api !== true
   )
     return
   store.tickerAt = now
   for (const member of store.members.filter(({ learner }) => learner)) {
-    const care = careFor({ synced: member.synced, stillMs: now - member.movedAt })
-    if (care === 'promote') vote(world, store, { member, by: null })
-    if (care === 'remove') removeMember(world, store, { id: member.id, by: null })
+    const action = decideLearnerAction({ synced: member.synced, stillMs: now - member.movedAt })
+    if (action === 'promote') makeVoter(sim, store, { member, by: null })
+    if (action === 'remove') removeMember(sim, store, { id: member.id, by: null })
   }
 }
 
-const vote = (
-  world: SimWorld,
+const makeVoter = (
+  sim: Simulation,
   store: SimStore,
   { member, by }: { readonly member: SimMember; readonly by: string | null },
 ): void => {
   member.learner = false
-  world.note(`etcd: ${member.machine} votes${by === null ? ' by the clock of k3s' : ''}`)
-  world.deed({ what: 'promote', machine: member.machine, store, by })
+  sim.note(`etcd: ${member.machine} votes${by === null ? ' by the clock of k3s' : ''}`)
+  sim.recordEvent({ what: 'promote', machine: member.machine, store, by })
 }
 
 /** Advances every simulated etcd cluster by one half-second tick. */
-export const passEtcd = (world: SimWorld): void => {
-  for (const store of world.stores) {
+export const tickEtcd = (sim: Simulation): void => {
+  for (const store of sim.stores) {
     if (store.kind === 'sqlite') continue
-    elect(world, store)
-    for (const member of store.members) link(world, store, member)
-    lookAfterLearners(world, store)
+    elect(sim, store)
+    for (const member of store.members) updateLeaderLink(sim, store, member)
+    checkLearners(sim, store)
   }
 }
 
 /** Lists the members as the leader currently sees them. */
-const seenIn = (world: SimWorld, { members, leader }: SimStore): readonly SeenMember[] => {
-  const now = world.timeline.now()
+const leaderViewOf = (sim: Simulation, { members, leader }: SimStore): readonly LeaderViewMember[] => {
+  const now = sim.timeline.now()
   return members.map(({ id, name, learner, synced, linkedAt }) => ({
     id,
     name,
@@ -134,25 +142,29 @@ const seenIn = (world: SimWorld, { members, leader }: SimStore): readonly SeenMe
 
 /** Adds a learner, which has no name until it starts. Returns the member or etcd's refusal. */
 export const addLearner = (
-  world: SimWorld,
+  sim: Simulation,
   store: SimStore,
-  { machine, by }: { readonly machine: Machine; readonly by: string | null },
-): SimMember | Refusal => {
-  const refusal = againstAdding(seenIn(world, store))
+  { machine, by }: { readonly machine: SimMachine; readonly by: string | null },
+): SimMember | EtcdRefusal => {
+  const refusal = checkAddLearner(leaderViewOf(sim, store))
   if (refusal !== null) return refusal
-  const member = newMember(world, { machine, name: '', learner: true })
+  const member = createSimMember(sim, { machine, name: '', learner: true })
   store.members.push(member)
-  world.note(`etcd: ${machine.name} is added as a learner`)
-  world.deed({ what: 'add', machine: machine.name, store, by })
+  sim.note(`etcd: ${machine.name} is added as a learner`)
+  sim.recordEvent({ what: 'add', machine: machine.name, store, by })
   return member
 }
 
 /** Creates a member with a random ID. */
-export const newMember = (
-  world: SimWorld,
-  { machine, name, learner }: { readonly machine: Machine; readonly name: string; readonly learner: boolean },
+export const createSimMember = (
+  sim: Simulation,
+  {
+    machine,
+    name,
+    learner,
+  }: { readonly machine: SimMachine; readonly name: string; readonly learner: boolean },
 ): SimMember => {
-  const id = `1${String(between(world, 10 ** 8, 10 ** 9 - 1))}${String(between(world, 10 ** 8, 10 ** 9 - 1))}`
+  const id = `1${String(randomBetween(sim, 10 ** 8, 10 ** 9 - 1))}${String(randomBetween(sim, 10 ** 8, 10 ** 9 - 1))}`
   return {
     id,
     name,
@@ -160,7 +172,7 @@ export const newMember = (
     machine: machine.name,
     learner,
     synced: !learner,
-    movedAt: world.timeline.now(),
+    movedAt: sim.timeline.now(),
     linkedAt: null,
   }
 }
@@ -169,26 +181,30 @@ export const newMember = (
 type Change = { readonly id: string; readonly by: string | null }
 
 /** Promotes a learner. Returns etcd's refusal, or null on success. */
-export const promote = (world: SimWorld, store: SimStore, { id, by }: Change): Refusal | null => {
-  const refusal = againstPromoting(seenIn(world, store), id)
+export const tryPromoteLearner = (
+  sim: Simulation,
+  store: SimStore,
+  { id, by }: Change,
+): EtcdRefusal | null => {
+  const refusal = checkPromoteLearner(leaderViewOf(sim, store), id)
   const member = store.members.find((one) => one.id === id)
-  if (refusal === null && member !== undefined) vote(world, store, { member, by })
+  if (refusal === null && member !== undefined) makeVoter(sim, store, { member, by })
   return refusal
 }
 
 /** Removes a member unconditionally. The member finds out when it next reaches another one. */
-export const removeMember = (world: SimWorld, store: SimStore, { id, by }: Change): void => {
+export const removeMember = (sim: Simulation, store: SimStore, { id, by }: Change): void => {
   const member = store.members.find((one) => one.id === id)
   if (member === undefined) return
   store.members = store.members.filter((one) => one !== member)
   store.gone.add(id)
-  world.note(`etcd: ${member.machine} is removed${by === null ? ' by the clock of k3s' : ''}`)
-  world.deed({ what: 'remove', machine: member.machine, store, by })
+  sim.note(`etcd: ${member.machine} is removed${by === null ? ' by the clock of k3s' : ''}`)
+  sim.recordEvent({ what: 'remove', machine: member.machine, store, by })
 }
 
 /** Removes a member if etcd allows it. Returns etcd's refusal, or null on success. */
-export const takeOut: typeof promote = (world, store, change) => {
-  const refusal = againstRemoving(seenIn(world, store), change.id)
-  if (refusal === null) removeMember(world, store, change)
+export const tryRemoveMember: typeof tryPromoteLearner = (sim, store, change) => {
+  const refusal = checkRemoveMember(leaderViewOf(sim, store), change.id)
+  if (refusal === null) removeMember(sim, store, change)
   return refusal
 }

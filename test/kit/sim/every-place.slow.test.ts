@@ -1,26 +1,26 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { atAppend, atCommit, type Disturbance } from './run.ts'
-import { makeTemplate } from './site.ts'
-import { tellNamed } from './tell-shard.ts'
+import { crashAtAppend, crashAtCommit, type Disturbance } from './run.ts'
+import { createSimTemplate } from './site.ts'
+import { runNamedStory } from './tell-shard.ts'
 
-const held = { template: '' }
+const fixture = { template: '' }
 beforeAll(async () => {
-  held.template = await makeTemplate()
+  fixture.template = await createSimTemplate()
 })
-afterAll(() => rmSync(held.template, { recursive: true, force: true }))
+afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
 /** Reruns the story with a crash at each successive point, until the crash point is no longer reached. */
-const everywhere = async (
+const crashAtEachPoint = async (
   name: string,
   disturb: (left: number) => Disturbance,
 ): Promise<{ readonly places: number; readonly wrong: readonly string[] }> => {
-  const wrong: string[] = []
+  const failures: string[] = []
   for (let left = 1; ; left += 1) {
-    const told = { template: held.template, name, disturb: disturb(left) }
-    const { faults, isSprung } = await tellNamed(told, 0)
-    if (faults.length > 0) wrong.push(`place ${String(left)}: ${faults.join('; ')}`)
-    if (!isSprung) return { places: left - 1, wrong }
+    const options = { template: fixture.template, name, disturb: disturb(left) }
+    const { faults, isSprung } = await runNamedStory(options, 0)
+    if (faults.length > 0) failures.push(`place ${String(left)}: ${faults.join('; ')}`)
+    if (!isSprung) return { places: left - 1, wrong: failures }
   }
 }
 
@@ -41,15 +41,20 @@ describe.each([
     [name, 'process'] as const,
     [name, 'power'] as const,
   ])
-  it.each(hosts)('converges when host %s loses its %s before or after any journal record', async (name, what) => {
-    const { places, wrong } = await everywhere(story, (left) => atAppend(name, { left, what }))
-    expect(wrong).toEqual([])
-    expect(places).toBeGreaterThan(records)
-  })
+  it.each(hosts)(
+    'converges when host %s loses its %s before or after any journal record',
+    async (name, what) => {
+      const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, (left) =>
+        crashAtAppend(name, { left, what }),
+      )
+      expect(failures).toEqual([])
+      expect(crashPoints).toBeGreaterThan(records)
+    },
+  )
 
   it('converges when the coordinator is killed before or after any commit', async () => {
-    const { places, wrong } = await everywhere(story, atCommit)
-    expect(wrong).toEqual([])
-    expect(places).toBeGreaterThan(commits)
+    const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, crashAtCommit)
+    expect(failures).toEqual([])
+    expect(crashPoints).toBeGreaterThan(commits)
   })
 })

@@ -1,89 +1,100 @@
-import { killChildren, killResident, loseHost } from './agent.ts'
+import { killChildren, killResident, powerOffHost } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { killK3s } from './systemd.ts'
-import { between, COORDINATOR, type SimWorld } from './world.ts'
+import { randomBetween, COORDINATOR_NAME, type Simulation } from './world.ts'
 
 /**
  * The parts of a simulation that faults act on. `trapCommit` kills the coordinator at its n-th commit hook
  * call from now.
  */
-export type Victims = {
-  readonly world: SimWorld
+export type FaultTargets = {
+  readonly state: Simulation
   readonly agents: readonly SimAgent[]
   readonly coordinator: () => SimCoordinator | null
   readonly trapCommit: (left: number) => void
 }
 
-type Fault = (victims: Victims, agent: SimAgent) => void | Promise<void>
+type Fault = (targets: FaultTargets, agent: SimAgent) => void | Promise<void>
 
-const cut = ({ world }: Victims, ways: readonly string[], ms: number): void => {
-  const added = ways.filter((way) => !world.cuts.has(way))
-  world.note(`cut for ${String(Math.round(ms / 1000))} s: ${added.join(' ')}`)
-  for (const way of added) world.cuts.add(way)
-  world.timeline.after(ms, () => {
-    for (const way of added) world.cuts.delete(way)
+const cut = ({ state: sim }: FaultTargets, directions: readonly string[], ms: number): void => {
+  const added = directions.filter((direction) => !sim.cuts.has(direction))
+  sim.note(`cut for ${String(Math.round(ms / 1000))} s: ${added.join(' ')}`)
+  for (const direction of added) sim.cuts.add(direction)
+  sim.timeline.after(ms, () => {
+    for (const direction of added) sim.cuts.delete(direction)
   })
 }
 
 /** Randomly picks one direction of a connection, or both. */
-const waysOf = ({ world }: Victims, a: string, b: string): readonly string[] => {
-  const ways = [`${a}>${b}`, `${b}>${a}`]
-  const fell = between(world, 0, 2)
-  return fell === 2 ? ways : ways.slice(fell, fell + 1)
+const randomDirections = ({ state: sim }: FaultTargets, a: string, b: string): readonly string[] => {
+  const directions = [`${a}>${b}`, `${b}>${a}`]
+  const choice = randomBetween(sim, 0, 2)
+  return choice === 2 ? directions : directions.slice(choice, choice + 1)
 }
 
-const fromCoordinator: Fault = (victims, { machine }) =>
-  cut(victims, waysOf(victims, machine.name, COORDINATOR), between(victims.world, 2_000, 120_000))
+const cutFromCoordinator: Fault = (targets, { machine }) =>
+  cut(
+    targets,
+    randomDirections(targets, machine.name, COORDINATOR_NAME),
+    randomBetween(targets.state, 2_000, 120_000),
+  )
 
-const fromAnother: Fault = (victims, { machine }) => {
-  const others = victims.agents.filter((agent) => agent.machine !== machine)
-  const other = others[between(victims.world, 0, others.length - 1)]
+const cutFromPeer: Fault = (targets, { machine }) => {
+  const others = targets.agents.filter((agent) => agent.machine !== machine)
+  const other = others[randomBetween(targets.state, 0, others.length - 1)]
   if (other !== undefined)
-    cut(victims, waysOf(victims, machine.name, other.machine.name), between(victims.world, 2_000, 90_000))
+    cut(
+      targets,
+      randomDirections(targets, machine.name, other.machine.name),
+      randomBetween(targets.state, 2_000, 90_000),
+    )
 }
 
 /** Partitions a host from all other hosts, and half of the time from the coordinator too. */
-const fromAll: Fault = (victims, { machine }) => {
+const cutFromAll: Fault = (targets, { machine }) => {
   const others = [
-    ...victims.agents.map((agent) => agent.machine.name),
-    ...(victims.world.random() < 0.5 ? [COORDINATOR] : []),
+    ...targets.agents.map((agent) => agent.machine.name),
+    ...(targets.state.random() < 0.5 ? [COORDINATOR_NAME] : []),
   ].filter((name) => name !== machine.name)
   cut(
-    victims,
+    targets,
     others.flatMap((name) => [`${machine.name}>${name}`, `${name}>${machine.name}`]),
-    between(victims.world, 3_000, 60_000),
+    randomBetween(targets.state, 3_000, 60_000),
   )
 }
 
-const noted =
+const logged =
   (what: string, fault: Fault): Fault =>
-  (victims, agent) => {
-    victims.world.note(`${agent.machine.name}: ${what}`)
-    return fault(victims, agent)
+  (targets, agent) => {
+    targets.state.note(`${agent.machine.name}: ${what}`)
+    return fault(targets, agent)
   }
 
-const trap: Fault = ({ world }, agent) => {
-  agent.trap = { left: between(world, 1, 12), what: world.random() < 0.5 ? 'power' : 'process' }
+const trap: Fault = ({ state: sim }, agent) => {
+  agent.trap = { left: randomBetween(sim, 1, 12), what: sim.random() < 0.5 ? 'power' : 'process' }
 }
 
 const FAULTS: readonly Fault[] = [
-  fromCoordinator,
-  fromCoordinator,
-  fromAnother,
-  fromAnother,
-  fromAll,
+  cutFromCoordinator,
+  cutFromCoordinator,
+  cutFromPeer,
+  cutFromPeer,
+  cutFromAll,
   trap,
   trap,
-  noted('the agent is killed', (_victims, agent) => killResident(agent)),
-  noted('its step is killed', (_victims, agent) => killChildren(agent)),
-  noted('k3s is killed', ({ world }, { machine }) => killK3s(world, machine)),
-  ({ world }, agent) => loseHost(agent, { forMs: between(world, 8_000, 60_000), isOrderly: false }),
-  ({ world }, agent) => loseHost(agent, { forMs: between(world, 8_000, 30_000), isOrderly: true }),
-  ({ world }, agent) => loseHost(agent, { forMs: between(world, 180_000, 1_200_000), isOrderly: false }),
-  ({ world, trapCommit }) => trapCommit(between(world, 1, 25)),
-  async ({ world, coordinator }) => {
-    world.note('the coordinator is killed')
+  logged('the agent is killed', (_victims, agent) => killResident(agent)),
+  logged('its step is killed', (_victims, agent) => killChildren(agent)),
+  logged('k3s is killed', ({ state: sim }, { machine }) => killK3s(sim, machine)),
+  ({ state: sim }, agent) =>
+    powerOffHost(agent, { forMs: randomBetween(sim, 8_000, 60_000), isOrderly: false }),
+  ({ state: sim }, agent) =>
+    powerOffHost(agent, { forMs: randomBetween(sim, 8_000, 30_000), isOrderly: true }),
+  ({ state: sim }, agent) =>
+    powerOffHost(agent, { forMs: randomBetween(sim, 180_000, 1_200_000), isOrderly: false }),
+  ({ state: sim, trapCommit }) => trapCommit(randomBetween(sim, 1, 25)),
+  async ({ state: sim, coordinator }) => {
+    sim.note('the coordinator is killed')
     await coordinator()?.kill()
   },
 ]
@@ -92,39 +103,39 @@ const FAULTS: readonly Fault[] = [
  * Schedules up to two jumps of the coordinator's system clock, by up to two hours either way. Each restarts
  * the coordinator so it uses the new time.
  */
-export const planJumps = ({ world, coordinator }: Victims): void => {
-  for (let count = between(world, 0, 2); count > 0; count -= 1)
-    world.timeline.after(between(world, 0, WINDOW), async () => {
-      world.clock.ahead += between(world, -7_200_000, 7_200_000)
-      world.note(`the coordinator's clock is ${String(Math.round(world.clock.ahead / 1000))} s ahead`)
+export const scheduleClockJumps = ({ state: sim, coordinator }: FaultTargets): void => {
+  for (let count = randomBetween(sim, 0, 2); count > 0; count -= 1)
+    sim.timeline.after(randomBetween(sim, 0, FAULT_WINDOW_MS), async () => {
+      sim.clock.ahead += randomBetween(sim, -7_200_000, 7_200_000)
+      sim.note(`the coordinator's clock is ${String(Math.round(sim.clock.ahead / 1000))} s ahead`)
       await coordinator()?.kill()
     })
 }
 
 /** Faults start within this time. */
-export const WINDOW = 100_000
+export const FAULT_WINDOW_MS = 100_000
 
 /**
  * Schedules seeded random faults within `FAULT_WINDOW_MS`, most of them early. Also randomizes the network
  * conditions and host speed.
  */
-export const planFaults = (victims: Victims): void => {
-  const { world, agents } = victims
-  Object.assign(world.weather, {
-    delay: between(world, 2, 800),
-    twice: between(world, 0, 15),
-    late: between(world, 0, 8),
+export const scheduleFaults = (targets: FaultTargets): void => {
+  const { state: sim, agents } = targets
+  Object.assign(sim.conditions, {
+    delay: randomBetween(sim, 2, 800),
+    twice: randomBetween(sim, 0, 15),
+    late: randomBetween(sim, 0, 8),
   })
-  world.weather.slow = 1 + world.random() * 4
-  const count = between(world, 4, 18)
+  sim.conditions.slow = 1 + sim.random() * 4
+  const count = randomBetween(sim, 4, 18)
   for (let index = 0; index < count; index += 1) {
-    const fault = FAULTS[between(world, 0, FAULTS.length - 1)]
-    const agent = agents[between(world, 0, agents.length - 1)]
+    const fault = FAULTS[randomBetween(sim, 0, FAULTS.length - 1)]
+    const agent = agents[randomBetween(sim, 0, agents.length - 1)]
     if (fault !== undefined && agent !== undefined)
-      world.timeline.after(between(world, 0, WINDOW * world.random()), () => fault(victims, agent))
+      sim.timeline.after(randomBetween(sim, 0, FAULT_WINDOW_MS * sim.random()), () => fault(targets, agent))
   }
-  world.timeline.after(WINDOW, () => {
-    Object.assign(world.weather, { delay: 20, twice: 0, late: 0 })
+  sim.timeline.after(FAULT_WINDOW_MS, () => {
+    Object.assign(sim.conditions, { delay: 20, twice: 0, late: 0 })
     for (const agent of agents) agent.trap = null
   })
 }

@@ -1,21 +1,21 @@
-import { DroverError, type Forecast } from '@drover/protocol'
-import { approve } from '../../../packages/coordinator/src/loop/approve.ts'
-import type { StoredForecast } from '../../../packages/coordinator/src/loop/make-forecast.ts'
+import { DroverError, type Plan } from '@drover/protocol'
+import { approvePlan } from '../../../packages/coordinator/src/loop/approve.ts'
+import type { StoredPlan } from '../../../packages/coordinator/src/loop/make-forecast.ts'
 import type { SimCoordinator } from './coordinator.ts'
 
 /**
  * Creates a plan and approves it. Returns false if it fails `isWanted`, is refused, or the coordinator dies
  * meanwhile.
  */
-export const isApproved = async (
+export const tryApprove = async (
   coordinator: SimCoordinator,
-  predict: () => Promise<StoredForecast>,
-  isWanted: (forecast: Forecast) => boolean = () => true,
+  createPlan: () => Promise<StoredPlan>,
+  isWanted: (plan: Plan) => boolean = () => true,
 ): Promise<boolean> => {
   const run = await coordinator
-    .does(async () => {
-      const { row, forecast } = await predict()
-      return isWanted(forecast) ? approve(coordinator.context, { row, hash: row.hash, by: 'somebody' }) : null
+    .runIfAlive(async () => {
+      const { row, forecast: plan } = await createPlan()
+      return isWanted(plan) ? approvePlan(coordinator.context, { row, hash: row.hash, by: 'somebody' }) : null
     })
     .catch((error: unknown) => {
       if (error instanceof DroverError) return null

@@ -1,15 +1,16 @@
-import { DROVER } from '@drover/protocol'
-import { textOf } from './disk.ts'
-import { type Deed, type Machine, machineOf, type SimWorld } from './world.ts'
+import { DROVER_LAYOUT } from '@drover/protocol'
+import { readDiskText } from './disk.ts'
+import { type SimEvent, type SimMachine, machineByName, type Simulation } from './world.ts'
 
 type Marks = { readonly version?: string; readonly certificates?: number }
 
-const marksOf = ({ disk }: Machine, path: string): Marks => JSON.parse(textOf(disk, path) ?? '{}') as Marks
+const marksOf = ({ disk }: SimMachine, path: string): Marks =>
+  JSON.parse(readDiskText(disk, path) ?? '{}') as Marks
 
-const isHeld = ({ machines }: SimWorld, name: string): boolean =>
+const snapshotExists = ({ machines }: Simulation, name: string): boolean =>
   machines.some(({ disk }) =>
     [...disk.keys()].some(
-      (path) => path.startsWith(`${DROVER.snapshots}/${name}`) && path.endsWith('/meta.json'),
+      (path) => path.startsWith(`${DROVER_LAYOUT.snapshots}/${name}`) && path.endsWith('/meta.json'),
     ),
   )
 
@@ -17,22 +18,22 @@ const isHeld = ({ machines }: SimWorld, name: string): boolean =>
  * Lists the snapshots that must exist before a server restarts for an upgrade or certificate rotation, but
  * don't.
  */
-export const neededBefore = (
-  world: SimWorld,
-  { machine: name, store }: Deed,
+export const missingSnapshotsBeforeRestart = (
+  sim: Simulation,
+  { machine: name, store }: SimEvent,
   { certificates = 0 }: { readonly certificates?: number },
 ): readonly string[] => {
-  const machine = machineOf(world, name)
-  const [has, next] = [store?.nodes.get(name)?.version, marksOf(machine, DROVER.installed).version]
-  const isRenewed = (marksOf(machine, DROVER.started).certificates ?? 0) < certificates
+  const machine = machineByName(sim, name)
+  const [has, next] = [store?.nodes.get(name)?.version, marksOf(machine, DROVER_LAYOUT.installed).version]
+  const isRenewed = (marksOf(machine, DROVER_LAYOUT.started).certificates ?? 0) < certificates
   return [
     ...(has === undefined || next === undefined || has === next
       ? []
       : [`before-${next.replaceAll('+', '-')}-`]),
     ...(isRenewed ? [`before-certificates-${String(certificates)}-`] : []),
-  ].filter((snapshot) => !isHeld(world, snapshot))
+  ].filter((snapshot) => !snapshotExists(sim, snapshot))
 }
 
 /** True if a dead host's member is removed without a snapshot having been taken first. */
-export const lacksLoss = (world: SimWorld, { machine }: Deed): boolean =>
-  !machineOf(world, machine).isOn && !isHeld(world, 'before-loss-')
+export const isLossSnapshotMissing = (sim: Simulation, { machine }: SimEvent): boolean =>
+  !machineByName(sim, machine).isOn && !snapshotExists(sim, 'before-loss-')

@@ -1,14 +1,21 @@
-import { type ClaimSchema, DROVER, type HostId, render, type RunState, type Wait } from '@drover/protocol'
+import {
+  type ClaimSchema,
+  DROVER_LAYOUT,
+  type HostId,
+  formatMessage,
+  type RunState,
+  type Wait,
+} from '@drover/protocol'
 import type * as z from 'zod'
 import type { Context } from '../../../packages/coordinator/src/context.ts'
 import { quorumOf, votersOf } from '../etcd-model/member.ts'
-import { textOf } from './disk.ts'
-import { isUp, leaderOf, reachesLeader } from './etcd.ts'
-import { lacksLoss, neededBefore } from './judge-snapshots.ts'
-import { type Deed, machineOf, type SimMember, type SimStore, type SimWorld } from './world.ts'
+import { readDiskText } from './disk.ts'
+import { isMemberRunning, etcdLeaderOf, reachesLeader } from './etcd.ts'
+import { isLossSnapshotMissing, missingSnapshotsBeforeRestart } from './judge-snapshots.ts'
+import { type SimEvent, machineByName, type SimMember, type SimStore, type Simulation } from './world.ts'
 
 /** The fields of a delivered order that the invariant checker reads. */
-export type KnownOrder = {
+export type ObservedOrder = {
   readonly id: string
   readonly kind: string
   readonly audience: HostId
@@ -20,154 +27,155 @@ export type KnownOrder = {
  * initialization, a repeated restore, two live clusters, a duplicate member, concurrent membership changes,
  * quorum lost through an order, and a run that stalls without a reason.
  */
-export type Judge = {
+export type InvariantChecker = {
   readonly faults: readonly string[]
-  readonly deeds: readonly Deed[]
-  readonly sees: (deed: Deed) => void
+  readonly deeds: readonly SimEvent[]
+  readonly onEvent: (event: SimEvent) => void
   /** Called twice per simulated second. */
-  readonly passes: () => void
-  readonly knows: (order: KnownOrder) => void
-  readonly begins: (order: string) => void
-  readonly ends: (order: string) => void
+  readonly onTick: () => void
+  readonly onOrder: (order: ObservedOrder) => void
+  readonly onStepStart: (order: string) => void
+  readonly onStepEnd: (order: string) => void
   /** True if no step is running and none has started for `ms`. */
-  readonly isStill: (ms: number) => boolean
+  readonly isIdleFor: (ms: number) => boolean
   readonly plans: (context: Context) => void
 }
 
 /** A member that was up this recently still counts as up, because the planner can't know better. */
-const HORIZON = 60_000
+const STALENESS_MS = 60_000
 
 type Inner = {
-  readonly world: () => SimWorld
+  readonly state: () => Simulation
   readonly faults: string[]
-  readonly deeds: Deed[]
+  readonly deeds: SimEvent[]
   readonly seenAt: Map<string, number>
-  readonly orders: Map<string, KnownOrder>
+  readonly orders: Map<string, ObservedOrder>
   readonly running: Map<string, number>
   begunAt: number
 }
 
-const fault = ({ world, faults }: Inner, text: string): void => {
-  const said = `${String(Math.round(world().timeline.now() / 1000))} s: ${text}`
-  world().note(`FAULT ${text}`)
-  faults.push(said)
+const recordViolation = ({ state: sim, faults }: Inner, text: string): void => {
+  const line = `${String(Math.round(sim().timeline.now() / 1000))} s: ${text}`
+  sim().note(`FAULT ${text}`)
+  faults.push(line)
 }
 
-const incarnationOf = (world: SimWorld, machine: string): number =>
+const incarnationOf = (sim: Simulation, machine: string): number =>
   (
-    JSON.parse(textOf(machineOf(world, machine).disk, DROVER.claim) ?? '{"incarnation":0}') as z.infer<
-      typeof ClaimSchema
-    >
+    JSON.parse(
+      readDiskText(machineByName(sim, machine).disk, DROVER_LAYOUT.claim) ?? '{"incarnation":0}',
+    ) as z.infer<typeof ClaimSchema>
   ).incarnation
 
 const isSaved = ({ deeds }: Inner, store: SimStore): boolean =>
-  deeds.some((deed) => deed.what === 'save' && deed.store === store)
+  deeds.some((event) => event.what === 'save' && event.store === store)
 
 /** A first start may be repeated on the same host if it was interrupted before anything was saved. */
-const judgeInitialise = (inner: Inner, deed: Deed): void => {
-  const world = inner.world()
+const checkInitialise = (inner: Inner, event: SimEvent): void => {
+  const sim = inner.state()
   const before = inner.deeds.filter(
     (one) =>
-      one !== deed &&
+      one !== event &&
       one.what === 'initialise' &&
-      incarnationOf(world, one.machine) === incarnationOf(world, deed.machine),
+      incarnationOf(sim, one.machine) === incarnationOf(sim, event.machine),
   )
   for (const { machine, store } of before) {
-    if (machine !== deed.machine) fault(inner, `${deed.machine} initialises what ${machine} initialised`)
-    else if (store !== null && isSaved(inner, store)) fault(inner, `${machine} initialises twice`)
+    if (machine !== event.machine)
+      recordViolation(inner, `${event.machine} initialises what ${machine} initialised`)
+    else if (store !== null && isSaved(inner, store)) recordViolation(inner, `${machine} initialises twice`)
   }
 }
 
 /** Serving an empty datastore means that the previous one's objects were lost. */
-const judgeServe = (inner: Inner, { machine, store }: Deed): void => {
-  if (store?.objects.length === 0) fault(inner, `${machine} serves a cluster without its objects`)
+const checkServe = (inner: Inner, { machine, store }: SimEvent): void => {
+  if (store?.objects.length === 0) recordViolation(inner, `${machine} serves a cluster without its objects`)
 }
 
 /** Restoring a snapshot again after the restored cluster has served requests would lose the writes since. */
-const judgeReset = (inner: Inner, { machine, store }: Deed): void => {
+const checkReset = (inner: Inner, { machine, store }: SimEvent): void => {
   const made = inner.deeds
-    .filter((deed) => deed.what === 'reset' && deed.store !== store)
-    .map((deed) => deed.store)
-  if (inner.deeds.some((deed) => deed.what === 'serve' && made.includes(deed.store)))
-    fault(inner, `${machine} goes back twice`)
+    .filter((event) => event.what === 'reset' && event.store !== store)
+    .map((event) => event.store)
+  if (inner.deeds.some((event) => event.what === 'serve' && made.includes(event.store)))
+    recordViolation(inner, `${machine} goes back twice`)
 }
 
-const judgeAdd = (inner: Inner, { machine, store }: Deed): void => {
+const checkAdd = (inner: Inner, { machine, store }: SimEvent): void => {
   if ((store?.members.filter((member) => member.machine === machine).length ?? 0) > 1)
-    fault(inner, `${machine} is a member twice`)
+    recordViolation(inner, `${machine} is a member twice`)
 }
 
-const wasThere = ({ world, seenAt }: Inner, id: string): boolean =>
-  world().timeline.now() - (seenAt.get(id) ?? -HORIZON - 1) <= HORIZON
+const wasRecentlyUp = ({ state: sim, seenAt }: Inner, id: string): boolean =>
+  sim().timeline.now() - (seenAt.get(id) ?? -STALENESS_MS - 1) <= STALENESS_MS
 
 /** True for a member that came up since the checker's last tick and already responds. */
-const isThereNow = (inner: Inner, { machine }: SimMember): boolean =>
-  reachesLeader(inner.world(), machineOf(inner.world(), machine))
+const isUpNow = (inner: Inner, { machine }: SimMember): boolean =>
+  reachesLeader(inner.state(), machineByName(inner.state(), machine))
 
 /** Counts the other voters that are up, as far as the planner could know. */
-const othersOf = (inner: Inner, store: SimStore, machine: string): number =>
+const countOtherVoters = (inner: Inner, store: SimStore, machine: string): number =>
   votersOf(store.members).filter(
-    (member) => member.machine !== machine && (wasThere(inner, member.id) || isThereNow(inner, member)),
+    (member) => member.machine !== machine && (wasRecentlyUp(inner, member.id) || isUpNow(inner, member)),
   ).length
 
-const judgePromote = (inner: Inner, { machine, store, by }: Deed): void => {
+const checkPromote = (inner: Inner, { machine, store, by }: SimEvent): void => {
   if (store === null || by === null) return
   const voters = votersOf(store.members).length
-  if (othersOf(inner, store, machine) + 1 < quorumOf(voters))
-    fault(inner, `${machine} was given a vote while too few of ${String(voters)} members are there`)
+  if (countOtherVoters(inner, store, machine) + 1 < quorumOf(voters))
+    recordViolation(inner, `${machine} was given a vote while too few of ${String(voters)} members are there`)
 }
 
-const judgeLoss = (inner: Inner, { machine, store, by, what }: Deed): void => {
+const checkQuorumKept = (inner: Inner, { machine, store, by, what }: SimEvent): void => {
   const own = store?.members.find((member) => member.machine === machine)
   if (store?.kind !== 'etcd' || by === null || (what === 'stop' && own?.learner !== false)) return
   const voters = votersOf(store.members).length
   const needed = what === 'remove' ? quorumOf(voters) : Math.min(quorumOf(voters), voters - 1)
-  if (othersOf(inner, store, machine) < needed)
-    fault(inner, `${machine}: ${what} leaves too few of ${String(voters)} members`)
+  if (countOtherVoters(inner, store, machine) < needed)
+    recordViolation(inner, `${machine}: ${what} leaves too few of ${String(voters)} members`)
 }
 
 /** Steps that end a cluster's incarnation, and with it all of its members. */
-const ENDS: readonly string[] = ['k3s.restore', 'k3s.set-aside']
+const INCARNATION_ENDING_STEPS: readonly string[] = ['k3s.restore', 'k3s.set-aside']
 
 /** A running server may only be restarted once the required snapshot exists, and never for an adoption. */
-const judgeRestart = (inner: Inner, deed: Deed, { params }: KnownOrder): void => {
+const checkRestart = (inner: Inner, event: SimEvent, { params }: ObservedOrder): void => {
   const { role, ...rest } = params as { readonly role?: string; readonly certificates?: number }
   if ([...inner.orders.values()].some(({ kind }) => kind === 'k3s.adopt'))
-    fault(inner, `${deed.machine} is restarted for being taken over`)
+    recordViolation(inner, `${event.machine} is restarted for being taken over`)
   if (role === 'server')
-    for (const name of neededBefore(inner.world(), deed, rest))
-      fault(inner, `${deed.machine} is restarted without a snapshot ${name}`)
+    for (const name of missingSnapshotsBeforeRestart(inner.state(), event, rest))
+      recordViolation(inner, `${event.machine} is restarted without a snapshot ${name}`)
 }
 
-const judgeStop = (inner: Inner, deed: Deed): void => {
-  const order = inner.orders.get(deed.by ?? '')
-  if (ENDS.includes(order?.kind ?? '')) return
-  judgeLoss(inner, deed)
-  if (order?.kind === 'k3s.start') judgeRestart(inner, deed, order)
+const checkStop = (inner: Inner, event: SimEvent): void => {
+  const order = inner.orders.get(event.by ?? '')
+  if (INCARNATION_ENDING_STEPS.includes(order?.kind ?? '')) return
+  checkQuorumKept(inner, event)
+  if (order?.kind === 'k3s.start') checkRestart(inner, event, order)
 }
 
-const judgeRemove = (inner: Inner, deed: Deed): void => {
-  judgeLoss(inner, deed)
-  const { kind, params } = inner.orders.get(deed.by ?? '') ?? {}
+const checkRemove = (inner: Inner, event: SimEvent): void => {
+  checkQuorumKept(inner, event)
+  const { kind, params } = inner.orders.get(event.by ?? '') ?? {}
   const isLearner = (params as { readonly only?: string } | undefined)?.only === 'learner'
-  if (kind === 'etcd.remove' && !isLearner && lacksLoss(inner.world(), deed))
-    fault(inner, `${deed.machine} is taken out without a snapshot`)
+  if (kind === 'etcd.remove' && !isLearner && isLossSnapshotMissing(inner.state(), event))
+    recordViolation(inner, `${event.machine} is taken out without a snapshot`)
 }
 
-const JUDGES: { readonly [K in Deed['what']]: (inner: Inner, deed: Deed) => void } = {
-  initialise: judgeInitialise,
+const CHECKS: { readonly [K in SimEvent['what']]: (inner: Inner, event: SimEvent) => void } = {
+  initialise: checkInitialise,
   move: () => undefined,
-  serve: judgeServe,
-  add: judgeAdd,
-  promote: judgePromote,
-  remove: judgeRemove,
-  stop: judgeStop,
+  serve: checkServe,
+  add: checkAdd,
+  promote: checkPromote,
+  remove: checkRemove,
+  stop: checkStop,
   save: () => undefined,
   upload: () => undefined,
-  reset: judgeReset,
+  reset: checkReset,
 }
 
-const memberChanged = ({ kind, audience, params }: KnownOrder): HostId | null => {
+const memberChanged = ({ kind, audience, params }: ObservedOrder): HostId | null => {
   const { role, initialises, member } = params as {
     readonly role?: string
     readonly initialises?: boolean
@@ -177,11 +185,11 @@ const memberChanged = ({ kind, audience, params }: KnownOrder): HostId | null =>
   return kind === 'k3s.start' && role === 'server' && initialises === false ? audience : null
 }
 
-type Standing = 'none' | 'learner' | 'voter'
+type Membership = 'none' | 'learner' | 'voter'
 
-const standingOf = (world: SimWorld, id: HostId): Standing => {
-  const name = world.machines.find((machine) => machine.id === id)?.name
-  const own = world.stores.flatMap(({ members }) => members).filter(({ machine }) => machine === name)
+const membershipOf = (sim: Simulation, id: HostId): Membership => {
+  const name = sim.machines.find((machine) => machine.id === id)?.name
+  const own = sim.stores.flatMap(({ members }) => members).filter(({ machine }) => machine === name)
   if (own.length === 0) return 'none'
   return own.some(({ learner }) => !learner) ? 'voter' : 'learner'
 }
@@ -190,43 +198,47 @@ const standingOf = (world: SimWorld, id: HostId): Standing => {
  * Checks that the running steps change at most one member. Promoting or removing an absent member doesn't
  * count.
  */
-const judgeChanges = (inner: Inner): void => {
-  const world = inner.world()
+const checkOneChangeAtATime = (inner: Inner): void => {
+  const sim = inner.state()
   const ids = [...inner.running.keys()].flatMap((id) => {
     const order = inner.orders.get(id)
     const changed = order === undefined ? null : memberChanged(order)
-    const standing = changed === null ? 'voter' : standingOf(world, changed)
-    return changed === null || standing === 'voter' || (standing === 'none' && order?.kind !== 'k3s.start')
+    const membership = changed === null ? 'voter' : membershipOf(sim, changed)
+    return changed === null ||
+      membership === 'voter' ||
+      (membership === 'none' && order?.kind !== 'k3s.start')
       ? []
       : [changed]
   })
-  if (new Set(ids).size > 1) fault(inner, `steps change ${String(new Set(ids).size)} members at once`)
+  if (new Set(ids).size > 1)
+    recordViolation(inner, `steps change ${String(new Set(ids).size)} members at once`)
 }
 
-const saysNothing = ({ reason, endsWhen }: Wait): boolean => render(reason) === '' || render(endsWhen) === ''
+const lacksReason = ({ reason, endsWhen }: Wait): boolean =>
+  formatMessage(reason) === '' || formatMessage(endsWhen) === ''
 
-const judgeRun = (inner: Inner, state: RunState, waits: readonly Wait[]): void => {
-  if (state.kind === 'waiting' && waits.length === 0) fault(inner, 'the run waits for nothing')
-  if ('said' in state && render(state.said) === '') fault(inner, 'the run asks nothing')
+const checkRun = (inner: Inner, state: RunState, waits: readonly Wait[]): void => {
+  if (state.kind === 'waiting' && waits.length === 0) recordViolation(inner, 'the run waits for nothing')
+  if ('said' in state && formatMessage(state.said) === '') recordViolation(inner, 'the run asks nothing')
 }
 
-const judgePlan = (inner: Inner, { world }: Context): void => {
-  for (const [name, { state }] of world.runs) {
-    const { waits } = world.plans.get(name) ?? { waits: [] }
-    judgeRun(inner, state, waits)
-    for (const wait of waits.filter(saysNothing)) fault(inner, `${wait.key} has no reason`)
+const checkRound = (inner: Inner, { state: sim }: Context): void => {
+  for (const [name, { state }] of sim.runs) {
+    const { waits } = sim.plans.get(name) ?? { waits: [] }
+    checkRun(inner, state, waits)
+    for (const wait of waits.filter(lacksReason)) recordViolation(inner, `${wait.key} has no reason`)
   }
 }
 
-const passes = (inner: Inner): void => {
-  const world = inner.world()
-  if (world.stores.filter((store) => store.kind === 'etcd' && leaderOf(world, store) !== null).length > 1)
-    fault(inner, 'two clusters live side by side')
-  for (const store of world.stores) {
-    const leader = store.kind === 'etcd' ? leaderOf(world, store) : null
+const tick = (inner: Inner): void => {
+  const sim = inner.state()
+  if (sim.stores.filter((store) => store.kind === 'etcd' && etcdLeaderOf(sim, store) !== null).length > 1)
+    recordViolation(inner, 'two clusters live side by side')
+  for (const store of sim.stores) {
+    const leader = store.kind === 'etcd' ? etcdLeaderOf(sim, store) : null
     for (const member of store.members)
-      if (leader !== null && isUp(world, store, member) && member.linkedAt !== null)
-        inner.seenAt.set(member.id, world.timeline.now())
+      if (leader !== null && isMemberRunning(sim, store, member) && member.linkedAt !== null)
+        inner.seenAt.set(member.id, sim.timeline.now())
   }
 }
 
@@ -237,9 +249,9 @@ const count = (running: Map<string, number>, id: string, by: number): void => {
 }
 
 /** Creates an invariant checker. It takes a getter because the simulation may be created afterwards. */
-export const createJudge = (world: () => SimWorld): Judge => {
+export const createInvariantChecker = (sim: () => Simulation): InvariantChecker => {
   const inner: Inner = {
-    world,
+    state: sim,
     faults: [],
     deeds: [],
     seenAt: new Map(),
@@ -250,19 +262,19 @@ export const createJudge = (world: () => SimWorld): Judge => {
   return {
     faults: inner.faults,
     deeds: inner.deeds,
-    sees: (deed) => {
-      inner.deeds.push(deed)
-      JUDGES[deed.what](inner, deed)
+    onEvent: (event) => {
+      inner.deeds.push(event)
+      CHECKS[event.what](inner, event)
     },
-    passes: () => passes(inner),
-    knows: (order) => void inner.orders.set(order.id, order),
-    begins: (id) => {
+    onTick: () => tick(inner),
+    onOrder: (order) => void inner.orders.set(order.id, order),
+    onStepStart: (id) => {
       count(inner.running, id, 1)
-      inner.begunAt = world().timeline.now()
-      judgeChanges(inner)
+      inner.begunAt = sim().timeline.now()
+      checkOneChangeAtATime(inner)
     },
-    ends: (id) => count(inner.running, id, -1),
-    isStill: (ms) => inner.running.size === 0 && world().timeline.now() - inner.begunAt >= ms,
-    plans: (context) => judgePlan(inner, context),
+    onStepEnd: (id) => count(inner.running, id, -1),
+    isIdleFor: (ms) => inner.running.size === 0 && sim().timeline.now() - inner.begunAt >= ms,
+    plans: (context) => checkRound(inner, context),
   }
 }

@@ -1,78 +1,84 @@
-import { between, COORDINATOR, isOpen, type SimWorld } from './world.ts'
+import { randomBetween, COORDINATOR_NAME, canSend, type Simulation } from './world.ts'
 
 /** A decoded message in transit. */
-export type Frame = { readonly t: string; readonly body: unknown }
+export type SimFrame = { readonly t: string; readonly body: unknown }
 
 /** One end of a simulated session, with its frame handler and close handler. */
-export type End = {
+export type LinkEndpoint = {
   isOpen: boolean
   heardAt: number
   lastAt: number
-  readonly take: (frame: Frame) => Promise<void>
+  readonly take: (frame: SimFrame) => Promise<void>
   readonly closed: () => Promise<void>
 }
 
-export type Side = 'agent' | 'coordinator'
+export type LinkSide = 'agent' | 'coordinator'
 
 /**
  * A simulated session between a host and the coordinator. Frames arrive in order unless network faults
  * reorder them, and are delayed during a partition.
  */
-export type Link = { readonly machine: string; readonly ends: Record<Side, End> }
+export type SimLink = { readonly machine: string; readonly onStepEnd: Record<LinkSide, LinkEndpoint> }
 
-const SILENT = 30_000
-const BEAT = 10_000
-const AGAIN = 400
+const IDLE_TIMEOUT_MS = 30_000
+const HEARTBEAT_MS = 10_000
+const RETRANSMIT_MS = 400
 
 /** Creates an open endpoint whose idle timer starts now. */
-export const newEnd = (world: SimWorld, does: Pick<End, 'take' | 'closed'>): End => ({
+export const createLinkEndpoint = (
+  sim: Simulation,
+  handlers: Pick<LinkEndpoint, 'take' | 'closed'>,
+): LinkEndpoint => ({
   isOpen: true,
-  heardAt: world.timeline.now(),
+  heardAt: sim.timeline.now(),
   lastAt: 0,
-  ...does,
+  ...handlers,
 })
 
-const isWayOpen = (world: SimWorld, { machine }: Link, to: Side): boolean =>
-  to === 'agent' ? isOpen(world, COORDINATOR, machine) : isOpen(world, machine, COORDINATOR)
+const isPathOpen = (sim: Simulation, { machine }: SimLink, to: LinkSide): boolean =>
+  to === 'agent' ? canSend(sim, COORDINATOR_NAME, machine) : canSend(sim, machine, COORDINATOR_NAME)
 
-/**
- * Runs a callback at the receiving endpoint once the path is open, unless that endpoint has closed by then.
- */
-const bring = (
-  world: SimWorld,
-  about: { readonly link: Link; readonly to: Side; readonly what: (end: End) => Promise<void> },
+/** Runs a callback at the receiving endpoint once the path is open, unless that endpoint has closed by then. */
+const deliver = (
+  sim: Simulation,
+  options: {
+    readonly link: SimLink
+    readonly to: LinkSide
+    readonly what: (end: LinkEndpoint) => Promise<void>
+  },
   ms: number,
 ): void => {
-  world.timeline.after(ms, async () => {
-    const end = about.link.ends[about.to]
+  sim.timeline.after(ms, async () => {
+    const end = options.link.onStepEnd[options.to]
     if (!end.isOpen) return
-    if (!isWayOpen(world, about.link, about.to)) return bring(world, about, AGAIN)
-    end.heardAt = world.timeline.now()
-    await about.what(end)
+    if (!isPathOpen(sim, options.link, options.to)) return deliver(sim, options, RETRANSMIT_MS)
+    end.heardAt = sim.timeline.now()
+    await options.what(end)
   })
 }
 
-const happens = (world: SimWorld, ofHundred: number): boolean => world.random() * 100 < ofHundred
+const happens = (sim: Simulation, percent: number): boolean => sim.random() * 100 < percent
 
-const TWICE: ReadonlySet<string> = new Set(['order', 'report', 'observe'])
+const DUPLICABLE_TYPES: ReadonlySet<string> = new Set(['order', 'report', 'observe'])
 
-export const send = (
-  world: SimWorld,
-  link: Link,
-  { to, frame }: { readonly to: Side; readonly frame: Frame },
+export const sendFrame = (
+  sim: Simulation,
+  link: SimLink,
+  { to, frame }: { readonly to: LinkSide; readonly frame: SimFrame },
 ): void => {
-  const { weather, timeline } = world
-  const end = link.ends[to]
-  const way = between(world, 1, weather.delay)
-  const what = (at: End): Promise<void> => at.take(frame)
-  if (TWICE.has(frame.t) && happens(world, weather.twice))
-    bring(world, { link, to, what }, way + between(world, 1, 3_000))
-  if (happens(world, weather.late)) return bring(world, { link, to, what }, way + between(world, 100, 3_000))
-  end.lastAt = Math.max(end.lastAt, timeline.now() + way)
-  bring(world, { link, to, what }, end.lastAt - timeline.now())
+  const { conditions: weather, timeline } = sim
+  const end = link.onStepEnd[to]
+  const delayMs = randomBetween(sim, 1, weather.delay)
+  const what = (at: LinkEndpoint): Promise<void> => at.take(frame)
+  if (DUPLICABLE_TYPES.has(frame.t) && happens(sim, weather.twice))
+    deliver(sim, { link, to, what }, delayMs + randomBetween(sim, 1, 3_000))
+  if (happens(sim, weather.late))
+    return deliver(sim, { link, to, what }, delayMs + randomBetween(sim, 100, 3_000))
+  end.lastAt = Math.max(end.lastAt, timeline.now() + delayMs)
+  deliver(sim, { link, to, what }, end.lastAt - timeline.now())
 }
 
-const over = async (end: End): Promise<void> => {
+const closeEndpoint = async (end: LinkEndpoint): Promise<void> => {
   if (!end.isOpen) return
   end.isOpen = false
   await end.closed()
@@ -80,29 +86,29 @@ const over = async (end: End): Promise<void> => {
 
 /** Closes one side of a link. The peer is only notified if the closing side's kernel is still running. */
 export const hangUp = (
-  world: SimWorld,
-  link: Link,
-  { side, isTold }: { readonly side: Side; readonly isTold: boolean },
+  sim: Simulation,
+  link: SimLink,
+  { side, notifiesPeer }: { readonly side: LinkSide; readonly notifiesPeer: boolean },
 ): void => {
-  link.ends[side].isOpen = false
-  if (isTold)
-    bring(
-      world,
-      { link, to: side === 'agent' ? 'coordinator' : 'agent', what: over },
-      between(world, 1, world.weather.delay),
+  link.onStepEnd[side].isOpen = false
+  if (notifiesPeer)
+    deliver(
+      sim,
+      { link, to: side === 'agent' ? 'coordinator' : 'agent', what: closeEndpoint },
+      randomBetween(sim, 1, sim.conditions.delay),
     )
 }
 
 /** Sends a heartbeat every 10 s, and closes the endpoint after 30 s without traffic. */
-export const beat = (world: SimWorld, link: Link, side: Side): void => {
-  world.timeline.after(BEAT, async () => {
-    const end = link.ends[side]
+export const startHeartbeat = (sim: Simulation, link: SimLink, side: LinkSide): void => {
+  sim.timeline.after(HEARTBEAT_MS, async () => {
+    const end = link.onStepEnd[side]
     if (!end.isOpen) return
-    if (world.timeline.now() - end.heardAt > SILENT) return over(end)
-    send(world, link, {
+    if (sim.timeline.now() - end.heardAt > IDLE_TIMEOUT_MS) return closeEndpoint(end)
+    sendFrame(sim, link, {
       to: side === 'agent' ? 'coordinator' : 'agent',
       frame: { t: 'heartbeat', body: null },
     })
-    beat(world, link, side)
+    startHeartbeat(sim, link, side)
   })
 }

@@ -1,19 +1,19 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ONE_GONE } from './run.ts'
-import { makeTemplate } from './site.ts'
-import { STORIES } from './stories.ts'
-import { tellShard } from './tell-shard.ts'
+import { RANDOM_FAULTS_WITH_LOST_HOST } from './run.ts'
+import { createSimTemplate } from './site.ts'
+import { SIM_STORIES } from './stories.ts'
+import { runShard } from './tell-shard.ts'
 
-const held = { template: '' }
+const fixture = { template: '' }
 beforeAll(async () => {
-  held.template = await makeTemplate()
+  fixture.template = await createSimTemplate()
 })
-afterAll(() => rmSync(held.template, { recursive: true, force: true }))
+afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
 describe('random faults with one permanently lost host', () => {
-  it.each(Object.keys(STORIES))('story %s violates no invariant', async (name) => {
-    const told = { template: held.template, name, disturb: ONE_GONE }
-    expect(await tellShard(told, 0, 'gone')).toEqual([])
+  it.each(Object.keys(SIM_STORIES))('story %s violates no invariant', async (name) => {
+    const options = { template: fixture.template, name, disturb: RANDOM_FAULTS_WITH_LOST_HOST }
+    expect(await runShard(options, 0, 'gone')).toEqual([])
   })
 })

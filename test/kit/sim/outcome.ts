@@ -1,20 +1,24 @@
-import { DROVER } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 import { votersOf } from '../etcd-model/member.ts'
-import { textOf } from './disk.ts'
-import { leaderOf } from './etcd.ts'
+import { readDiskText } from './disk.ts'
+import { etcdLeaderOf } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
-import { LATER } from './go-back.ts'
-import type { Site } from './site.ts'
-import { LATER_VERSION, type Story, VERSION } from './stories.ts'
-import type { Machine, SimStore, SimWorld } from './world.ts'
+import { POST_SNAPSHOT_OBJECT } from './go-back.ts'
+import type { SimSite } from './site.ts'
+import { UPGRADED_K3S_VERSION, type SimStory, INITIAL_K3S_VERSION } from './stories.ts'
+import type { SimMachine, SimStore, Simulation } from './world.ts'
 
-const isServer = ({ name }: Machine): boolean => name.startsWith('s')
+const isServer = ({ name }: SimMachine): boolean => name.startsWith('s')
 
 /** The machines that the story's last spec includes. */
-const stayersOf = ({ machines }: SimWorld, { leave = [] }: Story): readonly Machine[] =>
+const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimStory): readonly SimMachine[] =>
   machines.filter(({ name }) => !leave.includes(name))
 
-const inEtcd = (world: SimWorld, store: SimStore, stayers: readonly Machine[]): readonly string[] => {
+const etcdDifferences = (
+  sim: Simulation,
+  store: SimStore,
+  remaining: readonly SimMachine[],
+): readonly string[] => {
   if (store.kind === 'sqlite') return []
   const voters = votersOf(store.members)
     .map(({ machine }) => machine)
@@ -22,7 +26,7 @@ const inEtcd = (world: SimWorld, store: SimStore, stayers: readonly Machine[]): 
     .join()
   return [
     ...(voters ===
-    stayers
+    remaining
       .filter(isServer)
       .map(({ name }) => name)
       .toSorted()
@@ -30,43 +34,45 @@ const inEtcd = (world: SimWorld, store: SimStore, stayers: readonly Machine[]): 
       ? []
       : [`${voters} vote`]),
     ...(store.members.some(({ learner }) => learner) ? ['somebody learns'] : []),
-    ...(leaderOf(world, store) === null ? ['nobody leads'] : []),
+    ...(etcdLeaderOf(sim, store) === null ? ['nobody leads'] : []),
   ]
 }
 
 /** True if a Node is Ready and its kubelet sent a heartbeat recently. */
-export const isNodeReady = ({ timeline }: SimWorld, store: SimStore, { name }: Machine): boolean => {
+export const isNodeReady = ({ timeline }: Simulation, store: SimStore, { name }: SimMachine): boolean => {
   const node = store.nodes.get(name)
   return node?.ready === true && timeline.now() - node.seenAt <= 40_000
 }
 
 /** True if k3s runs with the version and certificates that the story ends with. */
-const isCurrent = (store: SimStore, { last }: Story, { name, disk }: Machine): boolean => {
-  const version = last === 'upgrade' ? LATER_VERSION : VERSION
-  const started = JSON.parse(textOf(disk, DROVER.started) ?? '{}') as { readonly certificates?: number }
+const isCurrent = (store: SimStore, { last }: SimStory, { name, disk }: SimMachine): boolean => {
+  const version = last === 'upgrade' ? UPGRADED_K3S_VERSION : INITIAL_K3S_VERSION
+  const started = JSON.parse(readDiskText(disk, DROVER_LAYOUT.started) ?? '{}') as {
+    readonly certificates?: number
+  }
   return store.nodes.get(name)?.version === version && (last !== 'rotate' || started.certificates === 1)
 }
 
 /** Lists how the actual cluster differs from the story's last spec. */
-export const differences = ({ world }: Site, story: Story): readonly string[] => {
-  const machines = stayersOf(world, story)
+export const differencesFromSpec = ({ state: sim }: SimSite, story: SimStory): readonly string[] => {
+  const machines = remainingMachines(sim, story)
   const store = machines.find(isServer)?.k3s?.store ?? null
   if (store === null) return ['the first server does not run']
   return [
-    ...inEtcd(world, store, machines),
-    ...world.machines
+    ...etcdDifferences(sim, store, machines),
+    ...sim.machines
       .filter((machine) => machine.k3s !== null && !machines.includes(machine))
       .map(({ name }) => `${name} still runs k3s`),
     ...machines
-      .filter((machine) => isServer(machine) && (machine.k3s?.store !== store || !isApiReady(world, machine)))
+      .filter((machine) => isServer(machine) && (machine.k3s?.store !== store || !isApiReady(sim, machine)))
       .map(({ name }) => `the API of ${name} does not answer`),
     ...machines
-      .filter((machine) => !isNodeReady(world, store, machine))
+      .filter((machine) => !isNodeReady(sim, store, machine))
       .map(({ name }) => `Node ${name} is not Ready`),
     ...machines
       .filter((machine) => !isCurrent(store, story, machine))
       .map(({ name }) => `k3s on ${name} isn't as it is to be`),
-    ...(store.objects.includes(LATER) ? ['what was made after the snapshot is there'] : []),
+    ...(store.objects.includes(POST_SNAPSHOT_OBJECT) ? ['what was made after the snapshot is there'] : []),
     ...(store.nodes.size === machines.length ? [] : [`${String(store.nodes.size)} Nodes`]),
   ]
 }

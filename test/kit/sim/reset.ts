@@ -1,17 +1,30 @@
-import { noSnapshot } from '../etcd-model/k3s-says.ts'
-import { configOf, Fatal, NAME, newStore, OBJECTS } from './datastore.ts'
-import { textOf } from './disk.ts'
-import { newMember } from './etcd.ts'
-import { memberName, putMember } from './k3s.ts'
-import type { Work } from './timeline.ts'
-import { between, type Machine, type SimNode, type SimStore, type SimUnit, type SimWorld } from './world.ts'
+import { missingSnapshotMessage } from '../etcd-model/k3s-says.ts'
+import {
+  readSimK3sConfig,
+  SimK3sFatal,
+  MEMBER_NAME_FILE,
+  createSimStore,
+  BASE_OBJECT_KEYS,
+} from './datastore.ts'
+import { readDiskText } from './disk.ts'
+import { createSimMember } from './etcd.ts'
+import { ensureSimMemberName, writeMemberFiles } from './k3s.ts'
+import type { SimTask } from './timeline.ts'
+import {
+  randomBetween,
+  type SimMachine,
+  type SimNode,
+  type SimStore,
+  type SimUnit,
+  type Simulation,
+} from './world.ts'
 
 /** A `k3s server --cluster-reset` process in a transient unit. */
 type Reset = {
-  readonly world: SimWorld
-  readonly machine: Machine
+  readonly state: Simulation
+  readonly machine: SimMachine
   readonly unit: SimUnit
-  readonly work: Work
+  readonly work: SimTask
   readonly from: string
   readonly by: string | null
 }
@@ -19,36 +32,36 @@ type Reset = {
 type Saved = { readonly objects: readonly string[]; readonly nodes: readonly SimNode[] }
 
 /** Serializes a datastore as the content of a simulated etcd snapshot. */
-export const savedText = ({ objects, nodes }: SimStore): string =>
+export const serializeSnapshot = ({ objects, nodes }: SimStore): string =>
   JSON.stringify({ objects, nodes: [...nodes.values()] } satisfies Saved)
 
-const labour = ({ world, work }: Reset, least: number, most: number): Promise<void> =>
-  world.timeline.pause(work, between(world, least, most) * world.weather.slow)
+const busyFor = ({ state: sim, work }: Reset, min: number, max: number): Promise<void> =>
+  sim.timeline.pause(work, randomBetween(sim, min, max) * sim.conditions.slow)
 
 /** The member exists for a while before its data is complete. */
 const reset = async (run: Reset): Promise<void> => {
-  const { world, machine, unit, from, by } = run
-  await labour(run, 600, 1_500)
-  if (machine.k3s !== null) throw new Fatal('failed to lock the data: k3s runs')
-  const text = textOf(machine.disk, from)
-  if (text === null) throw new Fatal(noSnapshot(from))
-  machine.disk.delete(NAME) // A reset gives the member a new name.
-  const store = newStore(world, 'etcd')
-  const member = newMember(world, {
+  const { state: sim, machine, unit, from, by } = run
+  await busyFor(run, 600, 1_500)
+  if (machine.k3s !== null) throw new SimK3sFatal('failed to lock the data: k3s runs')
+  const text = readDiskText(machine.disk, from)
+  if (text === null) throw new SimK3sFatal(missingSnapshotMessage(from))
+  machine.disk.delete(MEMBER_NAME_FILE) // A reset gives the member a new name.
+  const store = createSimStore(sim, 'etcd')
+  const member = createSimMember(sim, {
     machine,
-    name: memberName({ world, machine }, configOf(machine).node),
+    name: ensureSimMemberName({ state: sim, machine }, readSimK3sConfig(machine).node),
     learner: false,
   })
   store.members.push(member)
-  putMember({ machine }, { store, member: member.id })
-  world.deed({ what: 'reset', machine: machine.name, store, by })
-  await labour(run, 900, 3_000)
+  writeMemberFiles({ machine }, { store, member: member.id })
+  sim.recordEvent({ what: 'reset', machine: machine.name, store, by })
+  await busyFor(run, 900, 3_000)
   const saved = JSON.parse(text) as Saved
   store.objects = saved.objects
   for (const node of saved.nodes) store.nodes.set(node.name, { ...node })
   store.saved = true
-  world.note(
-    `${machine.name}: a cluster of one member is made out of ${from}, with ${String(saved.objects.length - OBJECTS.length)} more objects than at its beginning`,
+  sim.note(
+    `${machine.name}: a cluster of one member is made out of ${from}, with ${String(saved.objects.length - BASE_OBJECT_KEYS.length)} more objects than at its beginning`,
   )
   Object.assign(unit, { sub: 'exited' })
 }
@@ -57,9 +70,9 @@ const reset = async (run: Reset): Promise<void> => {
  * Starts a cluster reset in a transient unit, like systemd-run. The unit exists until it is stopped or the
  * host loses power.
  */
-export const beginReset = (
-  world: SimWorld,
-  machine: Machine,
+export const startResetUnit = (
+  sim: Simulation,
+  machine: SimMachine,
   { args, by }: { readonly args: readonly string[]; readonly by: string | null },
 ): void => {
   const valueOf = (option: string): string =>
@@ -69,24 +82,24 @@ export const beginReset = (
     active: 'active',
     sub: 'running',
     enabled: false,
-    invocation: String(world.timeline.now()),
+    invocation: String(sim.timeline.now()),
     restarts: 0,
     log: [],
   }
-  const work = world.timeline.begin()
+  const work = sim.timeline.begin()
   machine.transient.set(valueOf('--unit'), { unit, work })
-  void reset({ world, machine, unit, work, from: valueOf('--cluster-reset-restore-path'), by })
+  void reset({ state: sim, machine, unit, work, from: valueOf('--cluster-reset-restore-path'), by })
     .catch((error: unknown) => {
-      if (!(error instanceof Fatal)) throw error
+      if (!(error instanceof SimK3sFatal)) throw error
       unit.log.push(`time="t" level=fatal msg=${JSON.stringify(error.message)}`)
       Object.assign(unit, { active: 'failed', sub: 'failed' })
     })
-    .finally(() => world.timeline.end(work))
+    .finally(() => sim.timeline.end(work))
 }
 
 /** Kills a transient unit and removes it from systemd. */
-export const endReset = (world: SimWorld, { transient }: Machine, name: string): void => {
-  const held = transient.get(name)
-  if (held !== undefined) world.timeline.end(held.work)
+export const stopResetUnit = (sim: Simulation, { transient }: SimMachine, name: string): void => {
+  const running = transient.get(name)
+  if (running !== undefined) sim.timeline.end(running.work)
   transient.delete(name)
 }

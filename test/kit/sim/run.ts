@@ -1,20 +1,20 @@
-import { loseForGood, loseHost } from './agent.ts'
+import { loseHostPermanently, powerOffHost } from './agent.ts'
 import { checkBackupsArrive, checkOrdersEnd } from './aftermath.ts'
-import type { Trap } from './agent-state.ts'
-import { planFaults, planJumps, WINDOW } from './faults.ts'
-import { giveUp } from './give-up.ts'
-import { harm } from './harm.ts'
-import { differences } from './outcome.ts'
-import { type Person, runOf, sendPerson, wantsNothing } from './person.ts'
-import { createSite, type Site } from './site.ts'
-import type { Story } from './stories.ts'
-import { between, COORDINATOR, type Deed } from './world.ts'
+import type { CrashTrap } from './agent-state.ts'
+import { scheduleFaults, scheduleClockJumps, FAULT_WINDOW_MS } from './faults.ts'
+import { checkForcedDeletion } from './give-up.ts'
+import { findCollateralDamage } from './harm.ts'
+import { differencesFromSpec } from './outcome.ts'
+import { type SimOperator, latestRunState, startSimOperator, hasApprovedAll } from './person.ts'
+import { createSimSite, type SimSite } from './site.ts'
+import type { SimStory } from './stories.ts'
+import { randomBetween, COORDINATOR_NAME, type SimEvent } from './world.ts'
 
 /**
  * The result of a simulated story: invariant violations, the messages of runs that needed attention, the
  * trace, the simulated duration in seconds, and whether every injected crash fired.
  */
-export type Told = {
+export type StoryResult = {
   readonly faults: readonly string[]
   readonly asked: readonly string[]
   readonly trace: readonly string[]
@@ -23,47 +23,48 @@ export type Told = {
 }
 
 /** A set of faults to inject into a site, and their maximum duration in simulated ms. */
-export type Disturbance = { readonly ms: number; readonly begin: (site: Site) => void }
+export type Disturbance = { readonly ms: number; readonly begin: (site: SimSite) => void }
 
 /** The story and random seed to run. No faults are injected if `disturb` is omitted. */
-export type Asked = {
+export type StoryOptions = {
   readonly template: string
-  readonly story: Story
+  readonly story: SimStory
   readonly seed: number
   readonly disturb?: Disturbance
 }
 
-const LIMIT = 3 * 3_600_000
-const QUIET = 45_000
+const TIMEOUT_MS = 3 * 3_600_000
+const QUIET_MS = 45_000
 /** If a run can still make progress, it starts a step within this time. */
-const STILL = 240_000
+const IDLE_MS = 240_000
 /** Every host has reported its inventory by this time. */
-const BEGINS = 4_000
-const NOTHING: Disturbance = { ms: 0, begin: () => undefined }
+const WARM_UP_MS = 4_000
+const NO_FAULTS: Disturbance = { ms: 0, begin: () => undefined }
 
 /** Injects random faults that are derived from the seed. */
-export const BY_DICE: Disturbance = {
-  ms: WINDOW,
-  begin: ({ world, agents, coordinator, trapCommit, story: { jumps } }) => {
-    const victims = { world, agents, coordinator, trapCommit }
-    planFaults(victims)
-    if (jumps === true) planJumps(victims)
+export const RANDOM_FAULTS: Disturbance = {
+  ms: FAULT_WINDOW_MS,
+  begin: ({ state: sim, agents, coordinator, trapCommit, story: { jumps } }) => {
+    const targets = { state: sim, agents, coordinator, trapCommit }
+    scheduleFaults(targets)
+    if (jumps === true) scheduleClockJumps(targets)
   },
 }
 
 /** Injects random faults, and also loses one host permanently. */
-export const ONE_GONE: Disturbance = {
-  ms: WINDOW,
+export const RANDOM_FAULTS_WITH_LOST_HOST: Disturbance = {
+  ms: FAULT_WINDOW_MS,
   begin: (site) => {
-    const { agents, world } = site
-    const agent = agents[between(world, 0, agents.length - 1)]
-    if (agent !== undefined) world.timeline.after(between(world, 0, WINDOW), () => loseForGood(agent))
-    BY_DICE.begin(site)
+    const { agents, state: sim } = site
+    const agent = agents[randomBetween(sim, 0, agents.length - 1)]
+    if (agent !== undefined)
+      sim.timeline.after(randomBetween(sim, 0, FAULT_WINDOW_MS), () => loseHostPermanently(agent))
+    RANDOM_FAULTS.begin(site)
   },
 }
 
 /** Kills a host's agent, or cuts its power, at a given journal hook call. */
-export const atAppend = (name: string, trap: Trap): Disturbance => ({
+export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
   ms: 0,
   begin: ({ agents }) => {
     for (const agent of agents) if (agent.machine.name === name) agent.trap = { ...trap }
@@ -71,34 +72,37 @@ export const atAppend = (name: string, trap: Trap): Disturbance => ({
 })
 
 /** Kills the coordinator at a given commit hook call. */
-export const atCommit = (left: number): Disturbance => ({ ms: 0, begin: (site) => site.trapCommit(left) })
+export const crashAtCommit = (left: number): Disturbance => ({
+  ms: 0,
+  begin: (site) => site.trapCommit(left),
+})
 
 /** Cuts a host's power `ms` after an event on it, for 20 s or permanently. */
-export const afterDeed = (what: Deed['what'], ms: number, isForGood = false): Disturbance => ({
+export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = false): Disturbance => ({
   ms: 0,
   begin: (site) => {
-    const { timeline } = site.world
-    const look = (): void => {
-      const deed = site.judge.deeds.find((one) => one.what === what)
-      const agent = site.agents.find(({ machine }) => machine.name === deed?.machine)
+    const { timeline } = site.state
+    const poll = (): void => {
+      const event = site.judge.deeds.find((one) => one.what === what)
+      const agent = site.agents.find(({ machine }) => machine.name === event?.machine)
       timeline.after(agent === undefined ? 50 : ms, () => {
-        if (agent === undefined) look()
-        else if (isForGood) loseForGood(agent)
-        else loseHost(agent, { forMs: 20_000, isOrderly: false })
+        if (agent === undefined) poll()
+        else if (isPermanent) loseHostPermanently(agent)
+        else powerOffHost(agent, { forMs: 20_000, isOrderly: false })
       })
     }
-    look()
+    poll()
   },
 })
 
 /** Partitions hosts from the coordinator for `ms`. They can still reach each other. */
-export const cutOff = (names: readonly string[], ms: number): Disturbance => ({
+export const partitionFromCoordinator = (names: readonly string[], ms: number): Disturbance => ({
   ms,
-  begin: ({ world: { cuts, timeline } }) => {
-    const ways = names.flatMap((name) => [`${name}>${COORDINATOR}`, `${COORDINATOR}>${name}`])
-    for (const way of ways) cuts.add(way)
+  begin: ({ state: { cuts, timeline } }) => {
+    const directions = names.flatMap((name) => [`${name}>${COORDINATOR_NAME}`, `${COORDINATOR_NAME}>${name}`])
+    for (const direction of directions) cuts.add(direction)
     timeline.after(ms, () => {
-      for (const way of ways) cuts.delete(way)
+      for (const direction of directions) cuts.delete(direction)
     })
   },
 })
@@ -107,30 +111,35 @@ export const cutOff = (names: readonly string[], ms: number): Disturbance => ({
  * Keeps simulating after the run, to check that nothing else happens. A host that loses power during
  * background work, such as a backup upload, gets time to come back.
  */
-const rest = async (isFound: () => boolean, site: Site): Promise<void> => {
-  const { timeline, machines } = site.world
+const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise<void> => {
+  const { timeline, machines } = site.state
   const coordinator = site.coordinator()
   const before = machines.map(({ boots }) => boots)
-  await timeline.runUntil(isFound, QUIET)
+  await timeline.runUntil(hasViolation, QUIET_MS)
   if (machines.some(({ boots, isOn, isGone }, index) => (!isOn && !isGone) || boots !== before[index]))
-    await timeline.runUntil(isFound, 3 * QUIET)
+    await timeline.runUntil(hasViolation, 3 * QUIET_MS)
   // A coordinator that died meanwhile needs time to restart and detect unreachable hosts.
-  if (site.coordinator() !== coordinator) await timeline.runUntil(isFound, 3 * QUIET)
+  if (site.coordinator() !== coordinator) await timeline.runUntil(hasViolation, 3 * QUIET_MS)
 }
 
 /**
  * Returns a predicate for whether the run has done all it can without a permanently lost host: everything
  * else has been up for a while, and no step has started.
  */
-const stuck = ({ world: { timeline, machines, cuts }, judge, coordinator }: Site): (() => boolean) => {
-  let wholeAt = timeline.now()
+const createStuckDetector = ({
+  state: { timeline, machines, cuts },
+  judge,
+  coordinator,
+}: SimSite): (() => boolean) => {
+  let lastDisruptedAt = timeline.now()
   return () => {
-    if (cuts.size > 0 || machines.some(({ isOn, isGone }) => !isOn && !isGone)) wholeAt = timeline.now()
+    if (cuts.size > 0 || machines.some(({ isOn, isGone }) => !isOn && !isGone))
+      lastDisruptedAt = timeline.now()
     return (
       machines.some(({ isGone }) => isGone) &&
-      timeline.now() - wholeAt >= STILL &&
-      judge.isStill(STILL) &&
-      runOf(coordinator())?.kind !== 'running'
+      timeline.now() - lastDisruptedAt >= IDLE_MS &&
+      judge.isIdleFor(IDLE_MS) &&
+      latestRunState(coordinator())?.kind !== 'running'
     )
   }
 }
@@ -139,56 +148,61 @@ const stuck = ({ world: { timeline, machines, cuts }, judge, coordinator }: Site
  * True if the run is done on all hosts, including those that were offline for a time, except permanently lost
  * ones.
  */
-const isWhole = ({ coordinator, world: { machines } }: Site): boolean => {
-  const state = runOf(coordinator())
+const isRunComplete = ({ coordinator, state: { machines } }: SimSite): boolean => {
+  const state = latestRunState(coordinator())
   const left = state?.kind === 'done' ? (state.left ?? []) : []
   return state?.kind === 'done' && left.every((id) => machines.some((one) => one.id === id && one.isGone))
 }
 
 /** Checks the cluster's final state. A cluster with a permanently lost host is then deleted. */
-const faultsAtEnd = async (site: Site, person: Person): Promise<readonly string[]> => {
-  const isComplete = site.world.machines.every(({ isGone }) => !isGone)
-  const faults = isComplete ? differences(site, site.story) : harm(site)
+const faultsAtEnd = async (site: SimSite, operator: SimOperator): Promise<readonly string[]> => {
+  const isComplete = site.state.machines.every(({ isGone }) => !isGone)
+  const faults = isComplete ? differencesFromSpec(site, site.story) : findCollateralDamage(site)
   site.disarm()
   return [
     ...faults,
     ...(await checkBackupsArrive(site)),
-    ...(isComplete ? [] : await giveUp(site, person)),
+    ...(isComplete ? [] : await checkForcedDeletion(site, operator)),
     ...(await checkOrdersEnd(site)),
   ]
 }
 
 /** Runs a story in the simulator and checks its invariants. */
-export const tellStory = async ({ template, story, seed, disturb = NOTHING }: Asked): Promise<Told> => {
-  const site = await createSite({ template, story, seed })
+export const runStory = async ({
+  template,
+  story,
+  seed,
+  disturb = NO_FAULTS,
+}: StoryOptions): Promise<StoryResult> => {
+  const site = await createSimSite({ template, story, seed })
   const {
-    world: { timeline, machines, cuts },
+    state: { timeline, machines, cuts },
     judge,
   } = site
   const began = timeline.now()
-  const person = sendPerson(site)
-  const isFound = (): boolean => judge.faults.length > 0
-  const isTime = (): boolean => isFound() || story.last === undefined || person.last === 'approved'
+  const operator = startSimOperator(site)
+  const hasViolation = (): boolean => judge.faults.length > 0
+  const isTime = (): boolean => hasViolation() || story.last === undefined || operator.last === 'approved'
   const isDone = (): boolean =>
-    wantsNothing(site, person) &&
-    isWhole(site) &&
+    hasApprovedAll(site, operator) &&
+    isRunComplete(site) &&
     cuts.size === 0 &&
     machines.every(({ isOn, isGone }) => isOn || isGone)
-  const isStuck = stuck(site)
+  const isStuck = createStuckDetector(site)
   try {
-    await timeline.runUntil(isFound, BEGINS)
-    await timeline.runUntil(isTime, LIMIT)
+    await timeline.runUntil(hasViolation, WARM_UP_MS)
+    await timeline.runUntil(isTime, TIMEOUT_MS)
     disturb.begin(site)
-    await timeline.runUntil(isFound, disturb.ms)
-    const isOver = await timeline.runUntil(() => isDone() || isStuck() || isFound(), LIMIT)
+    await timeline.runUntil(hasViolation, disturb.ms)
+    const isOver = await timeline.runUntil(() => isDone() || isStuck() || hasViolation(), TIMEOUT_MS)
     const seconds = Math.round((timeline.now() - began) / 1000)
-    if (isOver) await rest(isFound, site)
-    const told = { asked: person.asked, trace: site.trace, seconds, isSprung: !site.hasTrap() }
+    if (isOver) await waitForQuiet(hasViolation, site)
+    const result = { asked: operator.asked, trace: site.trace, seconds, isSprung: !site.hasTrap() }
     const late = isOver
       ? []
-      : [`after ${String(seconds)} s the run is still ${JSON.stringify(runOf(site.coordinator()))}`]
-    if (isFound() || !isOver) return { ...told, faults: [...late, ...judge.faults] }
-    return { ...told, faults: await faultsAtEnd(site, person) }
+      : [`after ${String(seconds)} s the run is still ${JSON.stringify(latestRunState(site.coordinator()))}`]
+    if (hasViolation() || !isOver) return { ...result, faults: [...late, ...judge.faults] }
+    return { ...result, faults: await faultsAtEnd(site, operator) }
   } finally {
     await site.remove()
   }

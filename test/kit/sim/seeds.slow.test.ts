@@ -1,16 +1,16 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { BY_DICE } from './run.ts'
-import { makeTemplate } from './site.ts'
-import { SHARD, tellShard } from './tell-shard.ts'
+import { RANDOM_FAULTS } from './run.ts'
+import { createSimTemplate } from './site.ts'
+import { SEEDS_PER_SHARD, runShard } from './tell-shard.ts'
 
-const held = { template: '' }
+const fixture = { template: '' }
 beforeAll(async () => {
-  held.template = await makeTemplate()
+  fixture.template = await createSimTemplate()
 })
-afterAll(() => rmSync(held.template, { recursive: true, force: true }))
+afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
-const SHARES = [
+const SEEDS_PER_STORY = [
   ['three', 200],
   ['three-back', 100],
   ['one-replaced', 100],
@@ -27,11 +27,17 @@ const SHARES = [
 ] as const
 
 describe('random faults', () => {
-  const shards = SHARES.flatMap(([name, count]) =>
-    Array.from({ length: count / SHARD }, (_, part): [string, number] => [name, part * SHARD]),
+  const shards = SEEDS_PER_STORY.flatMap(([name, count]) =>
+    Array.from({ length: count / SEEDS_PER_SHARD }, (_, part): [string, number] => [
+      name,
+      part * SEEDS_PER_SHARD,
+    ]),
   )
-  it.each(shards)('story %s violates no invariant for the batch of seeds starting at %i', async (name, first) => {
-    const told = { template: held.template, name, disturb: BY_DICE }
-    expect(await tellShard(told, first, 'dice')).toEqual([])
-  })
+  it.each(shards)(
+    'story %s violates no invariant for the batch of seeds starting at %i',
+    async (name, first) => {
+      const options = { template: fixture.template, name, disturb: RANDOM_FAULTS }
+      expect(await runShard(options, first, 'dice')).toEqual([])
+    },
+  )
 })

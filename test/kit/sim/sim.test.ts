@@ -1,39 +1,39 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import {
-  afterDeed,
-  atAppend,
-  atCommit,
-  BY_DICE,
-  cutOff,
-  ONE_GONE,
+  powerCutAfter,
+  crashAtAppend,
+  crashAtCommit,
+  RANDOM_FAULTS,
+  partitionFromCoordinator,
+  RANDOM_FAULTS_WITH_LOST_HOST,
   type Disturbance,
-  type Told,
-  tellStory,
+  type StoryResult,
+  runStory,
 } from './run.ts'
-import { makeTemplate } from './site.ts'
-import { STORIES } from './stories.ts'
+import { createSimTemplate } from './site.ts'
+import { SIM_STORIES } from './stories.ts'
 
 vi.setConfig({ testTimeout: 300_000 }) // A story takes about a second, but much longer on a busy machine.
 
-const held = { template: '' }
+const fixture = { template: '' }
 beforeAll(async () => {
-  held.template = await makeTemplate()
+  fixture.template = await createSimTemplate()
 })
-afterAll(() => rmSync(held.template, { recursive: true, force: true }))
+afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
-const told = async (name: string, seed: number, disturb?: Disturbance): Promise<Told> => {
-  const story = STORIES[name]
+const runNamed = async (name: string, seed: number, disturb?: Disturbance): Promise<StoryResult> => {
+  const story = SIM_STORIES[name]
   if (story === undefined) throw new Error(`no story ${name}`)
-  return tellStory({ template: held.template, story, seed, ...(disturb === undefined ? {} : { disturb }) })
+  return runStory({ template: fixture.template, story, seed, ...(disturb === undefined ? {} : { disturb }) })
 }
 
 /** Returns the command that replays a story, which is shown when a test fails. */
-const again = (name: string, seed: number): string =>
+const replayCommand = (name: string, seed: number): string =>
   `told again by: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
 it('a story is deterministic for a seed, and needs no operator attention without faults', async () => {
-  const [one, two] = [await told('three', 3), await told('three', 3)]
+  const [one, two] = [await runNamed('three', 3), await runNamed('three', 3)]
   expect([one.faults, one.asked]).toEqual([[], []])
   expect(one.trace).toEqual(two.trace)
 })
@@ -59,8 +59,11 @@ describe('random faults', () => {
     ['one', 20] as [string, number],
   ]
   it.each(seeds)('story %s converges to the spec with seed %i', async (name, seed) => {
-    const { faults } = await told(name, seed, BY_DICE)
-    expect({ faults, again: again(name, seed) }).toEqual({ faults: [], again: again(name, seed) })
+    const { faults } = await runNamed(name, seed, RANDOM_FAULTS)
+    expect({ faults, again: replayCommand(name, seed) }).toEqual({
+      faults: [],
+      again: replayCommand(name, seed),
+    })
   })
 })
 
@@ -72,24 +75,24 @@ describe('crashes during a run', () => {
     ['s2', 'power', 24],
     ['w1', 'power', 26],
   ] as const)('converges when host %s loses its %s at journal hook call %i', async (name, what, left) => {
-    const { faults, isSprung } = await told('three-and-one', 0, atAppend(name, { left, what }))
+    const { faults, isSprung } = await runNamed('three-and-one', 0, crashAtAppend(name, { left, what }))
     expect([faults, isSprung]).toEqual([[], true])
   })
 
   it.each(['initialise', 'move', 'add', 'promote'] as const)(
     'converges when a server loses power just after the %s event',
     async (what) => {
-      const { faults } = await told(
+      const { faults } = await runNamed(
         what === 'initialise' ? 'one-to-three' : 'sqlite-to-three',
         0,
-        afterDeed(what, 100),
+        powerCutAfter(what, 100),
       )
       expect(faults).toEqual([])
     },
   )
 
   it.each([30, 80])('converges when the coordinator is killed at commit hook call %i', async (left) => {
-    const { faults, isSprung } = await told('three-and-one', 0, atCommit(left))
+    const { faults, isSprung } = await runNamed('three-and-one', 0, crashAtCommit(left))
     expect([faults, isSprung]).toEqual([[], true])
   })
 })
@@ -101,22 +104,25 @@ describe('a permanently lost host', () => {
     ['three', 19],
     // With this seed, an agent is lost before it is adopted.
     ['adopt', 30],
-  ] as const)("doesn't affect other hosts, and the cluster can still be deleted (story %s, seed %i)", async (name, seed) => {
-    const { faults } = await told(name, seed, ONE_GONE)
-    expect({ faults, again: `${again(name, seed)} gone` }).toEqual({
-      faults: [],
-      again: `${again(name, seed)} gone`,
-    })
-  })
+  ] as const)(
+    "doesn't affect other hosts, and the cluster can still be deleted (story %s, seed %i)",
+    async (name, seed) => {
+      const { faults } = await runNamed(name, seed, RANDOM_FAULTS_WITH_LOST_HOST)
+      expect({ faults, again: `${replayCommand(name, seed)} gone` }).toEqual({
+        faults: [],
+        again: `${replayCommand(name, seed)} gone`,
+      })
+    },
+  )
 
   it("doesn't block backups when it is lost during an upload", async () => {
-    const { faults, trace } = await told('rotate', 0, afterDeed('upload', 100, true))
+    const { faults, trace } = await runNamed('rotate', 0, powerCutAfter('upload', 100, true))
     expect(faults).toEqual([])
     expect(trace.join('\n')).toMatch(/never comes back[^]*has uploaded a snapshot/)
   })
 
   it('is removed from etcd when it is lost as a learner, and the next server joins', async () => {
-    const { faults, trace, asked } = await told('three-and-one', 0, afterDeed('add', 100, true))
+    const { faults, trace, asked } = await runNamed('three-and-one', 0, powerCutAfter('add', 100, true))
     expect(faults).toEqual([])
     const [, removed, votes] = /s2 is removed([^]*)etcd: (s3 votes)/.exec(trace.join('\n')) ?? []
     expect([removed?.includes('s3 is added as a learner'), votes]).toEqual([true, 's3 votes'])
@@ -128,7 +134,11 @@ describe('a permanently lost host', () => {
 
 describe('restore from a snapshot', () => {
   it('never runs the old and the restored cluster at once while the other servers are partitioned from the coordinator', async () => {
-    const { faults, asked, seconds } = await told('three-back', 0, cutOff(['s1', 's3'], 240_000))
+    const { faults, asked, seconds } = await runNamed(
+      'three-back',
+      0,
+      partitionFromCoordinator(['s1', 's3'], 240_000),
+    )
     expect([faults, asked]).toEqual([[], []])
     expect(seconds).toBeGreaterThan(240)
   })

@@ -1,30 +1,30 @@
 import { createHash } from 'node:crypto'
 
 /** The k3s version that simulated hosts start with, and the one that they upgrade to. */
-export const [VERSION, LATER_VERSION] = ['v1.36.2+k3s1', 'v1.36.4+k3s1']
+export const [INITIAL_K3S_VERSION, UPGRADED_K3S_VERSION] = ['v1.36.2+k3s1', 'v1.36.4+k3s1']
 const binaryOf = (version: string): string => `k3s ${version}\n`
 /** The content of the fake k3s binaries that hosts install from, keyed by file name. */
-export const BINARIES: Readonly<Record<string, string>> = {
-  k3s: binaryOf(VERSION),
-  'k3s-later': binaryOf(LATER_VERSION),
+export const FAKE_BINARIES: Readonly<Record<string, string>> = {
+  k3s: binaryOf(INITIAL_K3S_VERSION),
+  'k3s-later': binaryOf(UPGRADED_K3S_VERSION),
 }
 const hashOf = (version: string): string => createHash('sha256').update(binaryOf(version)).digest('hex')
 
 /** The operation that the operator performs on the running cluster at the end of a story. */
-export type LastWish = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'adopt'
+export type FinalOperation = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'adopt'
 
 /**
  * A simulation scenario: its hosts, and the specs that the operator approves in turn, each after the previous
  * run is done. `leave` lists the servers that the last spec drops. `last` is the final operation, which
  * delays faults until it is approved, and `jumps` enables jumps of the coordinator's clock.
  */
-export type Story = {
+export type SimStory = {
   readonly name: string
   readonly servers: number
   readonly agents: number
   readonly specs: readonly string[]
   readonly leave?: readonly string[]
-  readonly last?: LastWish
+  readonly last?: FinalOperation
   readonly jumps?: true
 }
 
@@ -33,7 +33,7 @@ const names = (first: number, last: number): string =>
 
 /** Builds a spec with the servers `first` to `last`, the given datastore, and all workers as agents. */
 const specOf = (last: number, datastore: 'etcd' | 'sqlite', first = 1): string => `cluster: home
-k3s: { version: ${VERSION}, origin: file, sha256: { amd64: ${hashOf(VERSION)} } }
+k3s: { version: ${INITIAL_K3S_VERSION}, origin: file, sha256: { amd64: ${hashOf(INITIAL_K3S_VERSION)} } }
 datastore: ${datastore}
 servers: { names: [${names(first, last)}] }
 agents: { select: { role: worker } }
@@ -41,14 +41,12 @@ network: { node: 10.0.0.0/24 }
 snapshots: false
 `
 
-/**
- * Returns the spec with the later k3s version, upgrading agents one at a time within a maintenance window.
- */
-export const upgraded = (spec: string, window: string): string =>
-  `${spec.replaceAll(VERSION, LATER_VERSION).replaceAll(hashOf(VERSION), hashOf(LATER_VERSION))}upgrade: { batch: 1, window: '${window}' }
+/** Returns the spec with the later k3s version, upgrading agents one at a time within a maintenance window. */
+export const upgradedSpec = (spec: string, window: string): string =>
+  `${spec.replaceAll(INITIAL_K3S_VERSION, UPGRADED_K3S_VERSION).replaceAll(hashOf(INITIAL_K3S_VERSION), hashOf(UPGRADED_K3S_VERSION))}upgrade: { batch: 1, window: '${window}' }
 `
 
-export const STORIES: Readonly<Record<string, Story>> = Object.fromEntries(
+export const SIM_STORIES: Readonly<Record<string, SimStory>> = Object.fromEntries(
   (
     [
       { name: 'one', servers: 1, agents: 1, specs: [specOf(1, 'sqlite')] },
@@ -90,6 +88,6 @@ export const STORIES: Readonly<Record<string, Story>> = Object.fromEntries(
       { name: 'rotate', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'rotate', jumps: true },
       { name: 'adopt', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'adopt', jumps: true },
       { name: 'one-to-three', servers: 3, agents: 1, specs: [specOf(1, 'etcd'), specOf(3, 'etcd')] },
-    ] satisfies readonly Story[]
+    ] satisfies readonly SimStory[]
   ).map((story) => [story.name, story]),
 )

@@ -1,16 +1,16 @@
 import { DroverError } from '@drover/protocol'
 import type { UnitState, UnitVerb } from '@drover/agent'
-import { NO_UNIT } from '../fake-host/no-unit.ts'
-import { dropTree, textOf } from './disk.ts'
-import { runK3s } from './k3s.ts'
-import { endReset } from './reset.ts'
-import type { K3sUnit, Machine, SimUnit, SimWorld } from './world.ts'
+import { UNKNOWN_UNIT_STATE } from '../fake-host/no-unit.ts'
+import { removeTree, readDiskText } from './disk.ts'
+import { runSimK3s } from './k3s.ts'
+import { stopResetUnit } from './reset.ts'
+import type { K3sUnit, SimMachine, SimUnit, Simulation } from './world.ts'
 
 const UNITS: readonly K3sUnit[] = ['k3s', 'k3s-agent']
-const RESTART = 5_000
+const RESTART_DELAY_MS = 5_000
 
-const fileOf = ({ disk }: Machine, name: string): string | null =>
-  textOf(disk, `/etc/systemd/system/${name}.service`)
+const fileOf = ({ disk }: SimMachine, name: string): string | null =>
+  readDiskText(disk, `/etc/systemd/system/${name}.service`)
 
 /** Creates a unit that has never been started. */
 export const newUnit = (): SimUnit => ({
@@ -25,21 +25,27 @@ export const newUnit = (): SimUnit => ({
 
 const isK3s = (name: string): name is K3sUnit => UNITS.includes(name as K3sUnit)
 
-const unitIn = ({ units }: Machine, name: K3sUnit): SimUnit => {
+const unitIn = ({ units }: SimMachine, name: K3sUnit): SimUnit => {
   const unit = units.get(name) ?? newUnit()
   units.set(name, unit)
   return unit
 }
 
-const showTransient = ({ transient }: Machine, name: string): UnitState => {
+const showTransient = ({ transient }: SimMachine, name: string): UnitState => {
   const unit = transient.get(name)?.unit
   return unit === undefined
-    ? NO_UNIT
-    : { ...NO_UNIT, load: 'loaded', active: unit.active, sub: unit.sub, invocation: unit.invocation }
+    ? UNKNOWN_UNIT_STATE
+    : {
+        ...UNKNOWN_UNIT_STATE,
+        load: 'loaded',
+        active: unit.active,
+        sub: unit.sub,
+        invocation: unit.invocation,
+      }
 }
 
 /** Simulates `systemctl show`. Only the k3s units and transient units exist. */
-export const showUnit = (machine: Machine, name: string): UnitState => {
+export const showUnit = (machine: SimMachine, name: string): UnitState => {
   if (!isK3s(name)) return showTransient(machine, name)
   const unit = unitIn(machine, name)
   const file = fileOf(machine, name)
@@ -57,120 +63,124 @@ export const showUnit = (machine: Machine, name: string): UnitState => {
 }
 
 /** Simulates `systemctl daemon-reload`. */
-export const reload = (machine: Machine): void => {
+export const daemonReload = (machine: SimMachine): void => {
   for (const name of UNITS) unitIn(machine, name).read = fileOf(machine, name)
 }
 
 type Started = { readonly name: K3sUnit; readonly by: string | null }
 
-const begin = (world: SimWorld, machine: Machine, { name, by }: Started): void => {
+const begin = (sim: Simulation, machine: SimMachine, { name, by }: Started): void => {
   const unit = unitIn(machine, name)
-  const invocation = `${machine.name}-${String(world.timeline.now())}-${String(unit.log.length)}`
+  const invocation = `${machine.name}-${String(sim.timeline.now())}-${String(unit.log.length)}`
   Object.assign(unit, { active: 'activating', sub: 'start', invocation })
   const log = (level: string, text: string): void =>
     void unit.log.push(`time="t" level=${level} msg=${JSON.stringify(text)}`)
   log('info', `Starting ${name}`)
-  const k3s = { work: world.timeline.begin(), etcd: null, store: null, api: false }
+  const k3s = { work: sim.timeline.begin(), etcd: null, store: null, api: false }
   machine.k3s = k3s
   const ready = (): void => void Object.assign(unit, { active: 'active', sub: 'running' })
-  void runK3s({ world, machine, unit: name, k3s, by, log, ready }).then((words) => {
+  void runSimK3s({ state: sim, machine, unit: name, k3s, by, log, ready }).then((lastMessage) => {
     if (k3s.work.dead) return
-    log('fatal', words)
-    endK3s(world, machine)
-    again(world, machine, name)
+    log('fatal', lastMessage)
+    endK3s(sim, machine)
+    scheduleRestart(sim, machine, name)
   })
 }
 
 /** Terminates the k3s process and all its pending work. */
-const endK3s = (world: SimWorld, machine: Machine): void => {
-  if (machine.k3s !== null) world.timeline.end(machine.k3s.work)
+const endK3s = (sim: Simulation, machine: SimMachine): void => {
+  if (machine.k3s !== null) sim.timeline.end(machine.k3s.work)
   machine.k3s = null
 }
 
 /** systemd restarts k3s five seconds after it exits. */
-const again = (world: SimWorld, machine: Machine, name: K3sUnit): void => {
+const scheduleRestart = (sim: Simulation, machine: SimMachine, name: K3sUnit): void => {
   const unit = unitIn(machine, name)
   if (machine.disk.has(`/run/systemd/system/${name}.service.d/90-drover-once.conf`))
     return void Object.assign(unit, { active: 'failed', sub: 'failed' })
   Object.assign(unit, { active: 'activating', sub: 'auto-restart', restarts: unit.restarts + 1 })
   const { invocation } = unit
-  world.timeline.after(RESTART, () => {
+  sim.timeline.after(RESTART_DELAY_MS, () => {
     if (machine.isOn && unit.invocation === invocation && unit.sub === 'auto-restart')
-      begin(world, machine, { name, by: null })
+      begin(sim, machine, { name, by: null })
   })
 }
 
 /** Kills k3s with SIGKILL. */
-export const killK3s = (world: SimWorld, machine: Machine): void => {
+export const killK3s = (sim: Simulation, machine: SimMachine): void => {
   const name = UNITS.find((one) => !isOff(unitIn(machine, one)))
   if (machine.k3s === null || name === undefined) return
-  endK3s(world, machine)
-  again(world, machine, name)
+  endK3s(sim, machine)
+  scheduleRestart(sim, machine, name)
 }
 
-type Asked = {
+type SystemctlCall = {
   readonly verb: UnitVerb
   readonly name: string
   readonly by: string | null
 }
 
-const stop = (world: SimWorld, machine: Machine, { name, by }: Started): void => {
+const stop = (sim: Simulation, machine: SimMachine, { name, by }: Started): void => {
   const unit = unitIn(machine, name)
   if (machine.k3s !== null)
-    world.deed({
+    sim.recordEvent({
       what: 'stop',
       machine: machine.name,
       store: machine.k3s.store ?? machine.k3s.etcd?.store ?? null,
       by,
     })
-  endK3s(world, machine)
+  endK3s(sim, machine)
   Object.assign(unit, { active: 'inactive', sub: 'dead', restarts: 0 })
 }
 
 const isOff = ({ active }: SimUnit): boolean => active === 'inactive' || active === 'failed'
 
-type Does = { readonly stops: boolean; readonly starts: boolean; readonly enables: boolean | null }
+type VerbEffect = { readonly stops: boolean; readonly starts: boolean; readonly enables: boolean | null }
 
-const NOTHING: Does = { stops: false, starts: false, enables: null }
+const NO_EFFECT: VerbEffect = { stops: false, starts: false, enables: null }
 
-const VERBS: { readonly [V in Asked['verb']]: Does } = {
-  start: { ...NOTHING, starts: true },
-  restart: { ...NOTHING, stops: true, starts: true },
-  stop: { ...NOTHING, stops: true },
-  enable: { ...NOTHING, enables: true },
-  disable: { ...NOTHING, enables: false },
-  'reset-failed': NOTHING,
+const VERBS: { readonly [V in SystemctlCall['verb']]: VerbEffect } = {
+  start: { ...NO_EFFECT, starts: true },
+  restart: { ...NO_EFFECT, stops: true, starts: true },
+  stop: { ...NO_EFFECT, stops: true },
+  enable: { ...NO_EFFECT, enables: true },
+  disable: { ...NO_EFFECT, enables: false },
+  'reset-failed': NO_EFFECT,
 }
 
 /** Simulates a systemctl verb. A unit without a unit file can't be started or enabled. */
-export const unitDo = (world: SimWorld, machine: Machine, { verb, name, by }: Asked): void => {
-  if (!isK3s(name)) return endReset(world, machine, name)
+export const runSystemctl = (
+  sim: Simulation,
+  machine: SimMachine,
+  { verb, name, by }: SystemctlCall,
+): void => {
+  if (!isK3s(name)) return stopResetUnit(sim, machine, name)
   const unit = unitIn(machine, name)
   unit.read ??= fileOf(machine, name)
   if (unit.read === null && verb !== 'reset-failed')
     throw new DroverError('step.tool', `systemctl ${verb} failed`, { evidence: 'not found' })
   const { stops, starts, enables } = VERBS[verb]
   if (enables !== null) unit.enabled = enables
-  if (stops && !isOff(unit)) stop(world, machine, { name, by })
-  if (starts && isOff(unit)) begin(world, machine, { name, by })
+  if (stops && !isOff(unit)) stop(sim, machine, { name, by })
+  if (starts && isOff(unit)) begin(sim, machine, { name, by })
 }
 
 /** Powers a machine off, which loses everything in memory. */
-export const cutPower = (world: SimWorld, machine: Machine): void => {
+export const cutPower = (sim: Simulation, machine: SimMachine): void => {
   machine.isOn = false
-  endK3s(world, machine)
-  for (const name of machine.transient.keys()) endReset(world, machine, name)
+  endK3s(sim, machine)
+  for (const name of machine.transient.keys()) stopResetUnit(sim, machine, name)
   for (const unit of machine.units.values())
     Object.assign(unit, { active: 'inactive', sub: 'dead', invocation: '', restarts: 0, read: null })
-  dropTree(machine.disk, '/run')
+  removeTree(machine.disk, '/run')
 }
 
 /** Boots a machine and starts its enabled units. */
-export const boot = (world: SimWorld, machine: Machine): void => {
+export const bootMachine = (sim: Simulation, machine: SimMachine): void => {
   machine.isOn = true
   machine.boots += 1
-  reload(machine)
+  daemonReload(machine)
   for (const name of UNITS)
     if (unitIn(machine, name).enabled && fileOf(machine, name) !== null)
-      begin(world, machine, { name, by: null })
+      begin(sim, machine, { name, by: null })
 }

@@ -1,29 +1,36 @@
 // The number of seeds that one slow test runs.
 import type { Disturbance } from './run.ts'
-import { tellStory } from './run.ts'
-import { STORIES } from './stories.ts'
+import { runStory } from './run.ts'
+import { SIM_STORIES } from './stories.ts'
 
-export const SHARD = 50
+export const SEEDS_PER_SHARD = 50
 
-type Ended = { readonly faults: readonly string[]; readonly isSprung: boolean }
-type Told = { readonly template: string; readonly name: string; readonly disturb: Disturbance }
+type Outcome = { readonly faults: readonly string[]; readonly isSprung: boolean }
+type ShardOptions = { readonly template: string; readonly name: string; readonly disturb: Disturbance }
 
-export const tellNamed = async ({ template, name, disturb }: Told, seed: number): Promise<Ended> => {
-  const story = STORIES[name]
+export const runNamedStory = async (
+  { template, name, disturb }: ShardOptions,
+  seed: number,
+): Promise<Outcome> => {
+  const story = SIM_STORIES[name]
   if (story === undefined) throw new Error(`no story ${name}`)
-  return tellStory({ template, story, seed, disturb })
+  return runStory({ template, story, seed, disturb })
 }
 
 /**
  * Runs a story with `SEEDS_PER_SHARD` consecutive seeds. Returns each failure with the command that replays
  * it.
  */
-export const tellShard = async (told: Told, first: number, how: string): Promise<readonly string[]> => {
-  const wrong: string[] = []
-  for (let seed = first; seed < first + SHARD; seed += 1) {
-    const { faults } = await tellNamed(told, seed)
+export const runShard = async (
+  options: ShardOptions,
+  first: number,
+  mode: string,
+): Promise<readonly string[]> => {
+  const failures: string[] = []
+  for (let seed = first; seed < first + SEEDS_PER_SHARD; seed += 1) {
+    const { faults } = await runNamedStory(options, seed)
     if (faults.length > 0)
-      wrong.push(`node test/kit/sim/main.ts ${told.name} ${String(seed)} ${how}: ${faults.join('; ')}`)
+      failures.push(`node test/kit/sim/main.ts ${options.name} ${String(seed)} ${mode}: ${faults.join('; ')}`)
   }
-  return wrong
+  return failures
 }

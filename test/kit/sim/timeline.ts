@@ -5,9 +5,9 @@ export type Cancel = () => void
  * A concurrent task that can be killed, after which its awaits never resolve. A `watched` task does one thing
  * at a time, and the timeline waits for it to pause.
  */
-export type Work = { dead: boolean; counted: boolean; readonly watched: boolean }
+export type SimTask = { dead: boolean; counted: boolean; readonly watched: boolean }
 
-type Planned = {
+type ScheduledEvent = {
   readonly at: number
   readonly order: number
   readonly run: () => void | Promise<void>
@@ -20,41 +20,41 @@ type Planned = {
  */
 export type Timeline = {
   readonly now: () => number
-  readonly after: (ms: number, run: Planned['run']) => Cancel
+  readonly after: (ms: number, run: ScheduledEvent['run']) => Cancel
   /** Suspends a task for `ms`, or until the signal aborts. */
-  readonly pause: (work: Work, ms: number, signal?: AbortSignal) => Promise<void>
+  readonly pause: (work: SimTask, ms: number, signal?: AbortSignal) => Promise<void>
   /**
    * Starts a task that counts as busy. A task that does several things concurrently must be unwatched, and
    * may only await the timeline.
    */
-  readonly begin: (watched?: boolean) => Work
+  readonly begin: (watched?: boolean) => SimTask
   /** Marks a task as finished or killed. */
-  readonly end: (work: Work) => void
+  readonly end: (work: SimTask) => void
   /** Runs events until the condition holds or `ms` have passed, and returns whether it holds. */
-  readonly runUntil: (isSo: () => boolean, ms: number) => Promise<boolean>
+  readonly runUntil: (condition: () => boolean, ms: number) => Promise<boolean>
 }
 
-type State = { now: number; order: number; busy: number; readonly planned: Planned[] }
+type State = { now: number; order: number; busy: number; readonly planned: ScheduledEvent[] }
 
-const insert = ({ planned }: State, event: Planned): void => {
-  let place = planned.length
-  while (place > 0 && (planned[place - 1]?.at ?? 0) > event.at) place -= 1
-  planned.splice(place, 0, event)
+const insert = ({ planned }: State, event: ScheduledEvent): void => {
+  let index = planned.length
+  while (index > 0 && (planned[index - 1]?.at ?? 0) > event.at) index -= 1
+  planned.splice(index, 0, event)
 }
 
-const HANGS_AFTER = 600_000
+const HANG_TIMEOUT_MS = 600_000
 
 /** Waits until every watched task is paused on the timeline. */
-const settle = async (state: State): Promise<void> => {
+const waitUntilIdle = async (state: State): Promise<void> => {
   const began = performance.now()
   do {
     await new Promise((resolve) => void setImmediate(resolve))
-    if (performance.now() - began > HANGS_AFTER)
+    if (performance.now() - began > HANG_TIMEOUT_MS)
       throw new Error('something runs on for ten minutes without a pause')
   } while (state.busy > 0)
 }
 
-const count = (state: State, work: Work, isBusy: boolean): void => {
+const count = (state: State, work: SimTask, isBusy: boolean): void => {
   if (!work.watched || work.counted === isBusy) return
   work.counted = isBusy
   state.busy += isBusy ? 1 : -1
@@ -65,15 +65,15 @@ const pauseOf =
   (work, ms, signal) => {
     if (signal?.aborted === true) return Promise.resolve()
     return new Promise((resolve) => {
-      const goOn = (): void => {
+      const resume = (): void => {
         cancel()
-        signal?.removeEventListener('abort', goOn)
+        signal?.removeEventListener('abort', resume)
         if (work.dead) return
         count(state, work, true)
         resolve()
       }
-      const cancel = after(ms, goOn)
-      signal?.addEventListener('abort', goOn)
+      const cancel = after(ms, resume)
+      signal?.addEventListener('abort', resume)
       count(state, work, false)
     })
   }
@@ -82,7 +82,7 @@ export const createTimeline = (begin: number): Timeline => {
   const state: State = { now: begin, order: 0, busy: 0, planned: [] }
   const after: Timeline['after'] = (ms, run) => {
     state.order += 1
-    const event: Planned = { at: state.now + Math.max(0, ms), order: state.order, run, off: false }
+    const event: ScheduledEvent = { at: state.now + Math.max(0, ms), order: state.order, run, off: false }
     insert(state, event)
     return () => {
       event.off = true
@@ -93,7 +93,7 @@ export const createTimeline = (begin: number): Timeline => {
     after,
     pause: pauseOf(state, after),
     begin: (watched = true) => {
-      const work: Work = { dead: false, counted: false, watched }
+      const work: SimTask = { dead: false, counted: false, watched }
       count(state, work, true)
       return work
     },
@@ -101,16 +101,16 @@ export const createTimeline = (begin: number): Timeline => {
       work.dead = true
       count(state, work, false)
     },
-    runUntil: async (isSo, ms) => {
+    runUntil: async (condition, ms) => {
       const end = state.now + ms
-      while (!isSo()) {
+      while (!condition()) {
         const event = state.planned[0]
         if (event === undefined || event.at > end) return false
         state.planned.shift()
         if (event.off) continue
         state.now = event.at
         await event.run()
-        await settle(state)
+        await waitUntilIdle(state)
       }
       return true
     },

@@ -1,8 +1,8 @@
 import type { HostId } from '@drover/protocol'
 import type { Context } from '../../../packages/coordinator/src/context.ts'
 import type { EtcdMember } from '../etcd-model/member.ts'
-import type { Disk } from './disk.ts'
-import type { Timeline, Work } from './timeline.ts'
+import type { SimDisk } from './disk.ts'
+import type { Timeline, SimTask } from './timeline.ts'
 
 /**
  * A member of a simulated etcd. `linkedAt` is when it last connected to the leader, or null while it is
@@ -52,7 +52,7 @@ export type SimStore = {
  * responds.
  */
 export type SimK3s = {
-  readonly work: Work
+  readonly work: SimTask
   etcd: { readonly store: SimStore; readonly member: string } | null
   store: SimStore | null
   api: boolean
@@ -72,16 +72,14 @@ export type SimUnit = {
 /** The units whose processes are simulated. */
 export type K3sUnit = 'k3s' | 'k3s-agent'
 
-/**
- * One simulated host. A power cut loses `k3s`, the unit states, the transient units and the files in /run.
- */
-export type Machine = {
+/** One simulated host. A power cut loses `k3s`, the unit states, the transient units and the files in /run. */
+export type SimMachine = {
   readonly id: HostId
   readonly name: string
   readonly ip: string
-  readonly disk: Disk
+  readonly disk: SimDisk
   readonly units: Map<K3sUnit, SimUnit>
-  readonly transient: Map<string, { readonly unit: SimUnit; readonly work: Work }>
+  readonly transient: Map<string, { readonly unit: SimUnit; readonly work: SimTask }>
   isOn: boolean
   /** True if the host is permanently lost. */
   isGone: boolean
@@ -93,7 +91,7 @@ export type Machine = {
  * An action of etcd, k3s or systemd, recorded for the invariant checker. `by` is the ID of the order that
  * caused it, or null if Drover didn't.
  */
-export type Deed = {
+export type SimEvent = {
   readonly at: number
   readonly what:
     | 'initialise'
@@ -115,7 +113,7 @@ export type Deed = {
  * Network and host conditions: the maximum frame delay in ms, the percentage of frames that are duplicated
  * (`twice`) or reordered (`late`), and the factor by which k3s is slowed down.
  */
-export type Weather = { delay: number; twice: number; late: number; slow: number }
+export type SimConditions = { delay: number; twice: number; late: number; slow: number }
 
 /**
  * The coordinator's clock skew in ms. `ahead` is that of its machine, and `served` that of the running
@@ -127,36 +125,36 @@ export type SimClock = { ahead: number; served: number }
  * The complete state of a simulation, including its clock. `cuts` holds the blocked network directions as
  * `from>to`.
  */
-export type SimWorld = {
+export type Simulation = {
   readonly timeline: Timeline
   readonly random: () => number
-  readonly machines: readonly Machine[]
+  readonly machines: readonly SimMachine[]
   readonly stores: SimStore[]
   readonly cuts: Set<string>
-  readonly weather: Weather
+  readonly conditions: SimConditions
   readonly clock: SimClock
-  readonly deed: (deed: Omit<Deed, 'at'>) => void
+  readonly recordEvent: (deed: Omit<SimEvent, 'at'>) => void
   readonly note: (text: string) => void
   /** Runs work inside the coordinator. Returns null if it is down or dies meanwhile. */
   readonly atCoordinator: <T>(work: (context: Context) => Promise<T>) => Promise<T | null>
 }
 
 /** The coordinator's name in the simulated network. */
-export const COORDINATOR = 'coordinator'
+export const COORDINATOR_NAME = 'coordinator'
 
 /** True unless traffic in this direction is blocked. */
-export const isOpen = ({ cuts }: SimWorld, from: string, to: string): boolean => !cuts.has(`${from}>${to}`)
+export const canSend = ({ cuts }: Simulation, from: string, to: string): boolean => !cuts.has(`${from}>${to}`)
 
 /** True if both machines are on and traffic flows both ways, as TCP requires. */
-export const hear = (world: SimWorld, a: Machine, b: Machine): boolean =>
-  a.isOn && b.isOn && (a === b || (isOpen(world, a.name, b.name) && isOpen(world, b.name, a.name)))
+export const areConnected = (sim: Simulation, a: SimMachine, b: SimMachine): boolean =>
+  a.isOn && b.isOn && (a === b || (canSend(sim, a.name, b.name) && canSend(sim, b.name, a.name)))
 
-export const machineOf = ({ machines }: SimWorld, name: string): Machine => {
+export const machineByName = ({ machines }: Simulation, name: string): SimMachine => {
   const found = machines.find((machine) => machine.name === name)
   if (found === undefined) throw new Error(`no machine ${name}`)
   return found
 }
 
 /** Returns a seeded random integer from `min` to `max`, inclusive. */
-export const between = ({ random }: Pick<SimWorld, 'random'>, least: number, most: number): number =>
-  Math.round(least + random() * (most - least))
+export const randomBetween = ({ random }: Pick<Simulation, 'random'>, min: number, max: number): number =>
+  Math.round(min + random() * (max - min))

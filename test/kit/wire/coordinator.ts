@@ -1,19 +1,19 @@
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import * as z from 'zod'
-import { generateSigningPair, signingKey, type SigningKey } from '@drover/protocol/node'
+import { generateSigningPair, signingKeyFromSeed, type SigningKey } from '@drover/protocol/node'
 import {
   createHub,
   HTTP_SERVER_LIMITS,
   makeCertificate,
   type Certificate,
-  type Duplicate,
+  type DuplicateSession,
   type Hub,
   type HubPolicy,
   type HubSession,
-  type TurnedAway,
+  type RejectedConnection,
 } from '../../../packages/coordinator/src/hub/index.ts'
-import { makeRegistry, type TestRegistry } from './decide.ts'
+import { createTestRegistry, type TestRegistry } from './decide.ts'
 
 /** The message schemas that the wire test coordinator accepts: a heartbeat, a free-form note, and logs. */
 export const TEST_MESSAGES = {
@@ -26,7 +26,7 @@ export const TEST_MESSAGES = {
 export type Received = { nodeId: string; t: string; body: unknown; id: string }
 
 /** A session hub behind a real HTTPS server on loopback, which records all its messages and events. */
-export type TestCoordinator = {
+export type WireCoordinator = {
   url: string
   port: number
   pin: string
@@ -37,8 +37,8 @@ export type TestCoordinator = {
   received: Received[]
   opened: HubSession[]
   closed: { nodeId: string; code: number }[]
-  turnedAway: TurnedAway[]
-  duplicates: Duplicate[]
+  turnedAway: RejectedConnection[]
+  duplicates: DuplicateSession[]
   acked: string[]
   /** Handlers await this before their message counts as stored. */
   gate: { wait: () => Promise<void> }
@@ -46,7 +46,7 @@ export type TestCoordinator = {
 }
 
 /** Overrides for the generated keys and default limits. */
-export type TestCoordinatorOptions = {
+export type WireCoordinatorOptions = {
   key?: SigningKey
   certificate?: Certificate
   registry?: TestRegistry
@@ -57,11 +57,20 @@ export type TestCoordinatorOptions = {
 }
 
 /** Starts a wire test coordinator, and resolves once it is listening. */
-export const startCoordinator = async (options: TestCoordinatorOptions = {}): Promise<TestCoordinator> => {
-  const key = options.key ?? signingKey(generateSigningPair().secret)
+export const startWireCoordinator = async (
+  options: WireCoordinatorOptions = {},
+): Promise<WireCoordinator> => {
+  const key = options.key ?? signingKeyFromSeed(generateSigningPair().secret)
   const certificate = options.certificate ?? (await makeCertificate({ names: ['127.0.0.1', 'localhost'] }))
-  const registry = options.registry ?? makeRegistry()
-  const told = { received: [], opened: [], closed: [], turnedAway: [], duplicates: [], acked: [] } as Told
+  const registry = options.registry ?? createTestRegistry()
+  const recorded = {
+    received: [],
+    opened: [],
+    closed: [],
+    turnedAway: [],
+    duplicates: [],
+    acked: [],
+  } as Recorded
   const gate = { wait: async (): Promise<void> => Promise.resolve() }
   const server = createServer({
     ...HTTP_SERVER_LIMITS,
@@ -75,13 +84,13 @@ export const startCoordinator = async (options: TestCoordinatorOptions = {}): Pr
   server.maxHeadersCount = options.maxHeadersCount ?? null
   const port = await listen(server, options.port ?? 0)
   const url = `https://127.0.0.1:${String(port)}`
-  const take = async (
+  const record = async (
     session: HubSession,
     t: string,
     message: { body: unknown; id: string },
   ): Promise<void> => {
     await gate.wait()
-    told.received.push({ nodeId: session.nodeId, t, ...message })
+    recorded.received.push({ nodeId: session.nodeId, t, ...message })
   }
   const hub = createHub({
     identity: {
@@ -95,17 +104,17 @@ export const startCoordinator = async (options: TestCoordinatorOptions = {}): Pr
     offer: () => ({ endpoints: [url], epoch: 3, serverTime: Date.now() }),
     messages: TEST_MESSAGES,
     handlers: {
-      heartbeat: async (session, body, { id }) => take(session, 'heartbeat', { body, id }),
-      note: async (session, body, { id }) => take(session, 'note', { body, id }),
-      logs: async (session, body, { id }) => take(session, 'logs', { body, id }),
+      heartbeat: async (session, body, { id }) => record(session, 'heartbeat', { body, id }),
+      note: async (session, body, { id }) => record(session, 'note', { body, id }),
+      logs: async (session, body, { id }) => record(session, 'logs', { body, id }),
     },
     policy: { classes: { logs: 'log' }, ...options.policy },
     events: {
-      onOpen: (session) => told.opened.push(session),
-      onClose: (session, code) => told.closed.push({ nodeId: session.nodeId, code }),
-      onTurnedAway: (away) => told.turnedAway.push(away),
-      onDuplicate: (duplicate) => told.duplicates.push(duplicate),
-      onAck: (_session, ids) => told.acked.push(...ids),
+      onOpen: (session) => recorded.opened.push(session),
+      onClose: (session, code) => recorded.closed.push({ nodeId: session.nodeId, code }),
+      onRejected: (away) => recorded.turnedAway.push(away),
+      onDuplicate: (duplicate) => recorded.duplicates.push(duplicate),
+      onAck: (_session, ids) => recorded.acked.push(...ids),
     },
   })
   hub.attach(server)
@@ -116,10 +125,13 @@ export const startCoordinator = async (options: TestCoordinatorOptions = {}): Pr
       server.closeAllConnections()
     })
   }
-  return { url, port, pin: certificate.pin, key, certificate, hub, registry, ...told, gate, stop }
+  return { url, port, pin: certificate.pin, key, certificate, hub, registry, ...recorded, gate, stop }
 }
 
-type Told = Pick<TestCoordinator, 'received' | 'opened' | 'closed' | 'turnedAway' | 'duplicates' | 'acked'>
+type Recorded = Pick<
+  WireCoordinator,
+  'received' | 'opened' | 'closed' | 'turnedAway' | 'duplicates' | 'acked'
+>
 
 const listen = async (server: ReturnType<typeof createServer>, port: number): Promise<number> => {
   await new Promise<void>((resolve) => {

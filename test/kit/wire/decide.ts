@@ -1,42 +1,42 @@
 import {
   hostIdOf,
-  makeToken,
+  generateToken,
   tokenSigningKey,
-  type Decide,
-  type Decision,
-  type Token,
+  type AdmissionPolicy,
+  type AdmissionDecision,
+  type TokenParts,
 } from '@drover/protocol/node'
 
 /** An in-memory registry of join tokens and enrolled hosts, which replaces the database in wire tests. */
 export type TestRegistry = {
-  decide: Decide
-  token: (uses?: number) => Token
+  decide: AdmissionPolicy
+  token: (uses?: number) => TokenParts
   revoke: (nodeId: string) => void
   forget: (nodeId: string) => void
-  enrolled: Map<string, Decision>
+  enrolled: Map<string, AdmissionDecision>
   asked: { tokenKey: number; enrol: number; resume: number }
 }
 
-export const makeRegistry = (): TestRegistry => {
-  const tokens = new Map<string, { token: Token; uses: number }>()
-  const enrolled = new Map<string, Decision>()
+export const createTestRegistry = (): TestRegistry => {
+  const tokens = new Map<string, { token: TokenParts; uses: number }>()
+  const enrolled = new Map<string, AdmissionDecision>()
   const asked = { tokenKey: 0, enrol: 0, resume: 0 }
-  const decide: Decide = {
+  const decide: AdmissionPolicy = {
     tokenKey: async (id) => {
       asked.tokenKey += 1
-      const held = tokens.get(id)
-      return Promise.resolve(held === undefined ? null : tokenSigningKey(held.token).publicKey)
+      const entry = tokens.get(id)
+      return Promise.resolve(entry === undefined ? null : tokenSigningKey(entry.token).publicKey)
     },
     enrol: async ({ nodePub, tokenId }) => {
       asked.enrol += 1
       const nodeId = hostIdOf(nodePub)
       const known = enrolled.get(nodeId)
       if (known !== undefined) return Promise.resolve(known)
-      const held = tokens.get(tokenId)
-      if (held === undefined || held.uses === 0)
+      const entry = tokens.get(tokenId)
+      if (entry === undefined || entry.uses === 0)
         return Promise.resolve({ ok: false, code: 'token-refused', retryAfterMs: 1 })
-      held.uses -= 1
-      const decision: Decision = {
+      entry.uses -= 1
+      const decision: AdmissionDecision = {
         ok: true,
         nodeId,
         state: 'active',
@@ -52,7 +52,7 @@ export const makeRegistry = (): TestRegistry => {
       const known = enrolled.get(nodeId)
       if (known !== undefined) return Promise.resolve(known)
       if (claimed === null) return Promise.resolve({ ok: false, code: 'unknown-node', retryAfterMs: 1 })
-      const again: Decision = {
+      const again: AdmissionDecision = {
         ok: true,
         nodeId: claimed.nodeId,
         state: 'active',
@@ -68,7 +68,7 @@ export const makeRegistry = (): TestRegistry => {
     enrolled,
     asked,
     token: (uses = 1) => {
-      const token = makeToken('join')
+      const token = generateToken('join')
       tokens.set(token.id, { token, uses })
       return token
     },

@@ -5,30 +5,30 @@ import {
   encodeHello,
   encodeRefuse,
   jsonBytes,
-  keyText,
+  formatPublicKey,
   sessionIdOf,
   sign,
   signEnrolment,
-  signingKey,
+  signingKeyFromSeed,
   signOrder,
   tokenSigningKey,
-  tokenText,
-  toText,
+  formatToken,
+  toBase64Url,
   transcriptHash,
   utf8,
-  concat,
-  type Token,
+  concatBytes,
+  type TokenParts,
 } from '@drover/protocol/node'
-import { DOMAINS } from '@drover/protocol/wire'
-import { plainFacts } from './identity.ts'
+import { SIGNATURE_DOMAINS } from '@drover/protocol/wire'
+import { DEFAULT_HELLO_FACTS } from './identity.ts'
 
 const fill = (byte: number): Uint8Array => new Uint8Array(32).fill(byte)
 
 /** The fixed keys, nonces and times that the golden files are generated from. */
 export const GOLDEN = {
-  coordinator: signingKey(fill(0x11)),
-  node: signingKey(fill(0x22)),
-  token: { kind: 'join', id: 'abcdefgh23', secret: fill(0x33) } as Token,
+  coordinator: signingKeyFromSeed(fill(0x11)),
+  node: signingKeyFromSeed(fill(0x22)),
+  token: { kind: 'join', id: 'abcdefgh23', secret: fill(0x33) } as TokenParts,
   sealPub: new Uint8Array(
     Buffer.from('8520f0098930a754748b7ddcb43ef75a0dbf3a0d26381af4eba4a98eaa9b4e6a', 'hex'),
   ),
@@ -41,23 +41,23 @@ export const GOLDEN = {
 /** Generates the golden messages of protocol version 1, keyed by name. Binary messages are in hex. */
 export const makeGoldens = (): Record<string, Record<string, string>> => {
   const { coordinator, node, token, at } = GOLDEN
-  const nodePub = toText(node.publicKey)
+  const nodePub = toBase64Url(node.publicKey)
   const enrolment = signEnrolment({ nodeId: 'h-aaaaaaaaaaaaaaaa', nodePub, serial: 1, at }, coordinator)
   const challenge = encodeChallenge({
-    nonceC: toText(GOLDEN.nonceC),
+    nonceC: toBase64Url(GOLDEN.nonceC),
     versions: [1],
-    coordinatorPub: toText(coordinator.publicKey),
+    coordinatorPub: toBase64Url(coordinator.publicKey),
     bootId: '00000000-0000-4000-8000-00000000c00d',
     serverTime: at,
   })
   const enrol = unsignedHello(token.id, null)
   const resume = unsignedHello(null, enrolment)
-  const byNode = (hello: Uint8Array): Uint8Array => sign(DOMAINS.helloNode, [hello], node)
+  const byNode = (hello: Uint8Array): Uint8Array => sign(SIGNATURE_DOMAINS.helloNode, [hello], node)
   const transcript = transcriptHash(challenge, resume)
   const sessionId = sessionIdOf(transcript)
   const accept = encodeAccept(
     {
-      sessionId: toText(sessionId),
+      sessionId: toBase64Url(sessionId),
       nodeId: 'h-aaaaaaaaaaaaaaaa',
       state: 'active',
       enrolment,
@@ -67,22 +67,26 @@ export const makeGoldens = (): Record<string, Record<string, string>> => {
       limits: { heartbeatMs: 15_000, deadMs: 45_000, controlBody: 65_536, inventoryEveryMs: 10_000 },
       serverTime: at,
       succession: [],
-      transcriptHash: toText(transcript),
+      transcriptHash: toBase64Url(transcript),
     },
     transcript,
     coordinator,
   )
   const refuse = encodeRefuse(
-    { code: 'revoked', retryAfterMs: 0, transcriptHash: toText(transcript) },
+    { code: 'revoked', retryAfterMs: 0, transcriptHash: toBase64Url(transcript) },
     transcript,
     coordinator,
   )
-  const hello = concat([enrol, byNode(enrol), sign(DOMAINS.helloToken, [enrol], tokenSigningKey(token))])
+  const hello = concatBytes([
+    enrol,
+    byNode(enrol),
+    sign(SIGNATURE_DOMAINS.helloToken, [enrol], tokenSigningKey(token)),
+  ])
   return {
     handshake: {
       challenge: hex(challenge),
       helloEnrol: hex(hello),
-      helloResume: hex(concat([resume, byNode(resume)])),
+      helloResume: hex(concatBytes([resume, byNode(resume)])),
       transcript: hex(transcript),
       sessionId: hex(sessionId),
       accept: hex(accept),
@@ -95,9 +99,9 @@ export const makeGoldens = (): Record<string, Record<string, string>> => {
       ...signOrder(utf8('{"id":"ord-aaaaaaaaaaaaaaaa","n":1}'), coordinator),
     },
     texts: {
-      coordinatorKey: keyText(coordinator.publicKey),
-      joinToken: tokenText(token),
-      apiToken: tokenText({ ...token, kind: 'api' }),
+      coordinatorKey: formatPublicKey(coordinator.publicKey),
+      joinToken: formatToken(token),
+      apiToken: formatToken({ ...token, kind: 'api' }),
     },
   }
 }
@@ -110,10 +114,10 @@ const unsignedHello = (
 ): Uint8Array => {
   const { node, sealPub, nonceC, nonceA, coordinator, pin, at } = GOLDEN
   const body = jsonBytes({
-    ...plainFacts,
+    ...DEFAULT_HELLO_FACTS,
     versions: [1],
     minVersion: 1,
-    coordinatorPinned: toText(coordinator.publicKey),
+    coordinatorPinned: toBase64Url(coordinator.publicKey),
     tlsPin: pin,
     enrolment,
     wallTime: at,

@@ -1,17 +1,15 @@
 import type { HelloFacts } from '@drover/protocol/wire'
-import type { Greeting } from '@drover/protocol/node'
+import type { AuthenticatedHello } from '@drover/protocol/node'
 import type { TestHost } from './identity.ts'
 
 /** Overrides for the host's source address, wall clock (ms) and HELLO facts. */
-type Said = { readonly from?: string; readonly wallTime?: number; readonly facts?: HelloFacts }
+type GreetingOptions = { readonly from?: string; readonly wallTime?: number; readonly facts?: HelloFacts }
 
-/**
- * Builds the greeting of a connecting host, as the coordinator sees it before deciding whether to admit it.
- */
+/** Builds the greeting of a connecting host, as the coordinator sees it before deciding whether to admit it. */
 export const greetingOf = (
   { node, sealPub, facts: own }: TestHost,
-  { from = '10.0.0.11', wallTime = 0, facts = own }: Said = {},
-): Greeting => ({
+  { from = '10.0.0.11', wallTime = 0, facts = own }: GreetingOptions = {},
+): AuthenticatedHello => ({
   nodePub: node.publicKey,
   sealPub,
   remoteAddress: from,

@@ -3,8 +3,8 @@ import {
   generateSealPair,
   generateSigningPair,
   hostIdOf,
-  signingKey,
-  verifyKey,
+  signingKeyFromSeed,
+  toVerifyKey,
   type SigningKey,
   type VerifyKey,
 } from '@drover/protocol/node'
@@ -20,27 +20,27 @@ export type TestHost = {
 }
 
 /** Creates a test host with new keys. */
-export const makeHost = (facts: Partial<HelloFacts> = {}): TestHost => {
-  const node = signingKey(generateSigningPair().secret)
+export const createTestHost = (facts: Partial<HelloFacts> = {}): TestHost => {
+  const node = signingKeyFromSeed(generateSigningPair().secret)
   const seal = generateSealPair()
   return {
     node,
     sealPub: seal.publicKey,
     sealSecret: seal.secret,
     nodeId: hostIdOf(node.publicKey),
-    facts: { ...plainFacts, takes: [capabilityEntry(AGENT_CAPABILITY)], ...facts },
+    facts: { ...DEFAULT_HELLO_FACTS, takes: [capabilityEntry(AGENT_CAPABILITY)], ...facts },
   }
 }
 
 /** Returns the public key of a signing key. Throws if the key is weak. */
-export const publicHalf = (key: SigningKey): VerifyKey => {
-  const found = verifyKey(key.publicKey)
+export const verifyKeyOf = (key: SigningKey): VerifyKey => {
+  const found = toVerifyKey(key.publicKey)
   if (found === null) throw new Error('weak key in a test')
   return found
 }
 
 /** The HELLO facts of a new host with no history or machine identifiers. */
-export const plainFacts: HelloFacts = {
+export const DEFAULT_HELLO_FACTS: HelloFacts = {
   agentVersion: '0.1.0',
   bundleSha256: null,
   policyDigest: null,

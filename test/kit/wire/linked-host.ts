@@ -1,24 +1,27 @@
 import * as z from 'zod'
-import type { Entry, Token, VerifyKey } from '@drover/protocol/node'
+import type { HandshakeCredentials, TokenParts, VerifyKey } from '@drover/protocol/node'
 import {
   connect,
-  type Accepted,
+  type AcceptedEnrolment,
   type Link,
   type LinkState,
-  type LinkTimes,
+  type LinkTimeouts,
 } from '../../../packages/agent/src/link/index.ts'
-import type { FollowedCoordinator } from '../../../packages/agent/src/resident/followed-coordinator.ts'
-import { makeHost, type TestHost } from './identity.ts'
+import type { CoordinatorIdentityStore } from '../../../packages/agent/src/resident/followed-coordinator.ts'
+import { createTestHost, type TestHost } from './identity.ts'
 
 /** The in-memory replacement for a real host's enrolment files. */
-export type TestStore = { token: Token | null; accepted: Accepted | null; writes: number; isFull?: boolean }
+export type TestStore = {
+  token: TokenParts | null
+  accepted: AcceptedEnrolment | null
+  writes: number
+  isFull?: boolean
+}
 
 /** The message schemas that a test host accepts. */
 export const HOST_MESSAGES = { ping: z.strictObject({ n: z.int() }) } as const
 
-/**
- * A test host that is connected through the real agent link, with the states and messages that it recorded.
- */
+/** A test host that is connected through the real agent link, with the states and messages that it recorded. */
 export type LinkedHost = {
   host: TestHost
   link: Link
@@ -34,16 +37,16 @@ export type LinkedHostOptions = {
   urls: readonly string[]
   pin: string
   coordinatorKey: VerifyKey
-  token?: Token
+  token?: TokenParts
   host?: TestHost
   store?: TestStore
-  times?: Partial<LinkTimes>
+  times?: Partial<LinkTimeouts>
   /** Lets the host follow the coordinator's key rotations. */
-  followed?: FollowedCoordinator
+  followed?: CoordinatorIdentityStore
 }
 
-export const linkHost = (options: LinkedHostOptions): LinkedHost => {
-  const host = options.host ?? makeHost()
+export const connectTestHost = (options: LinkedHostOptions): LinkedHost => {
+  const host = options.host ?? createTestHost()
   const store = options.store ?? { token: options.token ?? null, accepted: null, writes: 0 }
   const states: LinkState[] = []
   const messages: LinkedHost['messages'] = []
@@ -53,12 +56,12 @@ export const linkHost = (options: LinkedHostOptions): LinkedHost => {
     coordinator: {
       urls: options.urls,
       get pin() {
-        return options.followed?.known().pin ?? options.pin
+        return options.followed?.current().pin ?? options.pin
       },
       get key() {
-        return options.followed?.known().key ?? options.coordinatorKey
+        return options.followed?.current().key ?? options.coordinatorKey
       },
-      ...(options.followed === undefined ? {} : { heard: options.followed.heard }),
+      ...(options.followed === undefined ? {} : { applySuccession: options.followed.applySuccession }),
     },
     keys: { node: host.node, sealPub: host.sealPub },
     store: {
@@ -71,7 +74,7 @@ export const linkHost = (options: LinkedHostOptions): LinkedHost => {
         return Promise.resolve()
       },
     },
-    says: {
+    reports: {
       hello: async () => Promise.resolve(host.facts),
       heartbeat: () => ({ t: 'heartbeat', body: { n: (beats += 1) } }),
     },
@@ -86,7 +89,7 @@ export const linkHost = (options: LinkedHostOptions): LinkedHost => {
   return { host, link, store, states, messages, gate }
 }
 
-const entryOf = (store: TestStore): Entry | null => {
+const entryOf = (store: TestStore): HandshakeCredentials | null => {
   if (store.accepted !== null) return { mode: 'resume', enrolment: store.accepted.enrolment }
   return store.token === null ? null : { mode: 'enrol', token: store.token }
 }

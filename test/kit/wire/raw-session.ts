@@ -4,14 +4,14 @@ import {
   createFrameChannel,
   jsonBytes,
   signEnrolment,
-  toText,
-  type Entry,
+  toBase64Url,
+  type HandshakeCredentials,
   type FrameChannel,
   type FrameContent,
 } from '@drover/protocol/node'
-import type { TestCoordinator } from './coordinator.ts'
-import { makeHost, publicHalf, type TestHost } from './identity.ts'
-import { openRaw, rawFrame, type RawSocket } from './raw-socket.ts'
+import type { WireCoordinator } from './coordinator.ts'
+import { createTestHost, verifyKeyOf, type TestHost } from './identity.ts'
+import { openRawSocket, rawFrame, type RawSocket } from './raw-socket.ts'
 
 /** A manually driven session whose HELLO was accepted and that hasn't sent a frame yet. */
 export type RawSession = {
@@ -26,20 +26,20 @@ export type RawSession = {
 }
 
 /** Builds the content of a `note` data frame with a new ID. */
-export const note = (body: unknown = 1): FrameContent => ({
+export const noteFrame = (body: unknown = 1): FrameContent => ({
   kind: 'data',
   header: { t: 'note', id: randomUUID() },
   body: jsonBytes(body),
 })
 
 /** Connects and receives CHALLENGE. Returns the matching HELLO without sending it. */
-export const greetRaw = async (coordinator: TestCoordinator, host: TestHost = makeHost()) => {
-  const raw = await openRaw(coordinator.port)
+export const startRawHandshake = async (coordinator: WireCoordinator, host: TestHost = createTestHost()) => {
+  const raw = await openRawSocket(coordinator.port)
   const challenge = await raw.next()
   const handshake = createClientHandshake({
     node: host.node,
     sealPub: host.sealPub,
-    coordinator: publicHalf(coordinator.key),
+    coordinator: verifyKeyOf(coordinator.key),
     entry: recordOf(coordinator, host),
     facts: host.facts,
     tlsPin: coordinator.pin,
@@ -52,8 +52,8 @@ export const greetRaw = async (coordinator: TestCoordinator, host: TestHost = ma
 }
 
 /** Completes the handshake over a raw socket. */
-export const openRawSession = async (coordinator: TestCoordinator, host?: TestHost): Promise<RawSession> => {
-  const greeted = await greetRaw(coordinator, host)
+export const openRawSession = async (coordinator: WireCoordinator, host?: TestHost): Promise<RawSession> => {
+  const greeted = await startRawHandshake(coordinator, host)
   const { raw, challenge, handshake, hello } = greeted
   raw.write(rawFrame(hello))
   const step = handshake.receive(await raw.next())
@@ -63,17 +63,17 @@ export const openRawSession = async (coordinator: TestCoordinator, host?: TestHo
     sends: 'a2c',
     sessionId,
     key: greeted.host.node,
-    peer: publicHalf(coordinator.key),
+    peer: verifyKeyOf(coordinator.key),
   })
   const send = (bytes: Uint8Array): void => raw.write(rawFrame(bytes))
   return { raw, host: greeted.host, channel, sessionId, challenge, hello, send }
 }
 
 /** Builds the enrolment record that this coordinator would have issued to the host. */
-const recordOf = (coordinator: TestCoordinator, host: TestHost): Entry => ({
+const recordOf = (coordinator: WireCoordinator, host: TestHost): HandshakeCredentials => ({
   mode: 'resume',
   enrolment: signEnrolment(
-    { nodeId: host.nodeId, nodePub: toText(host.node.publicKey), serial: 1, at: 5 },
+    { nodeId: host.nodeId, nodePub: toBase64Url(host.node.publicKey), serial: 1, at: 5 },
     coordinator.key,
   ),
 })

@@ -52,7 +52,7 @@ export const upgradeRequest = (change: (lines: string[]) => string[] = (lines) =
   ]).join('\r\n')}\r\n\r\n`
 
 /** Connects and sends the request, unless it is empty. */
-export const openRaw = async (port: number, request = upgradeRequest()): Promise<RawSocket> => {
+export const openRawSocket = async (port: number, request = upgradeRequest()): Promise<RawSocket> => {
   const socket = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false })
   await new Promise<void>((resolve, reject) => {
     socket.once('secureConnect', resolve)
@@ -68,7 +68,7 @@ type Waiting = { resolve: (message: Uint8Array) => void; reject: (error: Error) 
 const readFrames = (socket: TLSSocket): Pick<RawSocket, 'answer' | 'next' | 'closed'> => {
   const messages: Uint8Array[] = []
   const waiting: Waiting[] = []
-  let held = Buffer.alloc(0)
+  let buffered = Buffer.alloc(0)
   let close = 1006
   let isUpgraded = false
   const answer = Promise.withResolvers<{ status: number; head: string }>()
@@ -84,17 +84,17 @@ const readFrames = (socket: TLSSocket): Pick<RawSocket, 'answer' | 'next' | 'clo
     else first.resolve(new Uint8Array(payload))
   }
   socket.on('data', (data) => {
-    held = Buffer.concat([held, data])
+    buffered = Buffer.concat([buffered, data])
     if (!isUpgraded) {
-      const end = held.indexOf('\r\n\r\n')
+      const end = buffered.indexOf('\r\n\r\n')
       if (end < 0) return
-      const head = held.subarray(0, end).toString('latin1')
+      const head = buffered.subarray(0, end).toString('latin1')
       isUpgraded = true
-      held = held.subarray(end + 4)
+      buffered = buffered.subarray(end + 4)
       answer.resolve({ status: Number(head.split(' ')[1]), head })
     }
-    for (let frame = firstFrame(held); frame !== null; frame = firstFrame(held)) {
-      held = held.subarray(frame.size)
+    for (let frame = firstFrame(buffered); frame !== null; frame = firstFrame(buffered)) {
+      buffered = buffered.subarray(frame.size)
       take(frame.opcode, frame.payload)
     }
   })

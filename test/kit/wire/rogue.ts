@@ -5,13 +5,13 @@ import { WebSocketServer, type WebSocket } from 'ws'
 import type { Certificate } from '../../../packages/coordinator/src/hub/index.ts'
 
 /** A loopback server that impersonates a coordinator. */
-export type Rogue = { url: string; stop: () => Promise<void> }
+export type RogueServer = { url: string; stop: () => Promise<void> }
 
 /** Starts a TLS server that never responds. `heard` collects the decrypted bytes that it receives. */
-export const startListener = async (
+export const startRecordingTlsServer = async (
   certificate: Certificate,
   maxVersion: SecureVersion = 'TLSv1.3',
-): Promise<Rogue & { heard: Buffer[] }> => {
+): Promise<RogueServer & { applySuccession: Buffer[] }> => {
   const heard: Buffer[] = []
   const server = createTlsServer(
     { key: certificate.keyPem, cert: certificate.certificatePem, maxVersion },
@@ -21,26 +21,26 @@ export const startListener = async (
     },
   )
   server.on('tlsClientError', () => undefined)
-  return { ...(await listening(server)), heard }
+  return { ...(await listening(server)), applySuccession: heard }
 }
 
 /** Starts a WebSocket server that passes each connection to `onConnection`. */
 export const startImpostor = async (
   certificate: Certificate,
-  treat: (socket: WebSocket) => void,
-): Promise<Rogue> => {
+  onConnection: (socket: WebSocket) => void,
+): Promise<RogueServer> => {
   const web = new WebSocketServer({ noServer: true, handleProtocols: () => 'drover1' })
   const server = createHttpsServer({ key: certificate.keyPem, cert: certificate.certificatePem })
   server.on('upgrade', (request, socket, head) => {
     web.handleUpgrade(request, socket, head, (ws) => {
       ws.on('error', () => undefined)
-      treat(ws)
+      onConnection(ws)
     })
   })
   return listening(server)
 }
 
-const listening = async (server: Server): Promise<Rogue> => {
+const listening = async (server: Server): Promise<RogueServer> => {
   const open = new Set<{ destroy: () => void }>()
   server.on(
     'connection',

@@ -1,29 +1,29 @@
-import { startCoordinator, type TestCoordinator, type TestCoordinatorOptions } from './coordinator.ts'
+import { startWireCoordinator, type WireCoordinator, type WireCoordinatorOptions } from './coordinator.ts'
 import { eventually } from './eventually.ts'
-import { publicHalf } from './identity.ts'
-import { linkHost, type LinkedHost, type LinkedHostOptions } from './linked-host.ts'
+import { verifyKeyOf } from './identity.ts'
+import { connectTestHost, type LinkedHost, type LinkedHostOptions } from './linked-host.ts'
 
 /**
  * Starts the coordinators and hosts of a test file. Call `stopAll` after each test to stop them, newest
  * first.
  */
-export type Running = {
-  coordinator: (options?: TestCoordinatorOptions) => Promise<TestCoordinator>
+export type WireFixture = {
+  coordinator: (options?: WireCoordinatorOptions) => Promise<WireCoordinator>
   /** Connects a host to a coordinator, by default with a new join token. */
-  host: (coordinator: TestCoordinator, options?: Partial<LinkedHostOptions>) => LinkedHost
+  host: (coordinator: WireCoordinator, options?: Partial<LinkedHostOptions>) => LinkedHost
   /** Connects a host and waits until its session is open on both sides. */
-  openHost: (coordinator: TestCoordinator, options?: Partial<LinkedHostOptions>) => Promise<LinkedHost>
+  openHost: (coordinator: WireCoordinator, options?: Partial<LinkedHostOptions>) => Promise<LinkedHost>
   stopAll: () => Promise<void>
 }
 
-export const createRunning = (): Running => {
+export const createWireFixture = (): WireFixture => {
   const stops: (() => Promise<void>)[] = []
-  const host: Running['host'] = (coordinator, options = {}) => {
+  const host: WireFixture['host'] = (coordinator, options = {}) => {
     const { url, pin, key, registry } = coordinator
-    const linked = linkHost({
+    const linked = connectTestHost({
       urls: [url],
       pin,
-      coordinatorKey: publicHalf(key),
+      coordinatorKey: verifyKeyOf(key),
       token: registry.token(),
       ...options,
     })
@@ -32,7 +32,7 @@ export const createRunning = (): Running => {
   }
   return {
     coordinator: async (options) => {
-      const coordinator = await startCoordinator(options)
+      const coordinator = await startWireCoordinator(options)
       stops.push(coordinator.stop)
       return coordinator
     },

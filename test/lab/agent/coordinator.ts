@@ -4,23 +4,23 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import process from 'node:process'
 import { createInterface } from 'node:readline'
-import type { ToAgent } from '@drover/protocol'
-import { tokenText } from '@drover/protocol/node'
-import { startCoordinatorHalf, type SameCoordinator } from '../../kit/resident/coordinator-half.ts'
+import type { ToAgentName } from '@drover/protocol'
+import { formatToken } from '@drover/protocol/node'
+import { startTestHubServer, type HubServerIdentity } from '../../kit/resident/coordinator-half.ts'
 
-const say = (value: unknown): void => {
+const printJson = (value: unknown): void => {
   process.stdout.write(`${JSON.stringify(value)}\n`)
 }
 
 const [, , address, file = ''] = process.argv
-const kept = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SameCoordinator) : undefined
-const half = await startCoordinatorHalf(address, kept)
-writeFileSync(file, JSON.stringify(half.same))
-half.onMessage.store = async (message) => say(message)
-half.onOpen.call = (session) => say({ t: 'open', body: session.hello, nodeId: session.nodeId })
-say({ t: 'ready', body: { agentJson: half.agentJson, token: tokenText(half.registry.token(8)) } })
+const saved = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as HubServerIdentity) : undefined
+const half = await startTestHubServer(address, saved)
+writeFileSync(file, JSON.stringify(half.identity))
+half.onMessage.store = async (message) => printJson(message)
+half.onOpen.call = (session) => printJson({ t: 'open', body: session.hello, nodeId: session.nodeId })
+printJson({ t: 'ready', body: { agentJson: half.agentJson, token: formatToken(half.registry.token(8)) } })
 for await (const line of createInterface({ input: process.stdin })) {
-  const { t, body } = JSON.parse(line) as { t: ToAgent; body: never }
+  const { t, body } = JSON.parse(line) as { t: ToAgentName; body: never }
   await half.send(t, body)
 }
 process.exit(0)

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import type { Lab } from '../lab.ts'
 
 /** One JSON line printed by the test coordinator's process. */
-export type Said = {
+export type CoordinatorLine = {
   readonly t: string
   readonly body: Readonly<Record<string, unknown>>
   readonly nodeId?: string
@@ -11,10 +11,13 @@ export type Said = {
 
 /** A test coordinator on the lab's admin machine, with every message it has received. */
 export type WatchedCoordinator = {
-  readonly heard: Said[]
+  readonly received: CoordinatorLine[]
   readonly send: (t: string, body: unknown) => void
   /** Resolves with the first matching message at or after index `from`. Rejects after a minute. */
-  readonly hears: (fits: (said: Said) => boolean, from?: number) => Promise<Said>
+  readonly waitForMessage: (
+    matches: (message: CoordinatorLine) => boolean,
+    from?: number,
+  ) => Promise<CoordinatorLine>
   /** Kills the coordinator's process. */
   readonly stop: () => void
 }
@@ -23,7 +26,7 @@ export type WatchedCoordinator = {
  * Starts a test coordinator, whose identity is kept in `file` across restarts. Also returns the agent's
  * config and a join token with eight uses.
  */
-export const openCoordinator = async (
+export const startWatchedCoordinator = async (
   lab: Lab,
   file: string,
 ): Promise<{ coordinator: WatchedCoordinator; agentJson: string; token: string }> => {
@@ -31,40 +34,43 @@ export const openCoordinator = async (
   const child = lab.spawnAdmin([process.execPath, program, lab.admin.address, file], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
-  const heard: Said[] = []
+  const received: CoordinatorLine[] = []
   const waiting = new Set<() => void>()
   if (child.stdout === null) throw new Error('the coordinator has no output')
   createInterface({ input: child.stdout }).on('line', (line) => {
-    heard.push(JSON.parse(line) as Said)
-    for (const look of waiting) look()
+    received.push(JSON.parse(line) as CoordinatorLine)
+    for (const check of waiting) check()
   })
-  const hears = (fits: (said: Said) => boolean, from = 0): Promise<Said> =>
+  const waitForMessage = (
+    matches: (message: CoordinatorLine) => boolean,
+    from = 0,
+  ): Promise<CoordinatorLine> =>
     new Promise((resolve, reject) => {
-      const end = setTimeout(() => {
-        waiting.delete(look)
+      const timer = setTimeout(() => {
+        waiting.delete(check)
         reject(
           new Error(
-            `not heard within a minute: ${fits.toString()}\nheard: ${heard
+            `not heard within a minute: ${matches.toString()}\nheard: ${received
               .slice(from)
               .map((one) => one.t)
               .join(' ')}`,
           ),
         )
       }, 60_000)
-      const look = (): void => {
-        const found = heard.slice(from).find(fits)
+      const check = (): void => {
+        const found = received.slice(from).find(matches)
         if (found === undefined) return
-        clearTimeout(end)
-        waiting.delete(look)
+        clearTimeout(timer)
+        waiting.delete(check)
         resolve(found)
       }
-      waiting.add(look)
-      look()
+      waiting.add(check)
+      check()
     })
-  const ready = await hears((said) => said.t === 'ready')
+  const ready = await waitForMessage((message) => message.t === 'ready')
   const coordinator: WatchedCoordinator = {
-    heard,
-    hears,
+    received,
+    waitForMessage,
     send: (t, body) => {
       child.stdin?.write(`${JSON.stringify({ t, body })}\n`)
     },

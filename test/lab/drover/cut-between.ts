@@ -1,21 +1,25 @@
-import { outputOf } from '../command.ts'
+import { stdoutOrThrow } from '../command.ts'
 import type { DroverLab } from './drover-lab.ts'
 
 /** The direction of traffic to drop: to the host, from it, or both. */
-export type Way = 'in' | 'out' | 'both'
+export type PartitionDirection = 'in' | 'out' | 'both'
 
 const TABLE = 'cut'
 
 const nft = async (lab: DroverLab['lab'], script: string): Promise<string> =>
-  outputOf(['nft'], await lab.router.exec(['nft', '-f', '-'], { stdin: script }))
+  stdoutOrThrow(['nft'], await lab.router.exec(['nft', '-f', '-'], { stdin: script }))
 
 /**
  * Drops IPv4 traffic between one address and others on the lab's bridge, in one or both directions. Returns a
  * function that heals the partition.
  */
-export const cutBetween = async (
+export const partitionHost = async (
   { lab }: Pick<DroverLab, 'lab'>,
-  { one, others, way }: { readonly one: string; readonly others: readonly string[]; readonly way: Way },
+  {
+    one,
+    others,
+    way,
+  }: { readonly one: string; readonly others: readonly string[]; readonly way: PartitionDirection },
 ): Promise<() => Promise<void>> => {
   const set = `{ ${others.join(', ')} }`
   const into = way === 'out' ? [] : [`ip saddr ${set} ip daddr ${one} drop`]

@@ -6,14 +6,14 @@ import type { ExecOptions, ExecResult } from '../command.ts'
 import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
 import type { Host } from '../host.ts'
-import { inUrl } from '../network.ts'
+import { toUrlHost } from '../network.ts'
 import { sharedRelease } from './release.ts'
 
 /** A lab with a coordinator and the CLI on its admin machine. */
 export type DroverLab = {
   readonly lab: Lab
   /** The admin's directory, which holds the coordinator's data directory and log, and the CLI profile. */
-  readonly place: string
+  readonly adminDir: string
   readonly url: string
   /** Runs the CLI on the admin machine. A non-zero exit code doesn't throw. */
   readonly drover: (args: readonly string[], options?: ExecOptions) => Promise<ExecResult>
@@ -23,7 +23,7 @@ export type DroverLab = {
   readonly enrol: (host: Host, line: string) => Promise<ExecResult>
   readonly startCoordinator: () => Promise<void>
   /** Runs `drover-coordinator` with these arguments. Throws with its stderr if it fails. */
-  readonly atCoordinator: (...args: readonly string[]) => Promise<string>
+  readonly coordinatorCli: (...args: readonly string[]) => Promise<string>
   /** Simulates a coordinator crash with SIGKILL. */
   readonly killCoordinator: () => Promise<void>
   /**
@@ -77,18 +77,18 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
 
 /** Boots fresh hosts, starts a coordinator from a release build on the admin machine, and logs the CLI in. */
 export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => {
-  const place = mkdtempSync(join(tmpdir(), 'drover-admin-'))
+  const adminDir = mkdtempSync(join(tmpdir(), 'drover-admin-'))
   const opening = openLab(labOf(spec))
-  const [opened, built] = await Promise.allSettled([opening, sharedRelease(join(place, 'out'), spec.say)])
+  const [opened, built] = await Promise.allSettled([opening, sharedRelease(join(adminDir, 'out'), spec.say)])
   if (opened.status === 'rejected') throw opened.reason
   if (built.status === 'rejected')
     return opened.value.close().then(() => Promise.reject(built.reason as Error))
   const lab = opened.value
   const folder = built.value
-  const home = join(place, 'coordinator')
-  mkdirSync(home, { mode: 0o700 })
-  const url = `https://${inUrl(lab.admin.address)}:8443`
-  const env = { DROVER_HOME: home, DROVER_PROFILE: join(place, 'profile.json') }
+  const dataDir = join(adminDir, 'coordinator')
+  mkdirSync(dataDir, { mode: 0o700 })
+  const url = `https://${toUrlHost(lab.admin.address)}:8443`
+  const env = { DROVER_HOME: dataDir, DROVER_PROFILE: join(adminDir, 'profile.json') }
   const node = join(folder, 'node')
   let running: ChildProcess | null = null
   const drover: DroverLab['drover'] = (args, options = {}) =>
@@ -102,7 +102,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
     throw new Error(`drover ${args.join(' ')}: exit ${String(done.code)}\n${done.stdout}${done.stderr}`)
   }
   const startCoordinator = async (): Promise<void> => {
-    const log = join(place, 'coordinator.log')
+    const log = join(adminDir, 'coordinator.log')
     const file = openSync(log, 'a')
     running = lab.spawnAdmin([node, join(folder, 'coordinator.mjs'), 'serve'], {
       env: { ...process.env, ...env },
@@ -112,23 +112,23 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
     closeSync(file)
     await awaitUp(must, running, log)
   }
-  const atCoordinator: DroverLab['atCoordinator'] = async (...args) => {
+  const coordinatorCli: DroverLab['coordinatorCli'] = async (...args) => {
     const { code, stdout, stderr } = await lab.admin.exec([node, join(folder, 'coordinator.mjs'), ...args], {
       env,
     })
     if (code !== 0) throw new Error(`drover-coordinator ${args.join(' ')}: ${stderr}`)
     return stdout
   }
-  const login = drover(['login'], { stdin: await atCoordinator('init', '--advertise', url) })
+  const login = drover(['login'], { stdin: await coordinatorCli('init', '--advertise', url) })
   await Promise.all([startCoordinator(), login])
   return {
     lab,
-    place,
+    adminDir,
     url,
     drover,
     must,
     startCoordinator,
-    atCoordinator,
+    coordinatorCli,
     enrol: (host, line) => host.exec(['sh', '-c', line], { timeoutMs: 300_000 }),
     keep: () => {
       running?.unref()
@@ -138,23 +138,23 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
     killCoordinator: async () => {
       const child = running
       if (child === null || child.exitCode !== null) return
-      const over = new Promise((resolve) => void child.once('exit', resolve))
+      const exited = new Promise((resolve) => void child.once('exit', resolve))
       child.kill('SIGKILL')
-      await over
+      await exited
     },
     close: async () => {
       const left = await lab.close()
-      rmSync(place, { recursive: true, force: true })
+      rmSync(adminDir, { recursive: true, force: true })
       return left
     },
   }
 }
 
-const PATIENCE = 30_000
+const STARTUP_TIMEOUT_MS = 30_000
 
 /** Waits until the CLI gets a response from the coordinator. */
 const awaitUp = async (must: DroverLab['must'], child: ChildProcess, log: string): Promise<void> => {
-  const began = performance.now()
+  const startedAt = performance.now()
   for (;;) {
     if (child.exitCode !== null)
       throw new Error(`the coordinator ended: ${readFileSync(log, 'utf8').slice(-2000)}`)
@@ -163,7 +163,7 @@ const awaitUp = async (must: DroverLab['must'], child: ChildProcess, log: string
       () => false,
     )
     if (answer) return
-    if (performance.now() - began > PATIENCE)
+    if (performance.now() - startedAt > STARTUP_TIMEOUT_MS)
       throw new Error(`the coordinator isn't responding: ${readFileSync(log, 'utf8').slice(-2000)}`)
     await new Promise((resolve) => void setTimeout(resolve, 100))
   }

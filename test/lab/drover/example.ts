@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import type { Site } from './site.ts'
 
 /** An example spec as parsed from its YAML file. */
-export type Example = Readonly<Record<string, unknown>> & { readonly addons: readonly AddonSpec[] }
+export type ExampleSpec = Readonly<Record<string, unknown>> & { readonly addons: readonly AddonSpec[] }
 
 /**
  * Lists an add-on's files with the given extension, in the directory named by `K3S_ADDONS`. Pass '' as the
@@ -21,9 +21,9 @@ export const addonFiles = (addon: string, ending: '.tar' | '.tgz'): readonly str
 }
 
 /** Checks whether a real k3s and the add-on's chart are available on this machine. */
-export const canRun = (addon: string): boolean => addonFiles(addon, '.tgz').length > 0
+export const canRunAddon = (addon: string): boolean => addonFiles(addon, '.tgz').length > 0
 
-const imported = async (
+const importArtifact = async (
   site: Site,
   kind: string,
   path: string,
@@ -37,31 +37,31 @@ const imported = async (
  * add-ons that can run here, served from the coordinator's cache. Disables the k3s components whose images
  * aren't available.
  */
-export const exampleFor = async (
+export const loadExampleSpec = async (
   site: Site,
   file: string,
   wanted: readonly string[] = [],
-): Promise<Example> => {
+): Promise<ExampleSpec> => {
   const text = readFileSync(new URL(`../../../deploy/examples/${file}.yaml`, import.meta.url), 'utf8')
     .replace(/admins: \[.*?\]/, `admins: [${site.lab.admin.address}/32]`)
     .replaceAll(/192\.168\.\d+\./g, '10.0.0.')
-  const given = parse(text) as Partial<Example> & { readonly options?: object }
-  const charts = wanted.filter(canRun)
+  const parsed = parse(text) as Partial<ExampleSpec> & { readonly options?: object }
+  const charts = wanted.filter(canRunAddon)
   const archives = charts.length === 0 ? [] : ['', ...charts].flatMap((name) => addonFiles(name, '.tar'))
   const amd64 = []
-  for (const path of archives) amd64.push(await imported(site, 'images', path))
+  for (const path of archives) amd64.push(await importArtifact(site, 'images', path))
   const addons: AddonSpec[] = []
-  for (const addon of (given.addons ?? []).filter(({ name }) => wanted.includes(name))) {
+  for (const addon of (parsed.addons ?? []).filter(({ name }) => wanted.includes(name))) {
     const [chart] = addonFiles(addon.name, '.tgz')
     if (chart !== undefined)
-      addons.push({ ...addon, chart: `sha256:${(await imported(site, 'chart', chart)).sha256}` })
+      addons.push({ ...addon, chart: `sha256:${(await importArtifact(site, 'chart', chart)).sha256}` })
     else if (addon.manifest !== undefined) addons.push(addon)
   }
   const disable = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik']
   return {
-    ...given,
+    ...parsed,
     k3s: { version: site.k3s.version, origin: 'cache', images: { amd64 } },
-    options: { ...given.options, disable },
+    options: { ...parsed.options, disable },
     addons,
   }
 }

@@ -6,7 +6,7 @@ import type { K3sBinary } from './k3s-binary.ts'
  * Inputs for the upstream k3s installer: role, flags and environment. `config` is written to config.yaml
  * beforehand, as k3s-ansible does.
  */
-export type Installed = {
+export type UpstreamInstallOptions = {
   readonly role: 'server' | 'agent'
   readonly flags?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
@@ -14,7 +14,7 @@ export type Installed = {
 }
 
 /** Renders the systemd unit as the upstream installer does, with each argument quoted on its own line. */
-const unitText = ({ role, flags = [] }: Installed, unit: string): string => `[Unit]
+const unitText = ({ role, flags = [] }: UpstreamInstallOptions, unit: string): string => `[Unit]
 Description=Lightweight Kubernetes
 Documentation=https://k3s.io
 Wants=network-online.target
@@ -54,7 +54,7 @@ const quote = (word: string): string => `'${word}'`
 const runInstaller = async (
   host: Host,
   script: string,
-  { role, flags = [], env = {} }: Installed,
+  { role, flags = [], env = {} }: UpstreamInstallOptions,
 ): Promise<void> => {
   await host.writeFile('/root/k3s-install.sh', readFileSync(script), 0o755)
   const variables = Object.entries(env).map(([name, value]) => `${name}=${quote(value)}`)
@@ -72,17 +72,21 @@ const runInstaller = async (
  * Installs and starts k3s with the upstream install.sh if `K3S_INSTALL_SH` points to a copy. Otherwise writes
  * the same files that the script would.
  */
-export const installAsUpstream = async (host: Host, k3s: K3sBinary, told: Installed): Promise<void> => {
-  const unit = told.role === 'server' ? 'k3s' : 'k3s-agent'
-  const env = Object.entries(told.env ?? {}).map(([name, value]) => `${name}='${value}'\n`)
-  if (told.config !== undefined) await host.writeFile('/etc/rancher/k3s/config.yaml', told.config)
+export const installUpstreamK3s = async (
+  host: Host,
+  k3s: K3sBinary,
+  options: UpstreamInstallOptions,
+): Promise<void> => {
+  const unit = options.role === 'server' ? 'k3s' : 'k3s-agent'
+  const env = Object.entries(options.env ?? {}).map(([name, value]) => `${name}='${value}'\n`)
+  if (options.config !== undefined) await host.writeFile('/etc/rancher/k3s/config.yaml', options.config)
   await host.writeFile('/usr/local/bin/k3s', readFileSync(k3s.path), 0o755)
   const script = process.env['K3S_INSTALL_SH'] ?? ''
-  if (script !== '') return runInstaller(host, script, told)
+  if (script !== '') return runInstaller(host, script, options)
   await host.must('cd /usr/local/bin && ln -sf k3s kubectl && ln -sf k3s crictl && ln -sf k3s ctr')
   await host.writeFile('/usr/local/bin/k3s-killall.sh', SCRIPT, 0o755)
   await host.writeFile(`/usr/local/bin/${unit}-uninstall.sh`, SCRIPT, 0o755)
-  await host.writeFile(`/etc/systemd/system/${unit}.service`, unitText(told, unit))
+  await host.writeFile(`/etc/systemd/system/${unit}.service`, unitText(options, unit))
   await host.writeFile(`/etc/systemd/system/${unit}.service.env`, env.join(''), 0o600)
   await host.must(`systemctl enable -q ${unit} && systemctl daemon-reload && systemctl restart ${unit}`, {
     timeoutMs: 300_000,
@@ -93,5 +97,5 @@ export const installAsUpstream = async (host: Host, k3s: K3sBinary, told: Instal
  * Returns a unit's invocation ID, main PID and restart count. Compare two results to check that the unit
  * wasn't restarted.
  */
-export const startOf = (host: Host, unit: string): Promise<string> =>
+export const unitInvocationOf = (host: Host, unit: string): Promise<string> =>
   host.must(`systemctl show -p InvocationID -p MainPID -p NRestarts ${unit}`)

@@ -2,44 +2,44 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildDouble } from '../../kit/k3s-double/build.ts'
+import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 
 /** The k3s binary that a demo or test runs, either real or the stand-in. `description` is for its output. */
 export type K3sBinary = {
   readonly path: string
   readonly isReal: boolean
   readonly version: string
-  readonly words: string
+  readonly description: string
 }
 
 const VERSION = 'v1.36.2+k3s1'
 const NEXT_VERSION = 'v1.36.3+k3s1'
-const REACHED = 5_000
-const DOWNLOADED = 600_000
+const CHECKSUM_TIMEOUT_MS = 5_000
+const DOWNLOAD_TIMEOUT_MS = 600_000
 
 /** Returns the binary named by K3S_BIN, or builds the stand-in into `folder`. */
 export const k3sBinary = async (folder: string): Promise<K3sBinary> => {
   const named = process.env['K3S_BIN'] ?? ''
-  return named === '' ? standIn(folder, VERSION) : real(named)
+  return named === '' ? buildStandIn(folder, VERSION) : real(named)
 }
 
 /** Returns a newer k3s to upgrade to: K3S_NEXT_BIN if `now` is a real k3s, and otherwise a newer stand-in. */
 export const nextK3sBinary = async (folder: string, now: K3sBinary): Promise<K3sBinary> => {
-  if (!now.isReal) return standIn(folder, NEXT_VERSION)
+  if (!now.isReal) return buildStandIn(folder, NEXT_VERSION)
   const named = process.env['K3S_NEXT_BIN'] ?? ''
   if (named === '')
     throw new Error('set K3S_NEXT_BIN to a newer k3s than that of K3S_BIN, for an upgrade on a real one')
   return real(named)
 }
 
-const standIn = async (folder: string, version: string): Promise<K3sBinary> => {
+const buildStandIn = async (folder: string, version: string): Promise<K3sBinary> => {
   mkdirSync(folder, { recursive: true })
-  const { path } = await buildDouble(join(folder, 'k3s'), { version })
+  const { path } = await buildK3sStandIn(join(folder, 'k3s'), { version })
   return {
     path,
     isReal: false,
     version,
-    words: `the stand-in for k3s ${version} (set K3S_BIN to a real binary to run on that)`,
+    description: `the stand-in for k3s ${version} (set K3S_BIN to a real binary to run on that)`,
   }
 }
 
@@ -48,8 +48,8 @@ const standIn = async (folder: string, version: string): Promise<K3sBinary> => {
  * the download.
  */
 export const k3sBinaryOrRelease = async (folder: string): Promise<K3sBinary> => {
-  const asks = (process.env['K3S_BIN'] ?? '') === '' && process.env['DROVER_K3S'] !== 'stand-in'
-  return (asks ? await released(folder) : null) ?? k3sBinary(folder)
+  const shouldDownload = (process.env['K3S_BIN'] ?? '') === '' && process.env['DROVER_K3S'] !== 'stand-in'
+  return (shouldDownload ? await downloadRelease(folder) : null) ?? k3sBinary(folder)
 }
 
 const real = (path: string): K3sBinary => {
@@ -57,26 +57,28 @@ const real = (path: string): K3sBinary => {
   const version = /^k3s\S* version (\S+)/.exec(stdout)?.[1]
   if (status !== 0 || version === undefined)
     throw new Error(`${path} does not answer to --version as k3s does`)
-  return { path, isReal: true, version, words: `a real k3s ${version}` }
+  return { path, isReal: true, version, description: `a real k3s ${version}` }
 }
 
 /**
  * Downloads the k3s release and verifies it against the release's checksum list. Returns null if either
  * fails.
  */
-const released = async (folder: string): Promise<K3sBinary | null> => {
+const downloadRelease = async (folder: string): Promise<K3sBinary | null> => {
   const base = `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(VERSION)}`
   const arm = process.arch === 'arm64'
   const name = arm ? 'k3s-arm64' : 'k3s'
   try {
     const sums = await (
       await fetch(`${base}/sha256sum-${arm ? 'arm64' : 'amd64'}.txt`, {
-        signal: AbortSignal.timeout(REACHED),
+        signal: AbortSignal.timeout(CHECKSUM_TIMEOUT_MS),
       })
     ).text()
     const line = sums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))
     const bytes = Buffer.from(
-      await (await fetch(`${base}/${name}`, { signal: AbortSignal.timeout(DOWNLOADED) })).arrayBuffer(),
+      await (
+        await fetch(`${base}/${name}`, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
+      ).arrayBuffer(),
     )
     if (line?.slice(0, 64) !== createHash('sha256').update(bytes).digest('hex')) return null
     mkdirSync(folder, { recursive: true })

@@ -6,7 +6,7 @@ import type { Host } from '../host.ts'
 export const ledgerOf = (host: Host): LedgerLine[] => readLedger(join(host.root, LEDGER_FILE))
 
 /** Counts how often the stand-in was initialised, started and wiped on a host. */
-export const countsOf = (host: Host): Readonly<Record<'initialised' | 'start' | 'wiped', number>> => {
+export const ledgerCountsOf = (host: Host): Readonly<Record<'initialised' | 'start' | 'wiped', number>> => {
   const count = (event: LedgerLine['event']): number =>
     ledgerOf(host).filter((line) => line.event === event).length
   return { initialised: count('initialised'), start: count('start'), wiped: count('wiped') }

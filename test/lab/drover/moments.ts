@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { type JournalRecord, readRecords } from '@drover/agent'
+import { type JournalRecord, decodeRecords } from '@drover/agent'
 import type { StepKind } from '@drover/protocol'
 import * as z from 'zod'
-import { groupMembers } from '../control-group.ts'
+import { cgroupPids } from '../control-group.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 
-export type JournalOf = {
+export type OrderJournal = {
   readonly kind: string
   readonly attempt: number
   readonly at: number
@@ -16,8 +16,8 @@ export type JournalOf = {
 
 const OrderSchema = z.object({ kind: z.string(), attempt: z.number() })
 
-const readOne = (path: string): JournalOf[] => {
-  const { records } = readRecords(readFileSync(path))
+const readJournal = (path: string): OrderJournal[] => {
+  const { records } = decodeRecords(readFileSync(path))
   const [received] = records
   if (received?.type === 'FIRED')
     return [
@@ -32,7 +32,7 @@ const readOne = (path: string): JournalOf[] => {
  * Reads a host's order journals since a Unix time in ms, in order of arrival. Also works while the host is
  * off.
  */
-export const journalsOf = (host: Host, since: number): JournalOf[] => {
+export const journalsOf = (host: Host, since: number): OrderJournal[] => {
   const folder = join(host.root, 'var/lib/drover/journal')
   const paths = readdirSync(folder)
     .filter((name) => name.endsWith('.jnl'))
@@ -40,7 +40,7 @@ export const journalsOf = (host: Host, since: number): JournalOf[] => {
   // Skip older files without reading them, because this is polled many times a second.
   return paths
     .filter((path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= since)
-    .flatMap(readOne)
+    .flatMap(readJournal)
     .filter(({ at }) => at >= since)
     .toSorted((a, b) => a.at - b.at)
 }
@@ -49,7 +49,7 @@ export const journalsOf = (host: Host, since: number): JournalOf[] => {
  * A point in an order's execution: its first record of this type is on disk. By default it is polled every 3
  * ms for up to two minutes.
  */
-export type Moment = {
+export type JournalTrigger = {
   readonly host: Host
   readonly kind: StepKind
   readonly type: JournalRecord['type']
@@ -59,14 +59,14 @@ export type Moment = {
 }
 
 /** Waits until a host journals a record of the given type for a step of the given kind. */
-export const moment = ({
+export const waitForJournalRecord = ({
   host,
   kind,
   type,
   since,
   limitMs = 120_000,
   everyMs = 3,
-}: Moment): Promise<JournalOf> =>
+}: JournalTrigger): Promise<OrderJournal> =>
   until(
     `${type} of ${kind} on ${host.name}`,
     () =>
@@ -80,16 +80,16 @@ export const moment = ({
  * One of the Drover agent's processes: the resident service (`run`) or the child that executes a step
  * (`run-step`).
  */
-export type Victim = 'run' | 'run-step'
+export type AgentProcess = 'run' | 'run-step'
 
-const FILES: Readonly<Record<Victim, string>> = { run: '/agent.cjs', 'run-step': '/children.cjs' }
+const FILES: Readonly<Record<AgentProcess, string>> = { run: '/agent.cjs', 'run-step': '/children.cjs' }
 
-const isVictim = (pid: number, victim: Victim): boolean => {
-  const words = argumentsOf(pid)
+const isVictim = (pid: number, victim: AgentProcess): boolean => {
+  const args = argumentsOf(pid)
   return (
-    words[0]?.endsWith('/node') === true &&
-    words.some((word) => word.endsWith(FILES[victim])) &&
-    words.includes(victim)
+    args[0]?.endsWith('/node') === true &&
+    args.some((word) => word.endsWith(FILES[victim])) &&
+    args.includes(victim)
   )
 }
 
@@ -105,15 +105,15 @@ const argumentsOf = (pid: number): string[] => {
  * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
  * processes killed.
  */
-export const killAgent = (lab: string, host: Host, victim: Victim): number => {
-  const pids = groupMembers(lab, host.name).filter((pid) => isVictim(pid, victim))
+export const killAgent = (lab: string, host: Host, victim: AgentProcess): number => {
+  const pids = cgroupPids(lab, host.name).filter((pid) => isVictim(pid, victim))
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return pids.length
 }
 
 /** Checks whether a real k3s server or agent is running on a host. */
 export const runsK3s = (lab: string, host: Host): boolean =>
-  groupMembers(lab, host.name)
+  cgroupPids(lab, host.name)
     .map(argumentsOf)
     .some(
       ([program = '', command = '']) => /(?:^|\/)k3s$/.test(program) && ['server', 'agent'].includes(command),

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import type { Host } from '../host.ts'
 
 /** A host's hardware and network as reported by `nproc`, /proc/meminfo and `ip -j`. */
-export type OwnWords = {
+export type SystemInfo = {
   readonly cores: number
   readonly memoryMb: number
   /** NIC, MAC, IPv4 address and prefix, such as `eth0 02:… 10.0.0.11/24`. */
@@ -26,7 +26,7 @@ const Addresses = z.array(
 const Routes = z.tuple([z.object({ gateway: z.string(), dev: z.string() })])
 
 /** Reads a host's CPUs, memory and network with standard tools, independently of Drover. */
-export const ownWordsOf = async (host: Host): Promise<OwnWords> => {
+export const readSystemInfo = async (host: Host): Promise<SystemInfo> => {
   const nics = Addresses.parse(JSON.parse(await host.must('ip -j address show scope global')))
   const [route] = Routes.parse(JSON.parse(await host.must('ip -j route show default')))
   return {

@@ -5,13 +5,13 @@ import type { Host } from '../host.ts'
  * processes, iptables and nftables rules, and network sysctls. Short-lived processes and the Drover agent's
  * subprocesses are excluded.
  */
-export type Picture = readonly string[]
+export type HostFingerprint = readonly string[]
 
 /**
  * Paths that change on their own or aren't part of an installation, such as logs, the journal, timer stamps,
  * the stand-in's ledger and useradd's backups. sshd's PID file is skipped for the same reason.
  */
-const LEFT_OUT = [
+const IGNORED_PATHS = [
   '/dev',
   '/proc',
   '/run',
@@ -34,7 +34,7 @@ const LEFT_OUT = [
 ]
 
 /** Sysctls that are counters or are shared by all hosts on this machine. */
-const COUNTED = 'nf_conntrack_(count|max|buckets)'
+const IGNORED_SYSCTLS = 'nf_conntrack_(count|max|buckets)'
 
 const SCRIPT = (without: readonly string[]): string => `
 timeout 60 systemctl is-system-running --wait >/dev/null || true
@@ -57,22 +57,22 @@ nft list ruleset 2>/dev/null | sed -E 's/(packets|bytes|expires) [0-9a-z]+//g' |
   /^table/ { table = $2 " " $3; part = "" } /^\\t(chain|set|map)/ { part = $3 == "{" ? $2 : "" }
   !/^\\t*}?$|^\\t(chain|set|map) |^table|type .* policy accept;$/ { $1 = $1; print "nft", table, part, $0 }' || true
 nft list tables 2>/dev/null | grep -vE 'table ip6? (filter|nat|mangle)$' | sed 's/^/nft /' || true
-grep -rs . /proc/sys/net | grep -vE '${COUNTED}' | sed 's/^/sysctl /' || true
+grep -rs . /proc/sys/net | grep -vE '${IGNORED_SYSCTLS}' | sed 's/^/sysctl /' || true
 agent=$(systemctl show -p MainPID --value drover-agent)
 ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
 `
 
 /** Captures the state of an idle host, excluding the paths in `without`. */
-export const pictureOf = async (
+export const captureHostFingerprint = async (
   host: Host,
   { without = [] }: { readonly without?: readonly string[] } = {},
-): Promise<Picture> =>
-  [...new Set((await host.must(SCRIPT([...LEFT_OUT, ...without]))).split('\n'))]
+): Promise<HostFingerprint> =>
+  [...new Set((await host.must(SCRIPT([...IGNORED_PATHS, ...without]))).split('\n'))]
     .filter((line) => line !== '')
     .toSorted()
 
 /** Lists the differences between two fingerprints, with `-` for removed lines and `+` for added ones. */
-export const difference = (before: Picture, after: Picture): string[] => {
+export const diffFingerprints = (before: HostFingerprint, after: HostFingerprint): string[] => {
   const [was, is] = [new Set(before), new Set(after)]
   return [
     ...before.filter((line) => !is.has(line)).map((line) => `- ${line}`),

@@ -1,17 +1,15 @@
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
-import type { Place } from './reach.ts'
+import type { CommandRunner } from './reach.ts'
 
 /** A test pod that is reachable through host ports. Commands can run in its network namespace. */
-export type Pod = Place & { readonly ip: string }
+export type TestPod = CommandRunner & { readonly ip: string }
 
 /** The port that the test pod listens on. */
 export const POD_PORT = 8080
 
-/**
- * Options for a test pod. `server` runs kubectl when k3s is real, and `index` selects the host's pod subnet.
- */
-export type PodSpec = {
+/** Options for a test pod. `server` runs kubectl when k3s is real, and `index` selects the host's pod subnet. */
+export type TestPodSpec = {
   readonly on: Host
   readonly server: Host
   readonly isReal: boolean
@@ -24,14 +22,14 @@ export type PodSpec = {
  * no pods, so there the pod is imitated with a namespace on cni0, the plugin's iptables chains and flannel's
  * masquerading.
  */
-export const openPod = async (spec: PodSpec): Promise<Pod> => {
+export const startTestPod = async (spec: TestPodSpec): Promise<TestPod> => {
   const [ip, namespace] = spec.isReal ? await startPod(spec) : await imitatePod(spec)
   return { ip, exec: (argv, options) => spec.on.exec(['ip', 'netns', 'exec', namespace, ...argv], options) }
 }
 
 const LISTEN = `require("node:net").createServer((socket) => socket.on("error", () => {}).end("hello")).listen(${String(POD_PORT)}, "0.0.0.0")`
 
-const imitatePod = async ({ on, index, hostPorts }: PodSpec): Promise<[string, string]> => {
+const imitatePod = async ({ on, index, hostPorts }: TestPodSpec): Promise<[string, string]> => {
   const net = `10.42.${String(index)}`
   const ip = `${net}.5`
   const dnat = hostPorts.map(
@@ -53,7 +51,7 @@ const imitatePod = async ({ on, index, hostPorts }: PodSpec): Promise<[string, s
   return [ip, 'pod']
 }
 
-const manifest = ({ on, hostPorts }: PodSpec): string =>
+const manifest = ({ on, hostPorts }: TestPodSpec): string =>
   JSON.stringify({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -88,7 +86,7 @@ export const kubectl = async (server: Host, args: readonly string[], stdin?: str
   return stdout
 }
 
-const startPod = async (spec: PodSpec): Promise<[string, string]> => {
+const startPod = async (spec: TestPodSpec): Promise<[string, string]> => {
   const { on, server } = spec
   await until('the default service account', async () =>
     (await server.exec(['/usr/local/bin/k3s', 'kubectl', 'get', 'serviceaccount', 'default'])).code === 0

@@ -38,7 +38,7 @@ const readArchive = (archive: string): Content => {
   return { manifest, blobs: new Map([config, ...layers].map((blob) => [digestOf(blob.bytes), blob])) }
 }
 
-const answerTo = ({ manifest, blobs }: Content, url: string): Blob | undefined => {
+const blobFor = ({ manifest, blobs }: Content, url: string): Blob | undefined => {
   if (url === '/v2/') return { type: 'application/json', bytes: Buffer.from('{}') }
   return url.includes('/manifests/') ? manifest : blobs.get(url.split('/blobs/')[1] ?? '')
 }
@@ -48,7 +48,7 @@ const content = readArchive(archive)
 const registry = createTlsServer(
   { key: readFileSync(key), cert: readFileSync(cert) },
   (request, response) => {
-    const found = answerTo(content, (request.url ?? '').split('?')[0] ?? '')
+    const found = blobFor(content, (request.url ?? '').split('?')[0] ?? '')
     if (found === undefined) return void response.writeHead(404).end()
     const { type, bytes } = found
     response.writeHead(200, {

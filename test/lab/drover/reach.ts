@@ -4,10 +4,12 @@ import type { ExecOptions, ExecResult } from '../command.ts'
  * The outcome of a TCP connection attempt. `refused` means that the packet got through but nothing listens,
  * and `filtered` means no response within 3 s.
  */
-export type Answer = 'open' | 'refused' | 'filtered' | 'unreachable'
+export type PortState = 'open' | 'refused' | 'filtered' | 'unreachable'
 
 /** Anything that can run commands on the lab's network: a host or a vantage point. */
-export type Place = { readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult> }
+export type CommandRunner = {
+  readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult>
+}
 
 /**
  * Runs bash without startup files. Bash treats a socket on stdin as a remote login, and the user's rc files
@@ -15,24 +17,22 @@ export type Place = { readonly exec: (argv: readonly string[], options?: ExecOpt
  */
 const shell = (script: string): readonly string[] => ['timeout', '3', 'bash', '--norc', '-c', script]
 
-const once = async (from: Place, ip: string, port: number): Promise<Answer> => {
+const dialOnce = async (from: CommandRunner, ip: string, port: number): Promise<PortState> => {
   const { code, stderr } = await from.exec(shell(`exec 3<>/dev/tcp/${ip}/${String(port)}`))
   if (code === 0) return 'open'
   if (code === 124) return 'filtered'
   return stderr.includes('refused') ? 'refused' : 'unreachable'
 }
 
-/**
- * Opens a new TCP connection. Retries once on a timeout, because a busy machine occasionally drops a packet.
- */
-export const dialTcp = async (from: Place, ip: string, port: number): Promise<Answer> => {
-  const answer = await once(from, ip, port)
-  return answer === 'filtered' ? once(from, ip, port) : answer
+/** Opens a new TCP connection. Retries once on a timeout, because a busy machine occasionally drops a packet. */
+export const dialTcp = async (from: CommandRunner, ip: string, port: number): Promise<PortState> => {
+  const answer = await dialOnce(from, ip, port)
+  return answer === 'filtered' ? dialOnce(from, ip, port) : answer
 }
 
 /** Returns the TCP ports that no firewall blocks, whether or not something listens on them. */
-export const reached = async (
-  from: Place,
+export const reachablePortsFrom = async (
+  from: CommandRunner,
   ip: string,
   ports: readonly number[],
 ): Promise<readonly number[]> => {
@@ -40,7 +40,7 @@ export const reached = async (
   return ports.filter((_, index) => answers[index] === 'open' || answers[index] === 'refused')
 }
 
-const SEEN =
+const UDP_WATCH_TABLE =
   'table inet lab-seen { set from { type ipv4_addr; flags dynamic; size 256; }; chain in { type filter hook input priority 10; policy accept; meta l4proto udp udp dport PORT update @from { ip saddr }; }; }'
 
 /**
@@ -48,11 +48,11 @@ const SEEN =
  * lists them, and `end` removes the rule.
  */
 export const watchUdp = async (
-  on: Place,
+  on: CommandRunner,
   port: number,
 ): Promise<{ readonly sources: () => Promise<readonly string[]>; readonly end: () => Promise<void> }> => {
-  const made = await on.exec(['nft', '-f', '-'], { stdin: SEEN.replace('PORT', String(port)) })
-  if (made.code !== 0) throw new Error(made.stderr)
+  const result = await on.exec(['nft', '-f', '-'], { stdin: UDP_WATCH_TABLE.replace('PORT', String(port)) })
+  if (result.code !== 0) throw new Error(result.stderr)
   return {
     sources: async () =>
       (await on.exec(['nft', 'list', 'set', 'inet', 'lab-seen', 'from'])).stdout.match(
@@ -63,24 +63,24 @@ export const watchUdp = async (
 }
 
 /** Sends three UDP datagrams to a port. */
-export const sendUdp = async (from: Place, ip: string, port: number): Promise<void> =>
+export const sendUdp = async (from: CommandRunner, ip: string, port: number): Promise<void> =>
   void (await from.exec(shell(`for n in 1 2 3; do echo x >/dev/udp/${ip}/${String(port)}; done`)))
 
 /** Sends UDP from each sender to a host's port, and returns the source addresses that got through. */
-export const heardBy = async (
-  on: Place & { readonly address: string },
+export const udpSourcesReaching = async (
+  on: CommandRunner & { readonly address: string },
   port: number,
-  places: readonly Place[],
+  senders: readonly CommandRunner[],
 ): Promise<readonly string[]> => {
   const watch = await watchUdp(on, port)
-  for (const place of places) await sendUdp(place, on.address, port)
+  for (const sender of senders) await sendUdp(sender, on.address, port)
   const sources = await watch.sources()
   await watch.end()
   return sources.toSorted()
 }
 
 /** Returns a URL's HTTP status, or 0 if there is no response within 3 s. */
-export const statusAt = async (from: Place, url: string): Promise<number> =>
+export const httpStatusAt = async (from: CommandRunner, url: string): Promise<number> =>
   Number(
     (
       await from.exec([

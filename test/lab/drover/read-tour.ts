@@ -2,7 +2,7 @@
  * A runnable block of the README tour: where it runs, the hosts on which its one-line output is then run, and
  * whether it needs the k3s binary.
  */
-export type Block = {
+export type TourBlock = {
   readonly on: string
   readonly paste: readonly string[]
   readonly needsK3s: boolean
@@ -14,7 +14,7 @@ const FENCE = /^```sh tour$/gm
 const WHERE = /^(in the repository|on (one|each host))(?:, paste on ([a-z ]+)|(, needs k3s))?$/
 
 /** Parses a page's tour blocks in order. Throws if a block doesn't say where it runs. */
-export const readTour = (page: string): readonly Block[] => {
+export const readTour = (page: string): readonly TourBlock[] => {
   const blocks = [...page.matchAll(BLOCK)].map(([, where = '', text = '']) => blockOf(where, text))
   const fences = page.match(FENCE)?.length ?? 0
   if (fences !== blocks.length)
@@ -22,7 +22,7 @@ export const readTour = (page: string): readonly Block[] => {
   return blocks
 }
 
-const blockOf = (where: string, text: string): Block => {
+const blockOf = (where: string, text: string): TourBlock => {
   const found = WHERE.exec(where)
   if (found === null) throw new Error(`"${where}" says no place`)
   const [, place = '', on = place, paste = '', needs] = found

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleAll } from '../../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../../scripts/package/make-packages.ts'
-import { ownArch } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/runtime.ts'
 import { withFileLock } from '../file-lock.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -12,18 +12,18 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * Returns the release directory, which is built from source once for all labs of a test run (see
  * `run-folder.ts`). Outside a test run, it is built into `out`.
  */
-export const sharedRelease = async (out: string, say?: (line: string) => void): Promise<string> => {
+export const sharedRelease = async (out: string, log?: (line: string) => void): Promise<string> => {
   const run = process.env['DROVER_LAB_RUN']
-  if (run === undefined) return buildRelease(out, say)
+  if (run === undefined) return buildRelease(out, log)
   const folder = join(run, 'release')
   await withFileLock(`${folder}.lock`, async () => {
-    if (!existsSync(folder)) renameSync(await buildRelease(join(run, 'build'), say), folder)
+    if (!existsSync(folder)) renameSync(await buildRelease(join(run, 'build'), log), folder)
   })
   return folder
 }
 
-const buildRelease = async (out: string, say?: (line: string) => void): Promise<string> => {
-  say?.('building coordinator, CLI and agent from the sources')
+const buildRelease = async (out: string, log?: (line: string) => void): Promise<string> => {
+  log?.('building coordinator, CLI and agent from the sources')
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   const programs = await bundleAll(out, version)
   const places = { root, cache: join(root, 'node_modules/.cache/drover-package') }
@@ -31,10 +31,10 @@ const buildRelease = async (out: string, say?: (line: string) => void): Promise<
     places,
     out,
     version,
-    arches: [ownArch()],
+    arches: [nativeArch()],
     fast: true,
     programs,
     say: () => undefined,
   })
-  return join(out, `release-linux-${ownArch()}`)
+  return join(out, `release-linux-${nativeArch()}`)
 }

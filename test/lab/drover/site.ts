@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { HostSchema, type Host as HostShown } from '@drover/protocol'
+import { HostResponseSchema, type HostResponse as HostShown } from '@drover/protocol'
 import * as z from 'zod'
 import type { ExecResult } from '../command.ts'
 import type { Host } from '../host.ts'
@@ -44,15 +44,15 @@ export type SiteSpec = {
 }
 
 /** Creates a lab, imports k3s into the coordinator's cache and enrols the hosts with join commands. */
-export const openSite = async ({ name, hosts, ...how }: SiteSpec): Promise<Site> => {
+export const openSite = async ({ name, hosts, ...options }: SiteSpec): Promise<Site> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-site-'))
   const k3s = await k3sBinary(work)
-  process.stdout.write(`${name}: on ${k3s.words}\n`)
+  process.stdout.write(`${name}: on ${k3s.description}\n`)
   const drover = await openDroverLab({
     name: `${name}-${String(process.pid)}`,
     hosts: Object.keys(hosts),
     isReal: k3s.isReal,
-    ...how,
+    ...options,
   })
   const close: Site['close'] = async () => {
     rmSync(work, { recursive: true, force: true })
@@ -86,11 +86,11 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
   },
   inventory: (host) =>
     until(`the inventory of ${host}`, async () => {
-      const shown = await showHost(drover, host)
-      return Object.keys(shown.inventory).length === 3 && shown.stale.length === 0 ? shown : null
+      const described = await describeHost(drover, host)
+      return Object.keys(described.inventory).length === 3 && described.stale.length === 0 ? described : null
     }),
   spec: (file, text) => {
-    const path = join(drover.place, `${file}.yaml`)
+    const path = join(drover.adminDir, `${file}.yaml`)
     writeFileSync(path, text.replaceAll('VERSION', k3s.version))
     return path
   },
@@ -103,11 +103,11 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
 })
 
 /** Returns the parsed output of `drover describe host -o json`. */
-export const showHost = async (drover: DroverLab, name: string): Promise<HostShown> =>
-  HostSchema.parse(JSON.parse(await drover.must(['describe', 'host', name, '-o', 'json'])))
+export const describeHost = async (drover: DroverLab, name: string): Promise<HostShown> =>
+  HostResponseSchema.parse(JSON.parse(await drover.must(['describe', 'host', name, '-o', 'json'])))
 
 /** Returns the parsed output of `drover get WHAT -o json`. */
-export const list = async <T>(
+export const listResources = async <T>(
   drover: DroverLab,
   what: 'hosts' | 'clusters' | 'runs' | 'snapshots' | 'firings',
   schema: z.ZodType<T>,

@@ -4,18 +4,16 @@ import { once } from 'node:events'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { archive } from '../../../scripts/package/archive.ts'
-import { ownArch } from '../../../scripts/package/runtime.ts'
-import { installerFor } from '../../../packages/coordinator/src/assets.ts'
+import { buildCompressedTar } from '../../../scripts/package/archive.ts'
+import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { renderInstaller } from '../../../packages/coordinator/src/assets.ts'
 import type { Lab } from '../lab.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const read = (path: string): Buffer => readFileSync(join(root, path))
 
-/**
- * An agent release to serve: its version, its program, a Node.js binary or stub script, and its compressions.
- */
-export interface Offer {
+/** An agent release to serve: its version, its program, a Node.js binary or stub script, and its compressions. */
+export interface AgentRelease {
   readonly version: string
   readonly program: string
   readonly node: Uint8Array
@@ -27,9 +25,9 @@ export interface DownloadSite {
   readonly url: string
   readonly pin: string
   /** Replaces the release being served. */
-  offer(offer: Offer): Promise<void>
+  offer(offer: AgentRelease): Promise<void>
   /** Flips a bit in every served archive. */
-  spoil(): void
+  corruptArchives(): void
 }
 
 /** Starts the download server on the lab's admin machine. It runs until the lab closes. */
@@ -77,14 +75,14 @@ export const openDownloadSite = async (lab: Lab, folder: string): Promise<Downlo
         const path = join(folder, 'www/artifacts/sha256', sha256)
         writeFileSync(path, bytes)
         names.push(path)
-        bundles.push({ arch: ownArch(), compression, file: sha256, size: bytes.byteLength, sha256, path })
+        bundles.push({ arch: nativeArch(), compression, file: sha256, size: bytes.byteLength, sha256, path })
       }
       writeFileSync(
         join(folder, 'www/install.sh'),
-        installerFor({ installer: read('deploy/install.sh').toString(), bundles }, pin, offer.version),
+        renderInstaller({ installer: read('deploy/install.sh').toString(), bundles }, pin, offer.version),
       )
     },
-    spoil: () => {
+    corruptArchives: () => {
       for (const path of names) {
         const bytes = readFileSync(path)
         bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 1
@@ -95,14 +93,14 @@ export const openDownloadSite = async (lab: Lab, folder: string): Promise<Downlo
 }
 
 const pack = async (
-  { version, program, node }: Offer,
+  { version, program, node }: AgentRelease,
   compression: 'xz' | 'gz',
   cache: string,
 ): Promise<Uint8Array> => {
   const packing = compression === 'xz' ? ('xz' as const) : ('gzip-1' as const)
   const entry = (path: string, content: Uint8Array, mode = 0o644) => ({ path, mode, content, packing })
   const unit = read('deploy/systemd/drover-agent.service')
-  return archive(
+  return buildCompressedTar(
     [
       entry('node', node, 0o755),
       entry('agent.cjs', Buffer.from(program)),

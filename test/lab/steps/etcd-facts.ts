@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { LAB_NODE } from '../../kit/k3s-double/build.ts'
+import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
 import type { Host } from '../host.ts'
 
 const PROGRAM = '/opt/drover/print-etcd.mjs'
@@ -34,13 +34,13 @@ export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
 }
 
 /** Writes the bundled `print-etcd` program to a host. */
-export const putPrintEtcd = (host: Host, program: Uint8Array): Promise<void> =>
+export const installPrintEtcd = (host: Host, program: Uint8Array): Promise<void> =>
   host.writeFile(PROGRAM, program)
 
 /** Reads a host's `etcd` fact, both as the agent reports it and as planner rules see it. */
 export const readEtcdOn = async (
   host: Host,
-): Promise<{ readonly told: EtcdFact | null; readonly seen: EtcdMember }> => {
-  const told = HOST_FACTS.etcd.schema.parse(JSON.parse(await host.must(`${LAB_NODE} ${PROGRAM}`)))
-  return { told, seen: HOST_FACTS.etcd.view(told) }
+): Promise<{ readonly reported: EtcdFact | null; readonly seen: EtcdMember }> => {
+  const reported = HOST_FACTS.etcd.schema.parse(JSON.parse(await host.must(`${LAB_NODE_BINARY} ${PROGRAM}`)))
+  return { reported, seen: HOST_FACTS.etcd.view(reported) }
 }

@@ -14,22 +14,22 @@ import { k3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { bundlePrintEtcd, putPrintEtcd, readEtcdOn } from './etcd-facts.ts'
+import { bundlePrintEtcd, installPrintEtcd, readEtcdOn } from './etcd-facts.ts'
 import {
-  bundleAgent,
-  carryOut,
-  claimOf,
-  newSite,
+  bundleStepRunner,
+  executeOrder,
+  testClaimOf,
+  createClusterCredentials,
   type OrderHost,
-  prepareHost,
-  putOrder,
-  recordsOf,
+  prepareOrderHost,
+  writeSignedOrder,
+  readOrderRecords,
   stepCommand,
 } from './order-site.ts'
 
 const CLUSTER: ClusterName = ClusterNameSchema.parse('home')
 /** Disables everything that runs pods, because the lab has no images. */
-const BARE: K3sConfig = {
+const NO_PODS_CONFIG: K3sConfig = {
   disable: ['traefik', 'servicelb', 'metrics-server', 'local-storage', 'coredns'],
   'disable-helm-controller': true,
 }
@@ -52,11 +52,11 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   }
 
   /** Calls etcd's member API on a voter with curl, independently of Drover, and returns the raw response. */
-  const askOn = (name: Server, path: string, body = '{}'): Promise<string> =>
+  const callEtcd = (name: Server, path: string, body = '{}'): Promise<string> =>
     hostOf(name).host.must(
       `curl -sS --cacert ${TLS}/server-ca.crt --cert ${TLS}/client.crt --key ${TLS}/client.key -d '${body}' https://127.0.0.1:2382/v3/cluster/member/${path}`,
     )
-  const listOn = (name: Server): Promise<string> => askOn(name, 'list')
+  const listOn = (name: Server): Promise<string> => callEtcd(name, 'list')
   const factsOn = (name: Server): ReturnType<typeof readEtcdOn> => readEtcdOn(hostOf(name).host)
 
   const configOf = (name: Server, change: K3sConfig = {}): K3sConfig => {
@@ -76,15 +76,15 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
       ...join,
       'etcd-disable-snapshots': true,
       'etcd-arg': etcdArgs(TIMING),
-      ...BARE,
+      ...NO_PODS_CONFIG,
       ...change,
     }
   }
   const configure = async (name: Server, change: K3sConfig = {}) =>
-    carryOut(
+    executeOrder(
       hostOf(name),
-      await putOrder(hostOf(name), 'k3s.config', {
-        params: { role: 'server', claim: claimOf(hostOf('one')), config: configOf(name, change) },
+      await writeSignedOrder(hostOf(name), 'k3s.config', {
+        params: { role: 'server', claim: testClaimOf(hostOf('one')), config: configOf(name, change) },
       }),
     )
   const startOf = (name: Server): StepParams<'k3s.start'> => ({
@@ -102,33 +102,33 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     ip: hostOf(name).host.address,
   })
   const start = async (name: Server) =>
-    carryOut(hostOf(name), await putOrder(hostOf(name), 'k3s.start', { params: startOf(name) }))
+    executeOrder(hostOf(name), await writeSignedOrder(hostOf(name), 'k3s.start', { params: startOf(name) }))
   /** Runs `etcd.promote` on the first server. Its records show whether the step or k3s did the promotion. */
   const promote = async (name: Server) => {
-    const id = await putOrder(hostOf('one'), 'etcd.promote', { params: promoteOf(name) })
-    return { end: await carryOut(hostOf('one'), id), records: await recordsOf(hostOf('one'), id) }
+    const id = await writeSignedOrder(hostOf('one'), 'etcd.promote', { params: promoteOf(name) })
+    return { end: await executeOrder(hostOf('one'), id), records: await readOrderRecords(hostOf('one'), id) }
   }
 
   beforeAll(async () => {
     k3s = await k3sBinary(folder)
-    process.stderr.write(`runs on ${k3s.words}\n`)
-    const programs = { agent: await bundleAgent(), facts: await bundlePrintEtcd() }
+    process.stderr.write(`runs on ${k3s.description}\n`)
+    const programs = { agent: await bundleStepRunner(), facts: await bundlePrintEtcd() }
     lab = await openLab({
       name: `etcd-${String(process.pid)}`,
       hosts: SERVERS.map((name) => ({ name, node: true, k3sReal: k3s.isReal })),
     })
-    const site = newSite()
+    const site = createClusterCredentials()
     for (const name of SERVERS) {
-      const prepared = await prepareHost(lab.host(name), site, programs.agent)
-      await putPrintEtcd(prepared.host, programs.facts)
+      const prepared = await prepareOrderHost(lab.host(name), site, programs.agent)
+      await installPrintEtcd(prepared.host, programs.facts)
       await prepared.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
       on.set(name, prepared)
     }
     const sha256 = (await hostOf('one').host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
     for (const name of SERVERS) {
-      await carryOut(
+      await executeOrder(
         hostOf(name),
-        await putOrder(hostOf(name), 'binary.install', {
+        await writeSignedOrder(hostOf(name), 'binary.install', {
           params: { version: k3s.version, arch: 'amd64', sha256, origin: 'file', images: [] },
         }),
       )
@@ -143,14 +143,14 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   it('the first server starts as the only voting member', async () => {
     expect((await factsOn('one')).seen).toBe('none')
     expect(await start('one')).toMatchObject({ type: 'DONE' })
-    const { seen, told } = await factsOn('one')
+    const { seen, reported } = await factsOn('one')
     expect(seen).toBe('voter')
-    expect(told).toMatchObject({
-      leader: told?.id,
+    expect(reported).toMatchObject({
+      leader: reported?.id,
       healthy: true,
-      members: [{ id: told?.id, learner: false }],
+      members: [{ id: reported?.id, learner: false }],
     })
-    expect((await listOn('one')).split(`"ID":"${told?.id ?? ''}"`)).toHaveLength(2)
+    expect((await listOn('one')).split(`"ID":"${reported?.id ?? ''}"`)).toHaveLength(2)
   })
 
   /** k3s also promotes learners on its own timer, and is sometimes faster than the step. */
@@ -158,9 +158,9 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   /** Starts a server while the first server promotes it, and returns the outcome. */
   const joins = async (name: Server) => {
     const [started, { end, records }] = await Promise.all([start(name), promote(name)])
-    const { seen, told } = await factsOn(name)
+    const { seen, reported } = await factsOn(name)
     receipts.push(...records.flatMap((record) => (record.type === 'APPLIED' ? [record.receipt] : [])))
-    return { id: told?.id, shown: { started: started?.type, seen, end } }
+    return { id: reported?.id, shown: { started: started?.type, seen, end } }
   }
   const joinedAs = (id: string | undefined, voters: number): object => ({
     started: 'DONE',
@@ -169,8 +169,8 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   })
 
   it('a second server joins and is promoted by the first', async () => {
-    const { id, shown } = await joins('two')
-    expect(shown).toMatchObject(joinedAs(id, 2))
+    const { id, shown: outcome } = await joins('two')
+    expect(outcome).toMatchObject(joinedAs(id, 2))
   })
 
   it.each([
@@ -198,7 +198,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     'a third server that lost power and its membership while joining rejoins as a new member',
     { timeout: 300_000 },
     async () => {
-      const id = await putOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
+      const id = await writeSignedOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
       await hostOf('three').host.must(stepCommand(id).join(' '))
       const peer = `https://${hostOf('three').host.address}:2380`
       const idOf = (list: string): string | null =>
@@ -214,18 +214,18 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
         { everyMs: 100 },
       )
       await hostOf('three').host.powerCut()
-      await askOn('one', 'remove', JSON.stringify({ ID: member }))
+      await callEtcd('one', 'remove', JSON.stringify({ ID: member }))
       await hostOf('three').host.boot()
-      const [end, given] = await Promise.all([carryOut(hostOf('three'), id), promote('three')])
+      const [end, promotion] = await Promise.all([executeOrder(hostOf('three'), id), promote('three')])
       expect(end).toMatchObject({ type: 'DONE', recovered: true })
-      expect(given.end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
-      expect((await factsOn('three')).told?.id).not.toBe(member)
+      expect(promotion.end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
+      expect((await factsOn('three')).reported?.id).not.toBe(member)
     },
   )
 
   it.skipIf(isReal)('a third server joins and is promoted by the first', async () => {
-    const { id, shown } = await joins('three')
-    expect(shown).toMatchObject(joinedAs(id, 3))
+    const { id, shown: outcome } = await joins('three')
+    expect(outcome).toMatchObject(joinedAs(id, 3))
     expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
   })
 
@@ -233,13 +233,15 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     const facts = await Promise.all(SERVERS.map(factsOn))
     const ids = [...(await listOn('two')).matchAll(/"ID": *"([0-9]+)"/g)].map(([, id]) => id)
     expect(ids).toHaveLength(3)
-    expect(new Set(facts.map(({ told }) => told?.id))).toEqual(new Set(ids))
-    for (const { told } of facts) expect(told?.members).toEqual(facts[0]?.told?.members)
-    expect(new Set(facts.map(({ told }) => told?.leader))).toEqual(new Set([facts[0]?.told?.leader]))
+    expect(new Set(facts.map(({ reported }) => reported?.id))).toEqual(new Set(ids))
+    for (const { reported } of facts) expect(reported?.members).toEqual(facts[0]?.reported?.members)
+    expect(new Set(facts.map(({ reported }) => reported?.leader))).toEqual(
+      new Set([facts[0]?.reported?.leader]),
+    )
   })
 
   it('repeating the start and promote orders changes nothing and restarts nothing', async () => {
-    const picture = async (): Promise<string> =>
+    const captureState = async (): Promise<string> =>
       [
         await listOn('one'),
         ...(await Promise.all(
@@ -248,13 +250,13 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
       ]
         .join('\n')
         .replaceAll(/"raft_term":"[0-9]+"/g, '')
-    const before = await picture()
+    const before = await captureState()
     for (const name of SERVERS)
       expect(await start(name)).toMatchObject({ type: 'DONE', result: { seconds: 0 } })
     const { end, records } = await promote('two')
     expect(end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
     expect(records.map(({ type }) => type)).not.toContain('APPLIED')
-    expect(await picture()).toBe(before)
+    expect(await captureState()).toBe(before)
   })
 
   it('a server that lost quorum stops reporting as a voter and fails a promotion instead of hanging', async () => {
@@ -264,10 +266,10 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
       async () => ((await factsOn('one')).seen === 'voter' ? null : true),
       { everyMs: 200 },
     )
-    const id = await putOrder(hostOf('one'), 'etcd.promote', {
+    const id = await writeSignedOrder(hostOf('one'), 'etcd.promote', {
       params: { ...promoteOf('two'), node: NameSchema.parse('four'), ip: '10.0.0.99' },
     })
-    expect(await carryOut(hostOf('one'), id)).toMatchObject({
+    expect(await executeOrder(hostOf('one'), id)).toMatchObject({
       type: 'FAILED',
       code: 'etcd.promote',
       undone: 'nothing-to-undo',

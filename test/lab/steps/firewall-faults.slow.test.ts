@@ -1,30 +1,30 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { digestsOf, type Ruleset, rulesDigest, toldRuleset } from '@drover/protocol'
+import { rulesetDigests, type Ruleset, rulesDigest, toRulesetParams } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFrom } from './dial.ts'
-import { keepRules, order, rulesFor, stageRules } from './firewall-site.ts'
+import { dialFromVantage } from './dial.ts'
+import { stageAndCommitRules, runStep, testRulesetFor, stageRules } from './firewall-site.ts'
 import {
-  bundleAgent,
-  carryOut,
-  newSite,
+  bundleStepRunner,
+  executeOrder,
+  createClusterCredentials,
   type OrderHost,
-  prepareHost,
-  putOrder,
+  prepareOrderHost,
+  writeSignedOrder,
   stepCommand,
 } from './order-site.ts'
-import { startAgent } from './resident-agent.ts'
+import { startResidentAgent } from './resident-agent.ts'
 
 describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-firewall-'))
   let lab: Lab
   let on: OrderHost
 
-  const old = (): Ruleset => rulesFor(lab)
+  const old = (): Ruleset => testRulesetFor(lab)
   const next = (): Ruleset => ({
     ...old(),
     admit: [...old().admit, { from: 'anyone', proto: 'tcp', ports: [9000] }],
@@ -38,8 +38,8 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
         { name: 'two', node: true },
       ],
     })
-    on = await prepareHost(lab.host('one'), newSite(), await bundleAgent())
-    await keepRules(on, old())
+    on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    await stageAndCommitRules(on, old())
   })
   afterAll(async () => {
     await lab.close()
@@ -50,11 +50,11 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
    * Determines the active rules by probing. Nothing listens on port 9000, so a reset means that the new rules
    * let the packet in.
    */
-  const inForce = async (): Promise<string> => {
+  const activeRules = async (): Promise<string> => {
     const [admin, stranger, opened] = await Promise.all([
-      dialFrom(lab.admin, on.host.address, 22),
-      dialFrom(lab.stranger, on.host.address, 22),
-      dialFrom(lab.stranger, on.host.address, 9000),
+      dialFromVantage(lab.admin, on.host.address, 22),
+      dialFromVantage(lab.stranger, on.host.address, 22),
+      dialFromVantage(lab.stranger, on.host.address, 9000),
     ])
     if (admin === 'filtered' || stranger !== 'filtered')
       return `neither: admin ${admin}, stranger ${stranger}`
@@ -62,8 +62,8 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
   }
 
   /** Starts a step, cuts the power as soon as a shell condition succeeds in the host, and boots it again. */
-  const cutAt = async (id: string, look: string): Promise<void> => {
-    const cut = on.host.sh(`until ${look} >/dev/null 2>&1; do :; done`)
+  const cutPowerWhen = async (id: string, condition: string): Promise<void> => {
+    const cut = on.host.sh(`until ${condition} >/dev/null 2>&1; do :; done`)
     await on.host.must(stepCommand(id).join(' '))
     await cut
     await on.host.powerCut()
@@ -75,40 +75,43 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
     ['apply', "sh -c 'nft list chain inet drover edge | grep -q armed'"],
   ])(
     'a power cut at the %s point of firewall.stage restores the old rules, and the step completes afterwards',
-    async (_place, look) => {
-      const id = await putOrder(on, 'firewall.stage', {
-        params: { ...toldRuleset(next()), windowMs: 600_000, keep: [{ proto: 'tcp', port: 22 }] },
+    async (_place, condition) => {
+      const id = await writeSignedOrder(on, 'firewall.stage', {
+        params: { ...toRulesetParams(next()), windowMs: 600_000, keep: [{ proto: 'tcp', port: 22 }] },
       })
-      await cutAt(id, look)
-      expect(await inForce()).toBe('old')
-      expect(await carryOut(on, id)).toMatchObject({ type: 'DONE', result: digestsOf(next()) })
+      await cutPowerWhen(id, condition)
+      expect(await activeRules()).toBe('old')
+      expect(await executeOrder(on, id)).toMatchObject({ type: 'DONE', result: rulesetDigests(next()) })
       // If the step finished just before the power cut, its staged rules are gone and need a new order.
-      if ((await inForce()) === 'old') await stageRules(on, next(), 600_000)
-      expect(await inForce()).toBe('new')
+      if ((await activeRules()) === 'old') await stageRules(on, next(), 600_000)
+      expect(await activeRules()).toBe('new')
       await on.host.powerCut()
       await on.host.boot()
-      expect(await inForce()).toBe('old')
+      expect(await activeRules()).toBe('old')
     },
   )
 
   it.each([
     ['persist', 'grep -q 9000 /etc/drover/firewall/active.json'],
     ['commit', "sh -c '! nft list chain inet drover edge | grep -q armed'"],
-  ])('a power cut at the %s point of firewall.commit leaves either the old or the new rules', async (_place, look) => {
-    expect(await stageRules(on, next(), 600_000)).toMatchObject({ type: 'DONE' })
-    const id = await putOrder(on, 'firewall.commit', { params: { rules: rulesDigest(next()) } })
-    await cutAt(id, look)
-    const now = await inForce()
-    expect(['old', 'new']).toContain(now)
-    const end = await carryOut(on, id)
-    process.stdout.write(`the power was cut: ${now} rules, then ${String(end?.type)}\n`)
-    expect(await inForce()).toBe(end?.type === 'DONE' ? 'new' : 'old')
-    expect(await on.host.sh('ls /var/lib/drover/firewall')).toMatchObject({ stdout: '' })
-    await keepRules(on, old())
-  })
+  ])(
+    'a power cut at the %s point of firewall.commit leaves either the old or the new rules',
+    async (_place, condition) => {
+      expect(await stageRules(on, next(), 600_000)).toMatchObject({ type: 'DONE' })
+      const id = await writeSignedOrder(on, 'firewall.commit', { params: { rules: rulesDigest(next()) } })
+      await cutPowerWhen(id, condition)
+      const now = await activeRules()
+      expect(['old', 'new']).toContain(now)
+      const end = await executeOrder(on, id)
+      process.stdout.write(`the power was cut: ${now} rules, then ${String(end?.type)}\n`)
+      expect(await activeRules()).toBe(end?.type === 'DONE' ? 'new' : 'old')
+      expect(await on.host.sh('ls /var/lib/drover/firewall')).toMatchObject({ stdout: '' })
+      await stageAndCommitRules(on, old())
+    },
+  )
 
   it('the agent restores the rules within seconds of each external flush, without a coordinator', async () => {
-    await startAgent(on, folder)
+    await startResidentAgent(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
     const took: number[] = []
     for (let flush = 0; flush < 3; flush += 1) {
@@ -116,7 +119,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
         'nft flush ruleset; a=$(date +%s%N); until nft list chain inet drover edge >/dev/null 2>&1; do :; done; b=$(date +%s%N); echo $(( (b - a) / 1000000 ))',
       )
       took.push(Number(ms))
-      expect(await inForce()).toBe('old')
+      expect(await activeRules()).toBe('old')
     }
     process.stdout.write(`a flushed table was back after ${took.join(', ')} ms\n`)
     expect(await on.host.journal('drover-agent')).toContain('their table was gone')
@@ -124,8 +127,8 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
 
   it('the agent also reverts a single externally added rule', async () => {
     await on.host.must('nft insert rule inet drover edge accept')
-    expect(await inForce()).not.toBe('old')
-    await until('the rules as they were', async () => ((await inForce()) === 'old' ? true : null), {
+    expect(await activeRules()).not.toBe('old')
+    await until('the rules as they were', async () => ((await activeRules()) === 'old' ? true : null), {
       limitMs: 40_000,
       everyMs: 500,
     })
@@ -143,9 +146,9 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
   })
 
   it('after firewall.remove, the agent no longer restores any rules', async () => {
-    expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
+    expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     await on.host.must('systemctl restart drover-agent')
-    expect(await dialFrom(lab.stranger, on.host.address, 9000)).toBe('refused')
+    expect(await dialFromVantage(lab.stranger, on.host.address, 9000)).toBe('refused')
     expect(await on.host.must('nft list ruleset')).toBe('')
   })
 })

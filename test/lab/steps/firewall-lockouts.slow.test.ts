@@ -5,16 +5,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFrom, dialOn } from './dial.ts'
-import { flushRules, keepRules, rulesFor, stageRules } from './firewall-site.ts'
-import { bundleAgent, newSite, type OrderHost, prepareHost } from './order-site.ts'
-import { startAgent } from './resident-agent.ts'
+import { dialFromVantage, dialFromHost } from './dial.ts'
+import { measureFlushRecovery, stageAndCommitRules, testRulesetFor, stageRules } from './firewall-site.ts'
+import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrderHost } from './order-site.ts'
+import { startResidentAgent } from './resident-agent.ts'
 
 const WINDOW_MS = 5_000
-/**
- * Commands that disable one of the two rollback mechanisms during a lockout. Every third lockout keeps both.
- */
-const LOST = {
+/** Commands that disable one of the two rollback mechanisms during a lockout. Every third lockout keeps both. */
+const DISABLE_ROLLBACK_COMMANDS = {
   nothing: 'true',
   'the timer of systemd': 'systemctl stop drover-firewall-revert.timer',
   'the time-out of the kernel':
@@ -34,9 +32,9 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
         { name: 'two', node: true },
       ],
     })
-    on = await prepareHost(lab.host('one'), newSite(), await bundleAgent())
-    await keepRules(on, rulesFor(lab))
-    await startAgent(on, folder)
+    on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    await stageAndCommitRules(on, testRulesetFor(lab))
+    await startResidentAgent(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
   })
   afterAll(async () => {
@@ -44,18 +42,18 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
     rmSync(folder, { recursive: true })
   })
 
-  const sees = async (): Promise<string> => {
+  const probePorts = async (): Promise<string> => {
     const { address } = on.host
     return (
       await Promise.all([
-        dialFrom(lab.admin, address, 22),
-        dialOn(lab.host('two'), address, 10_250),
-        dialFrom(lab.stranger, address, 22),
+        dialFromVantage(lab.admin, address, 22),
+        dialFromHost(lab.host('two'), address, 10_250),
+        dialFromVantage(lab.stranger, address, 22),
       ])
     ).join(' ')
   }
   /** Nothing listens on the kubelet's port, so `refused` means that the packet got through. */
-  const AS_KEPT = 'open refused filtered'
+  const COMMITTED_RESULT = 'open refused filtered'
 
   it('rolls back each of 100 lockouts, even without one of the two rollback timers or the agent', async () => {
     const took: number[] = []
@@ -63,23 +61,25 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
       const lost =
         (['nothing', 'the timer of systemd', 'the time-out of the kernel'] as const)[lockout % 3] ?? 'nothing'
       const isAgentGone = lockout % 2 === 1
-      const began = performance.now()
+      const startedAt = performance.now()
       expect(
         await stageRules(
           on,
-          rulesFor(lab, { admins: [`203.0.113.${String(lockout)}/32`], nodes: [], servers: [] }),
+          testRulesetFor(lab, { admins: [`203.0.113.${String(lockout)}/32`], nodes: [], servers: [] }),
           WINDOW_MS,
         ),
       ).toMatchObject({ type: 'DONE' })
-      await on.host.must(LOST[lost])
+      await on.host.must(DISABLE_ROLLBACK_COMMANDS[lost])
       if (isAgentGone) await on.host.must('systemctl kill -s KILL drover-agent; systemctl stop drover-agent')
-      expect(await sees(), `lockout ${String(lockout)}, without ${lost}`).toBe('filtered filtered filtered')
+      expect(await probePorts(), `lockout ${String(lockout)}, without ${lost}`).toBe(
+        'filtered filtered filtered',
+      )
       const back = await until(
         `the rules as they were, without ${lost}`,
-        async () => ((await sees()) === AS_KEPT ? performance.now() : null),
+        async () => ((await probePorts()) === COMMITTED_RESULT ? performance.now() : null),
         { limitMs: 30_000, everyMs: 50 },
       )
-      took.push(Math.round(back - began))
+      took.push(Math.round(back - startedAt))
       await until(
         'the end of the timer',
         async () =>
@@ -97,18 +97,24 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
     process.stdout.write(
       `a hundred lockouts of 5 s, back after ${String(Math.min(...took))} to ${String(Math.max(...took))} ms\n`,
     )
-    expect(await sees()).toBe(AS_KEPT)
+    expect(await probePorts()).toBe(COMMITTED_RESULT)
   }, 1_800_000)
 
   it('restores the rules after a flush every five seconds for a minute, including during a firewall trial', async () => {
     const open: number[] = []
     for (let flush = 0; flush < 12; flush += 1) {
       if (flush === 6)
-        await stageRules(on, rulesFor(lab, { admins: [`${lab.admin.address}/32`, '203.0.113.0/24'] }), 60_000)
-      const began = performance.now()
-      open.push(await flushRules(on))
-      expect(await sees()).toBe(AS_KEPT)
-      await new Promise((resolve) => setTimeout(resolve, Math.max(0, 5_000 - (performance.now() - began))))
+        await stageRules(
+          on,
+          testRulesetFor(lab, { admins: [`${lab.admin.address}/32`, '203.0.113.0/24'] }),
+          60_000,
+        )
+      const startedAt = performance.now()
+      open.push(await measureFlushRecovery(on))
+      expect(await probePorts()).toBe(COMMITTED_RESULT)
+      await new Promise((resolve) =>
+        setTimeout(resolve, Math.max(0, 5_000 - (performance.now() - startedAt))),
+      )
     }
     process.stdout.write(`a flushed table was back after ${open.join(', ')} ms\n`)
   })

@@ -1,17 +1,17 @@
-import { digestsOf, refOf, rulesDigest } from '@drover/protocol'
+import { rulesetDigests, toMembersRef, rulesDigest } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFrom, dialOn } from './dial.ts'
+import { dialFromVantage, dialFromHost } from './dial.ts'
 import {
-  keepRules,
+  stageAndCommitRules,
   NODE_PORT,
-  openFirewallSite,
-  openPorts,
-  order,
-  POD,
-  rulesFor,
+  prepareFirewallHost,
+  startPodAndListeners,
+  runStep,
+  POD_IP,
+  testRulesetFor,
   stageRules,
 } from './firewall-site.ts'
 import type { OrderHost } from './order-site.ts'
@@ -24,8 +24,8 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   const ip = (): string => on.host.address
   const ruleset = (): Promise<string> => on.host.must('nft list ruleset')
   const isOpen = (port: number, at = ip()): Promise<boolean> =>
-    dialFrom(lab.stranger, at, port).then((answer) => answer === 'open')
-  const comesBack = (): Promise<number | null> =>
+    dialFromVantage(lab.stranger, at, port).then((answer) => answer === 'open')
+  const waitForApiPort = (): Promise<number | null> =>
     until(
       'the stranger to reach the API again',
       async () => ((await isOpen(6443)) ? performance.now() : null),
@@ -40,13 +40,13 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
         { name: 'two', node: true },
       ],
     })
-    on = await openFirewallSite(lab)
+    on = await prepareFirewallHost(lab)
     before = await ruleset()
   })
   afterAll(() => lab.close())
 
   it('without a firewall, an outside machine reaches host ports, the NodePort and the pod', async () => {
-    expect(await Promise.all([isOpen(22), isOpen(6443), isOpen(NODE_PORT), isOpen(8080, POD)])).toEqual([
+    expect(await Promise.all([isOpen(22), isOpen(6443), isOpen(NODE_PORT), isOpen(8080, POD_IP)])).toEqual([
       true,
       true,
       true,
@@ -55,15 +55,15 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   })
 
   it('admits only the sources in the rules to host ports, NodePorts and pods', async () => {
-    const rules = rulesFor(lab)
+    const rules = testRulesetFor(lab)
     const staged = await stageRules(on, rules)
-    expect(staged).toMatchObject({ type: 'DONE', result: digestsOf(rules) })
+    expect(staged).toMatchObject({ type: 'DONE', result: rulesetDigests(rules) })
     const two = lab.host('two')
     const seen = await Promise.all([
-      ...[22, 6443, 10_250, 8080, NODE_PORT].map((port) => dialFrom(lab.stranger, ip(), port)),
-      dialFrom(lab.stranger, POD, 8080),
-      ...[22, 6443, 10_250].map((port) => dialFrom(lab.admin, ip(), port)),
-      ...[22, 6443, 10_250, 8080, 11_111].map((port) => dialOn(two, ip(), port)),
+      ...[22, 6443, 10_250, 8080, NODE_PORT].map((port) => dialFromVantage(lab.stranger, ip(), port)),
+      dialFromVantage(lab.stranger, POD_IP, 8080),
+      ...[22, 6443, 10_250].map((port) => dialFromVantage(lab.admin, ip(), port)),
+      ...[22, 6443, 10_250, 8080, 11_111].map((port) => dialFromHost(two, ip(), port)),
     ])
     expect(seen.join(' ')).toBe(
       [
@@ -73,19 +73,19 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
         'filtered open open filtered filtered',
       ].join(' '),
     )
-    expect(await dialOn(on.host, two.address, 22)).toBe('open')
+    expect(await dialFromHost(on.host, two.address, 22)).toBe('open')
   })
 
   it('committed rules survive a power cut and load before the network and k3s', async () => {
-    const rules = rulesFor(lab)
-    expect(await order(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({
+    const rules = testRulesetFor(lab)
+    expect(await runStep(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({
       type: 'DONE',
-      result: digestsOf(rules),
+      result: rulesetDigests(rules),
     })
     await on.host.powerCut()
     await on.host.boot()
     expect(await isOpen(22)).toBe(false)
-    expect(await dialFrom(lab.admin, ip(), 22)).toBe('open')
+    expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('open')
     const order_ = await on.host.must('systemctl show -p Before --value drover-firewall')
     expect(order_.split(/\s+/)).toEqual(
       expect.arrayContaining(['network-pre.target', 'k3s.service', 'k3s-agent.service']),
@@ -96,64 +96,68 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     const [firewall = 0, network = 0] = times.split('\n').filter(Boolean).map(Number)
     expect(firewall).toBeGreaterThan(0)
     expect(firewall).toBeLessThan(network)
-    await openPorts(lab, on)
+    await startPodAndListeners(lab, on)
   })
 
   it('restores the rules after nftables.service flushes the ruleset', async () => {
     await on.host.must('systemctl restart nftables')
     await until('the rules', async () => ((await isOpen(22)) ? null : true))
-    expect(await dialFrom(lab.admin, ip(), 22)).toBe('open')
+    expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('open')
     await on.host.must('systemctl stop nftables').catch(() => undefined)
     await on.host.must('systemctl restart drover-firewall')
     await on.host.must(
-      `nft 'table ip test-nat { chain pre { type nat hook prerouting priority dstnat; tcp dport ${String(NODE_PORT)} dnat to ${POD}:8080; }; }'`,
+      `nft 'table ip test-nat { chain pre { type nat hook prerouting priority dstnat; tcp dport ${String(NODE_PORT)} dnat to ${POD_IP}:8080; }; }'`,
     )
   })
 
   it("opening a NodePort doesn't open the pod's target port", async () => {
-    const rules = rulesFor(lab)
-    await keepRules(on, {
+    const rules = testRulesetFor(lab)
+    await stageAndCommitRules(on, {
       ...rules,
       admit: [...rules.admit, { from: 'anyone', proto: 'tcp', ports: ['30000-30100'] }],
     })
-    expect(await Promise.all([isOpen(NODE_PORT), isOpen(8080), isOpen(8080, POD)])).toEqual([
+    expect(await Promise.all([isOpen(NODE_PORT), isOpen(8080), isOpen(8080, POD_IP)])).toEqual([
       true,
       false,
       false,
     ])
-    await keepRules(on, rules)
+    await stageAndCommitRules(on, rules)
     expect(await isOpen(NODE_PORT)).toBe(false)
   })
 
   it('adds and removes members in place, and closes the connections of removed members', async () => {
-    const rules = rulesFor(lab)
+    const rules = testRulesetFor(lab)
     const two = lab.host('two')
     const script = `const s = require('node:net').connect(6443, '${ip()}'); s.on('data', () => console.log('data')); s.on('close', () => process.exit()); s.on('error', () => process.exit()); setInterval(() => s.write('x'), 100)`
-    const held = two.spawn(['/usr/lib/drover-lab/node', '-e', script], {
+    const connection = two.spawn(['/usr/lib/drover-lab/node', '-e', script], {
       stdio: ['ignore', 'pipe', 'inherit'],
     })
-    await new Promise((resolve) => held.stdout?.once('data', resolve))
+    await new Promise((resolve) => connection.stdout?.once('data', resolve))
     const left = { nodes: [ip()], servers: [ip()] }
     const change = (list = left, digest = rulesDigest(rules)) =>
-      order(on, 'firewall.members', { rules: digest, members: refOf(list), list })
-    expect(await change()).toMatchObject({ type: 'DONE', result: digestsOf({ ...rules, ...left }) })
-    expect(await dialOn(two, ip(), 6443)).toBe('filtered')
+      runStep(on, 'firewall.members', { rules: digest, members: toMembersRef(list), list })
+    expect(await change()).toMatchObject({ type: 'DONE', result: rulesetDigests({ ...rules, ...left }) })
+    expect(await dialFromHost(two, ip(), 6443)).toBe('filtered')
     expect(
       await on.host.must(
         `conntrack -L -s ${two.address} -p tcp --dport 6443 --state ESTABLISHED 2>/dev/null | grep -c ASSURED || true`,
       ),
     ).toBe('0\n')
-    held.kill('SIGKILL')
+    connection.kill('SIGKILL')
     expect(await change({ ...left, nodes: rules.nodes })).toMatchObject({ type: 'DONE' })
-    expect(await dialOn(two, ip(), 6443)).toBe('open')
+    expect(await dialFromHost(two, ip(), 6443)).toBe('open')
     expect(await change(left, 'b'.repeat(64))).toMatchObject({ type: 'FAILED', code: 'firewall.other-rules' })
     expect(
-      await order(on, 'firewall.members', { rules: rulesDigest(rules), members: refOf(rules), list: left }),
+      await runStep(on, 'firewall.members', {
+        rules: rulesDigest(rules),
+        members: toMembersRef(rules),
+        list: left,
+      }),
     ).toMatchObject({ type: 'FAILED', code: 'firewall.other-members' })
   })
 
   it('filters IPv6 the same way as IPv4', async () => {
-    const rules = rulesFor(lab)
+    const rules = testRulesetFor(lab)
     const two = lab.host('two')
     const [one6, two6, admin6, other6] = ['fd00:1::11', 'fd00:1::12', 'fd00:1::2', 'fd00:1::1']
     const add = (ip6: string, dev: string): string[] => [
@@ -176,14 +180,17 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     const seen = (): Promise<readonly string[]> =>
       Promise.all(
         [22, 6443, 10_250].flatMap((port) => [
-          dialFrom(lab.admin, one6, port),
-          dialOn(two, one6, port),
-          dialFrom(lab.router, one6, port),
+          dialFromVantage(lab.admin, one6, port),
+          dialFromHost(two, one6, port),
+          dialFromVantage(lab.router, one6, port),
         ]),
       )
-    await keepRules(on, { ...rules, admit: [{ from: 'anyone', proto: 'tcp', ports: [22, 6443, 10_250] }] })
+    await stageAndCommitRules(on, {
+      ...rules,
+      admit: [{ from: 'anyone', proto: 'tcp', ports: [22, 6443, 10_250] }],
+    })
     expect(new Set(await seen())).toEqual(new Set(['open']))
-    await keepRules(on, {
+    await stageAndCommitRules(on, {
       ...rules,
       nodes: [...rules.nodes, one6, two6],
       admins: [...rules.admins, `${admin6}/128`],
@@ -199,12 +206,12 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
       'open',
       'filtered',
     ])
-    expect(await dialOn(on.host, two6, 22)).toBe('open')
-    await keepRules(on, rules)
+    expect(await dialFromHost(on.host, two6, 22)).toBe('open')
+    await stageAndCommitRules(on, rules)
   })
 
   it('firewall.remove leaves no rules, files or units behind', async () => {
-    expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
+    expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     expect(await ruleset()).toBe(before)
     const left = await on.host.sh(
       'ls /etc/drover/firewall /var/lib/drover/firewall /etc/systemd/system/drover-firewall.service; systemctl cat drover-firewall; find /etc/systemd -name "*drover-firewall*"; systemctl list-timers --all | grep drover',
@@ -214,7 +221,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   })
 
   it('rolls back uncommitted rules with only the systemd timer, and with only the kernel timeout', async () => {
-    const rules = rulesFor(lab)
+    const rules = testRulesetFor(lab)
     for (const lost of ['kernel', 'timer']) {
       expect(await stageRules(on, rules, 5_000)).toMatchObject({ type: 'DONE' })
       if (lost === 'kernel')
@@ -223,11 +230,11 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
         )
       else await on.host.must('systemctl stop drover-firewall-revert.timer')
       expect(await isOpen(6443)).toBe(false)
-      await comesBack()
+      await waitForApiPort()
       await on.host.must('nft delete table inet drover 2>/dev/null || true; rm -rf /var/lib/drover/firewall')
     }
     expect(await ruleset()).toBe(before)
-    expect(await order(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({
+    expect(await runStep(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({
       type: 'FAILED',
       code: 'firewall.not-staged',
     })
@@ -243,12 +250,12 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
       { stdio: ['ignore', 'pipe', 'inherit'] },
     )
     await new Promise((resolve) => session.stdout?.once('data', resolve))
-    const end = await stageRules(on, rulesFor(lab, { admins: ['203.0.113.0/24'] }))
+    const end = await stageRules(on, testRulesetFor(lab, { admins: ['203.0.113.0/24'] }))
     expect(end).toMatchObject({ type: 'FAILED', code: 'firewall.cuts-off', undone: 'nothing-to-undo' })
     expect(end?.type === 'FAILED' && end.message).toContain(lab.admin.address)
-    expect(await stageRules(on, rulesFor(lab))).toMatchObject({ type: 'DONE' })
+    expect(await stageRules(on, testRulesetFor(lab))).toMatchObject({ type: 'DONE' })
     session.kill('SIGKILL')
-    expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
+    expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
   })
 
   it('refuses to stage rules while another firewall is active, and names that firewall', async () => {
@@ -272,7 +279,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     ] as const
     for (const [on_, off, word] of others) {
       await on.host.must(on_)
-      const end = await stageRules(on, rulesFor(lab))
+      const end = await stageRules(on, testRulesetFor(lab))
       await on.host.must(off)
       expect(end).toMatchObject({ type: 'FAILED', code: 'firewall.other-in-charge' })
       expect(end?.type === 'FAILED' && end.message).toContain(word)
@@ -282,17 +289,17 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   it('recovers from ten lockouts', async () => {
     const took: number[] = []
     for (let lockout = 1; lockout <= 10; lockout += 1) {
-      const began = performance.now()
+      const startedAt = performance.now()
       expect(
-        await stageRules(on, rulesFor(lab, { admins: [`203.0.113.${String(lockout)}/32`] }), 5_000),
+        await stageRules(on, testRulesetFor(lab, { admins: [`203.0.113.${String(lockout)}/32`] }), 5_000),
       ).toMatchObject({ type: 'DONE' })
-      expect(await dialFrom(lab.admin, ip(), 22)).toBe('filtered')
+      expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('filtered')
       const back = await until(
         'the admin to be back',
-        async () => ((await dialFrom(lab.admin, ip(), 22)) === 'open' ? performance.now() : null),
+        async () => ((await dialFromVantage(lab.admin, ip(), 22)) === 'open' ? performance.now() : null),
         { limitMs: 20_000, everyMs: 20 },
       )
-      took.push(Math.round(back - began))
+      took.push(Math.round(back - startedAt))
     }
     process.stdout.write(`ten lockouts of 5 s, back after ${took.join(', ')} ms\n`)
     expect(took).toHaveLength(10)

@@ -17,24 +17,24 @@ import {
   generateSigningPair,
   hostIdOf,
   jsonBytes,
-  keyText,
+  formatPublicKey,
   type RawKeyPair,
   sealSecret,
-  signingKey,
+  signingKeyFromSeed,
   signOrder,
-  toText,
+  toBase64Url,
   utf8,
 } from '@drover/protocol/node'
-import { encodeRecord, type JournalRecord, readRecords } from '@drover/agent'
+import { encodeRecord, type JournalRecord, decodeRecords } from '@drover/agent'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
-import { LAB_NODE } from '../../kit/k3s-double/build.ts'
+import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
 import type { Host } from '../host.ts'
 
 const AGENT = '/opt/drover/steps.cjs'
 const JOURNAL = '/var/lib/drover/journal'
 
 /** Bundles the agent's step runner into one file and returns its contents. */
-export const bundleAgent = async (): Promise<Uint8Array> => {
+export const bundleStepRunner = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bundle-'))
   try {
     const outFile = join(folder, 'children.cjs')
@@ -46,17 +46,17 @@ export const bundleAgent = async (): Promise<Uint8Array> => {
 }
 
 /** A coordinator's signing key and one cluster's server and agent tokens. */
-export type Site = {
+export type ClusterCredentials = {
   readonly key: RawKeyPair
   readonly tokens: Readonly<Record<'server-token' | 'agent-token', string>>
 }
 
 /** Generates a signing key and tokens for a test cluster. */
-export const newSite = (): Site => ({
+export const createClusterCredentials = (): ClusterCredentials => ({
   key: generateSigningPair(),
   tokens: {
-    'server-token': toText(generateSigningPair().secret),
-    'agent-token': toText(generateSigningPair().secret),
+    'server-token': toBase64Url(generateSigningPair().secret),
+    'agent-token': toBase64Url(generateSigningPair().secret),
   },
 })
 
@@ -65,28 +65,32 @@ export type OrderHost = {
   readonly host: Host
   readonly id: HostId
   readonly sealPub: Uint8Array
-  readonly site: Site
+  readonly site: ClusterCredentials
   readonly count: { orders: number }
 }
 
 /** Installs the step runner, agent config and keys on a host. Doesn't start the resident agent. */
-export const prepareHost = async (host: Host, site: Site, agent: Uint8Array): Promise<OrderHost> => {
+export const prepareOrderHost = async (
+  host: Host,
+  site: ClusterCredentials,
+  agent: Uint8Array,
+): Promise<OrderHost> => {
   const node = generateSigningPair()
   const seal = generateSealPair()
-  const shown = (type: string, pair: RawKeyPair): string =>
-    `${JSON.stringify({ type, public: toText(pair.publicKey), secret: toText(pair.secret) })}\n`
+  const keyFileText = (type: string, pair: RawKeyPair): string =>
+    `${JSON.stringify({ type, public: toBase64Url(pair.publicKey), secret: toBase64Url(pair.secret) })}\n`
   await host.writeFile(AGENT, agent, 0o755)
   const config = {
     urls: ['https://10.0.0.1:8443'],
-    key: keyText(site.key.publicKey),
+    key: formatPublicKey(site.key.publicKey),
     pin: `sha256//${Buffer.alloc(32).toString('base64')}`,
   }
   await host.writeFile('/etc/drover/agent.json', `${JSON.stringify(config)}\n`)
   await host.must(
     'mkdir -p -m 700 /var/lib/drover /var/lib/drover/keys /var/lib/drover/journal; mkdir -p /var/lib/drover/import',
   )
-  await host.writeFile('/var/lib/drover/keys/node.json', shown('ed25519', node), 0o600)
-  await host.writeFile('/var/lib/drover/keys/seal.json', shown('x25519', seal), 0o600)
+  await host.writeFile('/var/lib/drover/keys/node.json', keyFileText('ed25519', node), 0o600)
+  await host.writeFile('/var/lib/drover/keys/seal.json', keyFileText('x25519', seal), 0o600)
   return { host, id: hostIdOf(node.publicKey), sealPub: seal.publicKey, site, count: { orders: 0 } }
 }
 
@@ -101,7 +105,7 @@ const sealAll = async (
   const sealed: Record<string, string> = {}
   for (const name of names) {
     const token = name === 'server-token' ? on.site.tokens['server-token'] : on.site.tokens['agent-token']
-    sealed[name] = toText(await sealSecret(utf8(token), sealContextOf(order, name), on.sealPub))
+    sealed[name] = toBase64Url(await sealSecret(utf8(token), sealContextOf(order, name), on.sealPub))
   }
   return sealed
 }
@@ -110,7 +114,7 @@ const sealAll = async (
  * Writes a signed order to the host's journal, as the resident agent does on receiving one, and returns its
  * ID.
  */
-export const putOrder = async <K extends StepKind>(
+export const writeSignedOrder = async <K extends StepKind>(
   on: OrderHost,
   kind: K,
   wanted: { params: StepParams<K>; answerTo?: string },
@@ -139,7 +143,7 @@ export const putOrder = async <K extends StepKind>(
     sealed: await sealAll(on, definition.secrets(params), context),
     answerTo,
   }
-  const signed = signOrder(jsonBytes(order), signingKey(on.site.key.secret))
+  const signed = signOrder(jsonBytes(order), signingKeyFromSeed(on.site.key.secret))
   await on.host.writeFile(
     `${JOURNAL}/${id}-1.jnl`,
     encodeRecord({ type: 'RECEIVED', ...signed, at: Date.now() }),
@@ -159,7 +163,7 @@ export const stepCommand = (id: string): readonly string[] => [
   '--quiet',
   '--property=UMask=0077',
   '--',
-  LAB_NODE,
+  LAB_NODE_BINARY,
   AGENT,
   'run-step',
   id,
@@ -167,19 +171,19 @@ export const stepCommand = (id: string): readonly string[] => [
 ]
 
 /** Reads the records of an order's journal on the host. */
-export const recordsOf = async (on: OrderHost, id: string): Promise<readonly JournalRecord[]> => {
+export const readOrderRecords = async (on: OrderHost, id: string): Promise<readonly JournalRecord[]> => {
   const base64 = await on.host.must(`base64 -w0 ${JOURNAL}/${id}-1.jnl`)
-  return readRecords(Buffer.from(base64, 'base64')).records
+  return decodeRecords(Buffer.from(base64, 'base64')).records
 }
 
 /** Long enough for the slowest step, a joining server that waits for the others. */
-const MOST = 600_000
+const STEP_TIMEOUT_MS = 600_000
 
 /** Runs an order's step, waits for its unit to exit and returns the last journal record. */
-export const carryOut = async (on: OrderHost, id: string): Promise<JournalRecord | undefined> => {
+export const executeOrder = async (on: OrderHost, id: string): Promise<JournalRecord | undefined> => {
   const [program = '', ...rest] = stepCommand(id)
-  const ran = await on.host.exec([program, '--wait', ...rest], { timeoutMs: MOST })
-  const last = (await recordsOf(on, id)).at(-1)
+  const ran = await on.host.exec([program, '--wait', ...rest], { timeoutMs: STEP_TIMEOUT_MS })
+  const last = (await readOrderRecords(on, id)).at(-1)
   if (last?.type === 'FAILED') process.stderr.write(`${JSON.stringify(last, null, 1)}\n`)
   if (ran.code !== 0)
     process.stderr.write(`${id}: ${ran.stderr} ${await on.host.journal(`drover-step-${id}-1`)}\n`)
@@ -187,12 +191,14 @@ export const carryOut = async (on: OrderHost, id: string): Promise<JournalRecord
 }
 
 /** Returns the claim of the test cluster, given its first server. */
-export const claimOf = (seed: OrderHost): Claim => ({ cluster: CLUSTER, incarnation: 1, seed: seed.id })
+export const testClaimOf = (firstServer: OrderHost): Claim => ({
+  cluster: CLUSTER,
+  incarnation: 1,
+  seed: firstServer.id,
+})
 
-/**
- * Reads the progress report that the step process wrote next to its journal. Returns null if there is none.
- */
-export const saidOf = async (on: OrderHost, id: string): Promise<OrderReport | null> => {
+/** Reads the progress report that the step process wrote next to its journal. Returns null if there is none. */
+export const readOrderProgress = async (on: OrderHost, id: string): Promise<OrderReport | null> => {
   const text = await on.host.sh(`cat ${JOURNAL}/${id}-1.said`)
   return text.code === 0 ? (JSON.parse(text.stdout) as OrderReport) : null
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
-import { ownArch, runtimeFor } from '../../../scripts/package/runtime.ts'
+import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
 import type { OrderHost } from './order-site.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -11,8 +11,11 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * Installs and starts the resident agent with an unreachable coordinator, so that it maintains the host on
  * its own. `folder` receives the build output.
  */
-export const startAgent = async (on: OrderHost, folder: string): Promise<void> => {
-  const { node } = runtimeFor(ownArch(), { root, cache: join(root, 'node_modules/.cache/drover-package') })
+export const startResidentAgent = async (on: OrderHost, folder: string): Promise<void> => {
+  const { node } = nodeRuntimeFor(nativeArch(), {
+    root,
+    cache: join(root, 'node_modules/.cache/drover-package'),
+  })
   await on.host.writeFile('/opt/drover/current/node', readFileSync(node), 0o755)
   for (const program of ['agent', 'children'] as const) {
     const outFile = join(folder, `${program}.cjs`)

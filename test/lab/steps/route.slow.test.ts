@@ -3,37 +3,37 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
   ClusterNameSchema,
-  K3S,
+  K3S_LAYOUT,
   type K3sConfig,
   RequestIdSchema,
-  ROUTE,
+  FALLBACK_ROUTE,
   type StepParams,
 } from '@drover/protocol'
-import { makeToken, tokenText } from '@drover/protocol/node'
+import { generateToken, formatToken } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
-import { LAB_NODE } from '../../kit/k3s-double/build.ts'
+import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
 import { k3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
 import type { Host } from '../host.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import {
-  bundleAgent,
-  carryOut,
-  claimOf,
-  newSite,
+  bundleStepRunner,
+  executeOrder,
+  testClaimOf,
+  createClusterCredentials,
   type OrderHost,
-  prepareHost,
-  putOrder,
-  recordsOf,
+  prepareOrderHost,
+  writeSignedOrder,
+  readOrderRecords,
   stepCommand,
 } from './order-site.ts'
 
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
-const KEEP: StepParams<'route.keep'> = { services: '10.43.0.0/16', iface: 'eth0' }
-const OURS = `default via ${ROUTE.gateway} dev ${ROUTE.link} proto static metric ${String(ROUTE.metric)}`
+const ROUTE_PARAMS: StepParams<'route.keep'> = { services: '10.43.0.0/16', iface: 'eth0' }
+const PLACEHOLDER_ROUTE = `default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} proto static metric ${String(FALLBACK_ROUTE.metric)}`
 
 /** Captures everything on a host that `route.keep` and its undo may change. */
 const network = (host: Host): Promise<string> =>
@@ -51,28 +51,30 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   const defaults = async ({ host }: OrderHost): Promise<string> =>
     (await host.must('ip -4 route show default')).trim()
   /** Returns the route that the kernel would choose, without sending a packet. */
-  const way = async ({ host }: OrderHost, to: string): Promise<string> => {
-    const asked = await host.exec(['ip', '-4', 'route', 'get', to])
-    return asked.code === 0 ? asked.stdout.replace(/ uid[\s\S]*/, '').trim() : asked.stderr.trim()
+  const routeTo = async ({ host }: OrderHost, to: string): Promise<string> => {
+    const result = await host.exec(['ip', '-4', 'route', 'get', to])
+    return result.code === 0 ? result.stdout.replace(/ uid[\s\S]*/, '').trim() : result.stderr.trim()
   }
   const start = async (config: K3sConfig) => {
-    const whole = {
+    const fullConfig = {
       'node-name': 'one',
-      'token-file': K3S.serverToken,
-      'agent-token-file': K3S.agentToken,
+      'token-file': K3S_LAYOUT.serverToken,
+      'agent-token-file': K3S_LAYOUT.agentToken,
       disable: ['traefik', 'servicelb', 'metrics-server', 'local-storage', 'coredns'],
       'disable-helm-controller': true,
       ...config,
     }
     expect(
-      await carryOut(
+      await executeOrder(
         one,
-        await putOrder(one, 'k3s.config', { params: { role: 'server', claim: claimOf(one), config: whole } }),
+        await writeSignedOrder(one, 'k3s.config', {
+          params: { role: 'server', claim: testClaimOf(one), config: fullConfig },
+        }),
       ),
     ).toMatchObject({ type: 'DONE' })
-    return carryOut(
+    return executeOrder(
       one,
-      await putOrder(one, 'k3s.start', {
+      await writeSignedOrder(one, 'k3s.start', {
         params: { role: 'server', cluster: CLUSTER, incarnation: 1, initialises: true, datastore: 'sqlite' },
       }),
     )
@@ -86,8 +88,8 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
 
   beforeAll(async () => {
     k3s = await k3sBinary(folder)
-    process.stderr.write(`runs on ${k3s.words}\n`)
-    const program = await bundleAgent()
+    process.stderr.write(`runs on ${k3s.description}\n`)
+    const program = await bundleStepRunner()
     const as = { defaultRoute: false, node: true, k3sReal: k3s.isReal } as const
     lab = await openLab({
       name: `route-${String(process.pid)}`,
@@ -96,9 +98,9 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
         { name: 'two', ...as },
       ],
     })
-    const site = newSite()
-    one = await prepareHost(lab.host('one'), site, program)
-    two = await prepareHost(lab.host('two'), site, program)
+    const site = createClusterCredentials()
+    one = await prepareOrderHost(lab.host('one'), site, program)
+    two = await prepareOrderHost(lab.host('two'), site, program)
     await one.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
     for (const name of ['agent', 'children'] as const) {
       const outFile = join(folder, `${name}.cjs`)
@@ -113,7 +115,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
 
   it('before the step, Service IPs are unreachable and k3s fails to start without explicit addresses', async () => {
     expect(await defaults(one)).toBe('')
-    expect(await way(one, '10.43.0.1')).toMatch(/Network is unreachable/)
+    expect(await routeTo(one, '10.43.0.1')).toMatch(/Network is unreachable/)
     const sha256 = (await one.host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
     const params: StepParams<'binary.install'> = {
       version: k3s.version,
@@ -122,7 +124,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
       origin: 'file',
       images: [],
     }
-    expect(await carryOut(one, await putOrder(one, 'binary.install', { params }))).toMatchObject({
+    expect(await executeOrder(one, await writeSignedOrder(one, 'binary.install', { params }))).toMatchObject({
       type: 'DONE',
     })
     expect(await start({})).toMatchObject({
@@ -134,19 +136,23 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   })
 
   it("adds a placeholder default route and makes Service IPs reachable from the node's address", async () => {
-    expect(await carryOut(one, await putOrder(one, 'route.keep', { params: KEEP }))).toMatchObject({
+    expect(
+      await executeOrder(one, await writeSignedOrder(one, 'route.keep', { params: ROUTE_PARAMS })),
+    ).toMatchObject({
       type: 'DONE',
       result: { route: 'ours' },
     })
-    expect(await defaults(one)).toBe(OURS)
-    expect(await way(one, '10.43.0.1')).toBe(`10.43.0.1 dev eth0 src ${one.host.address}`)
-    expect(await one.host.must(`ip -4 -o address show dev ${ROUTE.link}`)).toContain(` ${ROUTE.address} `)
+    expect(await defaults(one)).toBe(PLACEHOLDER_ROUTE)
+    expect(await routeTo(one, '10.43.0.1')).toBe(`10.43.0.1 dev eth0 src ${one.host.address}`)
+    expect(await one.host.must(`ip -4 -o address show dev ${FALLBACK_ROUTE.link}`)).toContain(
+      ` ${FALLBACK_ROUTE.address} `,
+    )
     expect(await start(explicit())).toMatchObject({ type: 'DONE' })
     if (k3s.isReal)
       await until('an answer of the API under its service address', async () =>
         (await one.host.sh('curl -sk -m 3 https://10.43.0.1/version')).stdout === '' ? null : true,
       )
-    const again = await carryOut(one, await putOrder(one, 'route.keep', { params: KEEP }))
+    const again = await executeOrder(one, await writeSignedOrder(one, 'route.keep', { params: ROUTE_PARAMS }))
     expect(again).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
   })
 
@@ -155,8 +161,8 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     await until('k3s', async () =>
       (await one.host.sh('systemctl -q is-active k3s')).code === 0 ? true : null,
     )
-    expect(await defaults(one)).toBe(OURS)
-    expect(await way(one, '10.43.0.1')).toBe(`10.43.0.1 dev eth0 src ${one.host.address}`)
+    expect(await defaults(one)).toBe(PLACEHOLDER_ROUTE)
+    expect(await routeTo(one, '10.43.0.1')).toBe(`10.43.0.1 dev eth0 src ${one.host.address}`)
     const at = async (unit: string, property: string): Promise<number> =>
       Number(await one.host.must(`systemctl show -p ${property} --value ${unit}`))
     expect(await at('drover-route', 'ActiveEnterTimestampMonotonic')).toBeLessThan(
@@ -165,26 +171,26 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   })
 
   it('a real default route wins immediately, and the agent removes the placeholder and restores it when the real route goes', async () => {
-    await one.host.writeFile('/var/lib/drover/join-token', `${tokenText(makeToken('join'))}\n`, 0o600)
+    await one.host.writeFile('/var/lib/drover/join-token', `${formatToken(generateToken('join'))}\n`, 0o600)
     await one.host.must(
-      `systemd-run -q --unit=drover-agent --property=RuntimeDirectory=drover ${LAB_NODE} --lite-mode /opt/drover/agent.cjs run`,
+      `systemd-run -q --unit=drover-agent --property=RuntimeDirectory=drover ${LAB_NODE_BINARY} --lite-mode /opt/drover/agent.cjs run`,
     )
     // 1024 is the metric that systemd-networkd gives a default route from DHCP.
     await one.host.must(`ip route add default via ${lab.gateway} metric 1024`)
-    expect(await way(one, '8.8.8.8')).toContain(`via ${lab.gateway} dev eth0`)
+    expect(await routeTo(one, '8.8.8.8')).toContain(`via ${lab.gateway} dev eth0`)
     await until('the made link to go', async () =>
-      (await one.host.sh(`ip link show ${ROUTE.link}`)).code === 0 ? null : true,
+      (await one.host.sh(`ip link show ${FALLBACK_ROUTE.link}`)).code === 0 ? null : true,
     )
     expect(await defaults(one)).toBe(`default via ${lab.gateway} dev eth0 metric 1024`)
     expect(await one.host.must('ip -4 route show 10.43.0.0/16')).toBe('')
     await one.host.must(`ip route delete default via ${lab.gateway}`)
-    await until('the made route', async () => ((await defaults(one)) === OURS ? true : null))
+    await until('the made route', async () => ((await defaults(one)) === PLACEHOLDER_ROUTE ? true : null))
     await until('the service route beside it', async () =>
       (await one.host.must('ip -4 route show 10.43.0.0/16')) === '' ? null : true,
     )
     await one.host.must('ip -4 route delete 10.43.0.0/16')
     await until('the service route', async () =>
-      (await way(one, '10.43.0.1')) === `10.43.0.1 dev eth0 src ${one.host.address}` ? true : null,
+      (await routeTo(one, '10.43.0.1')) === `10.43.0.1 dev eth0 src ${one.host.address}` ? true : null,
     )
     expect(await one.host.must('systemctl is-active k3s drover-agent')).toBe('active\nactive\n')
     await one.host.must('systemctl stop drover-agent')
@@ -193,7 +199,9 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   it('changes nothing when the host has a real default route', async () => {
     await two.host.must(`ip route add default via ${lab.gateway}`)
     const before = await network(two.host)
-    expect(await carryOut(two, await putOrder(two, 'route.keep', { params: KEEP }))).toMatchObject({
+    expect(
+      await executeOrder(two, await writeSignedOrder(two, 'route.keep', { params: ROUTE_PARAMS })),
+    ).toMatchObject({
       type: 'DONE',
       result: { route: 'real' },
     })
@@ -202,17 +210,17 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   })
 
   it('completes after a power cut mid-step, and skips the placeholder at boot once a real route exists', async () => {
-    const id = await putOrder(two, 'route.keep', { params: KEEP })
+    const id = await writeSignedOrder(two, 'route.keep', { params: ROUTE_PARAMS })
     await two.host.must(stepCommand(id).join(' '))
     await until(
       'the step to have begun',
-      async () => ((await recordsOf(two, id)).some(({ type }) => type === 'APPLYING') ? true : null),
+      async () => ((await readOrderRecords(two, id)).some(({ type }) => type === 'APPLYING') ? true : null),
       { everyMs: 5 },
     )
     await two.host.powerCut()
     await two.host.boot()
-    expect(await carryOut(two, id)).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
-    expect(await defaults(two)).toBe(OURS)
+    expect(await executeOrder(two, id)).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
+    expect(await defaults(two)).toBe(PLACEHOLDER_ROUTE)
     expect(await two.host.must('systemctl is-active drover-route; systemctl is-enabled drover-route')).toBe(
       'active\nenabled\n',
     )
@@ -231,19 +239,19 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
       'inactive',
     )
     expect(await defaults(two)).toContain(`default via ${lab.gateway} dev eth0`)
-    expect((await two.host.sh(`ip link show ${ROUTE.link}`)).code).not.toBe(0)
+    expect((await two.host.sh(`ip link show ${FALLBACK_ROUTE.link}`)).code).not.toBe(0)
   })
 
   it('k3s.uninstall removes the placeholder route and its unit', async () => {
-    const end = await carryOut(
+    const end = await executeOrder(
       one,
-      await putOrder(one, 'k3s.uninstall', {
+      await writeSignedOrder(one, 'k3s.uninstall', {
         params: { role: 'server', cluster: CLUSTER, request: REQUEST },
       }),
     )
     expect(end).toMatchObject({ type: 'DONE' })
     expect(await defaults(one)).toBe('')
     expect(await network(one.host)).not.toContain('drover-route')
-    expect(await way(one, '10.43.0.1')).toMatch(/Network is unreachable/)
+    expect(await routeTo(one, '10.43.0.1')).toMatch(/Network is unreachable/)
   })
 })

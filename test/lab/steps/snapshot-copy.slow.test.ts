@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { type SnapshotShown, SnapshotShownSchema } from '@drover/protocol'
+import { type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { endOf } from '../drover/firings.ts'
-import { type JournalOf, journalsOf, killAgent } from '../drover/moments.ts'
+import { finalRecordOf } from '../drover/firings.ts'
+import { type OrderJournal, journalsOf, killAgent } from '../drover/moments.ts'
 import { openSite, type Site } from '../drover/site.ts'
 import type { Host } from '../host.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
@@ -18,56 +18,56 @@ servers: { select: { role: server } }
 network: { node: 10.0.0.0/24 }
 snapshots: false
 `
-const LONG = { timeoutMs: 280_000 }
+const LONG_TIMEOUT = { timeoutMs: 280_000 }
 /** Script that adds 300 MiB of random data to the datastore, so that its upload takes a while. */
-const FATTEN = `const db = new (require('node:sqlite').DatabaseSync)('/var/lib/rancher/k3s/server/db/state.db', { timeout: 20000 });
+const GROW_DATASTORE_SCRIPT = `const db = new (require('node:sqlite').DatabaseSync)('/var/lib/rancher/k3s/server/db/state.db', { timeout: 20000 });
 db.exec('CREATE TABLE filler (x)'); const put = db.prepare('INSERT INTO filler VALUES (randomblob(1048576))'); for (let n = 0; n < 300; n += 1) put.run(); db.close()`
 
 describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the coordinator', () => {
   let site: Site
   let one: Host
   let since = 0
-  const snapshots = async (): Promise<SnapshotShown[]> =>
+  const snapshots = async (): Promise<SnapshotResponse[]> =>
     z
-      .array(SnapshotShownSchema)
+      .array(SnapshotResponseSchema)
       .parse(JSON.parse(await site.must(['get', 'snapshots', 'home', '-o', 'json'])))
-  const folder = (): string => join(site.place, 'coordinator/snapshots/home')
-  const half = (): number => {
+  const folder = (): string => join(site.adminDir, 'coordinator/snapshots/home')
+  const partialUploadBytes = (): number => {
     const name = existsSync(folder())
       ? readdirSync(folder()).find((each) => each.endsWith('.part'))
       : undefined
     return name === undefined ? 0 : statSync(join(folder(), name)).size
   }
   const take = async (): Promise<string> =>
-    /manual-[a-z2-7]{16}/.exec(await site.must(['snapshot', 'now', 'home'], LONG))?.[0] ?? ''
-  const copied = (name: string): Promise<SnapshotShown> =>
+    /manual-[a-z2-7]{16}/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT))?.[0] ?? ''
+  const waitForBackup = (name: string): Promise<SnapshotResponse> =>
     until(
       `the copy of ${name}`,
       async () => (await snapshots()).find((one) => one.name === name && one.copied !== null) ?? null,
       { limitMs: 180_000 },
     )
-  const copies = (): readonly JournalOf[] =>
+  const backupJournals = (): readonly OrderJournal[] =>
     journalsOf(one, since).filter(({ kind }) => kind === 'snapshot.copy')
-  const begun = (bytes: number): Promise<number> =>
-    until('the copy to be under way', () => (half() > bytes ? half() : null), {
+  const waitForUploadProgress = (bytes: number): Promise<number> =>
+    until('the copy to be under way', () => (partialUploadBytes() > bytes ? partialUploadBytes() : null), {
       everyMs: 5,
       limitMs: 120_000,
     })
   const download = async (name: string, file = name): Promise<string> => {
-    const to = join(site.place, `${file}.db`)
-    await site.must(['snapshot', 'download', 'home', name, '--to', to], LONG)
+    const to = join(site.adminDir, `${file}.db`)
+    await site.must(['snapshot', 'download', 'home', name, '--to', to], LONG_TIMEOUT)
     return to
   }
 
   beforeAll(async () => {
     site = await openSite({ name: 'copies', hosts: { one: 'server' } })
     one = site.lab.host('one')
-    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG)
+    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
   })
   afterAll(() => site.close())
 
   test('uploads a new snapshot automatically and stores it encrypted with mode 0600', async () => {
-    const taken = await copied(await take())
+    const taken = await waitForBackup(await take())
     expect(taken.host).toBe('one')
     const file = readFileSync(join(folder(), `${taken.name}.copy`))
     expect(file.includes('SQLite format 3')).toBe(false)
@@ -88,15 +88,17 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
   })
 
   test('resumes the upload after its process is killed midway', async () => {
-    await one.writeFile('/root/fatten.cjs', FATTEN)
+    await one.writeFile('/root/fatten.cjs', GROW_DATASTORE_SCRIPT)
     await one.must('/opt/drover/current/node /root/fatten.cjs')
     since = Date.now()
     const name = await take()
-    const before = await begun(30_000_000)
+    const before = await waitForUploadProgress(30_000_000)
     expect(killAgent(site.lab.name, one, 'run-step')).toBe(1)
-    const { bytes } = await copied(name)
+    const { bytes } = await waitForBackup(name)
     const ends = await until('the end of the order', () =>
-      copies().some((one) => endOf(one) !== undefined) ? copies().flatMap((each) => endOf(each) ?? []) : null,
+      backupJournals().some((one) => finalRecordOf(one) !== undefined)
+        ? backupJournals().flatMap((each) => finalRecordOf(each) ?? [])
+        : null,
     )
     expect(ends).toMatchObject([{ type: 'DONE', recovered: true }])
     const sent = (ends[0] as unknown as { result: { bytes: number } }).result.bytes
@@ -107,13 +109,13 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
   test('resumes the upload after a host power cut and a coordinator crash', async () => {
     since = Date.now()
     const name = await take()
-    await begun(30_000_000)
+    await waitForUploadProgress(30_000_000)
     await site.killCoordinator()
     await one.powerCut()
-    expect(half()).toBeGreaterThan(30_000_000)
+    expect(partialUploadBytes()).toBeGreaterThan(30_000_000)
     await one.boot()
     await site.startCoordinator()
-    await copied(name)
+    await waitForBackup(name)
     await download(name)
   })
 
@@ -123,22 +125,25 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     await until('the host to say that it has none', async () =>
       (await snapshots()).every((each) => each.host === null) ? true : null,
     )
-    const said = await site.must(['restore', 'home', '--latest', '--confirm', 'home', '--wait'], LONG)
-    expect(said).toMatch(/copy snapshot .* back from the coordinator/)
-    expect(said).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    const output = await site.must(
+      ['restore', 'home', '--latest', '--confirm', 'home', '--wait'],
+      LONG_TIMEOUT,
+    )
+    expect(output).toMatch(/copy snapshot .* back from the coordinator/)
+    expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
     expect(await one.must(`sha256sum < /var/lib/drover/snapshots/${newest?.name ?? ''}/state.db`)).toContain(
       newest?.sha256,
     )
-    await copied('restored-2')
+    await waitForBackup('restored-2')
   })
 
   test('a backup is deleted with its snapshot, but outlives the cluster until it is deleted explicitly', async () => {
     const names = (await snapshots()).map((each) => each.name)
     const first = names.find((name) => name.startsWith('manual-')) ?? ''
     const others = names.filter((name) => name !== first)
-    await site.must(['snapshot', 'delete', 'home', first, '--confirm', first, '--wait'], LONG)
+    await site.must(['snapshot', 'delete', 'home', first, '--confirm', first, '--wait'], LONG_TIMEOUT)
     expect((await snapshots()).map((each) => each.name)).toEqual(others)
-    const gone = await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], LONG)
+    const gone = await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
     expect(gone).toMatch(/the coordinator keeps its copies of snapshots of home/)
     await one.must('rm -r /var/lib/drover/snapshots')
     const left = await until('the host to say that it has none', async () =>

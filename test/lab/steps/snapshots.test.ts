@@ -8,13 +8,13 @@ import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import {
-  bundleAgent,
-  carryOut,
-  claimOf,
-  newSite,
+  bundleStepRunner,
+  executeOrder,
+  testClaimOf,
+  createClusterCredentials,
   type OrderHost,
-  prepareHost,
-  putOrder,
+  prepareOrderHost,
+  writeSignedOrder,
   stepCommand,
 } from './order-site.ts'
 
@@ -22,7 +22,7 @@ const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const SERVER = '/var/lib/rancher/k3s/server'
 /** Disables everything that runs pods, because the lab has no images. */
-const BARE: K3sConfig = {
+const NO_PODS_CONFIG: K3sConfig = {
   disable: ['traefik', 'servicelb', 'metrics-server', 'local-storage', 'coredns'],
   'disable-helm-controller': true,
 }
@@ -37,13 +37,13 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
 
   beforeAll(async () => {
     k3s = await k3sBinary(folder)
-    process.stderr.write(`runs on ${k3s.words}\n`)
-    const bundle = await bundleAgent()
+    process.stderr.write(`runs on ${k3s.description}\n`)
+    const bundle = await bundleStepRunner()
     lab = await openLab({
       name: `snapshots-${String(process.pid)}`,
       hosts: [{ name: 'one', node: true, k3sReal: k3s.isReal }],
     })
-    one = await prepareHost(lab.host('one'), newSite(), bundle)
+    one = await prepareOrderHost(lab.host('one'), createClusterCredentials(), bundle)
     await one.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
     const sha256 = (await one.host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
     const address = one.host.address
@@ -54,21 +54,23 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
       'tls-san': [address],
       'token-file': '/etc/rancher/k3s/drover-server-token',
       'agent-token-file': '/etc/rancher/k3s/drover-agent-token',
-      ...BARE,
+      ...NO_PODS_CONFIG,
     }
-    await carryOut(
+    await executeOrder(
       one,
-      await putOrder(one, 'binary.install', {
+      await writeSignedOrder(one, 'binary.install', {
         params: { version: k3s.version, arch: 'amd64', sha256, origin: 'file', images: [] },
       }),
     )
-    await carryOut(
+    await executeOrder(
       one,
-      await putOrder(one, 'k3s.config', { params: { role: 'server', claim: claimOf(one), config } }),
+      await writeSignedOrder(one, 'k3s.config', {
+        params: { role: 'server', claim: testClaimOf(one), config },
+      }),
     )
-    await carryOut(
+    await executeOrder(
       one,
-      await putOrder(one, 'k3s.start', {
+      await writeSignedOrder(one, 'k3s.start', {
         params: { role: 'server', cluster: CLUSTER, incarnation: 1, initialises: true, datastore: 'sqlite' },
       }),
     )
@@ -81,9 +83,9 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
   it('takes a snapshot of a running server and leaves no extra files', async () => {
     await one.host.must('k3s kubectl create configmap dear --from-literal=a=b -n default')
     const before = await one.host.must(`ls -A ${SERVER}/db`)
-    const end = await carryOut(
+    const end = await executeOrder(
       one,
-      await putOrder(one, 'snapshot.take', {
+      await writeSignedOrder(one, 'snapshot.take', {
         params: { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
       }),
     )
@@ -106,7 +108,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
       sha256: taken.sha256,
       request: REQUEST,
     }
-    const id = await putOrder(one, 'k3s.restore', { params })
+    const id = await writeSignedOrder(one, 'k3s.restore', { params })
     await one.host.must(stepCommand(id).join(' '))
     await until(
       'the data to be set aside',
@@ -116,7 +118,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     await one.host.powerCut()
     await one.host.boot()
     expect((await one.host.sh('systemctl is-active k3s')).stdout).toBe('inactive\n')
-    expect(await carryOut(one, id)).toMatchObject({
+    expect(await executeOrder(one, id)).toMatchObject({
       type: 'DONE',
       result: { objects: taken.objects, aside: `${SERVER}/db.before-2` },
     })
@@ -134,7 +136,9 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
       initialises: true,
       datastore: 'sqlite' as const,
     }
-    expect(await carryOut(one, await putOrder(one, 'k3s.start', { params }))).toMatchObject({ type: 'DONE' })
+    expect(await executeOrder(one, await writeSignedOrder(one, 'k3s.start', { params }))).toMatchObject({
+      type: 'DONE',
+    })
     expect(await one.host.must('k3s kubectl get configmap dear -n default -o name')).toBe('configmap/dear\n')
     expect(await one.host.must('systemctl is-enabled k3s')).toBe('enabled\n')
   })
@@ -149,12 +153,12 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
       `cp -a ${SERVER}/db.before-2 ${SERVER}/db.before-1; touch -d '30 days ago' ${SERVER}/db.before-1/*`,
     )
     const tidy = (keep: number): Promise<string> =>
-      putOrder(one, 'snapshot.tidy', { params: { cluster: CLUSTER, keep, days: 7 } })
-    expect(await carryOut(one, await tidy(2))).toMatchObject({
+      writeSignedOrder(one, 'snapshot.tidy', { params: { cluster: CLUSTER, keep, days: 7 } })
+    expect(await executeOrder(one, await tidy(2))).toMatchObject({
       type: 'DONE',
       result: { folders: [], snapshots: [] },
     })
-    expect(await carryOut(one, await tidy(1))).toMatchObject({
+    expect(await executeOrder(one, await tidy(1))).toMatchObject({
       type: 'DONE',
       result: { folders: ['db.before-1'], snapshots: [] },
     })
@@ -163,7 +167,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
 
   it('rejects a snapshot order from the previous incarnation', async () => {
     const params = { name: 'second', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' as const }
-    expect(await carryOut(one, await putOrder(one, 'snapshot.take', { params }))).toMatchObject({
+    expect(await executeOrder(one, await writeSignedOrder(one, 'snapshot.take', { params }))).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       undone: 'nothing-to-undo',

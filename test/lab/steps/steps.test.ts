@@ -1,21 +1,21 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { answerContextOf, ClusterNameSchema, RequestIdSchema, type StepParams } from '@drover/protocol'
-import { fromText, generateSealPair, openSealed, toText } from '@drover/protocol/node'
+import { responseSealContextOf, ClusterNameSchema, RequestIdSchema, type StepParams } from '@drover/protocol'
+import { fromBase64Url, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildDouble } from '../../kit/k3s-double/build.ts'
+import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 import { LEDGER_FILE, parseLedger } from '../../kit/k3s-double/ledger.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import {
-  bundleAgent,
-  carryOut,
-  claimOf,
-  newSite,
+  bundleStepRunner,
+  executeOrder,
+  testClaimOf,
+  createClusterCredentials,
   type OrderHost,
-  prepareHost,
-  putOrder,
+  prepareOrderHost,
+  writeSignedOrder,
   stepCommand,
 } from './order-site.ts'
 
@@ -29,7 +29,7 @@ const VERSION = 'v1.36.2+k3s1'
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 
-const picture = (on: OrderHost): Promise<string> =>
+const captureState = (on: OrderHost): Promise<string> =>
   on.host.must(
     "{ find /etc /usr/local /var/lib /opt -xdev \\( -path /var/lib/drover -o -path /var/lib/k3s-double -o -path /var/lib/systemd \\) -prune -o -printf '%p %y %m %l\\n' | sort; ls -d /run/k3s /run/flannel /run/netns/* 2>/dev/null || true; ls /sys/class/net; awk '{print $2}' /proc/self/mounts | sort; iptables-save 2>/dev/null | grep -E '^-A|^:.* - ' || true; }",
   )
@@ -43,9 +43,9 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
 
   beforeAll(async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-double-'))
-    const double = await buildDouble(join(folder, 'k3s'), { version: VERSION })
+    const double = await buildK3sStandIn(join(folder, 'k3s'), { version: VERSION })
     sha256 = double.sha256
-    const bundle = await bundleAgent()
+    const bundle = await bundleStepRunner()
     lab = await openLab({
       name: `steps-${String(process.pid)}`,
       hosts: [
@@ -53,13 +53,13 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
         { name: 'two', node: true },
       ],
     })
-    const site = newSite()
-    server = await prepareHost(lab.host('one'), site, bundle)
-    agent = await prepareHost(lab.host('two'), site, bundle)
+    const site = createClusterCredentials()
+    server = await prepareOrderHost(lab.host('one'), site, bundle)
+    agent = await prepareOrderHost(lab.host('two'), site, bundle)
     for (const { host } of [server, agent])
       await host.writeFile('/var/lib/drover/import/k3s-of-any-name', readFileSync(double.path))
     rmSync(folder, { recursive: true })
-    before = await Promise.all([picture(server), picture(agent)])
+    before = await Promise.all([captureState(server), captureState(agent)])
   })
   afterAll(() => lab.close())
 
@@ -73,7 +73,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
 
   it('brings up a server', async () => {
     expect(
-      await carryOut(server, await putOrder(server, 'binary.install', { params: install() })),
+      await executeOrder(server, await writeSignedOrder(server, 'binary.install', { params: install() })),
     ).toMatchObject({ type: 'DONE', result: { from: 'file' } })
     const config = {
       'node-name': 'one',
@@ -85,14 +85,16 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
       disable: ['traefik'],
     }
     expect(
-      await carryOut(
+      await executeOrder(
         server,
-        await putOrder(server, 'k3s.config', { params: { role: 'server', claim: claimOf(server), config } }),
+        await writeSignedOrder(server, 'k3s.config', {
+          params: { role: 'server', claim: testClaimOf(server), config },
+        }),
       ),
     ).toMatchObject({ type: 'DONE' })
-    const started = await carryOut(
+    const started = await executeOrder(
       server,
-      await putOrder(server, 'k3s.start', {
+      await writeSignedOrder(server, 'k3s.start', {
         params: { role: 'server', cluster: CLUSTER, incarnation: 1, initialises: true, datastore: 'sqlite' },
       }),
     )
@@ -104,7 +106,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
 
   it('brings up an agent that joins it', async () => {
     expect(
-      await carryOut(agent, await putOrder(agent, 'binary.install', { params: install() })),
+      await executeOrder(agent, await writeSignedOrder(agent, 'binary.install', { params: install() })),
     ).toMatchObject({ type: 'DONE' })
     const config = {
       'node-name': 'two',
@@ -113,14 +115,16 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
       'token-file': '/etc/rancher/k3s/drover-agent-token',
     }
     expect(
-      await carryOut(
+      await executeOrder(
         agent,
-        await putOrder(agent, 'k3s.config', { params: { role: 'agent', claim: claimOf(server), config } }),
+        await writeSignedOrder(agent, 'k3s.config', {
+          params: { role: 'agent', claim: testClaimOf(server), config },
+        }),
       ),
     ).toMatchObject({ type: 'DONE' })
-    const started = await carryOut(
+    const started = await executeOrder(
       agent,
-      await putOrder(agent, 'k3s.start', {
+      await writeSignedOrder(agent, 'k3s.start', {
         params: { role: 'agent', cluster: CLUSTER, incarnation: 1, initialises: false, datastore: 'sqlite' },
       }),
     )
@@ -131,13 +135,13 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
   it("returns a kubeconfig sealed to the requester's key", async () => {
     const pair = generateSealPair()
     const params = { request: REQUEST, server: `https://${server.host.address}:6443`, context: 'home' }
-    const end = await carryOut(
+    const end = await executeOrder(
       server,
-      await putOrder(server, 'kubeconfig.read', { params, answerTo: toText(pair.publicKey) }),
+      await writeSignedOrder(server, 'kubeconfig.read', { params, answerTo: toBase64Url(pair.publicKey) }),
     )
     if (end?.type !== 'DONE') throw new Error(JSON.stringify(end))
-    const sealed = fromText((end.result as { sealed: string }).sealed) ?? new Uint8Array()
-    const opened = await openSealed(sealed, answerContextOf(CLUSTER, REQUEST), pair.secret)
+    const sealed = fromBase64Url((end.result as { sealed: string }).sealed) ?? new Uint8Array()
+    const opened = await openSealed(sealed, responseSealContextOf(CLUSTER, REQUEST), pair.secret)
     if (!opened.ok) throw new Error(opened.reason)
     await agent.host.writeFile('/root/kubeconfig', opened.secret, 0o600)
     expect(await agent.host.must('KUBECONFIG=/root/kubeconfig k3s kubectl get nodes')).toContain('one')
@@ -145,9 +149,9 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
   })
 
   it('repeating the start order changes nothing and restarts nothing', async () => {
-    const again = await carryOut(
+    const again = await executeOrder(
       server,
-      await putOrder(server, 'k3s.start', {
+      await writeSignedOrder(server, 'k3s.start', {
         params: { role: 'server', cluster: CLUSTER, incarnation: 1, initialises: true, datastore: 'sqlite' },
       }),
     )
@@ -161,18 +165,18 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     await server.host.must('systemctl disable --now k3s; rm /var/lib/drover/k3s-started.json')
     const starts = async (): Promise<number> =>
       parseLedger(await server.host.readFile(LEDGER_FILE)).filter(({ event }) => event === 'start').length
-    const had = await starts()
-    const id = await putOrder(server, 'k3s.start', {
+    const startsBefore = await starts()
+    const id = await writeSignedOrder(server, 'k3s.start', {
       params: { role: 'server', cluster: CLUSTER, incarnation: 1, initialises: true, datastore: 'sqlite' },
     })
     await server.host.must(stepCommand(id).join(' '))
-    await until(async () => (await starts()) > had)
+    await until(async () => (await starts()) > startsBefore)
     await server.host.powerCut()
     await server.host.boot()
-    expect(await carryOut(server, id)).toMatchObject({ type: 'DONE', recovered: true })
+    expect(await executeOrder(server, id)).toMatchObject({ type: 'DONE', recovered: true })
     const ledger = parseLedger(await server.host.readFile(LEDGER_FILE))
     expect(ledger.filter(({ event }) => event === 'initialised')).toHaveLength(1)
-    expect(await starts()).toBe(had + 2)
+    expect(await starts()).toBe(startsBefore + 2)
   })
 
   it('k3s.uninstall leaves nothing behind but the node password', async () => {
@@ -182,9 +186,11 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
         cluster: CLUSTER,
         request: REQUEST,
       }
-      const end = await carryOut(on, await putOrder(on, 'k3s.uninstall', { params }))
+      const end = await executeOrder(on, await writeSignedOrder(on, 'k3s.uninstall', { params }))
       expect(end).toMatchObject({ type: 'DONE', result: { kept: ['/etc/rancher/node/password'] } })
-      const after = (await picture(on)).split('\n').filter((line) => !/^\/etc\/rancher( |\/node)/.test(line))
+      const after = (await captureState(on))
+        .split('\n')
+        .filter((line) => !/^\/etc\/rancher( |\/node)/.test(line))
       expect(after.join('\n')).toBe(before[index])
     }
   })

@@ -1,26 +1,33 @@
-import { DROVER, KUBELET_SYSCTLS, sysctlEntries } from '@drover/protocol'
+import { DROVER_LAYOUT, KUBELET_SYSCTLS, sysctlEntries } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
-import { bundleAgent, carryOut, newSite, type OrderHost, prepareHost, putOrder } from './order-site.ts'
+import {
+  bundleStepRunner,
+  executeOrder,
+  createClusterCredentials,
+  type OrderHost,
+  prepareOrderHost,
+  writeSignedOrder,
+} from './order-site.ts'
 
 /**
  * Initial sysctls that differ from the kubelet's, so that the step has something to set and restore. The lab
  * restores this machine's own values afterwards.
  */
-const OTHERS = {
+const INITIAL_SYSCTLS = {
   'vm.overcommit_memory': 0,
   'vm.panic_on_oom': 0,
   'kernel.panic': 7,
   'kernel.panic_on_oops': 0,
 } as const
-const NAMES = sysctlEntries(OTHERS).map(([name]) => name)
+const NAMES = sysctlEntries(INITIAL_SYSCTLS).map(([name]) => name)
 
 describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
   let lab: Lab
   let one: OrderHost
 
-  const give = async (values: typeof OTHERS): Promise<void> => {
+  const writeSysctls = async (values: typeof INITIAL_SYSCTLS): Promise<void> => {
     for (const [name, value] of sysctlEntries(values))
       await one.host.must(`echo ${String(value)} >/proc/sys/${name.replaceAll('.', '/')}`)
   }
@@ -32,12 +39,12 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
     return Object.fromEntries(NAMES.map((name, index) => [name, Number(read[index])]))
   }
   const set = async () =>
-    carryOut(one, await putOrder(one, 'sysctl.set', { params: { values: KUBELET_SYSCTLS } }))
+    executeOrder(one, await writeSignedOrder(one, 'sysctl.set', { params: { values: KUBELET_SYSCTLS } }))
 
   beforeAll(async () => {
     lab = await openLab({ name: `sysctl-${String(process.pid)}`, hosts: [{ name: 'one', node: true }] })
-    one = await prepareHost(lab.host('one'), newSite(), await bundleAgent())
-    await give(OTHERS)
+    one = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    await writeSysctls(INITIAL_SYSCTLS)
   })
   afterAll(() => lab.close())
 
@@ -47,10 +54,10 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
       result: { changed: ['vm.overcommit_memory', 'kernel.panic', 'kernel.panic_on_oops'] },
     })
     expect(await values()).toEqual(KUBELET_SYSCTLS)
-    expect(JSON.parse(await one.host.readFile(DROVER.sysctlBefore))).toEqual(OTHERS)
-    expect(await one.host.must(`stat -c '%a %U' ${DROVER.sysctlFile} ${DROVER.sysctlBefore}`)).toBe(
-      '644 root\n644 root\n',
-    )
+    expect(JSON.parse(await one.host.readFile(DROVER_LAYOUT.sysctlBefore))).toEqual(INITIAL_SYSCTLS)
+    expect(
+      await one.host.must(`stat -c '%a %U' ${DROVER_LAYOUT.sysctlFile} ${DROVER_LAYOUT.sysctlBefore}`),
+    ).toBe('644 root\n644 root\n')
     expect(await set()).toMatchObject({ type: 'DONE', result: { changed: [] } })
   })
 
@@ -71,23 +78,27 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
       'sysctl vm.overcommit_memory',
       'sysctl kernel.panic',
       'sysctl kernel.panic_on_oops',
-      DROVER.sysctlFile,
-      DROVER.sysctlBefore,
+      DROVER_LAYOUT.sysctlFile,
+      DROVER_LAYOUT.sysctlBefore,
     ]
-    expect(await carryOut(one, await putOrder(one, 'k3s.uninstall', { params }))).toMatchObject({
+    expect(await executeOrder(one, await writeSignedOrder(one, 'k3s.uninstall', { params }))).toMatchObject({
       type: 'DONE',
       result: { removed: expect.arrayContaining(removed) as unknown },
     })
-    expect(await values()).toEqual(OTHERS)
-    expect(await one.host.sh(`ls ${DROVER.sysctlFile} ${DROVER.sysctlBefore}`)).toMatchObject({ code: 2 })
+    expect(await values()).toEqual(INITIAL_SYSCTLS)
+    expect(await one.host.sh(`ls ${DROVER_LAYOUT.sysctlFile} ${DROVER_LAYOUT.sysctlBefore}`)).toMatchObject({
+      code: 2,
+    })
   })
 
   it('the k3s-uninstall.sh script also restores the previous sysctls', async () => {
     expect(await set()).toMatchObject({ type: 'DONE' })
-    const { renderUninstall } = await import('../../../packages/agent/src/core/k3s/uninstall-script.ts')
-    await one.host.writeFile('/usr/local/bin/k3s-uninstall.sh', renderUninstall('server'), 0o755)
+    const { renderUninstallScript } = await import('../../../packages/agent/src/core/k3s/uninstall-script.ts')
+    await one.host.writeFile('/usr/local/bin/k3s-uninstall.sh', renderUninstallScript('server'), 0o755)
     await one.host.must('k3s-uninstall.sh')
-    expect(await values()).toEqual(OTHERS)
-    expect(await one.host.sh(`ls ${DROVER.sysctlFile} ${DROVER.sysctlBefore}`)).toMatchObject({ code: 2 })
+    expect(await values()).toEqual(INITIAL_SYSCTLS)
+    expect(await one.host.sh(`ls ${DROVER_LAYOUT.sysctlFile} ${DROVER_LAYOUT.sysctlBefore}`)).toMatchObject({
+      code: 2,
+    })
   })
 })

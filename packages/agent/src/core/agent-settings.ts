@@ -1,4 +1,4 @@
-import { type Proxies, RELEASES } from '@drover/protocol'
+import { type ProxySettings, K3S_RELEASES_URL } from '@drover/protocol'
 import * as z from 'zod'
 
 /**
@@ -10,30 +10,28 @@ export type AgentSettings = {
   readonly releaseBase: string
   readonly coordinators: readonly string[]
   readonly pin: string | null
-  /**
-   * This host's HTTP proxies, passed on to containerd in k3s. Downloads read the proxy settings separately.
-   */
-  readonly proxies?: Proxies
+  /** This host's HTTP proxies, passed on to containerd in k3s. Downloads read the proxy settings separately. */
+  readonly proxies?: ProxySettings
 }
 
 /** The official download location for k3s releases. */
-export const RELEASE_BASE = RELEASES
+export const DEFAULT_RELEASE_URL = K3S_RELEASES_URL
 
-const web = z.string().regex(/^https?:\/\/[^\s]{1,500}$/)
+const httpUrl = z.string().regex(/^https?:\/\/[^\s]{1,500}$/)
 const FileSchema = z.looseObject({
-  releaseBase: web.optional(),
-  urls: z.array(web).optional(),
+  releaseBase: httpUrl.optional(),
+  urls: z.array(httpUrl).optional(),
   pin: z.string().optional(),
 })
-const EnrolmentSchema = z.looseObject({ endpoints: z.array(web) })
+const EnrolmentSchema = z.looseObject({ endpoints: z.array(httpUrl) })
 
 /** Parses the settings that steps use from /etc/drover/agent.json. Returns null if the file is invalid. */
-export const readAgentSettings = (text: string): AgentSettings | null => {
-  const read = FileSchema.safeParse(parsed(text))
+export const parseAgentSettings = (text: string): AgentSettings | null => {
+  const read = FileSchema.safeParse(parseJsonOrNull(text))
   if (!read.success) return null
   const { releaseBase, urls, pin } = read.data
   return {
-    releaseBase: (releaseBase ?? RELEASE_BASE).replace(/\/+$/, ''),
+    releaseBase: (releaseBase ?? DEFAULT_RELEASE_URL).replace(/\/+$/, ''),
     coordinators: urls ?? [],
     pin: pin?.replace(/^sha256\/\//, '') ?? null,
   }
@@ -43,23 +41,23 @@ export const readAgentSettings = (text: string): AgentSettings | null => {
  * Parses the coordinator's most recently announced URLs from the enrolment record. Returns an empty list if
  * there is no valid record.
  */
-export const readEndpoints = (text: string): readonly string[] => {
-  const read = EnrolmentSchema.safeParse(parsed(text))
+export const parseCoordinatorEndpoints = (text: string): readonly string[] => {
+  const read = EnrolmentSchema.safeParse(parseJsonOrNull(text))
   return read.success ? read.data.endpoints : []
 }
 
-const FollowedSchema = z.looseObject({ pin: z.string().startsWith('sha256//') })
+const RotatedPinSchema = z.looseObject({ pin: z.string().startsWith('sha256//') })
 
 /**
  * Parses the coordinator's most recently announced TLS pin from the enrolment record. Returns null if the pin
  * has never changed.
  */
-export const readFollowedPin = (text: string): string | null => {
-  const read = FollowedSchema.safeParse(parsed(text))
+export const parseRotatedPin = (text: string): string | null => {
+  const read = RotatedPinSchema.safeParse(parseJsonOrNull(text))
   return read.success ? read.data.pin.replace(/^sha256\/\//, '') : null
 }
 
-const parsed = (text: string): unknown => {
+const parseJsonOrNull = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {

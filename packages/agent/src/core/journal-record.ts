@@ -6,10 +6,11 @@ const failure = { code: ErrorCodeSchema, message: z.string(), evidence: z.string
 const elapsedMs = z.int().min(0)
 
 /**
- * The body schema for each type of order journal record. A type's number on disk is its index in {@link
+ * The body schema for each type of order journal record. A type's number on disk is its index in
+ * {@link
  * JOURNAL_RECORD_TYPES}.
  */
-export const RECORDS = {
+export const JOURNAL_RECORD_SCHEMAS = {
   RECEIVED: z.strictObject({ order: z.string(), signature: z.string(), at: z.int() }),
   CHECKED: z.strictObject({
     outcome: z.enum(['satisfied', 'needed', 'partial', 'blocked']),
@@ -36,15 +37,17 @@ export const RECORDS = {
   }),
 } as const
 
-export type RecordType = keyof typeof RECORDS
+export type JournalRecordType = keyof typeof JOURNAL_RECORD_SCHEMAS
 /** One record of an order's journal. */
 export type JournalRecord = {
-  [T in RecordType]: { readonly type: T } & (T extends 'ACKED' ? unknown : z.infer<(typeof RECORDS)[T]>)
-}[RecordType]
-export type Undone = z.infer<typeof undone>
+  [T in JournalRecordType]: { readonly type: T } & (T extends 'ACKED'
+    ? unknown
+    : z.infer<(typeof JOURNAL_RECORD_SCHEMAS)[T]>)
+}[JournalRecordType]
+export type UndoOutcome = z.infer<typeof undone>
 
 /** Record types, indexed by their number on disk. The numbers must never change, and 0 is unused. */
-export const RECORD_TYPES: readonly (RecordType | null)[] = [
+export const JOURNAL_RECORD_TYPES: readonly (JournalRecordType | null)[] = [
   null,
   'RECEIVED',
   'CHECKED',
@@ -61,9 +64,9 @@ export const RECORD_TYPES: readonly (RecordType | null)[] = [
 ]
 
 /** Builds a journal record from its type number and JSON body. Returns null if either is invalid. */
-export const readRecord = (number: number, body: unknown): JournalRecord | null => {
-  const type = RECORD_TYPES[number]
+export const parseJournalRecord = (number: number, body: unknown): JournalRecord | null => {
+  const type = JOURNAL_RECORD_TYPES[number]
   if (type === null || type === undefined) return null
-  const read = RECORDS[type].safeParse(body)
+  const read = JOURNAL_RECORD_SCHEMAS[type].safeParse(body)
   return read.success ? ({ type, ...read.data } as JournalRecord) : null
 }

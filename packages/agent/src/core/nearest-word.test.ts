@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { nearestWord } from './nearest-word.ts'
+import { findClosestMatch } from './nearest-word.ts'
 
 it.each([
   ['ulrs', 'urls'],
@@ -9,5 +9,5 @@ it.each([
   ['certificate', null],
   ['', null],
 ])('for the typo %j suggests %j', (word, expected) => {
-  expect(nearestWord(word, ['urls', 'pin', 'key', 'releaseBase'])).toBe(expected)
+  expect(findClosestMatch(word, ['urls', 'pin', 'key', 'releaseBase'])).toBe(expected)
 })

@@ -1,14 +1,14 @@
 /** Returns the entry of `words` closest to `word`, or null if none is within an edit distance of two. */
-export const nearestWord = (word: string, words: readonly string[]): string | null => {
+export const findClosestMatch = (word: string, words: readonly string[]): string | null => {
   const ranked = words
-    .map((one) => ({ one, far: distance(word.toLowerCase(), one.toLowerCase()) }))
+    .map((one) => ({ one, far: editDistance(word.toLowerCase(), one.toLowerCase()) }))
     .toSorted((a, b) => a.far - b.far)
   const best = ranked[0]
   return best !== undefined && best.far <= 2 ? best.one : null
 }
 
 /** Levenshtein distance, one row at a time. */
-const distance = (a: string, b: string): number => {
+const editDistance = (a: string, b: string): number => {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (const [line, letter] of a.split('').entries()) {
     const next = [line + 1]

@@ -1,17 +1,17 @@
-import { NODES_LIMITS, type NodeSeen } from '@drover/protocol'
+import { NODES_LIMITS, type ObservedNode } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { nodePieces } from './node-pieces.ts'
+import { chunkNodes } from './node-pieces.ts'
 
-const node = (name: string): NodeSeen => ({
+const node = (name: string): ObservedNode => ({
   name,
   ready: true,
   cordoned: false,
   version: 'v1.36.2+k3s1',
   ip: '10.0.0.11',
 })
-const many = (count: number, name: (index: number) => string): NodeSeen[] =>
+const many = (count: number, name: (index: number) => string): ObservedNode[] =>
   Array.from({ length: count }, (_, index) => node(name(index)))
-const bytes = (piece: readonly NodeSeen[]): number => Buffer.byteLength(JSON.stringify(piece))
+const bytes = (chunk: readonly ObservedNode[]): number => Buffer.byteLength(JSON.stringify(chunk))
 
 it.each([
   ['long names', many(1_200, (index) => `${String(index)}${'x'.repeat(240)}`)],
@@ -22,18 +22,18 @@ it.each([
   ],
   ['names that JSON writes longer', many(400, (index) => `${String(index)}${'\u0001'.repeat(200)}`)],
 ])('splits nodes with %s into well-filled chunks within the size limit, losing none', (_, nodes) => {
-  const pieces = nodePieces(nodes) ?? []
-  expect(pieces.flat()).toEqual(nodes)
-  for (const piece of pieces) expect(bytes(piece)).toBeLessThanOrEqual(NODES_LIMITS.partBytes)
-  expect(pieces.length).toBeLessThanOrEqual(Math.ceil(bytes(nodes) / (NODES_LIMITS.partBytes / 2)))
+  const chunks = chunkNodes(nodes) ?? []
+  expect(chunks.flat()).toEqual(nodes)
+  for (const chunk of chunks) expect(bytes(chunk)).toBeLessThanOrEqual(NODES_LIMITS.partBytes)
+  expect(chunks.length).toBeLessThanOrEqual(Math.ceil(bytes(nodes) / (NODES_LIMITS.partBytes / 2)))
 })
 
 it('returns one empty chunk for an empty node list', () => {
-  expect(nodePieces([])).toEqual([[]])
+  expect(chunkNodes([])).toEqual([[]])
 })
 
 it('limits the nodes per chunk, and returns null when too many chunks are needed', () => {
   const limits = { ...NODES_LIMITS, parts: 2, perPart: 3 } as unknown as typeof NODES_LIMITS
-  expect(nodePieces(many(6, String), limits)?.map((piece) => piece.length)).toEqual([3, 3])
-  expect(nodePieces(many(7, String), limits)).toBeNull()
+  expect(chunkNodes(many(6, String), limits)?.map((chunk) => chunk.length)).toEqual([3, 3])
+  expect(chunkNodes(many(7, String), limits)).toBeNull()
 })

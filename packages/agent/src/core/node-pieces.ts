@@ -1,18 +1,18 @@
-import { NODES_LIMITS, type NodeSeen } from '@drover/protocol'
+import { NODES_LIMITS, type ObservedNode } from '@drover/protocol'
 
 /**
  * Splits a node list, in order, into chunks that each fit in one message. Returns at least one chunk, or null
  * if the list needs more chunks than the limit allows.
  */
-export const nodePieces = (
-  nodes: readonly NodeSeen[],
+export const chunkNodes = (
+  nodes: readonly ObservedNode[],
   limits: typeof NODES_LIMITS = NODES_LIMITS,
-): readonly (readonly NodeSeen[])[] | null => {
-  const pieces: NodeSeen[][] = [[]]
+): readonly (readonly ObservedNode[])[] | null => {
+  const chunks: ObservedNode[][] = [[]]
   let bytes = 2
   for (const node of nodes) {
-    const size = bytesOf(node)
-    const last = pieces.at(-1)
+    const size = maxJsonBytes(node)
+    const last = chunks.at(-1)
     if (
       last !== undefined &&
       last.length < limits.perPart &&
@@ -21,18 +21,18 @@ export const nodePieces = (
       last.push(node)
       bytes += size
     } else {
-      pieces.push([node])
+      chunks.push([node])
       bytes = 2 + size
     }
   }
-  return pieces.length <= limits.parts ? pieces : null
+  return chunks.length <= limits.parts ? chunks : null
 }
 
 /**
  * Returns an upper bound on a node's size as UTF-8 JSON, including the trailing comma. Each non-ASCII
  * character counts as three bytes.
  */
-const bytesOf = (node: NodeSeen): number => {
+const maxJsonBytes = (node: ObservedNode): number => {
   const text = JSON.stringify(node)
   return text.length + 2 * (text.match(NOT_ASCII)?.length ?? 0) + 1
 }

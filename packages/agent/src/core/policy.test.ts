@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { judge, type PolicyFile, readPolicy } from './policy.ts'
+import { evaluatePolicy, type PolicyFile, parseHostPolicy } from './policy.ts'
 
 const NONE: PolicyFile = { is: 'none' }
 const start = { kind: 'k3s.start', class: 'disrupt', veto: false } as const
@@ -15,11 +15,11 @@ describe('parseHostPolicy', () => {
     ['a step that does not exist among the allowed', { version: 1, allow_types: ['k3s.strat'] }],
     ['a class that does not exist', { version: 1, classes: { destructive: 'deny' } }],
   ])('marks the policy as broken when given %s', (_name, value) => {
-    expect(readPolicy(value).is).toBe('broken')
+    expect(parseHostPolicy(value).is).toBe('broken')
   })
 
   it('names the unknown step in the error', () => {
-    expect(readPolicy({ version: 1, deny_types: ['k3s.strat'] })).toEqual({
+    expect(parseHostPolicy({ version: 1, deny_types: ['k3s.strat'] })).toEqual({
       is: 'broken',
       why: 'there is no step called k3s.strat',
     })
@@ -28,7 +28,7 @@ describe('parseHostPolicy', () => {
 
 describe('evaluatePolicy', () => {
   it('allows a step when there is no policy file', () => {
-    expect(judge({ ...start, file: NONE })).toBeNull()
+    expect(evaluatePolicy({ ...start, file: NONE })).toBeNull()
   })
 
   it.each([
@@ -38,14 +38,14 @@ describe('evaluatePolicy', () => {
     ['a consent that nobody can give yet', { version: 1, classes: { disrupt: 'confirm' } }],
     ['a value that does not exist', { version: 1, classes: { disrupt: 'alow' } }],
   ])('denies a step because of %s', (_name, policy) => {
-    expect(judge({ ...start, file: readPolicy(policy) })?.code).toBe('order.policy')
+    expect(evaluatePolicy({ ...start, file: parseHostPolicy(policy) })?.code).toBe('order.policy')
   })
 
   it('allows a step when the policy only denies other steps', () => {
     expect(
-      judge({
+      evaluatePolicy({
         ...start,
-        file: readPolicy({
+        file: parseHostPolicy({
           version: 1,
           deny_types: ['k3s.uninstall'],
           classes: { disrupt: 'allow', destroy: 'deny' },
@@ -55,16 +55,16 @@ describe('evaluatePolicy', () => {
   })
 
   it('allows only read-only steps while the VETO file exists', () => {
-    expect(judge({ ...start, veto: true, file: NONE })?.code).toBe('order.veto')
-    expect(judge({ ...read, veto: true, file: NONE })).toBeNull()
+    expect(evaluatePolicy({ ...start, veto: true, file: NONE })?.code).toBe('order.veto')
+    expect(evaluatePolicy({ ...read, veto: true, file: NONE })).toBeNull()
   })
 
   it('allows only read-only steps while the policy file is broken', () => {
     const file: PolicyFile = { is: 'broken', why: 'line 3: syntax' }
-    expect(judge({ ...start, file })).toEqual({
+    expect(evaluatePolicy({ ...start, file })).toEqual({
       code: 'order.policy',
       message: "/etc/drover/policy.json can't be trusted: line 3: syntax",
     })
-    expect(judge({ ...read, file })).toBeNull()
+    expect(evaluatePolicy({ ...read, file })).toBeNull()
   })
 })

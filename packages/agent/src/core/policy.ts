@@ -10,67 +10,67 @@ const PolicySchema = z.strictObject({
   deny_types: z.array(z.string()).optional(),
 })
 /** The host's local policy, which limits the steps that the coordinator may run there. */
-export type Policy = z.infer<typeof PolicySchema>
+export type HostPolicy = z.infer<typeof PolicySchema>
 
 /** The result of reading the policy file. A `broken` file blocks every step that changes the host. */
 export type PolicyFile =
   | { readonly is: 'none' }
-  | { readonly is: 'policy'; readonly policy: Policy }
+  | { readonly is: 'policy'; readonly policy: HostPolicy }
   | { readonly is: 'broken'; readonly why: string }
 
-const unknownName = ({ allow_types = [], deny_types = [], classes = {} }: Policy): string | null => {
+const findUnknownName = ({ allow_types = [], deny_types = [], classes = {} }: HostPolicy): string | null => {
   const kind = [...allow_types, ...deny_types].find((name) => !isStepKind(name))
   if (kind !== undefined) return `there is no step called ${kind}`
-  const odd = Object.keys(classes).find((name) => !CLASSES.some((one) => one === name))
-  return odd === undefined ? null : `there is no class called ${odd}`
+  const unknownClass = Object.keys(classes).find((name) => !CLASSES.some((one) => one === name))
+  return unknownClass === undefined ? null : `there is no class called ${unknownClass}`
 }
 
 /**
  * Validates the contents of /etc/drover/policy.json. An unknown step kind or class marks the file as broken,
  * so that a typo can't allow anything.
  */
-export const readPolicy = (value: unknown): PolicyFile => {
+export const parseHostPolicy = (value: unknown): PolicyFile => {
   const read = PolicySchema.safeParse(value)
   if (!read.success)
     return {
       is: 'broken',
       why: read.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; '),
     }
-  const why = unknownName(read.data)
+  const why = findUnknownName(read.data)
   return why === null ? { is: 'policy', policy: read.data } : { is: 'broken', why }
 }
 
 /** The reason that a step is not allowed to run. */
-export type Denial = { readonly code: ErrorCode; readonly message: string }
+export type PolicyDenial = { readonly code: ErrorCode; readonly message: string }
 /** The input to a policy check: the step, the policy file, and whether the VETO file exists. */
-export type Asked = {
+export type PolicyRequest = {
   readonly kind: string
   readonly class: StepClass
   readonly file: PolicyFile
   readonly veto: boolean
 }
 
-const policyDenial = (asked: Asked, policy: Policy): string | null => {
-  if (policy.deny_types?.includes(asked.kind) === true) return `deny_types includes ${asked.kind}`
-  if (policy.allow_types !== undefined && !policy.allow_types.includes(asked.kind))
-    return `allow_types doesn't include ${asked.kind}`
-  const value = policy.classes?.[asked.class] ?? 'allow'
-  return value === 'allow' ? null : `class ${asked.class} is ${JSON.stringify(value)}`
+const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null => {
+  if (policy.deny_types?.includes(request.kind) === true) return `deny_types includes ${request.kind}`
+  if (policy.allow_types !== undefined && !policy.allow_types.includes(request.kind))
+    return `allow_types doesn't include ${request.kind}`
+  const value = policy.classes?.[request.class] ?? 'allow'
+  return value === 'allow' ? null : `class ${request.class} is ${JSON.stringify(value)}`
 }
 
 /**
  * Returns why a step is denied, or null if it may run. Any class value other than `allow` denies. A broken
  * policy file or a VETO file blocks every class except `observe`.
  */
-export const judge = (asked: Asked): Denial | null => {
-  const changes = asked.class !== 'observe'
-  if (changes && asked.veto) return { code: 'order.veto', message: 'the file /etc/drover/VETO exists' }
-  if (asked.file.is === 'none') return null
-  if (asked.file.is === 'broken') {
+export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
+  const changes = request.class !== 'observe'
+  if (changes && request.veto) return { code: 'order.veto', message: 'the file /etc/drover/VETO exists' }
+  if (request.file.is === 'none') return null
+  if (request.file.is === 'broken') {
     return changes
-      ? { code: 'order.policy', message: `/etc/drover/policy.json can't be trusted: ${asked.file.why}` }
+      ? { code: 'order.policy', message: `/etc/drover/policy.json can't be trusted: ${request.file.why}` }
       : null
   }
-  const why = policyDenial(asked, asked.file.policy)
+  const why = denialReason(request, request.file.policy)
   return why === null ? null : { code: 'order.policy', message: `/etc/drover/policy.json: ${why}` }
 }

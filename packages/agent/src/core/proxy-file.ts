@@ -1,4 +1,4 @@
-import { type Proxies, proxiesIn } from '@drover/protocol'
+import { type ProxySettings, proxySettingsFromEnv } from '@drover/protocol'
 
 /**
  * The file that stores the proxy settings given at install time. Only root can read it, because proxy URLs
@@ -9,8 +9,8 @@ export const PROXY_FILE = '/etc/drover/proxy.env'
 const LINE = /^\s*(?:export\s+)?(\w+)\s*=\s*(.*?)\s*$/
 
 /** Parses lines such as `HTTPS_PROXY=http://proxy.example:3128`, in systemd or shell syntax. */
-export const readProxyFile = (text: string): Proxies =>
-  proxiesIn(
+export const parseProxyFile = (text: string): ProxySettings =>
+  proxySettingsFromEnv(
     Object.fromEntries(
       text.split('\n').flatMap((line) => {
         const [, name, value = ''] = LINE.exec(line) ?? []

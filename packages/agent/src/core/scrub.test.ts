@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { scrub } from './scrub.ts'
+import { redactSecrets } from './scrub.ts'
 
 const HASH = '4afca6260bbe3f4131412d6df1a9f4928a3c2801de314290c2e1bb82a2f1a9d3'
 
@@ -55,18 +55,18 @@ describe('redactSecrets', () => {
     ],
     ['the token of a service account', 'got eyJhbGciOiJSUzI1.eyJpc3MiOiJr.c2lnbmF0 x', 'got [secret] x'],
   ])('masks %s', (_name, text, masked) => {
-    expect(scrub(text, [])).toBe(masked)
+    expect(redactSecrets(text, [])).toBe(masked)
   })
 
   it('masks explicitly listed secrets, longest first', () => {
-    expect(scrub('one-two one-two-three', ['one-two', 'one-two-three'])).toBe('[secret] [secret]')
+    expect(redactSecrets('one-two one-two-three', ['one-two', 'one-two-three'])).toBe('[secret] [secret]')
   })
 
   it.each(['a', '-', 'a:', '://', '-eyJ', 'x.', 'token=', 'A1b2+/'])(
     'finishes redacting a 500 kB line of repeated %j',
     (part) => {
       const text = part.repeat(500_000 / part.length)
-      expect(scrub(`${text} password=hunter2`, [])).toMatch(/ password=\[secret\]$/)
+      expect(redactSecrets(`${text} password=hunter2`, [])).toMatch(/ password=\[secret\]$/)
     },
   )
 
@@ -77,6 +77,6 @@ describe('redactSecrets', () => {
       'level=info msg="Server node token is available at /var/lib/rancher/k3s/server/token"',
       'bootstrap token expired, token-ttl=24h; see https://docs.k3s.io/cli/token',
     ])
-      expect(scrub(text, ['abc'])).toBe(text)
+      expect(redactSecrets(text, ['abc'])).toBe(text)
   })
 })

@@ -1,10 +1,8 @@
 /** The number of bytes in a MiB. */
 export const MIB = 1_048_576
 
-/**
- * Returns a message if a folder has less free space than needed (both in bytes), or null if it has enough.
- */
-export const tooLittleSpace = (
+/** Returns a message if a folder has less free space than needed (both in bytes), or null if it has enough. */
+export const describeSpaceShortage = (
   folder: string,
   { free, need }: { readonly free: number; readonly need: number },
 ): string | null =>

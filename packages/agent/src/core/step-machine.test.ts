@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JournalRecord } from './journal-record.ts'
-import { MOST_BEGINNINGS, nextVerb, stateOf } from './step-machine.ts'
+import { MAX_APPLY_ATTEMPTS, nextStepPhase, stepStateOf } from './step-machine.ts'
 
 const RECEIVED: JournalRecord = { type: 'RECEIVED', order: 'a', signature: 'b', at: 1 }
 const needed: JournalRecord = { type: 'CHECKED', outcome: 'needed', said: '' }
@@ -98,21 +98,24 @@ const CASES: Readonly<Record<string, Case>> = {
 }
 
 describe('nextStepPhase', () => {
-  it.each(Object.entries(CASES))('picks the next phase for the journal state: %s', (_name, { records, fresh, resumed }) => {
-    expect(nextVerb(stateOf(records), false)).toEqual(fresh)
-    expect(nextVerb(stateOf(records), true)).toEqual(resumed)
-  })
+  it.each(Object.entries(CASES))(
+    'picks the next phase for the journal state: %s',
+    (_name, { records, fresh, resumed }) => {
+      expect(nextStepPhase(stepStateOf(records), false)).toEqual(fresh)
+      expect(nextStepPhase(stepStateOf(records), true)).toEqual(resumed)
+    },
+  )
 
   it('stops after a final record, whether or not it was acknowledged', () => {
     const end: JournalRecord = { type: 'REFUSED', code: 'order.veto', message: 'm' }
-    expect(nextVerb(stateOf([RECEIVED, end]), true)).toEqual({ verb: 'stop', end })
-    expect(stateOf([RECEIVED, end, { type: 'ACKED' }])).toEqual({ at: 'ended', end, acknowledged: true })
-    expect(stateOf([RECEIVED, { type: 'ACKED' }])).toEqual({ at: 'received' })
+    expect(nextStepPhase(stepStateOf([RECEIVED, end]), true)).toEqual({ verb: 'stop', end })
+    expect(stepStateOf([RECEIVED, end, { type: 'ACKED' }])).toEqual({ at: 'ended', end, acknowledged: true })
+    expect(stepStateOf([RECEIVED, { type: 'ACKED' }])).toEqual({ at: 'received' })
   })
 
   it('rolls back after too many interrupted apply attempts', () => {
-    const often = Array.from({ length: MOST_BEGINNINGS }, () => [applying('n'), needed]).flat()
-    expect(nextVerb(stateOf([RECEIVED, needed, ...often]), false)).toMatchObject({
+    const often = Array.from({ length: MAX_APPLY_ATTEMPTS }, () => [applying('n'), needed]).flat()
+    expect(nextStepPhase(stepStateOf([RECEIVED, needed, ...often]), false)).toMatchObject({
       verb: 'undo',
       notes: 'n',
       failure: { code: 'step.indeterminate' },
@@ -121,7 +124,7 @@ describe('nextStepPhase', () => {
 
   it('fails the step with a default code when an older blocked record has none', () => {
     const old: JournalRecord = { type: 'CHECKED', outcome: 'blocked', said: 'no' }
-    expect(nextVerb(stateOf([RECEIVED, old]), false)).toMatchObject({
+    expect(nextStepPhase(stepStateOf([RECEIVED, old]), false)).toMatchObject({
       verb: 'give-up',
       failure: { code: 'step.tool', evidence: '' },
     })

@@ -1,8 +1,8 @@
 import type { ErrorCode, Json } from '@drover/protocol'
-import type { JournalRecord, RecordType, Undone } from './journal-record.ts'
+import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-record.ts'
 
 /** The reason that a step failed. */
-export type Failure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
+export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
 /** The state of an order's step, derived from its journal. */
 export type StepState =
@@ -11,54 +11,55 @@ export type StepState =
   | {
       readonly at: 'checked'
       readonly outcome: 'satisfied' | 'needed' | 'partial'
-      readonly before: Began | null
+      readonly before: ApplyAttempts | null
     }
   | {
       readonly at: 'checked'
       readonly outcome: 'blocked'
-      readonly failure: Failure
-      readonly before: Began | null
+      readonly failure: StepFailure
+      readonly before: ApplyAttempts | null
     }
-  | { readonly at: 'applying'; readonly began: Began }
-  | { readonly at: 'applied'; readonly began: Began; readonly receipt: Json }
+  | { readonly at: 'applying'; readonly began: ApplyAttempts }
+  | { readonly at: 'applied'; readonly began: ApplyAttempts; readonly receipt: Json }
   | { readonly at: 'verified'; readonly result: Json }
-  | { readonly at: 'undoing'; readonly began: Began | null; readonly failure: Failure }
-  | { readonly at: 'undone'; readonly failure: Failure; readonly undone: Undone }
-  | { readonly at: 'ended'; readonly end: End; readonly acknowledged: boolean }
+  | { readonly at: 'undoing'; readonly began: ApplyAttempts | null; readonly failure: StepFailure }
+  | { readonly at: 'undone'; readonly failure: StepFailure; readonly undone: UndoOutcome }
+  | { readonly at: 'ended'; readonly end: FinalRecord; readonly acknowledged: boolean }
 
 /**
  * The notes taken before a step's first change (never retaken), and the number of times that apply was
  * started.
  */
-export type Began = { readonly notes: Json; readonly times: number }
+export type ApplyAttempts = { readonly notes: Json; readonly times: number }
 /** The journal record that ends an order. */
-export type End = Extract<JournalRecord, { type: 'DONE' | 'FAILED' | 'REFUSED' }>
+export type FinalRecord = Extract<JournalRecord, { type: 'DONE' | 'FAILED' | 'REFUSED' }>
 
 /**
  * The next phase of a step to execute. After a restart `check` runs first, because only the host itself shows
  * whether an interrupted change took effect.
  */
-export type Verb =
+export type StepPhase =
   | { readonly verb: 'check' }
   | { readonly verb: 'begin'; readonly notes: Json | null }
   | { readonly verb: 'apply'; readonly notes: Json }
   | { readonly verb: 'verify'; readonly receipt: Json }
-  | { readonly verb: 'undo'; readonly notes: Json | null; readonly failure: Failure }
+  | { readonly verb: 'undo'; readonly notes: Json | null; readonly failure: StepFailure }
   | { readonly verb: 'finish'; readonly result: Json }
-  | { readonly verb: 'give-up'; readonly failure: Failure; readonly undone: Undone }
-  | { readonly verb: 'stop'; readonly end: End }
+  | { readonly verb: 'give-up'; readonly failure: StepFailure; readonly undone: UndoOutcome }
+  | { readonly verb: 'stop'; readonly end: FinalRecord }
 
-/**
- * If apply is started this many times within one order attempt, the step is rolled back instead of retried.
- */
-export const MOST_BEGINNINGS = 5
+/** If apply is started this many times within one order attempt, the step is rolled back instead of retried. */
+export const MAX_APPLY_ATTEMPTS = 5
 
-const beganOf = (state: StepState): Began | null => {
+const applyAttemptsOf = (state: StepState): ApplyAttempts | null => {
   if (state.at === 'checked') return state.before
   return state.at === 'applying' || state.at === 'applied' || state.at === 'undoing' ? state.began : null
 }
 
-const checked = (record: Extract<JournalRecord, { type: 'CHECKED' }>, before: Began | null): StepState =>
+const checkedState = (
+  record: Extract<JournalRecord, { type: 'CHECKED' }>,
+  before: ApplyAttempts | null,
+): StepState =>
   record.outcome === 'blocked'
     ? {
         at: 'checked',
@@ -68,21 +69,27 @@ const checked = (record: Extract<JournalRecord, { type: 'CHECKED' }>, before: Be
       }
     : { at: 'checked', outcome: record.outcome, before }
 
-type Of<T extends RecordType> = Extract<JournalRecord, { type: T }>
-type Advances = { readonly [T in RecordType]: (state: StepState, record: Of<T>) => StepState }
+type RecordOfType<T extends JournalRecordType> = Extract<JournalRecord, { type: T }>
+type Transitions = {
+  readonly [T in JournalRecordType]: (state: StepState, record: RecordOfType<T>) => StepState
+}
 
-const ended = (_state: StepState, end: End): StepState => ({ at: 'ended', end, acknowledged: false })
+const endedState = (_state: StepState, end: FinalRecord): StepState => ({
+  at: 'ended',
+  end,
+  acknowledged: false,
+})
 
 /** Appends the rollback error, if there is one, to the failure message. */
-const withUndo = (failure: Failure, why: string): Failure =>
+const withUndoError = (failure: StepFailure, why: string): StepFailure =>
   why === '' ? failure : { ...failure, message: `${failure.message}; the rollback failed: ${why}` }
 
-const ADVANCES: Advances = {
+const TRANSITIONS: Transitions = {
   RECEIVED: () => ({ at: 'received' }),
   FIRED: () => ({ at: 'received' }),
-  CHECKED: (state, record) => checked(record, beganOf(state)),
+  CHECKED: (state, record) => checkedState(record, applyAttemptsOf(state)),
   APPLYING: (state, { notes }) => {
-    const before = beganOf(state)
+    const before = applyAttemptsOf(state)
     return {
       at: 'applying',
       began: before === null ? { notes, times: 1 } : { notes: before.notes, times: before.times + 1 },
@@ -90,61 +97,62 @@ const ADVANCES: Advances = {
   },
   APPLIED: (state, { receipt }) => ({
     at: 'applied',
-    began: beganOf(state) ?? { notes: null, times: 1 },
+    began: applyAttemptsOf(state) ?? { notes: null, times: 1 },
     receipt,
   }),
   VERIFIED: (_state, { result }) => ({ at: 'verified', result }),
   UNDOING: (state, { code, message, evidence }) => ({
     at: 'undoing',
-    began: beganOf(state),
+    began: applyAttemptsOf(state),
     failure: { code, message, evidence },
   }),
   UNDONE: (state, { undone, why }) =>
-    state.at === 'undoing' ? { at: 'undone', failure: withUndo(state.failure, why), undone } : state,
+    state.at === 'undoing' ? { at: 'undone', failure: withUndoError(state.failure, why), undone } : state,
   ACKED: (state) => (state.at === 'ended' ? { ...state, acknowledged: true } : state),
-  DONE: ended,
-  FAILED: ended,
-  REFUSED: ended,
+  DONE: endedState,
+  FAILED: endedState,
+  REFUSED: endedState,
 }
 
 /** Applies one journal record to the step state. A record that is invalid in the current state is ignored. */
-export const advance = (state: StepState, record: JournalRecord): StepState => {
-  const next = ADVANCES[record.type] as (state: StepState, record: JournalRecord) => StepState
+export const advanceStepState = (state: StepState, record: JournalRecord): StepState => {
+  const next = TRANSITIONS[record.type] as (state: StepState, record: JournalRecord) => StepState
   return next(state, record)
 }
 
 /** Replays a journal's records to get the step state. */
-export const stateOf = (records: readonly JournalRecord[]): StepState =>
-  records.reduce<StepState>(advance, { at: 'empty' })
+export const stepStateOf = (records: readonly JournalRecord[]): StepState =>
+  records.reduce<StepState>(advanceStepState, { at: 'empty' })
 
-const tooOften = (began: Began): Failure => ({
+const tooManyAttempts = (began: ApplyAttempts): StepFailure => ({
   code: 'step.indeterminate',
   message: `started ${String(began.times)} times and interrupted every time`,
   evidence: '',
 })
 
-const blocked = (state: Extract<StepState, { at: 'checked'; outcome: 'blocked' }>): Verb => {
+const afterBlockedCheck = (state: Extract<StepState, { at: 'checked'; outcome: 'blocked' }>): StepPhase => {
   const { failure } = state
   return state.before === null
     ? { verb: 'give-up', failure, undone: 'nothing-to-undo' }
     : { verb: 'undo', notes: state.before.notes, failure }
 }
 
-const afterCheck = (state: Extract<StepState, { at: 'checked' }>): Verb => {
+const afterCheck = (state: Extract<StepState, { at: 'checked' }>): StepPhase => {
   if (state.outcome === 'satisfied') return { verb: 'verify', receipt: null }
   const { before } = state
-  if (state.outcome === 'blocked') return blocked(state)
+  if (state.outcome === 'blocked') return afterBlockedCheck(state)
   if (before === null) return { verb: 'begin', notes: null }
-  return before.times < MOST_BEGINNINGS
+  return before.times < MAX_APPLY_ATTEMPTS
     ? { verb: 'begin', notes: before.notes }
-    : { verb: 'undo', notes: before.notes, failure: tooOften(before) }
+    : { verb: 'undo', notes: before.notes, failure: tooManyAttempts(before) }
 }
 
-type Middle = Extract<StepState, { at: 'checked' | 'applying' | 'applied' }>
-const isMiddle = (state: StepState): state is Middle => ['checked', 'applying', 'applied'].includes(state.at)
+type InProgressState = Extract<StepState, { at: 'checked' | 'applying' | 'applied' }>
+const isInProgress = (state: StepState): state is InProgressState =>
+  ['checked', 'applying', 'applied'].includes(state.at)
 
 /** Returns the next phase when this process wrote the last journal record itself. */
-const following = (state: Middle): Verb => {
+const followingPhase = (state: InProgressState): StepPhase => {
   if (state.at === 'checked') return afterCheck(state)
   return state.at === 'applying'
     ? { verb: 'apply', notes: state.began.notes }
@@ -155,8 +163,8 @@ const following = (state: Middle): Verb => {
  * Returns the next phase of a step. `resumed` means that the state was just loaded from disk and may no
  * longer match the host, so a step that is neither finishing nor rolling back is checked again.
  */
-export const nextVerb = (state: StepState, resumed: boolean): Verb => {
-  if (isMiddle(state)) return resumed ? { verb: 'check' } : following(state)
+export const nextStepPhase = (state: StepState, resumed: boolean): StepPhase => {
+  if (isInProgress(state)) return resumed ? { verb: 'check' } : followingPhase(state)
   switch (state.at) {
     case 'empty':
     case 'received':

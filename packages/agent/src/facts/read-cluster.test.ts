@@ -17,10 +17,10 @@ const NODES_PATH = '/api/v1/nodes?includeObject=None'
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=drover%2Fdrained`
 const NONE = '{"items":[]}'
 const GIVEN_PATH = '/api/v1/nodes?labelSelector=drover%2Fgiven&limit=50'
-type Answer = (response: ServerResponse) => void
+type Handler = (response: ServerResponse) => void
 const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%3Dtrue'
 const ok =
-  (body: string): Answer =>
+  (body: string): Handler =>
   (response) =>
     void response.end(body)
 
@@ -28,8 +28,8 @@ describe('createReadCluster', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-cluster-'))
   let server: Server
   let url: string
-  let answers: Record<string, Answer>
-  let asked: IncomingMessage[]
+  let handlers: Record<string, Handler>
+  let requests: IncomingMessage[]
   let ca: string
   const read = (): ReturnType<ReturnType<typeof createReadCluster>> =>
     createReadCluster({ url, tls: folder })()
@@ -55,8 +55,8 @@ describe('createReadCluster', () => {
     server = createServer(
       { key: key.pem, cert, ca: clients.certificate, requestCert: true, rejectUnauthorized: true },
       (request, response) => {
-        asked.push(request)
-        answers[request.url ?? '']?.(response)
+        requests.push(request)
+        handlers[request.url ?? '']?.(response)
       },
     )
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -64,8 +64,8 @@ describe('createReadCluster', () => {
   })
   beforeEach(() => {
     writeFileSync(join(folder, 'server-ca.crt'), ca)
-    asked = []
-    answers = {
+    requests = []
+    handlers = {
       '/readyz': ok('ok'),
       [NODES_PATH]: ok(NODES),
       [VOTERS_PATH]: ok(NONE),
@@ -80,46 +80,45 @@ describe('createReadCluster', () => {
   })
 
   it('authenticates with the admin certificate and reuses one connection', async () => {
-    const again = createReadCluster({ url, tls: folder })
-    const first = await again()
+    const readCluster = createReadCluster({ url, tls: folder })
+    const first = await readCluster()
     expect(first).toEqual({
       ready: true,
       nodes: [{ name: 'one', ready: true, cordoned: false, version: '', ip: '', given: [] }],
     })
-    expect(await again()).toEqual(first)
-    expect(new Set(asked.map((request) => request.socket.remotePort)).size).toBe(1)
-    expect(asked[1]?.headers.accept).toContain('as=Table')
+    expect(await readCluster()).toEqual(first)
+    expect(new Set(requests.map((request) => request.socket.remotePort)).size).toBe(1)
+    expect(requests[1]?.headers.accept).toContain('as=Table')
   })
 
   it("reports each server's EtcdIsVoter condition and caches it between polls", async () => {
-    answers[VOTERS_PATH] = ok(
+    handlers[VOTERS_PATH] = ok(
       JSON.stringify({
         items: [
           { metadata: { name: 'one' }, status: { conditions: [{ type: 'EtcdIsVoter', status: 'False' }] } },
         ],
       }),
     )
-    const again = createReadCluster({ url, tls: folder })
-    expect([await again(), await again()].map((reading) => reading?.nodes?.[0]?.etcdIsVoter)).toEqual([
-      false,
-      false,
-    ])
-    expect(asked.filter((request) => request.url === VOTERS_PATH)).toHaveLength(1)
+    const readCluster = createReadCluster({ url, tls: folder })
+    expect(
+      [await readCluster(), await readCluster()].map((reading) => reading?.nodes?.[0]?.etcdIsVoter),
+    ).toEqual([false, false])
+    expect(requests.filter((request) => request.url === VOTERS_PATH)).toHaveLength(1)
   })
 
   it('flags drained Nodes, querying them on every poll only while a Node is cordoned', async () => {
-    const again = createReadCluster({ url, tls: folder })
-    const times = (): number => asked.filter((request) => request.url === DRAINED_PATH).length
-    await again()
-    await again()
+    const readCluster = createReadCluster({ url, tls: folder })
+    const times = (): number => requests.filter((request) => request.url === DRAINED_PATH).length
+    await readCluster()
+    await readCluster()
     expect(times()).toBe(1)
     const items = ['one', 'two'].map((name) => ({ metadata: { name }, spec: { unschedulable: true } }))
-    answers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
-    answers[DRAINED_PATH] = ok(JSON.stringify({ kind: 'NodeList', items: items.slice(1) }))
-    expect((await again())?.nodes?.map(({ drained }) => drained)).toEqual([undefined, true])
+    handlers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
+    handlers[DRAINED_PATH] = ok(JSON.stringify({ kind: 'NodeList', items: items.slice(1) }))
+    expect((await readCluster())?.nodes?.map(({ drained }) => drained)).toEqual([undefined, true])
     expect(times()).toBe(2)
-    answers[DRAINED_PATH] = ok('no list')
-    expect(await again()).toEqual({ ready: true, nodes: null })
+    handlers[DRAINED_PATH] = ok('no list')
+    expect(await readCluster()).toEqual({ ready: true, nodes: null })
   })
 
   it('pages through managed Node labels and caches them until a forced refresh', async () => {
@@ -131,32 +130,32 @@ describe('createReadCluster', () => {
         ],
       })
     const items = ['one', 'two', 'three'].map((name) => ({ metadata: { name } }))
-    answers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
-    answers[GIVEN_PATH] = ok(page('one', 'web', 'next/1'))
-    answers[`${GIVEN_PATH}&continue=next%2F1`] = ok(page('two', 'db', ''))
-    const again = createReadCluster({ url, tls: folder })
-    const given = async (isAnew = false): Promise<unknown> =>
-      (await again(isAnew))?.nodes?.map((node) => node.given)
+    handlers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
+    handlers[GIVEN_PATH] = ok(page('one', 'web', 'next/1'))
+    handlers[`${GIVEN_PATH}&continue=next%2F1`] = ok(page('two', 'db', ''))
+    const readCluster = createReadCluster({ url, tls: folder })
+    const given = async (refresh = false): Promise<unknown> =>
+      (await readCluster(refresh))?.nodes?.map((node) => node.given)
     expect(await given()).toEqual([['tier=web'], [], ['tier=db']])
-    answers[GIVEN_PATH] = ok(page('one', 'api', ''))
+    handlers[GIVEN_PATH] = ok(page('one', 'api', ''))
     expect(await given()).toEqual([['tier=web'], [], ['tier=db']])
     expect(await given(true)).toEqual([['tier=api'], [], []])
-    answers[GIVEN_PATH] = ok('no list')
+    handlers[GIVEN_PATH] = ok('no list')
     expect(await given(true)).toEqual([['tier=api'], [], []])
   })
 
   it('omits managed labels until they have been read successfully once', async () => {
-    answers[GIVEN_PATH] = ok('no list')
+    handlers[GIVEN_PATH] = ok('no list')
     expect((await read())?.nodes?.[0]).not.toHaveProperty('given')
   })
 
   it("doesn't list Nodes while the API server isn't ready", async () => {
-    answers['/readyz'] = (response) => void response.writeHead(500).end('[-]etcd failed')
+    handlers['/readyz'] = (response) => void response.writeHead(500).end('[-]etcd failed')
     expect(await read()).toEqual({ ready: false, nodes: null })
-    expect(asked.map((request) => request.url)).toEqual(['/readyz'])
+    expect(requests.map((request) => request.url)).toEqual(['/readyz'])
   })
 
-  it.each<[string, Answer]>([
+  it.each<[string, Handler]>([
     ['says no', (response) => void response.writeHead(403).end('{}')],
     ['says something else', ok('<html>')],
     [
@@ -166,19 +165,19 @@ describe('createReadCluster', () => {
     ],
     ['says too much', (response) => void response.end('x'.repeat(9_000_000))],
   ])('reports Nodes as unknown when the list request %s', async (_, answer) => {
-    answers[NODES_PATH] = answer
+    handlers[NODES_PATH] = answer
     expect(await read()).toEqual({ ready: true, nodes: null })
   })
 
   it('returns null when the API server times out', async () => {
-    answers['/readyz'] = () => undefined
+    handlers['/readyz'] = () => undefined
     expect(await read()).toBeNull()
   })
 
   it("rejects a server certificate that the cluster's CA didn't sign", async () => {
     writeFileSync(join(folder, 'server-ca.crt'), (await newAuthority('server-ca')).certificate)
     expect(await read()).toBeNull()
-    expect(asked).toEqual([])
+    expect(requests).toEqual([])
   })
 
   it("returns null when k3s's credentials are missing or the connection is refused", async () => {

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { Agent, request } from 'node:https'
-import { DRAINED_LABEL, type NodeSeen } from '@drover/protocol'
+import { DRAINED_LABEL, type ObservedNode } from '@drover/protocol'
 import { parseNodeList } from '../core/parse/node-list.ts'
-import { TABLE_ACCEPT } from '../core/parse/table.ts'
+import { TABLE_ACCEPT_HEADER } from '../core/parse/table.ts'
 import { parseVoterConditions } from '../core/parse/voter-conditions.ts'
-import { createWithGiven } from './read-given.ts'
+import { createAddManagedLabels } from './read-given.ts'
 
 /** Without includeObject=None, each Table row carries several kB of Node metadata. */
 const NODES_PATH = '/api/v1/nodes?includeObject=None'
@@ -16,26 +16,24 @@ const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%
  */
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=${encodeURIComponent(DRAINED_LABEL)}`
 /** Matches the interval at which k3s updates the EtcdIsVoter condition. */
-const VOTERS_LAST_MS = 15_000
-const LIMIT_MS = 2_000
-const LIMIT_BYTES = 8_388_608
+const VOTERS_CACHE_MS = 15_000
+const TIMEOUT_MS = 2_000
+const MAX_BODY_BYTES = 8_388_608
 
 /** The URL of a server's Kubernetes API, and the folder with k3s's admin credentials. */
 export type ClusterSource = { readonly url: string; readonly tls: string }
 
-/**
- * Whether the API server's /readyz succeeded, and its Nodes sorted by name (null if they couldn't be listed).
- */
-export type ClusterReading = { readonly ready: boolean; readonly nodes: readonly NodeSeen[] | null }
+/** Whether the API server's /readyz succeeded, and its Nodes sorted by name (null if they couldn't be listed). */
+export type ClusterReading = { readonly ready: boolean; readonly nodes: readonly ObservedNode[] | null }
 
 /**
  * Queries this host's API server. Returns null if it doesn't respond within 2 s or its certificate isn't the
  * cluster's. `refresh` bypasses cached values.
  */
-export type ReadCluster = (isAnew?: boolean) => Promise<ClusterReading | null>
+export type ReadCluster = (refresh?: boolean) => Promise<ClusterReading | null>
 
 type Credentials = { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer }
-type Answer = { readonly status: number; readonly body: string }
+type ApiResponse = { readonly status: number; readonly body: string }
 
 /**
  * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
@@ -43,58 +41,65 @@ type Answer = { readonly status: number; readonly body: string }
  */
 export const createReadCluster = (source: ClusterSource): ReadCluster => {
   let agent: Agent | null = null
-  let voters: { readonly at: number; readonly told: ReadonlyMap<string, boolean> } = {
+  let voters: { readonly at: number; readonly conditions: ReadonlyMap<string, boolean> } = {
     at: Number.NEGATIVE_INFINITY,
-    told: new Map(),
+    conditions: new Map(),
   }
-  const withGiven = createWithGiven()
-  return async (isAnew = false) => {
+  const addManagedLabels = createAddManagedLabels()
+  return async (refresh = false) => {
     const credentials = await readCredentials(source.tls)
     if (credentials === null) return null
     // Created on first use, so that hosts that aren't servers needn't load HTTP.
-    const kept = (agent ??= new Agent({ keepAlive: true, maxSockets: 1, timeout: 60_000 }))
-    const get = (path: string, accept: string): Promise<Answer | null> =>
-      ask({ url: source.url + path, accept, credentials, agent: kept })
+    const httpAgent = (agent ??= new Agent({ keepAlive: true, maxSockets: 1, timeout: 60_000 }))
+    const get = (path: string, accept: string): Promise<ApiResponse | null> =>
+      sendRequest({ url: source.url + path, accept, credentials, agent: httpAgent })
     const ready = await get('/readyz', 'text/plain')
     if (ready === null) return null
     if (ready.status !== 200) return { ready: false, nodes: null }
-    const isDue = performance.now() - voters.at >= VOTERS_LAST_MS
-    const nodes = await listNodes((path) => get(path, TABLE_ACCEPT), isDue)
+    const isDue = performance.now() - voters.at >= VOTERS_CACHE_MS
+    const nodes = await listNodes((path) => get(path, TABLE_ACCEPT_HEADER), isDue)
     if (isDue) {
       const answer = await get(VOTERS_PATH, 'application/json')
-      if (answer?.status === 200) voters = { at: performance.now(), told: parseVoterConditions(answer.body) }
+      if (answer?.status === 200)
+        voters = { at: performance.now(), conditions: parseVoterConditions(answer.body) }
     }
-    const whole = async (path: string): Promise<string | null> => {
+    const getJson = async (path: string): Promise<string | null> => {
       const answer = await get(path, 'application/json')
       return answer?.status === 200 ? answer.body : null
     }
     return {
       ready: true,
-      nodes: nodes === null ? null : await withGiven(whole, withVoters(nodes, voters.told), isAnew),
+      nodes:
+        nodes === null
+          ? null
+          : await addManagedLabels(getJson, withVoters(nodes, voters.conditions), refresh),
     }
   }
 }
 
-const listIn = (answer: Answer | null): readonly NodeSeen[] | null =>
+const nodesFromResponse = (answer: ApiResponse | null): readonly ObservedNode[] | null =>
   answer?.status === 200 ? parseNodeList(answer.body) : null
 
 /** Lists all Nodes and flags those that Drover has drained. Returns null if either query fails. */
 const listNodes = async (
-  get: (path: string) => Promise<Answer | null>,
+  get: (path: string) => Promise<ApiResponse | null>,
   isDue: boolean,
-): Promise<readonly NodeSeen[] | null> => {
-  const nodes = listIn(await get(NODES_PATH))
+): Promise<readonly ObservedNode[] | null> => {
+  const nodes = nodesFromResponse(await get(NODES_PATH))
   if (nodes === null || !(isDue || nodes.some(({ cordoned }) => cordoned))) return nodes
-  const drained = listIn(await get(DRAINED_PATH))
+  const drained = nodesFromResponse(await get(DRAINED_PATH))
   const names = new Set(drained?.map(({ name }) => name))
   return drained === null
     ? null
     : nodes.map((node) => (names.has(node.name) ? { ...node, drained: true } : node))
 }
 
-const withVoters = (nodes: readonly NodeSeen[], told: ReadonlyMap<string, boolean>): readonly NodeSeen[] =>
+const withVoters = (
+  nodes: readonly ObservedNode[],
+  conditions: ReadonlyMap<string, boolean>,
+): readonly ObservedNode[] =>
   nodes.map((node) => {
-    const etcdIsVoter = told.get(node.name)
+    const etcdIsVoter = conditions.get(node.name)
     return etcdIsVoter === undefined ? node : { ...node, etcdIsVoter }
   })
 
@@ -111,28 +116,28 @@ const readCredentials = async (folder: string): Promise<Credentials | null> => {
   }
 }
 
-type Asked = {
+type ApiRequest = {
   readonly url: string
   readonly accept: string
   readonly credentials: Credentials
   readonly agent: Agent
 }
 
-const ask = (asked: Asked): Promise<Answer | null> =>
+const sendRequest = (apiRequest: ApiRequest): Promise<ApiResponse | null> =>
   new Promise((resolve) => {
     const options = {
-      ...asked.credentials,
-      agent: asked.agent,
-      headers: { accept: asked.accept },
-      signal: AbortSignal.timeout(LIMIT_MS),
+      ...apiRequest.credentials,
+      agent: apiRequest.agent,
+      headers: { accept: apiRequest.accept },
+      signal: AbortSignal.timeout(TIMEOUT_MS),
     }
-    const sent = request(asked.url, options, (response) => {
+    const sent = request(apiRequest.url, options, (response) => {
       const chunks: Buffer[] = []
       let length = 0
       response.on('data', (chunk: Buffer) => {
         chunks.push(chunk)
         length += chunk.length
-        if (length > LIMIT_BYTES) sent.destroy()
+        if (length > MAX_BODY_BYTES) sent.destroy()
       })
       response.on('end', () =>
         resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8') }),

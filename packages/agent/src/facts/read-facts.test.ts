@@ -2,18 +2,18 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writ
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import {
-  BARE_TOLD,
+  DEFAULT_REPORTED_FACTS,
   ClaimSchema,
-  DROVER,
+  DROVER_LAYOUT,
   HostFactsMessageSchema,
-  K3S,
+  K3S_LAYOUT,
   NO_FIREWALL,
-  renderConfig,
+  renderK3sConfig,
 } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createFakeHost } from '../../../../test/kit/fake-host/fake-host.ts'
-import { standIn } from '../../../../test/kit/fake-host/stand-in.ts'
-import { renderMark } from '../core/k3s/marks.ts'
+import { withHostOverrides } from '../../../../test/kit/fake-host/stand-in.ts'
+import { renderMarker } from '../core/k3s/marks.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { UnitState } from '../host/units.ts'
 import { settingsDigest } from '../host/read/k3s-marks.ts'
@@ -38,7 +38,7 @@ describe('readFacts', () => {
   let host: HostWriter
   let unit: UnitState
   let log: readonly string[]
-  let asked: number
+  let apiCalls: number
   const put = (path: string, text: string): void => {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
     writeFileSync(`${root}${path}`, text)
@@ -47,18 +47,18 @@ describe('readFacts', () => {
     readFacts({
       host,
       cluster: async () => {
-        asked += 1
+        apiCalls += 1
         return up
       },
       readers: { firewall: async () => NO_FIREWALL },
     })
   const install = (): void => {
-    put(K3S.binary, 'binary')
-    utimesSync(`${root}${K3S.binary}`, 1_700_000_000, 1_700_000_000)
-    const { size, mtimeMs } = statSync(`${root}${K3S.binary}`)
+    put(K3S_LAYOUT.binary, 'binary')
+    utimesSync(`${root}${K3S_LAYOUT.binary}`, 1_700_000_000, 1_700_000_000)
+    const { size, mtimeMs } = statSync(`${root}${K3S_LAYOUT.binary}`)
     put(
-      DROVER.installed,
-      renderMark({
+      DROVER_LAYOUT.installed,
+      renderMarker({
         version: 'v1.36.2+k3s1',
         sha256: SHA,
         bytes: size,
@@ -69,29 +69,32 @@ describe('readFacts', () => {
     )
   }
   const configure = (role: 'server' | 'agent'): void => {
-    put(K3S.dropIn, renderConfig({ 'node-ip': '10.0.0.11', disable: ['traefik'] }))
+    put(K3S_LAYOUT.dropIn, renderK3sConfig({ 'node-ip': '10.0.0.11', disable: ['traefik'] }))
     put(`/etc/systemd/system/${role === 'server' ? 'k3s' : 'k3s-agent'}.service`, '[Unit]\n')
-    put(DROVER.claim, renderMark(claim))
+    put(DROVER_LAYOUT.claim, renderMarker(claim))
   }
 
   beforeEach(() => {
     root = join(mkdtempSync(join(tmpdir(), 'drover-facts-')), 'host')
-    ;[unit, log, asked] = [stopped, [], 0]
-    host = standIn(createFakeHost({ root }), {
+    ;[unit, log, apiCalls] = [stopped, [], 0]
+    host = withHostOverrides(createFakeHost({ root }), {
       units: { state: async () => unit, log: async () => ({ lines: log, cursor: '' }) },
     })
   })
   afterEach(() => rmSync(dirname(root), { recursive: true }))
 
   it('reports no k3s on a bare host or one with an unmanaged k3s', async () => {
-    const vip = { ...BARE_TOLD.vip, lacks: 'keepalived curl' }
-    const nothing = { facts: { ...BARE_TOLD, route: 'none', relabels: true, vip }, cluster: null }
+    const vip = { ...DEFAULT_REPORTED_FACTS.vip, lacks: 'keepalived curl' }
+    const nothing = {
+      facts: { ...DEFAULT_REPORTED_FACTS, route: 'none', relabels: true, vip },
+      cluster: null,
+    }
     expect(await read()).toEqual(nothing)
-    put(K3S.binary, 'foreign')
+    put(K3S_LAYOUT.binary, 'foreign')
     put('/etc/systemd/system/k3s.service', '[Unit]\n')
     unit = { ...stopped, active: 'active' }
     expect(await read()).toEqual(nothing)
-    expect(asked).toBe(0)
+    expect(apiCalls).toBe(0)
   })
 
   it('trusts the install marker only while the k3s binary is unchanged', async () => {
@@ -100,21 +103,21 @@ describe('readFacts', () => {
       binary: { version: 'v1.36.2+k3s1', sha256: SHA },
       images: { 'images.tar.zst': SHA },
     })
-    put(K3S.binary, 'replaced by hand')
+    put(K3S_LAYOUT.binary, 'replaced by hand')
     expect((await read()).facts.binary).toBeNull()
-    rmSync(`${root}${K3S.binary}`)
+    rmSync(`${root}${K3S_LAYOUT.binary}`)
     expect((await read()).facts.binary).toBeNull()
-    put(DROVER.installed, '{"version":')
+    put(DROVER_LAYOUT.installed, '{"version":')
     expect((await read()).facts).toMatchObject({ binary: null, images: {} })
   })
 
   it("reports Drover's config drop-in and the files that override it", async () => {
     configure('server')
-    put(`${K3S.dropIns}/60-mine.yaml`, 'node-ip: 10.9.9.9\n')
-    put(`${K3S.dropIns}/70-notes.txt`, 'disable: []\n')
-    put(`${K3S.dropIns}/10-early.yml`, 'disable: []\n')
+    put(`${K3S_LAYOUT.dropIns}/60-mine.yaml`, 'node-ip: 10.9.9.9\n')
+    put(`${K3S_LAYOUT.dropIns}/70-notes.txt`, 'disable: []\n')
+    put(`${K3S_LAYOUT.dropIns}/10-early.yml`, 'disable: []\n')
     expect((await read()).facts.config).toEqual({
-      text: renderConfig({ 'node-ip': '10.0.0.11', disable: ['traefik'] }),
+      text: renderK3sConfig({ 'node-ip': '10.0.0.11', disable: ['traefik'] }),
       overridden: { 'node-ip': '60-mine.yaml' },
       held: {},
     })
@@ -141,17 +144,17 @@ describe('readFacts', () => {
       restarts: 3,
       lastFatal: null,
     })
-    expect(asked).toBe(0)
+    expect(apiCalls).toBe(0)
   })
 
   it('reports k3s as current while its binary and settings match the last start', async () => {
     install()
     configure('server')
-    put(DROVER.wasActive, '')
+    put(DROVER_LAYOUT.wasActive, '')
     unit = { ...stopped, active: 'active', invocation: 'second' }
     put(
-      DROVER.started,
-      renderMark({
+      DROVER_LAYOUT.started,
+      renderMarker({
         binary: SHA,
         settings: await settingsDigest(host, 'server'),
         before: 'first',
@@ -173,7 +176,7 @@ describe('readFacts', () => {
       HostFactsMessageSchema.safeParse({ ageMs: 0, facts: now.facts, cluster: { ready: true, nodes: 1 } })
         .success,
     ).toBe(true)
-    put(K3S.dropIn, renderConfig({ 'node-ip': '10.0.0.12' }))
+    put(K3S_LAYOUT.dropIn, renderK3sConfig({ 'node-ip': '10.0.0.12' }))
     expect((await read()).facts.k3s?.current).toBe(false)
   })
 
@@ -181,10 +184,10 @@ describe('readFacts', () => {
     let [now, firewalls] = [0, 0]
     configure('server')
     unit = { ...stopped, active: 'active' }
-    const look = createReadFacts({
+    const poll = createReadFacts({
       host,
       cluster: async () => {
-        asked += 1
+        apiCalls += 1
         return up
       },
       readers: {
@@ -195,9 +198,9 @@ describe('readFacts', () => {
       },
       monotonic: () => now,
     })
-    const states = async (isAnew = false): Promise<unknown> => [
-      (await look(isAnew)).facts.k3s?.restarts,
-      asked,
+    const states = async (refresh = false): Promise<unknown> => [
+      (await poll(refresh)).facts.k3s?.restarts,
+      apiCalls,
       firewalls,
     ]
     expect(await states()).toEqual([0, 1, 1])
@@ -218,7 +221,7 @@ describe('readFacts', () => {
     expect((await read()).cluster).toEqual(up)
     unit = stopped
     expect((await read()).cluster).toBeNull()
-    expect(asked).toBe(1)
+    expect(apiCalls).toBe(1)
   })
 
   it('reports the last fatal log line, redacted, while k3s fails to start', async () => {
@@ -245,8 +248,8 @@ describe('readFacts', () => {
     put('/proc/sys/kernel/panic', '10\n')
     put('/proc/sys/kernel/panic_on_oops', '-1\n')
     put('/proc/sys/vm/panic_on_oom', 'what?\n')
-    put(DROVER.sysctlFile, '# ours\nkernel.panic = 10\nnet.ipv4.ip_forward = 1\n')
-    put(DROVER.sysctlBefore, '{"kernel.panic":1}\n')
+    put(DROVER_LAYOUT.sysctlFile, '# ours\nkernel.panic = 10\nnet.ipv4.ip_forward = 1\n')
+    put(DROVER_LAYOUT.sysctlBefore, '{"kernel.panic":1}\n')
     put('/usr/lib/sysctl.d/91-vendor.conf', 'kernel.panic = 20\n')
     put('/etc/sysctl.d/95-mine.conf', 'kernel.panic = 60\n')
     mkdirSync(`${root}/run/sysctl.d/99-folder.conf`, { recursive: true })
@@ -260,7 +263,7 @@ describe('readFacts', () => {
       before: { 'kernel.panic': 1 },
       later,
     })
-    put(DROVER.sysctlBefore, '{"kernel.panic":')
+    put(DROVER_LAYOUT.sysctlBefore, '{"kernel.panic":')
     expect((await read()).facts.sysctls.before).toEqual({})
   })
 
@@ -269,8 +272,8 @@ describe('readFacts', () => {
     configure('server')
     unit = { ...stopped, active: 'active', invocation: 'second' }
     put(
-      DROVER.started,
-      renderMark({
+      DROVER_LAYOUT.started,
+      renderMarker({
         binary: SHA,
         settings: await settingsDigest(host, 'server'),
         before: 'first',
@@ -278,15 +281,15 @@ describe('readFacts', () => {
         order: 'ord-aaaaaaaaaaaaaaaa',
       }),
     )
-    put(DROVER.claim, renderMark({ ...claim, incarnation: 3 }))
+    put(DROVER_LAYOUT.claim, renderMarker({ ...claim, incarnation: 3 }))
     expect((await read()).facts.k3s).toMatchObject({ current: true, incarnation: 3 })
   })
 
   it('lists up to 64 complete snapshots, newest first, and flags those that the token decrypts', async () => {
     const meta = (name: string, more: object): void => {
-      put(`${DROVER.snapshots}/${name}/state.db`, 'x'.repeat(4096))
+      put(`${DROVER_LAYOUT.snapshots}/${name}/state.db`, 'x'.repeat(4096))
       put(
-        `${DROVER.snapshots}/${name}/meta.json`,
+        `${DROVER_LAYOUT.snapshots}/${name}/meta.json`,
         JSON.stringify({
           name,
           cluster: 'home',
@@ -303,14 +306,14 @@ describe('readFacts', () => {
         }),
       )
     }
-    put(K3S.serverToken, 'token\n')
-    const token = ((await host.files.sha256(absolutePath(K3S.serverToken))) ?? '').slice(0, 12)
+    put(K3S_LAYOUT.serverToken, 'token\n')
+    const token = ((await host.files.sha256(absolutePath(K3S_LAYOUT.serverToken))) ?? '').slice(0, 12)
     meta('first', { at: 10, token })
     meta('second', { at: 20 })
     meta('copied', { name: 'first' })
-    put(`${DROVER.snapshots}/torn/state.db`, 'half')
-    put(`${DROVER.snapshots}/damaged/meta.json`, '{"name":')
-    put(`${DROVER.snapshots}/Not a name/meta.json`, '{}')
+    put(`${DROVER_LAYOUT.snapshots}/torn/state.db`, 'half')
+    put(`${DROVER_LAYOUT.snapshots}/damaged/meta.json`, '{"name":')
+    put(`${DROVER_LAYOUT.snapshots}/Not a name/meta.json`, '{}')
     const { facts } = await read()
     expect(facts.snapshots.map(({ name, opens }) => [name, opens])).toEqual([
       ['second', false],
@@ -325,7 +328,7 @@ describe('readFacts', () => {
     install()
     const busy = async (): Promise<never> => Promise.reject(new Error('nft: Device or resource busy'))
     const { facts } = await readFacts({
-      host: standIn(host, { tools: { read: busy } }),
+      host: withHostOverrides(host, { tools: { read: busy } }),
       cluster: async () => null,
     })
     expect(facts).toMatchObject({
@@ -336,7 +339,7 @@ describe('readFacts', () => {
 
   it('treats a corrupt claim file as missing', async () => {
     configure('server')
-    put(DROVER.claim, '{"cluster":"home"')
+    put(DROVER_LAYOUT.claim, '{"cluster":"home"')
     expect((await read()).facts).toMatchObject({ claim: null, k3s: null })
   })
 })

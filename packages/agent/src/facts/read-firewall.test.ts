@@ -1,16 +1,16 @@
 import { EXAMPLE_RULESET } from '@drover/protocol'
 import { afterEach, expect, test } from 'vitest'
-import { dropRoot, hostOf, newRoot } from '../../../../test/contracts/step/step-case.ts'
-import { standIn } from '../../../../test/kit/fake-host/stand-in.ts'
-import { changeWorld } from '../../../../test/kit/fake-host/world.ts'
-import { nftables } from '../host/firewall/backends/nftables.ts'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '../../../../test/contracts/step/step-case.ts'
+import { withHostOverrides } from '../../../../test/kit/fake-host/stand-in.ts'
+import { updateHostState } from '../../../../test/kit/fake-host/world.ts'
+import { nftablesBackend } from '../host/firewall/backends/nftables.ts'
 import type { HostReader } from '../host/host.ts'
 import { createReadFirewall } from './read-firewall.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(dropRoot))
+afterEach(() => roots.splice(0).forEach(removeHostRoot))
 const fresh = (): string => {
-  const root = newRoot()
+  const root = createHostRoot()
   roots.push(root)
   return root
 }
@@ -18,8 +18,8 @@ const CLOSED = [{ chain: { family: 'inet', table: 'mine', name: 'in', hook: 'inp
 
 test('reports the staged firewall rules, the backend and the repair count', async () => {
   const root = fresh()
-  const read = createReadFirewall({ host: hostOf(root), repairs: () => 3, monotonic: () => 0 })
-  await nftables.stage(hostOf(root), { ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
+  const read = createReadFirewall({ host: fakeHostAt(root), repairs: () => 3, monotonic: () => 0 })
+  await nftablesBackend.stage(fakeHostAt(root), { ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
   expect(await read()).toMatchObject({
     active: null,
     staged: { rules: expect.stringMatching(/^[0-9a-f]{64}$/) as string },
@@ -32,14 +32,14 @@ test('reports the staged firewall rules, the backend and the repair count', asyn
 test('checks for another firewall every five minutes, or every 15 s while one is active', async () => {
   const root = fresh()
   let now = 0
-  const read = createReadFirewall({ host: hostOf(root), repairs: () => 0, monotonic: () => now })
+  const read = createReadFirewall({ host: fakeHostAt(root), repairs: () => 0, monotonic: () => now })
   expect((await read()).inCharge).toBeNull()
-  changeWorld(root, (world) => void (world.foreignChains = CLOSED))
+  updateHostState(root, (state) => void (state.foreignChains = CLOSED))
   now = 299_999
   expect((await read()).inCharge).toBeNull()
   now = 300_000
   expect((await read()).inCharge).toContain('table inet mine')
-  changeWorld(root, (world) => void (world.foreignChains = []))
+  updateHostState(root, (state) => void (state.foreignChains = []))
   now = 315_000
   expect((await read()).inCharge).toBeNull()
 })
@@ -47,7 +47,7 @@ test('checks for another firewall every five minutes, or every 15 s while one is
 const WITHOUT_NFT = { has: async (tool: string) => tool !== 'nft' }
 
 test('reports no firewall backend on a host without nft', async () => {
-  const host = standIn(hostOf(fresh()), { tools: WITHOUT_NFT })
+  const host = withHostOverrides(fakeHostAt(fresh()), { tools: WITHOUT_NFT })
   expect(await createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
     active: null,
     backend: null,
@@ -55,12 +55,12 @@ test('reports no firewall backend on a host without nft', async () => {
 })
 
 const broken = (root: string): HostReader => {
-  const host = hostOf(root)
+  const host = fakeHostAt(root)
   const read: HostReader['tools']['read'] = async (tool, args) =>
     tool === 'nft' && args.includes('table')
       ? { code: 1, stdout: '', stderr: 'netlink: Error: cannot allocate', timedOut: false }
       : host.tools.read(tool, args)
-  return standIn(host, { tools: { read } })
+  return withHostOverrides(host, { tools: { read } })
 }
 
 test('reports a read failure as unreadable rather than as no firewall', async () => {
@@ -71,13 +71,13 @@ test('reports a read failure as unreadable rather than as no firewall', async ()
     unread: { why: expect.stringContaining('cannot allocate') as string, traces: false },
     repairs: 2,
   })
-  await nftables.commit(hostOf(root), EXAMPLE_RULESET)
+  await nftablesBackend.commit(fakeHostAt(root), EXAMPLE_RULESET)
   expect(await read(broken(root))).toMatchObject({ active: null, staged: null, unread: { traces: true } })
-  expect(await read(standIn(hostOf(root), { tools: WITHOUT_NFT }))).toMatchObject({
+  expect(await read(withHostOverrides(fakeHostAt(root), { tools: WITHOUT_NFT }))).toMatchObject({
     backend: null,
     unread: { why: 'nft is no longer installed', traces: true },
   })
-  expect(await read(hostOf(root))).toMatchObject({
+  expect(await read(fakeHostAt(root))).toMatchObject({
     active: { rules: expect.any(String) as string },
     unread: null,
   })
@@ -85,8 +85,10 @@ test('reports a read failure as unreadable rather than as no firewall', async ()
 
 test('reports the active rules even when detecting other firewalls fails', async () => {
   const root = fresh()
-  await nftables.commit(hostOf(root), EXAMPLE_RULESET)
-  const host = standIn(hostOf(root), { units: { state: () => Promise.reject(new Error('no bus')) } })
+  await nftablesBackend.commit(fakeHostAt(root), EXAMPLE_RULESET)
+  const host = withHostOverrides(fakeHostAt(root), {
+    units: { state: () => Promise.reject(new Error('no bus')) },
+  })
   expect(await createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
     active: { rules: expect.any(String) as string },
     inCharge: null,
@@ -97,26 +99,26 @@ test('reports the active rules even when detecting other firewalls fails', async
 test("reports open SSH sessions and caches sshd's ports for five minutes", async () => {
   const root = fresh()
   let now = 0
-  const asked: (readonly string[])[] = []
-  const host = standIn(hostOf(root), {
+  const ssCalls: (readonly string[])[] = []
+  const host = withHostOverrides(fakeHostAt(root), {
     tools: {
-      read: (tool, args) => (tool === 'ss' && asked.push(args), hostOf(root).tools.read(tool, args)),
+      read: (tool, args) => (tool === 'ss' && ssCalls.push(args), fakeHostAt(root).tools.read(tool, args)),
     },
   })
   const read = createReadFirewall({ host, repairs: () => 0, monotonic: () => now })
-  changeWorld(
+  updateHostState(
     root,
-    (world) =>
-      void (world.sockets = {
+    (state) =>
+      void (state.sockets = {
         '-tlnpH': 'LISTEN 0 128 0.0.0.0:2222 0.0.0.0:* users:(("sshd",pid=7,fd=3))\n',
         '-tnH': '0 0 10.0.0.11:2222 203.0.113.9:50000\n',
       }),
   )
   expect((await read()).ssh).toEqual([{ local: '10.0.0.11', port: 2222, peer: '203.0.113.9' }])
-  changeWorld(root, (world) => void (world.sockets['-tnH'] = ''))
+  updateHostState(root, (state) => void (state.sockets['-tnH'] = ''))
   now = 299_999
   expect((await read()).ssh).toEqual([])
-  expect(asked).toEqual([
+  expect(ssCalls).toEqual([
     ['-tlnpH'],
     ...Array.from({ length: 2 }, () => [
       '-tnH',
@@ -135,20 +137,22 @@ test("reports open SSH sessions and caches sshd's ports for five minutes", async
   ])
   now = 300_000
   await read()
-  expect(asked.filter(([first]) => first === '-tlnpH')).toHaveLength(2)
+  expect(ssCalls.filter(([first]) => first === '-tlnpH')).toHaveLength(2)
 })
 
 test("still reports the firewall when SSH sessions can't be listed", async () => {
-  const host = hostOf(fresh())
-  const mute = standIn(host, {
+  const host = fakeHostAt(fresh())
+  const withoutSs = withHostOverrides(host, {
     tools: {
       read: (tool, args) =>
         tool === 'ss' ? Promise.reject(new Error('no ss')) : host.tools.read(tool, args),
     },
   })
-  expect(await createReadFirewall({ host: mute, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
-    backend: 'nftables',
-    unread: null,
-    ssh: [],
-  })
+  expect(await createReadFirewall({ host: withoutSs, repairs: () => 0, monotonic: () => 0 })()).toMatchObject(
+    {
+      backend: 'nftables',
+      unread: null,
+      ssh: [],
+    },
+  )
 })

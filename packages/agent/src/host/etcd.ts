@@ -1,22 +1,22 @@
-import { ETCD_PORTS, K3S } from '@drover/protocol'
+import { ETCD_PORTS, K3S_LAYOUT } from '@drover/protocol'
 import { type EtcdCount, parseEtcdCount } from '../core/parse/etcd-count.ts'
 import { parseEtcdHealth } from '../core/parse/etcd-gateway.ts'
-import { type ListedMember, parseEtcdMembers } from '../core/parse/etcd-members.ts'
+import { type EtcdListMember, parseEtcdMembers } from '../core/parse/etcd-members.ts'
 import { type EtcdRange, parseEtcdRange } from '../core/parse/etcd-range.ts'
 import { type EtcdStatus, parseEtcdStatus } from '../core/parse/etcd-status.ts'
-import type { Loopback, LoopbackAnswer, LoopbackRequest } from './loopback.ts'
-import { first, type Part } from './part.ts'
+import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
+import { firstArgument, type HostSubsystem } from './part.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
 /** A request to save a snapshot of this host's etcd member to a new file. `onBytes` reports progress. */
-export type MemberCopy = { readonly to: AbsolutePath; readonly onBytes: (bytes: number) => void }
+export type EtcdSnapshotRequest = { readonly to: AbsolutePath; readonly onBytes: (bytes: number) => void }
 
 /** Read-only queries to this host's etcd member. They return null if it doesn't respond within 2 s. */
 export type EtcdReader = {
   /** Returns the member's status, whether it is a voter or a learner. */
   readonly status: () => Promise<EtcdStatus | null>
   /** Returns this member's view of the member list. Learners don't serve it. */
-  readonly members: () => Promise<readonly ListedMember[] | null>
+  readonly members: () => Promise<readonly EtcdListMember[] | null>
   /** Returns true if the member reports itself healthy, and false if it doesn't or is unreachable. */
   readonly isHealthy: () => Promise<boolean>
   /**
@@ -25,40 +25,44 @@ export type EtcdReader = {
    */
   readonly count: (prefix: string, revision: number) => Promise<number | null>
   /** Returns the revision at which a key was created. Also returns null if the key doesn't exist. */
-  readonly madeAt: (key: string) => Promise<number | null>
+  readonly createRevision: (key: string) => Promise<number | null>
   /**
    * Counts Kubernetes objects, waiting up to 5 s. A `linearizable` read succeeds only once this member has
    * caught up with the leader, which proves that it isn't lagging. Otherwise local data is used.
    */
-  readonly countObjects: (agreed: boolean) => Promise<EtcdCount | null>
+  readonly countObjects: (linearizable: boolean) => Promise<EtcdCount | null>
   /** Returns true if another member responds at its peer URL within one second. */
-  readonly hears: (peer: string) => Promise<boolean>
+  readonly canReachPeer: (peer: string) => Promise<boolean>
 }
 
 /** Access to this host's etcd member, including membership changes and snapshots. */
 export type EtcdWriter = EtcdReader & {
   /** Promotes the learner with this decimal ID to a voter. Returns etcd's response, or null on timeout. */
-  readonly promote: (id: string) => Promise<LoopbackAnswer | null>
+  readonly promote: (id: string) => Promise<LoopbackResponse | null>
   /** Removes the member with this decimal ID. Returns etcd's response, or null on timeout. */
-  readonly remove: (id: string) => Promise<LoopbackAnswer | null>
+  readonly remove: (id: string) => Promise<LoopbackResponse | null>
   /**
    * Saves a point-in-time snapshot to a new, durable file (0600) and verifies etcd's trailing SHA-256.
    * Resolves with its size in bytes. Throws DroverError etcd.copy, snapshot.damaged or step.space.
    */
-  readonly copy: (copy: MemberCopy) => Promise<number>
+  readonly copy: (copy: EtcdSnapshotRequest) => Promise<number>
 }
 
 /** The mutating methods of `host.etcd`. */
-export const ETCD: Part<EtcdReader, EtcdWriter> = { promote: first, remove: first, copy: ({ to }) => to }
+export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
+  promote: firstArgument,
+  remove: firstArgument,
+  copy: ({ to }) => to,
+}
 
-const TLS = `${K3S.data}/server/tls/etcd`
-const LIMIT_MS = 2_000
+const TLS = `${K3S_LAYOUT.data}/server/tls/etcd`
+const TIMEOUT_MS = 2_000
 /** The timeout for reads that the leader must confirm, which slow disks can delay. */
-const AGREED_MS = 5_000
+const LINEARIZABLE_TIMEOUT_MS = 5_000
 /** The key prefix of all Kubernetes objects. */
-const OBJECTS = '/registry/'
+const OBJECT_KEY_PREFIX = '/registry/'
 
-const gateway = (path: string, wanted: object, timeoutMs = LIMIT_MS): LoopbackRequest => ({
+const gatewayRequest = (path: string, wanted: object, timeoutMs = TIMEOUT_MS): LoopbackRequest => ({
   url: `https://127.0.0.1:${String(ETCD_PORTS.gateway)}${path}`,
   ca: absolutePath(`${TLS}/server-ca.crt`),
   cert: absolutePath(`${TLS}/client.crt`),
@@ -71,53 +75,54 @@ const gateway = (path: string, wanted: object, timeoutMs = LIMIT_MS): LoopbackRe
  * Builds the request that promotes or removes an etcd member. It changes state, so only a host writer may
  * send it.
  */
-export const memberRequest = (how: 'promote' | 'remove', id: string): LoopbackRequest =>
-  gateway(`/v3/cluster/member/${how}`, { ID: id })
+export const etcdMemberRequest = (action: 'promote' | 'remove', id: string): LoopbackRequest =>
+  gatewayRequest(`/v3/cluster/member/${action}`, { ID: id })
 
 /**
  * The request for an etcd snapshot, which is streamed as lines. Only a host writer may send it, because the
  * result goes to a file.
  */
-export const SNAPSHOT: LoopbackRequest = gateway('/v3/maintenance/snapshot', {})
+export const ETCD_SNAPSHOT_REQUEST: LoopbackRequest = gatewayRequest('/v3/maintenance/snapshot', {})
 
 const HEALTH: LoopbackRequest = {
   url: `http://127.0.0.1:${String(ETCD_PORTS.metrics)}/health`,
-  timeoutMs: LIMIT_MS,
+  timeoutMs: TIMEOUT_MS,
 }
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 
 /** Builds the key range for a prefix. The prefix must not end in byte 255. */
-const beginningWith = (prefix: string): object => {
+const prefixRange = (prefix: string): object => {
   const bytes = Buffer.from(prefix)
   const end = bytes.with(-1, (bytes.at(-1) ?? 0) + 1)
   return { key: encoded(prefix), range_end: Buffer.from(end).toString('base64') }
 }
 
 /** Creates a reader that queries this host's etcd member over loopback. */
-export const etcdBy = (ask: Loopback): Omit<EtcdReader, 'hears'> => {
-  const answered = async <T>(request: LoopbackRequest, parse: (text: string) => T): Promise<T | null> => {
-    const answer = await ask(request)
+export const createEtcdReader = (loopback: LoopbackClient): Omit<EtcdReader, 'canReachPeer'> => {
+  const query = async <T>(request: LoopbackRequest, parse: (text: string) => T): Promise<T | null> => {
+    const answer = await loopback(request)
     return answer?.status === 200 ? parse(answer.body) : null
   }
   const range = (wanted: object): Promise<EtcdRange | null> =>
-    answered(gateway('/v3/kv/range', wanted), parseEtcdRange)
+    query(gatewayRequest('/v3/kv/range', wanted), parseEtcdRange)
   return {
-    status: () => answered(gateway('/v3/maintenance/status', {}), parseEtcdStatus),
-    members: () => answered(gateway('/v3/cluster/member/list', {}), parseEtcdMembers),
-    isHealthy: async () => (await answered(HEALTH, parseEtcdHealth)) ?? false,
+    status: () => query(gatewayRequest('/v3/maintenance/status', {}), parseEtcdStatus),
+    members: () => query(gatewayRequest('/v3/cluster/member/list', {}), parseEtcdMembers),
+    isHealthy: async () => (await query(HEALTH, parseEtcdHealth)) ?? false,
     count: async (prefix, revision) => {
-      const found = await range({ ...beginningWith(prefix), count_only: true, revision: String(revision) })
+      const found = await range({ ...prefixRange(prefix), count_only: true, revision: String(revision) })
       return found?.count ?? null
     },
-    madeAt: async (key) => (await range({ key: encoded(key), keys_only: true }))?.madeAt ?? null,
-    countObjects: (agreed) => {
+    createRevision: async (key) =>
+      (await range({ key: encoded(key), keys_only: true }))?.createRevision ?? null,
+    countObjects: (linearizable) => {
       const wanted = {
-        ...beginningWith(OBJECTS),
+        ...prefixRange(OBJECT_KEY_PREFIX),
         count_only: true,
-        ...(agreed ? {} : { serializable: true }),
+        ...(linearizable ? {} : { serializable: true }),
       }
-      return answered(gateway('/v3/kv/range', wanted, AGREED_MS), parseEtcdCount)
+      return query(gatewayRequest('/v3/kv/range', wanted, LINEARIZABLE_TIMEOUT_MS), parseEtcdCount)
     },
   }
 }

@@ -1,4 +1,4 @@
-import { first, type Part } from './part.ts'
+import { firstArgument, type HostSubsystem } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
 /** File metadata, without following symlinks. `modifiedMs` is Unix time. */
@@ -66,15 +66,15 @@ export type FilesWriter = FilesReader & {
 }
 
 /** The mutating methods of `host.files`. */
-export const FILES: Part<FilesReader, FilesWriter> = {
-  write: first,
-  makeFolder: first,
-  remove: first,
-  removeEmpty: first,
-  removeTree: first,
-  rename: first,
-  symlink: first,
-  setMode: first,
-  duplicate: first,
-  copy: first,
+export const FILES_MUTATIONS: HostSubsystem<FilesReader, FilesWriter> = {
+  write: firstArgument,
+  makeFolder: firstArgument,
+  remove: firstArgument,
+  removeEmpty: firstArgument,
+  removeTree: firstArgument,
+  rename: firstArgument,
+  symlink: firstArgument,
+  setMode: firstArgument,
+  duplicate: firstArgument,
+  copy: firstArgument,
 }

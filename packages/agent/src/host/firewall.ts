@@ -1,18 +1,18 @@
-import { DroverError, type FrontEndName, type Members, type Ruleset } from '@drover/protocol'
-import { type FirewallState, rulesetsIn } from '../core/firewall/state.ts'
-import type { FirewallBackend, Staging } from './firewall/backend.ts'
-import { BACKENDS } from './firewall/backends/index.ts'
-import { disarm } from './firewall/dead-man.ts'
+import { DroverError, type FrontEndName, type FirewallMembers, type Ruleset } from '@drover/protocol'
+import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
+import type { FirewallBackend, StageRequest } from './firewall/backend.ts'
+import { FIREWALL_BACKENDS } from './firewall/backends/index.ts'
+import { disarmRollbackTimer } from './firewall/dead-man.ts'
 import {
-  alignFrontEnds,
+  syncFrontEnds,
   compareFrontEnds,
-  forgetFrontEnds,
+  cleanUpFrontEnds,
   openFrontEnds,
-  readReplaced,
-  turnFrontEnd,
+  readReplacedFrontEnd,
+  setFrontEndState,
 } from './firewall/merge.ts'
-import { type InCharge, readInCharge } from './firewall/read-in-charge.ts'
-import type { PartsReader, PartsWriter } from './parts.ts'
+import { type OtherFirewallInfo, detectOtherFirewall } from './firewall/read-in-charge.ts'
+import type { BaseHostReader, BaseHostWriter } from './parts.ts'
 
 /** Read-only access to Drover's firewall rules on this host, independent of the backend. */
 export type FirewallReader = {
@@ -26,7 +26,7 @@ export type FirewallReader = {
    * Detects another firewall that filters inbound traffic, or returns null. Runs several programs and takes
    * about 50 ms.
    */
-  readonly inCharge: () => Promise<InCharge | null>
+  readonly inCharge: () => Promise<OtherFirewallInfo | null>
   /** Returns the front end (ufw or firewalld) that Drover disabled, or null. */
   readonly replaced: () => Promise<FrontEndName | null>
   /**
@@ -42,11 +42,11 @@ export type FirewallReader = {
  */
 export type FirewallWriter = FirewallReader & {
   /** Applies rules for a trial period. The host rolls them back automatically unless they are committed. */
-  readonly stage: (wanted: Staging) => Promise<void>
+  readonly stage: (wanted: StageRequest) => Promise<void>
   /** Makes the staged or active rules permanent, first on disk and then in the kernel. */
   readonly commit: (ruleset: Ruleset) => Promise<void>
   /** Updates the member addresses of the active rules, on disk first. */
-  readonly setMembers: (members: Members) => Promise<void>
+  readonly setMembers: (members: FirewallMembers) => Promise<void>
   /**
    * Loads the saved rules, or removes all rules if none are saved. This ends a trial but leaves its rollback
    * timer running.
@@ -68,27 +68,27 @@ export type FirewallWriter = FirewallReader & {
 }
 
 /** Returns the first firewall backend that the host supports, or null. */
-const backendOn = async (host: PartsReader): Promise<FirewallBackend | null> => {
-  for (const backend of BACKENDS) if (await backend.isThere(host)) return backend
+const findBackend = async (host: BaseHostReader): Promise<FirewallBackend | null> => {
+  for (const backend of FIREWALL_BACKENDS) if (await backend.isAvailable(host)) return backend
   return null
 }
 
-const needed = async (host: PartsReader): Promise<FirewallBackend> => {
-  const found = await backendOn(host)
+const requireBackend = async (host: BaseHostReader): Promise<FirewallBackend> => {
+  const found = await findBackend(host)
   if (found === null) throw new DroverError('firewall.backend', "nft isn't installed")
   return found
 }
 
-const inForce = async (host: PartsReader): Promise<readonly Ruleset[]> => {
-  const backend = await needed(host)
-  return rulesetsIn(await backend.read(host), await backend.readKept(host))
+const currentRulesets = async (host: BaseHostReader): Promise<readonly Ruleset[]> => {
+  const backend = await requireBackend(host)
+  return effectiveRulesets(await backend.read(host), await backend.readSaved(host))
 }
 
-const remove = async (host: PartsWriter): Promise<readonly string[]> => {
-  const replaced = await readReplaced(host)
-  if (replaced !== null) await turnFrontEnd(host, replaced, 'on')
-  const removed = await (await needed(host)).remove(host)
-  await forgetFrontEnds(host)
+const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
+  const replaced = await readReplacedFrontEnd(host)
+  if (replaced !== null) await setFrontEndState(host, replaced, 'on')
+  const removed = await (await requireBackend(host)).remove(host)
+  await cleanUpFrontEnds(host)
   return removed
 }
 
@@ -96,39 +96,39 @@ const remove = async (host: PartsWriter): Promise<readonly string[]> => {
  * Builds a host's firewall on top of its other subsystems. Front ends are opened before the rules that need
  * them are applied, and closed afterwards.
  */
-export const firewallOf = (parts: PartsWriter): FirewallWriter => {
-  const align = async (): Promise<void> => alignFrontEnds(parts, await inForce(parts))
+export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
+  const align = async (): Promise<void> => syncFrontEnds(host, await currentRulesets(host))
   return {
-    backend: async () => (await backendOn(parts))?.name ?? null,
-    state: async () => (await needed(parts)).read(parts),
-    kept: async () => (await backendOn(parts))?.readKept(parts) ?? null,
-    inCharge: () => readInCharge(parts),
-    replaced: () => readReplaced(parts),
+    backend: async () => (await findBackend(host))?.name ?? null,
+    state: async () => (await requireBackend(host)).read(host),
+    kept: async () => (await findBackend(host))?.readSaved(host) ?? null,
+    inCharge: () => detectOtherFirewall(host),
+    replaced: () => readReplacedFrontEnd(host),
     compare: async (rulesets) => {
-      const all = await compareFrontEnds(parts, rulesets)
+      const all = await compareFrontEnds(host, rulesets)
       return (['lacking', 'surplus'] as const).find((how) => all.some((one) => one[how].length > 0)) ?? null
     },
     stage: async (wanted) => {
-      await openFrontEnds(parts, [wanted.ruleset])
-      await (await needed(parts)).stage(parts, wanted)
+      await openFrontEnds(host, [wanted.ruleset])
+      await (await requireBackend(host)).stage(host, wanted)
     },
     commit: async (ruleset) => {
-      await (await needed(parts)).commit(parts, ruleset)
+      await (await requireBackend(host)).commit(host, ruleset)
       await align()
     },
     setMembers: async (members) => {
       await openFrontEnds(
-        parts,
-        (await inForce(parts)).map((ruleset) => ({ ...ruleset, ...members })),
+        host,
+        (await currentRulesets(host)).map((ruleset) => ({ ...ruleset, ...members })),
       )
-      await (await needed(parts)).setMembers(parts, members)
+      await (await requireBackend(host)).setMembers(host, members)
       await align()
     },
-    restore: async () => (await needed(parts)).restore(parts),
-    disarm: () => disarm(parts),
-    open: async () => openFrontEnds(parts, await inForce(parts)),
+    restore: async () => (await requireBackend(host)).restore(host),
+    disarm: () => disarmRollbackTimer(host),
+    open: async () => openFrontEnds(host, await currentRulesets(host)),
     align,
-    turn: (name, to) => turnFrontEnd(parts, name, to),
-    remove: () => remove(parts),
+    turn: (name, to) => setFrontEndState(host, name, to),
+    remove: () => remove(host),
   }
 }

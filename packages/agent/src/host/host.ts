@@ -1,14 +1,17 @@
-import { firewallOf, type FirewallReader, type FirewallWriter } from './firewall.ts'
-import type { PartsReader, PartsWriter } from './parts.ts'
+import { createHostFirewall, type FirewallReader, type FirewallWriter } from './firewall.ts'
+import type { BaseHostReader, BaseHostWriter } from './parts.ts'
 
 /** Read-only access to a host. A step can't change anything through it. */
-export type HostReader = PartsReader & { readonly firewall: FirewallReader }
+export type HostReader = BaseHostReader & { readonly firewall: FirewallReader }
 
 /** Read and write access to a host. */
-export type HostWriter = PartsWriter & { readonly firewall: FirewallWriter }
+export type HostWriter = BaseHostWriter & { readonly firewall: FirewallWriter }
 
 /**
  * Builds a host from its subsystems. The firewall is layered on them, so that a mutation hook sees each
  * individual change that it makes.
  */
-export const hostFrom = (parts: PartsWriter): HostWriter => ({ ...parts, firewall: firewallOf(parts) })
+export const createHostFromSubsystems = (subsystems: BaseHostWriter): HostWriter => ({
+  ...subsystems,
+  firewall: createHostFirewall(subsystems),
+})

@@ -1,5 +1,5 @@
 import type { SysctlName } from '@drover/protocol'
-import { first, type Part } from './part.ts'
+import { firstArgument, type HostSubsystem } from './part.ts'
 
 /** A process on the host. `exe` is empty if the executable's path can't be read. */
 export type HostProcess = {
@@ -26,4 +26,7 @@ export type KernelWriter = KernelReader & {
 }
 
 /** The mutating methods of `host.kernel`. */
-export const KERNEL: Part<KernelReader, KernelWriter> = { kill: String, setSysctl: first }
+export const KERNEL_MUTATIONS: HostSubsystem<KernelReader, KernelWriter> = {
+  kill: String,
+  setSysctl: firstArgument,
+}

@@ -1,7 +1,7 @@
-import { DRAINED_LABEL, K3S, type Role } from '@drover/protocol'
-import { TABLE_ACCEPT } from '../core/parse/table.ts'
-import type { Loopback, LoopbackAnswer, LoopbackRequest } from './loopback.ts'
-import { type Part } from './part.ts'
+import { DRAINED_LABEL, K3S_LAYOUT, type Role } from '@drover/protocol'
+import { TABLE_ACCEPT_HEADER } from '../core/parse/table.ts'
+import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
+import { type HostSubsystem } from './part.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
 
@@ -9,19 +9,19 @@ import type { RunResult } from './tools.ts'
  * A Node's cordon state according to this host's API server. `isDrained` means that Drover drained it for an
  * upgrade.
  */
-export type NodeNow = { readonly is: 'absent' | 'open' | 'cordoned'; readonly isMarked: boolean }
+export type NodeCordonState = { readonly is: 'absent' | 'open' | 'cordoned'; readonly isDrained: boolean }
 
-/**
- * The k3s client certificate and local port to use for the Kubernetes API. Agent nodes reach the API on port
- * 6444.
- */
-export type Asker = { readonly who: 'admin' | 'kubelet'; readonly port: 6443 | 6444 }
+/** The k3s client certificate and local port to use for the Kubernetes API. Agent nodes reach the API on port 6444. */
+export type KubeIdentity = { readonly who: 'admin' | 'kubelet'; readonly port: 6443 | 6444 }
 
 /** Returns the API identity of this host's kubelet. */
-export const asKubelet = (role: Role): Asker => ({ who: 'kubelet', port: role === 'server' ? 6443 : 6444 })
+export const kubeletIdentity = (role: Role): KubeIdentity => ({
+  who: 'kubelet',
+  port: role === 'server' ? 6443 : 6444,
+})
 
 /** The kubelet's client certificate, which contains the Node name. */
-export const KUBELET_CERTIFICATE = absolutePath(`${K3S.data}/agent/client-kubelet.crt`)
+export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.crt`)
 
 /** Read-only access to Kubernetes from this host. */
 export type KubeReader = {
@@ -29,11 +29,17 @@ export type KubeReader = {
    * Sends a GET request to the API, asking for a Table if `isTable`. Returns null if there is no response
    * within 5 s.
    */
-  readonly look: (by: Asker, path: `/${string}`, isTable?: boolean) => Promise<LoopbackAnswer | null>
+  readonly get: (
+    identity: KubeIdentity,
+    path: `/${string}`,
+    isTable?: boolean,
+  ) => Promise<LoopbackResponse | null>
   /** Sends a GET request to the API as the cluster admin. Returns null if there is no response within 5 s. */
-  readonly ask: (path: '/readyz' | '/version' | `/api/v1/nodes/${string}`) => Promise<LoopbackAnswer | null>
+  readonly getAsAdmin: (
+    path: '/readyz' | '/version' | `/api/v1/nodes/${string}`,
+  ) => Promise<LoopbackResponse | null>
   /** Returns a Node's cordon state, or null if the API request fails. */
-  readonly node: (name: string) => Promise<NodeNow | null>
+  readonly node: (name: string) => Promise<NodeCordonState | null>
   /** Returns true if the kubelet reports healthy within 2 s. */
   readonly isKubeletHealthy: () => Promise<boolean>
 }
@@ -42,7 +48,7 @@ export type KubeReader = {
  * A k3s supervisor request that changes the cluster-wide token or encryption config, or reads its status if
  * there is no body. `token` is the current server token.
  */
-export type SharedChange = {
+export type SupervisorCall = {
   readonly path: '/v1-k3s/token' | '/v1-k3s/encrypt/config' | '/v1-k3s/encrypt/status'
   readonly body?: object
   readonly token: string
@@ -53,16 +59,16 @@ export type KubeWriter = KubeReader & {
   /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
   readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>
   /** Asks k3s to change cluster-wide data in the datastore. Returns null on timeout. */
-  readonly changeShared: (change: SharedChange) => Promise<LoopbackAnswer | null>
+  readonly changeShared: (change: SupervisorCall) => Promise<LoopbackResponse | null>
 }
 
 /** The mutating methods of `host.kube`. */
-export const KUBE: Part<KubeReader, KubeWriter> = {
+export const KUBE_MUTATIONS: HostSubsystem<KubeReader, KubeWriter> = {
   kubectl: ([verb = '']) => verb,
   changeShared: ({ path }) => path,
 }
 
-const TLS = `${K3S.data}/server/tls`
+const TLS = `${K3S_LAYOUT.data}/server/tls`
 
 const AS_ADMIN = {
   ca: absolutePath(`${TLS}/server-ca.crt`),
@@ -72,14 +78,14 @@ const AS_ADMIN = {
 } as const
 
 const AS_KUBELET = {
-  ca: absolutePath(`${K3S.data}/agent/server-ca.crt`),
+  ca: absolutePath(`${K3S_LAYOUT.data}/agent/server-ca.crt`),
   cert: KUBELET_CERTIFICATE,
-  key: absolutePath(`${K3S.data}/agent/client-kubelet.key`),
+  key: absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.key`),
   timeoutMs: 5000,
 } as const
 
 /** Builds the HTTP request for a k3s supervisor call. Only a host writer may send it. */
-export const sharedRequest = ({ path, body, token }: SharedChange): LoopbackRequest => ({
+export const buildSupervisorRequest = ({ path, body, token }: SupervisorCall): LoopbackRequest => ({
   url: `https://127.0.0.1:6443${path}`,
   ca: AS_ADMIN.ca,
   timeoutMs: 30_000,
@@ -88,32 +94,33 @@ export const sharedRequest = ({ path, body, token }: SharedChange): LoopbackRequ
 })
 
 /** Enough for several hundred pods with their metadata. */
-const LONGEST_LIST = 4_194_304
+const MAX_LIST_BYTES = 4_194_304
 
 const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: 2000 } as const
 
-const MARK = new RegExp(`"${DRAINED_LABEL}"\\s*:`)
+const DRAINED_LABEL_PATTERN = new RegExp(`"${DRAINED_LABEL}"\\s*:`)
 
-const nodeIn = (answer: LoopbackAnswer | null): NodeNow | null => {
-  if (answer?.status === 404) return { is: 'absent', isMarked: false }
+const cordonStateOf = (answer: LoopbackResponse | null): NodeCordonState | null => {
+  if (answer?.status === 404) return { is: 'absent', isDrained: false }
   if (answer?.status !== 200) return null
   const is = /"unschedulable"\s*:\s*true/.test(answer.body) ? 'cordoned' : 'open'
-  return { is, isMarked: MARK.test(answer.body) }
+  return { is, isDrained: DRAINED_LABEL_PATTERN.test(answer.body) }
 }
 
 /** Creates a reader that queries the API server and the kubelet over loopback. */
-export const kubeBy = (loopback: Loopback): KubeReader => {
-  const ask: KubeReader['ask'] = (path) => loopback({ ...AS_ADMIN, url: `https://127.0.0.1:6443${path}` })
+export const createKubeReader = (loopback: LoopbackClient): KubeReader => {
+  const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>
+    loopback({ ...AS_ADMIN, url: `https://127.0.0.1:6443${path}` })
   return {
-    ask,
-    look: ({ who, port }, path, isTable = false) =>
+    getAsAdmin,
+    get: ({ who, port }, path, isTable = false) =>
       loopback({
         ...(who === 'admin' ? AS_ADMIN : AS_KUBELET),
         url: `https://127.0.0.1:${String(port)}${path}`,
-        maxBytes: LONGEST_LIST,
-        ...(isTable ? { accept: TABLE_ACCEPT } : {}),
+        maxBytes: MAX_LIST_BYTES,
+        ...(isTable ? { accept: TABLE_ACCEPT_HEADER } : {}),
       }),
-    node: async (name) => nodeIn(await ask(`/api/v1/nodes/${name}`)),
+    node: async (name) => cordonStateOf(await getAsAdmin(`/api/v1/nodes/${name}`)),
     isKubeletHealthy: async () => {
       const answer = await loopback(HEALTHZ)
       return answer?.status === 200 && answer.body.trim() === 'ok'

@@ -1,6 +1,6 @@
 import type { FilesReader } from './files.ts'
 import type { AbsolutePath } from './path.ts'
-import type { ReadTool, ToolsReader } from './tools.ts'
+import type { ReadOnlyTool, ToolsReader } from './tools.ts'
 
 /**
  * How reading a program's output ended: `whole` at its end, `enough` when the caller stopped, or `late` on
@@ -13,7 +13,7 @@ export type LogSources = Pick<ToolsReader, 'read'> &
   Pick<FilesReader, 'list'> & {
     /** Runs a program and passes each output line to `take`, until `take` returns false. */
     readonly lines: (
-      tool: ReadTool,
+      tool: ReadOnlyTool,
       args: readonly string[],
       take: (line: string) => boolean,
     ) => Promise<LinesRead>
@@ -24,7 +24,7 @@ export type LogSources = Pick<ToolsReader, 'read'> &
     readonly tail: (
       path: AbsolutePath,
       bytes: number,
-    ) => Promise<{ readonly text: string; readonly isWhole: boolean } | null>
+    ) => Promise<{ readonly text: string; readonly isComplete: boolean } | null>
     /** Returns true if the systemd journal persists across reboots. */
     readonly keepsJournal: () => boolean
   }

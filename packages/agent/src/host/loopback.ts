@@ -20,7 +20,7 @@ export type LoopbackRequest = {
   readonly basic?: string
 }
 
-export type LoopbackAnswer = { readonly status: number; readonly body: string }
+export type LoopbackResponse = { readonly status: number; readonly body: string }
 
 /** Sends an HTTP request to this host. Returns null if no complete response arrives in time. */
-export type Loopback = (asked: LoopbackRequest) => Promise<LoopbackAnswer | null>
+export type LoopbackClient = (request: LoopbackRequest) => Promise<LoopbackResponse | null>

@@ -1,6 +1,6 @@
-import type { CopyStanding } from '@drover/protocol'
-import type { CopySealer } from '@drover/protocol/node'
-import type { Part } from './part.ts'
+import type { BackupUploadStatus } from '@drover/protocol'
+import type { BackupEncryptor } from '@drover/protocol/node'
+import type { HostSubsystem } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**
@@ -17,7 +17,7 @@ export type UploadTarget = {
  * A file download. `pin` is the base64 SHA-256 of the server's public key info, and `authorization` is only
  * sent to a pinned server.
  */
-export type Download = {
+export type DownloadRequest = {
   readonly url: string
   readonly to: AbsolutePath
   readonly maxBytes: number
@@ -25,16 +25,16 @@ export type Download = {
   readonly authorization?: string
   readonly onBytes: (bytes: number, total: number | null) => void
   /** Called with a status message while waiting for a busy server. */
-  readonly onBusy?: (said: string) => void
+  readonly onBusy?: (message: string) => void
 }
 
 /**
  * A file to upload to the coordinator, encrypted frame by frame. `onBytes` reports how much of the encrypted
  * backup has arrived.
  */
-export type Upload = UploadTarget & {
+export type UploadRequest = UploadTarget & {
   readonly from: AbsolutePath
-  readonly sealer: CopySealer
+  readonly sealer: BackupEncryptor
   readonly onBytes: (bytes: number, total: number) => void
 }
 
@@ -44,7 +44,7 @@ export type NetReader = {
    * Returns how much of a backup the coordinator has received. Throws DroverError copy.unreached, or the
    * coordinator's error.
    */
-  readonly uploaded: (target: UploadTarget) => Promise<CopyStanding>
+  readonly uploaded: (target: UploadTarget) => Promise<BackupUploadStatus>
 }
 
 /** File downloads and uploads. */
@@ -53,13 +53,18 @@ export type NetWriter = NetReader & {
    * Downloads over HTTP(S) to a new file and resolves with its size and SHA-256. Throws DroverError
    * binary.origin.
    */
-  readonly download: (download: Download) => Promise<{ readonly bytes: number; readonly sha256: string }>
+  readonly download: (
+    download: DownloadRequest,
+  ) => Promise<{ readonly bytes: number; readonly sha256: string }>
   /**
    * Uploads a file to the coordinator, resuming a partial upload and retrying a few times after a dropped
    * connection. Resolves with the bytes sent. Throws DroverError copy.unreached, or the coordinator's error.
    */
-  readonly upload: (upload: Upload) => Promise<{ readonly sent: number }>
+  readonly upload: (upload: UploadRequest) => Promise<{ readonly sent: number }>
 }
 
 /** The mutating methods of `host.net`. */
-export const NET: Part<NetReader, NetWriter> = { download: ({ to }) => to, upload: ({ from }) => from }
+export const NET_MUTATIONS: HostSubsystem<NetReader, NetWriter> = {
+  download: ({ to }) => to,
+  upload: ({ from }) => from,
+}

@@ -1,4 +1,4 @@
-declare const halves: unique symbol
+declare const interfaces: unique symbol
 
 type Args<Call> = Call extends (...args: infer A) => unknown ? A : never
 
@@ -7,17 +7,17 @@ type Args<Call> = Call extends (...args: infer A) => unknown ? A : never
  * things are null, not errors) and its writer interface. The value maps each mutating method to a function
  * that names the method's target.
  */
-export type Part<Reader, Writer extends Reader> = {
+export type HostSubsystem<Reader, Writer extends Reader> = {
   readonly [Change in Exclude<keyof Writer, keyof Reader>]: (...args: Args<Writer[Change]>) => string
-} & { readonly [halves]?: { readonly reader: Reader; readonly writer: Writer } }
+} & { readonly [interfaces]?: { readonly reader: Reader; readonly writer: Writer } }
 
-type HalvesOf<P> = P extends { readonly [halves]?: infer H } ? NonNullable<H> : never
+type InterfacesOf<P> = P extends { readonly [interfaces]?: infer H } ? NonNullable<H> : never
 
 /** The read-only interface of a host subsystem. */
-export type ReaderOf<P> = HalvesOf<P> extends { readonly reader: infer R } ? R : never
+export type SubsystemReader<P> = InterfacesOf<P> extends { readonly reader: infer R } ? R : never
 
 /** The read-write interface of a host subsystem. */
-export type WriterOf<P> = HalvesOf<P> extends { readonly writer: infer W } ? W : never
+export type SubsystemWriter<P> = InterfacesOf<P> extends { readonly writer: infer W } ? W : never
 
 /** Names a mutation's target by its first argument, such as a path, unit or program. */
-export const first = (name: string): string => name
+export const firstArgument = (name: string): string => name

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { absolutePath, below, folderOf } from './path.ts'
+import { absolutePath, joinPath, parentFolderOf } from './path.ts'
 
 describe('absolutePath', () => {
   it.each(['', 'etc', './etc', '/etc/../shadow', '/etc//x', '/etc/', '/etc/./x', '/a\0b'])(
@@ -10,9 +10,9 @@ describe('absolutePath', () => {
   )
 
   it('joins names onto a valid path and finds its parent folder', () => {
-    expect(below(absolutePath('/'), 'etc', 'hosts')).toBe('/etc/hosts')
-    expect(() => below(absolutePath('/etc'), '..')).toThrow(RangeError)
-    expect(folderOf(absolutePath('/etc/hosts'))).toBe('/etc')
-    expect(folderOf(absolutePath('/etc'))).toBe('/')
+    expect(joinPath(absolutePath('/'), 'etc', 'hosts')).toBe('/etc/hosts')
+    expect(() => joinPath(absolutePath('/etc'), '..')).toThrow(RangeError)
+    expect(parentFolderOf(absolutePath('/etc/hosts'))).toBe('/etc')
+    expect(parentFolderOf(absolutePath('/etc'))).toBe('/')
   })
 })

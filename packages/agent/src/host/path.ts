@@ -14,8 +14,8 @@ export const absolutePath = (text: string): AbsolutePath => {
 }
 
 /** Joins names onto a folder. Throws RangeError if the result isn't a normalized path. */
-export const below = (folder: AbsolutePath, ...names: readonly string[]): AbsolutePath =>
+export const joinPath = (folder: AbsolutePath, ...names: readonly string[]): AbsolutePath =>
   absolutePath([folder === '/' ? '' : folder, ...names].join('/'))
 
-export const folderOf = (path: AbsolutePath): AbsolutePath =>
+export const parentFolderOf = (path: AbsolutePath): AbsolutePath =>
   absolutePath(path.slice(0, path.lastIndexOf('/')) || '/')

@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import type { ToolsWriter } from './tools.ts'
 
 /** A command that systemd runs as a transient unit, so that it outlives the caller. */
-export type UnitRun = {
+export type TransientUnitCommand = {
   readonly unit: string
   /** Extra options for systemd-run. */
   readonly options?: readonly string[]
@@ -17,7 +17,7 @@ export type UnitRun = {
  */
 export const runAsUnit = async (
   tools: Pick<ToolsWriter, 'change'>,
-  { unit, options = [], properties, command }: UnitRun,
+  { unit, options = [], properties, command }: TransientUnitCommand,
 ): Promise<void> => {
   const ran = await tools.change('systemd-run', [
     `--unit=${unit}`,

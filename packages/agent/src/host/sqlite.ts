@@ -1,4 +1,4 @@
-import type { Part } from './part.ts'
+import type { HostSubsystem } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**
@@ -26,4 +26,4 @@ export type SqliteWriter = SqliteReader & {
 }
 
 /** The mutating methods of `host.sqlite`. */
-export const SQLITE: Part<SqliteReader, SqliteWriter> = { copy: ({ to }) => to }
+export const SQLITE_MUTATIONS: HostSubsystem<SqliteReader, SqliteWriter> = { copy: ({ to }) => to }

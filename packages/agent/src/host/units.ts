@@ -1,4 +1,4 @@
-import { first, type Part } from './part.ts'
+import { firstArgument, type HostSubsystem } from './part.ts'
 
 /** A unit's state as reported by `systemctl show`. */
 export type UnitState = {
@@ -14,7 +14,7 @@ export type UnitState = {
 }
 
 /** Returns true if a unit is inactive or failed. A unit in an unknown state may still be running. */
-export const isStopped = ({ active }: Pick<UnitState, 'active'>): boolean =>
+export const isUnitStopped = ({ active }: Pick<UnitState, 'active'>): boolean =>
   active === 'inactive' || active === 'failed'
 
 /** Lines of a unit's log, oldest first, and the cursor after them. */
@@ -27,18 +27,18 @@ export type UnitsReader = {
   readonly log: (unit: string, after: string) => Promise<LogLines>
 }
 
-type Ask = (unit: string) => Promise<void>
+type UnitAction = (unit: string) => Promise<void>
 
 /** Access to systemd units, including starting and stopping them. */
 export type UnitsWriter = UnitsReader & {
   /** Doesn't wait for the unit to become active. */
-  readonly start: Ask
+  readonly start: UnitAction
   /** Doesn't wait for the unit to become active. */
-  readonly restart: Ask
-  readonly stop: Ask
-  readonly enable: Ask
-  readonly disable: Ask
-  readonly resetFailed: Ask
+  readonly restart: UnitAction
+  readonly stop: UnitAction
+  readonly enable: UnitAction
+  readonly disable: UnitAction
+  readonly resetFailed: UnitAction
   /** Runs `systemctl daemon-reload`. */
   readonly reload: () => Promise<void>
 }
@@ -47,24 +47,24 @@ export type UnitsWriter = UnitsReader & {
 export type UnitVerb = 'start' | 'restart' | 'stop' | 'enable' | 'disable' | 'reset-failed'
 
 /** Builds the per-unit methods of UnitsWriter from a function that runs a systemctl verb. */
-export const verbsBy = (
-  ask: (verb: UnitVerb, unit: string) => Promise<void>,
+export const createUnitActions = (
+  run: (verb: UnitVerb, unit: string) => Promise<void>,
 ): Omit<UnitsWriter, keyof UnitsReader | 'reload'> => ({
-  start: (unit) => ask('start', unit),
-  restart: (unit) => ask('restart', unit),
-  stop: (unit) => ask('stop', unit),
-  enable: (unit) => ask('enable', unit),
-  disable: (unit) => ask('disable', unit),
-  resetFailed: (unit) => ask('reset-failed', unit),
+  start: (unit) => run('start', unit),
+  restart: (unit) => run('restart', unit),
+  stop: (unit) => run('stop', unit),
+  enable: (unit) => run('enable', unit),
+  disable: (unit) => run('disable', unit),
+  resetFailed: (unit) => run('reset-failed', unit),
 })
 
 /** The mutating methods of `host.units`. */
-export const UNITS: Part<UnitsReader, UnitsWriter> = {
-  start: first,
-  restart: first,
-  stop: first,
-  enable: first,
-  disable: first,
-  resetFailed: first,
+export const UNITS_MUTATIONS: HostSubsystem<UnitsReader, UnitsWriter> = {
+  start: firstArgument,
+  restart: firstArgument,
+  stop: firstArgument,
+  enable: firstArgument,
+  disable: firstArgument,
+  resetFailed: firstArgument,
   reload: () => '',
 }

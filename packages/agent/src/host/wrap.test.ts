@@ -1,21 +1,21 @@
 import { EXAMPLE_RULESET } from '@drover/protocol'
-import { dropRoot, hostOf, newRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, expect, test } from 'vitest'
 import { absolutePath } from './path.ts'
-import { wrapChanges } from './wrap.ts'
+import { interceptMutations } from './wrap.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(dropRoot))
+afterEach(() => roots.splice(0).forEach(removeHostRoot))
 
 /** Returns a host that records every mutation, and blocks it if `isVetoed`. */
 const watched = (isVetoed = false) => {
-  const root = newRoot()
+  const root = createHostRoot()
   roots.push(root)
   const changes: string[] = []
-  const host = wrapChanges(hostOf(root), async (name, what, go) => {
-    changes.push(`${name} ${what}`)
+  const host = interceptMutations(fakeHostAt(root), async (name, target, proceed) => {
+    changes.push(`${name} ${target}`)
     if (isVetoed) throw new Error('vetoed')
-    return go()
+    return proceed()
   })
   return { changes, host }
 }

@@ -7,16 +7,16 @@ import process from 'node:process'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from './collect.ts'
-import type { CollectorTools } from './collector.ts'
-import { keepFsyncResult, probeFsync, readFsyncResult } from './fsync-probe.ts'
-import { inTime } from './in-time.ts'
+import type { CollectorContext } from './collector.ts'
+import { saveFsyncResult, probeFsync, readFsyncResult } from './fsync-probe.ts'
+import { withTimeoutOrNull } from './in-time.ts'
 import { readText } from './read-text.ts'
-import { socketOwners } from './socket-owners.ts'
+import { findSocketOwners } from './socket-owners.ts'
 
 // These tests read the real machine and only write to their own temporary folder.
 describe('collectInventory on this machine', () => {
   let folder: string
-  let tools: CollectorTools
+  let tools: CollectorContext
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'drover-inventory-'))
     const host = createRealHost()
@@ -57,7 +57,7 @@ describe('collectInventory on this machine', () => {
   })
 
   it('collects only the requested sections and reports those that failed', async () => {
-    const broken: CollectorTools = {
+    const broken: CollectorContext = {
       ...tools,
       host: {
         ...tools.host,
@@ -95,7 +95,7 @@ describe('collectInventory on this machine', () => {
     expect((await collectInventory(['state'], tools)).sections.state?.data.fsyncP99Us).toBe(7)
     const tomorrow = { ...tools, now: () => tools.now() + 86_400_001 }
     expect((await collectInventory(['state'], tomorrow)).sections.state?.data.fsyncP99Us).not.toBe(7)
-    await keepFsyncResult(join(folder, 'fsync-probe.json'), { p99Us: 7, device: 0, at: tools.now() })
+    await saveFsyncResult(join(folder, 'fsync-probe.json'), { p99Us: 7, device: 0, at: tools.now() })
     expect(
       (await collectInventory(['state'], { ...tools, fresh: true })).sections.state?.data.fsyncP99Us,
     ).not.toBe(7)
@@ -121,13 +121,13 @@ describe('findSocketOwners', () => {
         .find((line) => line.includes(`0100007F:${hex} 00000000:0000 0A`))
         ?.trim()
         .split(/\s+/)[9] ?? ''
-    const owners = await socketOwners(new Set([inode, '0']), true)
+    const owners = await findSocketOwners(new Set([inode, '0']), true)
     server.close()
     expect([...owners]).toEqual([[inode, { name: basename(process.execPath), ours: false }]])
   })
 
   it('returns no owners for an empty set of sockets', async () => {
-    expect((await socketOwners(new Set(), true)).size).toBe(0)
+    expect((await findSocketOwners(new Set(), true)).size).toBe(0)
   })
 })
 
@@ -142,9 +142,9 @@ describe('readText', () => {
 
 describe('withTimeoutOrNull', () => {
   it('returns null when the call times out or throws', async () => {
-    expect(await inTime(() => new Promise(() => undefined), 5)).toBeNull()
-    expect(await inTime(() => Promise.reject(new Error('x')))).toBeNull()
-    expect(await inTime(async () => 1)).toBe(1)
+    expect(await withTimeoutOrNull(() => new Promise(() => undefined), 5)).toBeNull()
+    expect(await withTimeoutOrNull(() => Promise.reject(new Error('x')))).toBeNull()
+    expect(await withTimeoutOrNull(async () => 1)).toBe(1)
   })
 })
 

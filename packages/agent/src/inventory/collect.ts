@@ -1,7 +1,7 @@
 import { INVENTORY_SECTIONS, type SectionName } from '@drover/protocol'
-import { COLLECTORS } from './collectors/index.ts'
-import type { CollectorTools } from './collector.ts'
-import { type InventoryLine, InventoryLineSchema } from './inventory-line.ts'
+import { INVENTORY_COLLECTORS } from './collectors/index.ts'
+import type { CollectorContext } from './collector.ts'
+import { type InventoryOutput, InventoryOutputSchema } from './inventory-line.ts'
 
 /** Returns true if the name is that of an inventory section. */
 export const isSectionName = (name: string): name is SectionName => Object.hasOwn(INVENTORY_SECTIONS, name)
@@ -12,17 +12,17 @@ export const isSectionName = (name: string): name is SectionName => Object.hasOw
  */
 export const collectInventory = async (
   names: readonly SectionName[],
-  tools: CollectorTools,
-): Promise<InventoryLine> => {
-  const wanted = names.length > 0 ? names : (Object.keys(COLLECTORS) as SectionName[])
+  tools: CollectorContext,
+): Promise<InventoryOutput> => {
+  const wanted = names.length > 0 ? names : (Object.keys(INVENTORY_COLLECTORS) as SectionName[])
   const sections: Record<string, unknown> = {}
   const failed: Record<string, string> = {}
   for (const name of wanted) {
     try {
-      sections[name] = INVENTORY_SECTIONS[name].parse(await COLLECTORS[name](tools))
+      sections[name] = INVENTORY_SECTIONS[name].parse(await INVENTORY_COLLECTORS[name](tools))
     } catch (error) {
       failed[name] = String(error instanceof Error ? error.message : error).slice(0, 400)
     }
   }
-  return InventoryLineSchema.parse({ sections, failed })
+  return InventoryOutputSchema.parse({ sections, failed })
 }

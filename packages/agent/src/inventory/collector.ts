@@ -5,7 +5,7 @@ import type { HostReader } from '../host/host.ts'
  * The dependencies of an inventory collector. Collectors run in a short-lived child process, so they may be
  * slow and use memory, but must finish.
  */
-export type CollectorTools = {
+export type CollectorContext = {
   readonly host: Pick<HostReader, 'files' | 'kube' | 'tools' | 'units'>
   /** k3s's data folder, which may not exist. */
   readonly data: string
@@ -21,4 +21,6 @@ export type CollectorTools = {
 }
 
 /** Collects one inventory section. It throws on failure, which doesn't affect the other sections. */
-export type Collector<S extends SectionName> = (tools: CollectorTools) => Promise<NonNullable<Inventory[S]>>
+export type InventoryCollector<S extends SectionName> = (
+  tools: CollectorContext,
+) => Promise<NonNullable<Inventory[S]>>

@@ -1,7 +1,7 @@
 import { access } from 'node:fs/promises'
 
 /** Returns the given paths that exist, in the same order. */
-export const existing = async (paths: readonly string[]): Promise<ReadonlySet<string>> => {
+export const existingPaths = async (paths: readonly string[]): Promise<ReadonlySet<string>> => {
   const found = await Promise.all(
     paths.map((path) =>
       access(path).then(

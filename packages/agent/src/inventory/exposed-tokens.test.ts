@@ -9,14 +9,14 @@ afterAll(() => rmSync(root, { recursive: true }))
 chmodSync(root, 0o755)
 
 const at = (name: string): string => join(root, name)
-const about = { unit: at('k3s.service'), settings: at('settings'), environment: at('default') }
+const locations = { unit: at('k3s.service'), settings: at('settings'), environment: at('default') }
 mkdirSync(at('settings/config.yaml.d'), { recursive: true })
 
 const write = (name: string, mode: number, text: string): void => {
   writeFileSync(at(name), text)
   chmodSync(at(name), mode)
 }
-const found = (): Promise<string[]> => findExposedTokens(about)
+const found = (): Promise<string[]> => findExposedTokens(locations)
 
 it.each([
   [

@@ -2,29 +2,29 @@ import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import { readText } from './read-text.ts'
-import { settingsFiles } from './settings-files.ts'
+import { listK3sConfigFiles } from './settings-files.ts'
 
 /** Matches a token in a command line or environment, but not the path of a token file. */
-const TOKEN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
+const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
 
 const hasToken = (path: string, text: string): boolean =>
   /\.ya?ml$/.test(path)
     ? yamlTopKeys(text).some((key) => key === 'token' || key === 'agent-token')
-    : TOKEN.test(text)
+    : TOKEN_PATTERN.test(text)
 
-const isOpen = async (path: string, bit: number): Promise<boolean> => {
+const hasModeBit = async (path: string, bit: number): Promise<boolean> => {
   const found = await stat(path).catch(() => null)
   return found !== null && (found.mode & bit) !== 0
 }
 
 /** Returns true if every user can traverse the folders above a path. */
-const isReached = async (path: string): Promise<boolean> => {
+const isWorldTraversable = async (path: string): Promise<boolean> => {
   const folder = dirname(path)
-  return (await isOpen(folder, 0o001)) && (folder === dirname(folder) || isReached(folder))
+  return (await hasModeBit(folder, 0o001)) && (folder === dirname(folder) || isWorldTraversable(folder))
 }
 
-const isForAll = async (path: string): Promise<boolean> =>
-  (await isOpen(path, 0o004)) && (await isReached(path))
+const isWorldReadable = async (path: string): Promise<boolean> =>
+  (await hasModeBit(path, 0o004)) && (await isWorldTraversable(path))
 
 const filesIn = async (folder: string): Promise<readonly string[]> =>
   (await readdir(folder).catch((): string[] => [])).toSorted().map((name) => join(folder, name))
@@ -33,21 +33,21 @@ const filesIn = async (folder: string): Promise<readonly string[]> =>
  * Finds world-readable files that contain a k3s token among the k3s unit, its drop-ins, and its environment
  * and config files.
  */
-export const findExposedTokens = async (about: {
+export const findExposedTokens = async (locations: {
   readonly unit: string
   readonly settings: string
   readonly environment: string
 }): Promise<string[]> => {
-  const { unit, settings, environment } = about
+  const { unit, settings, environment } = locations
   const paths = [
     unit,
     `${unit}.env`,
     environment,
     ...(await filesIn(`${unit}.d`)),
-    ...(await settingsFiles(settings)),
+    ...(await listK3sConfigFiles(settings)),
   ]
   const exposed = await Promise.all(
-    paths.map(async (path) => hasToken(path, (await readText(path)) ?? '') && (await isForAll(path))),
+    paths.map(async (path) => hasToken(path, (await readText(path)) ?? '') && (await isWorldReadable(path))),
   )
   return paths.filter((_, at) => exposed[at]).slice(0, 8)
 }

@@ -2,9 +2,9 @@ import { open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { hrtime } from 'node:process'
 import { percentile } from '../core/inventory/percentile.ts'
 
-const ROUNDS = 200
-const LIMIT_MS = 2_000
-const FEWEST = 20
+const MAX_SAMPLES = 200
+const MAX_DURATION_MS = 2_000
+const MIN_SAMPLES = 20
 const DAY_MS = 86_400_000
 
 /**
@@ -23,14 +23,14 @@ export const probeFsync = async (folder: string): Promise<number | null> => {
   try {
     const block = Buffer.alloc(4_096, 0x5a)
     const samples: number[] = []
-    const end = hrtime.bigint() + BigInt(LIMIT_MS) * 1_000_000n
-    while (samples.length < ROUNDS && hrtime.bigint() < end) {
+    const end = hrtime.bigint() + BigInt(MAX_DURATION_MS) * 1_000_000n
+    while (samples.length < MAX_SAMPLES && hrtime.bigint() < end) {
       const start = hrtime.bigint()
       await file.write(block, 0, block.length, samples.length * block.length)
       await file.sync()
       samples.push(Number(hrtime.bigint() - start) / 1_000)
     }
-    return samples.length < FEWEST ? null : percentile(samples, 0.99)
+    return samples.length < MIN_SAMPLES ? null : percentile(samples, 0.99)
   } finally {
     await file.close()
     await rm(path, { force: true })
@@ -43,8 +43,8 @@ export const readFsyncResult = async (
   wanted: { readonly device: number; readonly now: number },
 ): Promise<FsyncResult | null> => {
   try {
-    const kept = JSON.parse(await readFile(path, 'utf8')) as Partial<FsyncResult>
-    const { p99Us, device, at } = kept
+    const cached = JSON.parse(await readFile(path, 'utf8')) as Partial<FsyncResult>
+    const { p99Us, device, at } = cached
     if (p99Us === undefined || at === undefined || device !== wanted.device) return null
     const age = wanted.now - at
     return age >= 0 && age < DAY_MS ? { p99Us, device, at } : null
@@ -54,7 +54,7 @@ export const readFsyncResult = async (
 }
 
 /** Caches an fsync measurement. A write failure is ignored, and the next inventory measures again. */
-export const keepFsyncResult = async (path: string, result: FsyncResult): Promise<void> => {
+export const saveFsyncResult = async (path: string, result: FsyncResult): Promise<void> => {
   const text = `${JSON.stringify(result)}\n`
   await writeFile(`${path}.new`, text, { mode: 0o600 }).then(
     () => rename(`${path}.new`, path),

@@ -1,10 +1,10 @@
-import { k3sSockets, type Owner, usedPorts } from '../core/inventory/used-ports.ts'
-import type { Socket } from '../core/parse/proc-sockets.ts'
+import { socketsOnK3sPorts, type SocketOwner, findPortConflicts } from '../core/inventory/used-ports.ts'
+import type { ListeningSocket } from '../core/parse/proc-sockets.ts'
 
 /** The host queries needed to find out which process uses a port. */
-export type PortLooks = {
-  readonly sockets: () => Promise<readonly Socket[]>
-  readonly owners: (inodes: ReadonlySet<string>) => Promise<ReadonlyMap<string, Owner>>
+export type PortQueries = {
+  readonly sockets: () => Promise<readonly ListeningSocket[]>
+  readonly owners: (inodes: ReadonlySet<string>) => Promise<ReadonlyMap<string, SocketOwner>>
   /** Returns true if a k3s that Drover installed is running. */
   readonly ourK3sRuns: () => Promise<boolean>
 }
@@ -14,15 +14,19 @@ export type PortLooks = {
  * still open after all queries count. Otherwise Drover's own k3s, exiting between queries, would look like a
  * conflict.
  */
-export const heldPorts = async ({ sockets, owners, ourK3sRuns }: PortLooks): Promise<readonly string[]> => {
-  const before = k3sSockets(await sockets())
+export const readPortConflicts = async ({
+  sockets,
+  owners,
+  ourK3sRuns,
+}: PortQueries): Promise<readonly string[]> => {
+  const before = socketsOnK3sPorts(await sockets())
   if (before.length === 0) return []
-  const holders = await owners(new Set(before.map(({ inode }) => inode)))
+  const socketOwners = await owners(new Set(before.map(({ inode }) => inode)))
   const runs = await ourK3sRuns()
   const open = new Set((await sockets()).map(({ inode }) => inode))
-  return usedPorts(
+  return findPortConflicts(
     before.filter(({ inode }) => open.has(inode)),
-    holders,
+    socketOwners,
     runs,
   )
 }

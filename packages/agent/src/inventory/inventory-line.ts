@@ -5,8 +5,8 @@ import { InventorySchema } from '@drover/protocol'
  * The single JSON line that the inventory child process prints: the collected sections, and the errors of
  * those that failed.
  */
-export const InventoryLineSchema = z.strictObject({
+export const InventoryOutputSchema = z.strictObject({
   sections: InventorySchema,
   failed: z.record(z.string().max(32), z.string().max(400)),
 })
-export type InventoryLine = z.infer<typeof InventoryLineSchema>
+export type InventoryOutput = z.infer<typeof InventoryOutputSchema>

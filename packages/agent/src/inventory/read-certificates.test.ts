@@ -4,33 +4,33 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createServer, type Server } from 'node:tls'
-import { unitFileOf } from '@drover/protocol'
+import { k3sUnitFileOf } from '@drover/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../test/kit/k3s-double/src/pki/keys.ts'
-import type { CollectorTools } from './collector.ts'
-import { readCertificates } from './read-certificates.ts'
+import type { CollectorContext } from './collector.ts'
+import { readK3sCertificates } from './read-certificates.ts'
 
-const NOBODY = 1
+const CLOSED_PORT = 1
 
 describe('readK3sCertificates', () => {
   let folder: string
   let server: Server
   let [authority, leaf] = ['', '']
-  const endOf = (pem: string): number => new X509Certificate(pem).validToDate.getTime()
+  const expiryOf = (pem: string): number => new X509Certificate(pem).validToDate.getTime()
   const put = (file: string, text: string): void => {
     mkdirSync(dirname(join(folder, file)), { recursive: true })
     writeFileSync(join(folder, file), text)
   }
   /** Returns a host with these unit files, one of which is active. */
-  const toolsOf = (units: readonly string[], active = units[0]): CollectorTools =>
+  const toolsOf = (units: readonly string[], active = units[0]): CollectorContext =>
     ({
       data: folder,
       host: {
         files: { has: async (path: string) => units.some((unit) => path.endsWith(`/${unit}.service`)) },
         units: { state: async (unit: string) => ({ active: unit === active ? 'active' : 'inactive' }) },
       },
-    }) as unknown as CollectorTools
+    }) as unknown as CollectorContext
   const portOf = (): number => (server.address() as AddressInfo).port
 
   beforeAll(async () => {
@@ -52,22 +52,22 @@ describe('readK3sCertificates', () => {
   afterAll(() => void server.close())
 
   it("reports the expiry of a server's leaf certificates, CAs and served certificate", async () => {
-    expect(unitFileOf('server')).toMatch(/\/k3s\.service$/)
-    expect(await readCertificates(toolsOf(['k3s']), portOf())).toEqual({
+    expect(k3sUnitFileOf('server')).toMatch(/\/k3s\.service$/)
+    expect(await readK3sCertificates(toolsOf(['k3s']), portOf())).toEqual({
       leaves: {
-        'server/tls/client-admin.crt': endOf(leaf),
-        'server/tls/etcd/client.crt': endOf(leaf),
-        'agent/client-kubelet.crt': endOf(leaf),
+        'server/tls/client-admin.crt': expiryOf(leaf),
+        'server/tls/etcd/client.crt': expiryOf(leaf),
+        'agent/client-kubelet.crt': expiryOf(leaf),
       },
-      authorities: { 'server/tls/server-ca.crt': endOf(authority) },
-      served: endOf(leaf),
+      authorities: { 'server/tls/server-ca.crt': expiryOf(authority) },
+      served: expiryOf(leaf),
     })
   })
 
   it('flags a served certificate that was signed by a different CA', async () => {
     put('server/tls/server-ca.crt', (await newAuthority('k3s-server-ca')).certificate)
-    expect(await readCertificates(toolsOf(['k3s']), portOf())).toMatchObject({
-      served: endOf(leaf),
+    expect(await readK3sCertificates(toolsOf(['k3s']), portOf())).toMatchObject({
+      served: expiryOf(leaf),
       isOfOtherCa: true,
     })
   })
@@ -75,8 +75,8 @@ describe('readK3sCertificates', () => {
   it.each([[['k3s-agent']], [['k3s-agent', 'k3s']]])(
     'ignores stale server certificates on a k3s agent with the units %j',
     async (units) => {
-      expect(await readCertificates(toolsOf(units), portOf())).toEqual({
-        leaves: { 'agent/client-kubelet.crt': endOf(leaf) },
+      expect(await readK3sCertificates(toolsOf(units), portOf())).toEqual({
+        leaves: { 'agent/client-kubelet.crt': expiryOf(leaf) },
         authorities: {},
         served: null,
       })
@@ -85,13 +85,16 @@ describe('readK3sCertificates', () => {
 
   it('skips a half-written certificate file and an unreachable port', async () => {
     put('server/tls/client-admin.crt', leaf.slice(0, 200))
-    const told = await readCertificates(toolsOf(['k3s']), NOBODY)
-    expect(told.served).toBeNull()
-    expect(Object.keys(told.leaves)).toEqual(['server/tls/etcd/client.crt', 'agent/client-kubelet.crt'])
+    const certificates = await readK3sCertificates(toolsOf(['k3s']), CLOSED_PORT)
+    expect(certificates.served).toBeNull()
+    expect(Object.keys(certificates.leaves)).toEqual([
+      'server/tls/etcd/client.crt',
+      'agent/client-kubelet.crt',
+    ])
   })
 
   it('reports no certificates on a host without k3s', async () => {
-    expect(await readCertificates(toolsOf([]), portOf())).toEqual({
+    expect(await readK3sCertificates(toolsOf([]), portOf())).toEqual({
       leaves: {},
       authorities: {},
       served: null,

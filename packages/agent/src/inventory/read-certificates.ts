@@ -1,24 +1,24 @@
 import { X509Certificate } from 'node:crypto'
-import { type HostCertificates, type Role, unitFileOf, unitOf } from '@drover/protocol'
+import { type HostCertificates, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import { CERTIFICATE_FILES } from '../core/k3s/certificates.ts'
 import { absolutePath } from '../host/path.ts'
-import type { CollectorTools } from './collector.ts'
+import type { CollectorContext } from './collector.ts'
 import { readText } from './read-text.ts'
-import { servedCertificate } from './served-certificate.ts'
+import { fetchServedCertificate } from './served-certificate.ts'
 
 /** The unit determines the role, because a former server still has stale certificate files. */
-const roleOf = async ({ host }: CollectorTools): Promise<Role | null> => {
+const roleOf = async ({ host }: CollectorContext): Promise<Role | null> => {
   const [isServer, isAgent] = await Promise.all(
-    (['server', 'agent'] as const).map((role) => host.files.has(absolutePath(unitFileOf(role)))),
+    (['server', 'agent'] as const).map((role) => host.files.has(absolutePath(k3sUnitFileOf(role)))),
   )
   if (isServer === true && isAgent === true)
-    return (await host.units.state(unitOf('agent'))).active === 'active' ? 'agent' : 'server'
+    return (await host.units.state(k3sUnitOf('agent'))).active === 'active' ? 'agent' : 'server'
   if (isServer === true) return 'server'
   return isAgent === true ? 'agent' : null
 }
 
 /** Parses the first certificate in a file. In a CA chain, that is the signing CA. */
-const firstIn = (text: string | null): X509Certificate | null => {
+const parseFirstCertificate = (text: string | null): X509Certificate | null => {
   try {
     return text === null ? null : new X509Certificate(text)
   } catch {
@@ -26,12 +26,14 @@ const firstIn = (text: string | null): X509Certificate | null => {
   }
 }
 
-const endOf = (certificate: X509Certificate | null): number | null =>
+const expiryOf = (certificate: X509Certificate | null): number | null =>
   certificate?.validToDate.getTime() ?? null
 
-const endsOf = async (data: string, files: readonly string[]): Promise<Record<string, number>> => {
+const readExpiries = async (data: string, files: readonly string[]): Promise<Record<string, number>> => {
   const read = await Promise.all(
-    files.map(async (file) => [file, endOf(firstIn(await readText(`${data}/${file}`)))] as const),
+    files.map(
+      async (file) => [file, expiryOf(parseFirstCertificate(await readText(`${data}/${file}`)))] as const,
+    ),
   )
   return Object.fromEntries(read.filter((pair): pair is [string, number] => pair[1] !== null))
 }
@@ -40,24 +42,27 @@ const endsOf = async (data: string, files: readonly string[]): Promise<Record<st
  * Returns the expiry of the certificate served on the API port, and whether it was signed by a CA other than
  * the current one.
  */
-const servedBy = async (
+const readServedExpiry = async (
   data: string,
   port: number,
 ): Promise<Pick<HostCertificates, 'served' | 'isOfOtherCa'>> => {
-  const shown = await servedCertificate(port)
-  const ca = firstIn(await readText(`${data}/server/tls/server-ca.crt`))
-  const isOther = shown !== null && ca !== null && !shown.verify(ca.publicKey)
-  return { served: endOf(shown), ...(isOther ? { isOfOtherCa: true } : {}) }
+  const served = await fetchServedCertificate(port)
+  const ca = parseFirstCertificate(await readText(`${data}/server/tls/server-ca.crt`))
+  const isOther = served !== null && ca !== null && !served.verify(ca.publicKey)
+  return { served: expiryOf(served), ...(isOther ? { isOfOtherCa: true } : {}) }
 }
 
 /** Reads the expiry times of the certificates that this host's k3s uses. */
-export const readCertificates = async (tools: CollectorTools, port = 6443): Promise<HostCertificates> => {
+export const readK3sCertificates = async (
+  tools: CollectorContext,
+  port = 6443,
+): Promise<HostCertificates> => {
   const role = await roleOf(tools)
   if (role === null) return { leaves: {}, authorities: {}, served: null }
   const files = CERTIFICATE_FILES[role]
   return {
-    leaves: await endsOf(tools.data, files.leaves),
-    authorities: await endsOf(tools.data, files.authorities),
-    ...(role === 'server' ? await servedBy(tools.data, port) : { served: null }),
+    leaves: await readExpiries(tools.data, files.leaves),
+    authorities: await readExpiries(tools.data, files.authorities),
+    ...(role === 'server' ? await readServedExpiry(tools.data, port) : { served: null }),
   }
 }

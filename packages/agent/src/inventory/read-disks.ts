@@ -1,19 +1,22 @@
 import type { HardwareSection } from '@drover/protocol'
 import { blockDevices, diskLayout, type Systeminformation } from 'systeminformation'
-import { inTime } from './in-time.ts'
+import { withTimeoutOrNull } from './in-time.ts'
 import { MIB } from '../core/space.ts'
 
 type Disk = HardwareSection['disks'][number]
-const NO_DISK = /^(?:loop|ram|zram|fd|sr|nbd)\d/
+const PSEUDO_DISK_PATTERN = /^(?:loop|ram|zram|fd|sr|nbd)\d/
 
 /**
  * Lists the host's disks, without partitions. blockDevices finds all of them (diskLayout misses virtio
  * disks), and diskLayout adds the model and type.
  */
 export const readDisks = async (): Promise<Disk[]> => {
-  const [devices, layout] = await Promise.all([inTime(blockDevices), inTime(diskLayout)])
+  const [devices, layout] = await Promise.all([
+    withTimeoutOrNull(blockDevices),
+    withTimeoutOrNull(diskLayout),
+  ])
   return (devices ?? [])
-    .filter((device) => device.type === 'disk' && !NO_DISK.test(device.name))
+    .filter((device) => device.type === 'disk' && !PSEUDO_DISK_PATTERN.test(device.name))
     .slice(0, 128)
     .map((device) =>
       diskOf(

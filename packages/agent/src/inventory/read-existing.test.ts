@@ -6,8 +6,8 @@ import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../test/kit/k3s-double/src/pki/keys.ts'
-import type { CollectorTools } from './collector.ts'
-import { readExisting, readRunningManagers } from './read-existing.ts'
+import type { CollectorContext } from './collector.ts'
+import { readExistingK3s, readOtherK3sManagers } from './read-existing.ts'
 
 const NODE = JSON.stringify({
   metadata: {
@@ -30,20 +30,20 @@ describe('reading an unmanaged k3s', () => {
     writeFileSync(join(folder, file), text)
   }
   /** Returns a host on which this unit is active, with API responses keyed by identity, port and path. */
-  const toolsOf = (active: string, answers: Readonly<Record<string, string>>): CollectorTools =>
+  const toolsOf = (active: string, responses: Readonly<Record<string, string>>): CollectorContext =>
     ({
       data: folder,
       host: {
         files: { ...createFakeHost({ root: folder }).files, sha256: async () => 'a'.repeat(64) },
         units: { state: async (unit: string) => ({ active: unit === active ? 'active' : 'inactive' }) },
         kube: {
-          look: async (by: { who: string; port: number }, path: string) => {
-            const body = answers[`${by.who} ${String(by.port)} ${path}`]
+          get: async (by: { who: string; port: number }, path: string) => {
+            const body = responses[`${by.who} ${String(by.port)} ${path}`]
             return body === undefined ? { status: 404, body: '' } : { status: 200, body }
           },
         },
       },
-    }) as unknown as CollectorTools
+    }) as unknown as CollectorContext
 
   beforeAll(async () => {
     const [ca, key] = await Promise.all([newAuthority('k3s-server-ca'), newKey()])
@@ -60,12 +60,12 @@ describe('reading an unmanaged k3s', () => {
 
   it("reports a server's flags, datastore, Nodes and other managing tools", async () => {
     put('server/db/etcd/member/wal', '')
-    const answers = {
+    const responses = {
       'kubelet 6443 /api/v1/nodes/one': NODE,
       'admin 6443 /api/v1/nodes?includeObject=None': LIST,
       'admin 6443 /apis/upgrade.cattle.io/v1/plans': PLANS,
     }
-    expect(await readExisting(toolsOf('k3s', answers))).toEqual({
+    expect(await readExistingK3s(toolsOf('k3s', responses))).toEqual({
       role: 'server',
       version: 'v1.36.2+k3s1',
       sha256: 'a'.repeat(64),
@@ -84,27 +84,27 @@ describe('reading an unmanaged k3s', () => {
     put('etc/rancher/k3s/config.yaml.d/10-more.yaml', 'node-label+: [tier=web]\n')
     put('etc/rancher/k3s/config.yaml.d/README', 'debug: true\n')
     const tools = toolsOf('k3s', { 'kubelet 6443 /api/v1/nodes/one': NODE })
-    expect(await readExisting(tools)).toMatchObject({
+    expect(await readExistingK3s(tools)).toMatchObject({
       pending: ['node-label', 'tls-san'],
     })
   })
 
   it("reads an agent node's settings through its local API port", async () => {
-    const told = await readExisting(toolsOf('k3s-agent', { 'kubelet 6444 /api/v1/nodes/one': NODE }))
-    expect(told).toMatchObject({ role: 'agent', node: 'one', managers: [] })
-    expect(told).not.toHaveProperty('datastore')
+    const existing = await readExistingK3s(toolsOf('k3s-agent', { 'kubelet 6444 /api/v1/nodes/one': NODE }))
+    expect(existing).toMatchObject({ role: 'agent', node: 'one', managers: [] })
+    expect(existing).not.toHaveProperty('datastore')
   })
 
   it('reports upgrade controller plans only from a server', async () => {
-    const answers = { 'admin 6443 /apis/upgrade.cattle.io/v1/plans': PLANS }
+    const responses = { 'admin 6443 /apis/upgrade.cattle.io/v1/plans': PLANS }
     const plan = 'plan system-upgrade/server-plan of the system upgrade controller'
-    expect(await readRunningManagers(toolsOf('k3s', answers))).toEqual([plan])
-    expect(await readRunningManagers(toolsOf('k3s-agent', answers))).toEqual([])
-    expect(await readRunningManagers(toolsOf('', answers))).toEqual([])
+    expect(await readOtherK3sManagers(toolsOf('k3s', responses))).toEqual([plan])
+    expect(await readOtherK3sManagers(toolsOf('k3s-agent', responses))).toEqual([])
+    expect(await readOtherK3sManagers(toolsOf('', responses))).toEqual([])
   })
 
   it("returns null when k3s isn't running or its API doesn't respond", async () => {
-    expect(await readExisting(toolsOf('', {}))).toBeNull()
-    expect(await readExisting(toolsOf('k3s', {}))).toBeNull()
+    expect(await readExistingK3s(toolsOf('', {}))).toBeNull()
+    expect(await readExistingK3s(toolsOf('k3s', {}))).toBeNull()
   })
 })

@@ -1,7 +1,7 @@
 import { filesInMemory } from '@drover/test/kit/builders/files-in-memory.ts'
 import { expect, it } from 'vitest'
-import { renderUnit } from '../core/k3s/unit.ts'
-import { readStartup } from './read-startup.ts'
+import { renderK3sUnit } from '../core/k3s/unit.ts'
+import { readStartupDifferences } from './read-startup.ts'
 
 const UNIT = '/etc/systemd/system/k3s.service'
 const DROP_IN = `${UNIT}.d/override.conf`
@@ -9,7 +9,7 @@ const CONFIG = '/etc/rancher/k3s/config.yaml'
 const RUNNING = { disable: ['traefik'] }
 
 const unit = (lines: string): Record<string, string> => ({
-  [UNIT]: `${renderUnit('server')}[Service]\n${lines}\n`,
+  [UNIT]: `${renderK3sUnit('server')}[Service]\n${lines}\n`,
 })
 const command = (words: string): string => `ExecStart=\nExecStart=${words}`
 
@@ -77,5 +77,7 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     { pending: ['config'], serviceOverrides: { K3S_CONFIG_FILE: '/etc/default/k3s' } },
   ],
 ])("comparing k3s's startup files reports %s", async (_what, files, expected) => {
-  expect(await readStartup(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(expected)
+  expect(await readStartupDifferences(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
+    expected,
+  )
 })

@@ -1,19 +1,32 @@
 import type { ExistingK3s, Role } from '@drover/protocol'
-import { parseCommand, type Settings } from '../core/k3s/settings/flags.ts'
-import { pendingSettings } from '../core/k3s/settings/pending.ts'
-import { readAdoptedService, serviceLosses, serviceOverrides } from '../core/k3s/settings/service-changes.ts'
-import { argumentsOf, type FileSource, readService, readStartFlags } from '../core/k3s/settings/startup.ts'
+import { parseK3sCommand, type K3sSettings } from '../core/k3s/settings/flags.ts'
+import { unappliedSettings } from '../core/k3s/settings/pending.ts'
+import {
+  readAdoptedService,
+  lostServiceSettings,
+  serviceOverrides,
+} from '../core/k3s/settings/service-changes.ts'
+import {
+  k3sArgumentsOf,
+  type FileSource,
+  readK3sService,
+  readStartFlags,
+} from '../core/k3s/settings/startup.ts'
 
 type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides'>
 
 const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
 
 /** Compares the files that start k3s with its running settings and with Drover's unit. */
-export const readStartup = async (files: FileSource, role: Role, running: Settings): Promise<Startup> => {
-  const [now, next] = await Promise.all([readService(files, role), readAdoptedService(files, role)])
-  const { ignored } = parseCommand(argumentsOf(now))
-  const pending = bounded(pendingSettings(running, await readStartFlags(files, now), ignored))
-  const losses = bounded(serviceLosses(now, next))
+export const readStartupDifferences = async (
+  files: FileSource,
+  role: Role,
+  running: K3sSettings,
+): Promise<Startup> => {
+  const [current, next] = await Promise.all([readK3sService(files, role), readAdoptedService(files, role)])
+  const { ignored } = parseK3sCommand(k3sArgumentsOf(current))
+  const pending = bounded(unappliedSettings(running, await readStartFlags(files, current), ignored))
+  const losses = bounded(lostServiceSettings(current, next))
   const overrides = serviceOverrides(next)
   return {
     ...(pending.length === 0 ? {} : { pending }),

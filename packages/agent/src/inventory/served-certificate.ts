@@ -2,21 +2,21 @@ import type { X509Certificate } from 'node:crypto'
 import { connect } from 'node:tls'
 
 /** The local API server responds either immediately or not at all. */
-const LIMIT_MS = 2_000
+const TIMEOUT_MS = 2_000
 
 /**
  * Returns the TLS certificate served on a local port, or null. k3s renews it separately from its files, so
  * only the port shows which one is in use. It isn't verified, because no data is sent and an expired
  * certificate must still be reported.
  */
-export const servedCertificate = (port: number): Promise<X509Certificate | null> =>
+export const fetchServedCertificate = (port: number): Promise<X509Certificate | null> =>
   new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false })
-    const end = (shown: X509Certificate | null): void => {
+    const end = (certificate: X509Certificate | null): void => {
       socket.destroy()
-      resolve(shown)
+      resolve(certificate)
     }
-    socket.setTimeout(LIMIT_MS, () => end(null))
+    socket.setTimeout(TIMEOUT_MS, () => end(null))
     socket.on('error', () => end(null))
     socket.on('close', () => end(null))
     socket.on('secureConnect', () => end(socket.getPeerX509Certificate() ?? null))

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isConfigDropIn } from '../core/k3s/settings/startup.ts'
 
 /** Lists k3s's config files in the order that it reads them. Some may not exist. */
-export const settingsFiles = async (folder: string): Promise<readonly string[]> => {
+export const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => {
   const dropIns = join(folder, 'config.yaml.d')
   const names = await readdir(dropIns).catch((): string[] => [])
   return [

@@ -6,12 +6,16 @@ import { WebSocket } from 'ws'
  * Internals of the `ws` WebSocket that its types omit: the client/server flag and the method that attaches an
  * existing connection.
  */
-type Bare = WebSocket & {
+type WebSocketInternals = WebSocket & {
   _isServer: boolean
   setSocket: (socket: TLSSocket, head: Buffer, options: object) => void
 }
 
-const BareSocket = WebSocket as unknown as new (address: null, protocols: undefined, options: object) => Bare
+const UnconnectedWebSocket = WebSocket as unknown as new (
+  address: null,
+  protocols: undefined,
+  options: object,
+) => WebSocketInternals
 
 /**
  * Wraps an already upgraded connection in a client WebSocket; `head` holds the bytes received after the HTTP
@@ -19,8 +23,8 @@ const BareSocket = WebSocket as unknown as new (address: null, protocols: undefi
  * server, so the side is set by hand. If that flag were ignored, the peer would reject the first frame as
  * unmasked.
  */
-export const clientSocket = (tls: TLSSocket, head: Buffer): WebSocket => {
-  const socket = new BareSocket(null, undefined, {
+export const createClientSocket = (tls: TLSSocket, head: Buffer): WebSocket => {
+  const socket = new UnconnectedWebSocket(null, undefined, {
     autoPong: true,
     maxPendingAutoPongs: 60,
     closeTimeout: 5_000,

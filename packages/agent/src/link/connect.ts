@@ -1,32 +1,32 @@
-import { SESSION_TIMES } from '@drover/protocol/wire'
+import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { BACKOFF, backoffMs, refusalBackoffMs } from '../core/backoff.ts'
-import { attempt } from './attempt.ts'
+import { attemptConnection } from './attempt.ts'
 import { createServerClock, type ServerClock } from './server-clock.ts'
 import { runSession, type AgentSession } from './session.ts'
 import type { HandshakeResult } from './handshake.ts'
 import {
   LinkClosed,
   type Link,
-  type LinkCause,
-  type LinkMessages,
+  type DisconnectCause,
+  type LinkMessageSchemas,
   type LinkOptions,
-  type LinkTimes,
+  type LinkTimeouts,
 } from './types.ts'
 
 /** The default timeouts and intervals, as defined by the protocol. */
-export const LINK_TIMES: LinkTimes = {
-  connect: SESSION_TIMES.connect,
-  challenge: SESSION_TIMES.challenge,
-  accept: SESSION_TIMES.accept,
-  heartbeat: SESSION_TIMES.heartbeat,
-  dead: SESSION_TIMES.dead,
+export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
+  connect: SESSION_TIMEOUTS_MS.connect,
+  challenge: SESSION_TIMEOUTS_MS.challenge,
+  accept: SESSION_TIMEOUTS_MS.accept,
+  heartbeat: SESSION_TIMEOUTS_MS.heartbeat,
+  dead: SESSION_TIMEOUTS_MS.dead,
   stable: 60_000,
   retry: null,
 }
 
-type Running<M extends LinkMessages> = {
+type ConnectionLoop<M extends LinkMessageSchemas> = {
   options: LinkOptions<M>
-  times: LinkTimes
+  times: LinkTimeouts
   clock: ServerClock
   stop: AbortController
   session: AgentSession | null
@@ -37,9 +37,9 @@ type Running<M extends LinkMessages> = {
  * session relaxes no check and reuses no token. Only the pin and key from the join command, and successors
  * signed by that key, are trusted.
  */
-export const connect = <M extends LinkMessages>(options: LinkOptions<M>): Link => {
-  const times: LinkTimes = { ...LINK_TIMES, ...options.times }
-  const running: Running<M> = {
+export const connect = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
+  const times: LinkTimeouts = { ...DEFAULT_LINK_TIMEOUTS, ...options.times }
+  const running: ConnectionLoop<M> = {
     options,
     times,
     clock: createServerClock(),
@@ -62,52 +62,62 @@ export const connect = <M extends LinkMessages>(options: LinkOptions<M>): Link =
   }
 }
 
-const keepConnected = async <M extends LinkMessages>(running: Running<M>): Promise<void> => {
+const keepConnected = async <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): Promise<void> => {
   const { options, times } = running
-  for (let failures = 0, turn = 0; !isStopped(running); failures += 1) {
+  for (let failures = 0, urlIndex = 0; !isStopped(running); failures += 1) {
     const urls = await knownUrls(options)
-    const url = urls[turn % urls.length] ?? ''
+    const url = urls[urlIndex % urls.length] ?? ''
     options.onState({ kind: 'connecting', url })
     const outcome = await tryOnce(running, url)
     if (isStopped(running)) return
     if (outcome.openMs >= times.stable) failures = 0
-    if (outcome.openMs === 0) turn += 1
-    const usual = delayAfter(outcome, failures)
-    const retryInMs = times.retry === null ? usual : times.retry(usual)
+    if (outcome.openMs === 0) urlIndex += 1
+    const defaultDelayMs = delayAfter(outcome, failures)
+    const retryInMs = times.retry === null ? defaultDelayMs : times.retry(defaultDelayMs)
     options.onState({ kind: 'waiting', cause: outcome.cause, retryInMs })
-    await pause(retryInMs, running.stop.signal)
+    await sleep(retryInMs, running.stop.signal)
   }
 }
 
-const isStopped = <M extends LinkMessages>(running: Running<M>): boolean => running.stop.signal.aborted
+const isStopped = <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): boolean =>
+  running.stop.signal.aborted
 
 /** The URLs announced by the coordinator come first, then those from the join command. */
-const knownUrls = async <M extends LinkMessages>(options: LinkOptions<M>): Promise<string[]> => [
+const knownUrls = async <M extends LinkMessageSchemas>(options: LinkOptions<M>): Promise<string[]> => [
   ...new Set([...(await options.store.endpoints()), ...options.coordinator.urls]),
 ]
 
-type Outcome = { cause: LinkCause; retryAfterMs: number; openMs: number }
+type AttemptOutcome = { cause: DisconnectCause; retryAfterMs: number; openMs: number }
 
-const tryOnce = async <M extends LinkMessages>(running: Running<M>, url: string): Promise<Outcome> => {
+const tryOnce = async <M extends LinkMessageSchemas>(
+  running: ConnectionLoop<M>,
+  url: string,
+): Promise<AttemptOutcome> => {
   try {
-    const result = await attempt(running.options, { url, signal: running.stop.signal }, running.times)
-    return result.ok ? await hold(running, url, result) : { ...result, openMs: 0 }
+    const result = await attemptConnection(
+      running.options,
+      { url, signal: running.stop.signal },
+      running.times,
+    )
+    return result.ok ? await runUntilClosed(running, url, result) : { ...result, openMs: 0 }
   } catch (error) {
     const detail = error instanceof Error ? error.message : 'unknown'
     return { cause: { code: 'ended', close: 1006, detail }, retryAfterMs: 0, openMs: 0 }
   }
 }
 
-const hold = async <M extends LinkMessages>(
-  running: Running<M>,
+const runUntilClosed = async <M extends LinkMessageSchemas>(
+  running: ConnectionLoop<M>,
   url: string,
   result: HandshakeResult & { ok: true },
-): Promise<Outcome> => {
+): Promise<AttemptOutcome> => {
   const { options, times, clock } = running
   const { nodeId, state, enrolment, endpoints, epoch, serverTime } = result.accept
   clock.set(serverTime, result.acceptedAt)
   const skewMs = Date.now() - (clock.at(performance.now()) ?? 0)
-  await keep(result, async () => options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }))
+  await persistOrDisconnect(result, async () =>
+    options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }),
+  )
   if (isStopped(running)) result.socket.close(1000)
   running.session = runSession(options, result, times)
   options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs })
@@ -121,7 +131,10 @@ const hold = async <M extends LinkMessages>(
 }
 
 /** Drops the connection if the enrolment record can't be saved. The next ACCEPT delivers the record again. */
-const keep = async (result: HandshakeResult & { ok: true }, write: () => Promise<void>): Promise<void> => {
+const persistOrDisconnect = async (
+  result: HandshakeResult & { ok: true },
+  write: () => Promise<void>,
+): Promise<void> => {
   try {
     await write()
   } catch (error) {
@@ -130,7 +143,7 @@ const keep = async (result: HandshakeResult & { ok: true }, write: () => Promise
   }
 }
 
-const delayAfter = (outcome: Outcome, failures: number): number => {
+const delayAfter = (outcome: AttemptOutcome, failures: number): number => {
   const { cause, retryAfterMs } = outcome
   if (cause.code !== 'refused') return backoffMs(failures, Math.random())
   return refusalBackoffMs(
@@ -140,7 +153,7 @@ const delayAfter = (outcome: Outcome, failures: number): number => {
   )
 }
 
-const pause = async (ms: number, signal: AbortSignal): Promise<void> => {
+const sleep = async (ms: number, signal: AbortSignal): Promise<void> => {
   if (signal.aborted) return
   await new Promise<void>((resolve) => {
     const done = (): void => {

@@ -1,24 +1,24 @@
 import { randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
-import { AGENT_PATH, SUBPROTOCOL, type Accept, type HelloFacts } from '@drover/protocol/wire'
+import { AGENT_PATH, SUBPROTOCOL, type AcceptMessage, type HelloFacts } from '@drover/protocol/wire'
 import {
   createClientHandshake,
   type ClientHandshake,
-  type ClientStep,
-  type Entry,
+  type ClientHandshakeStep,
+  type HandshakeCredentials,
 } from '@drover/protocol/node'
 import { WebSocket, type RawData } from 'ws'
-import { clientSocket } from './client-socket.ts'
-import type { LinkCause, LinkCoordinator, LinkKeys, LinkTimes } from './types.ts'
-import { upgrade } from './upgrade.ts'
+import { createClientSocket } from './client-socket.ts'
+import type { DisconnectCause, LinkCoordinator, LinkKeys, LinkTimeouts } from './types.ts'
+import { upgradeToWebSocket } from './upgrade.ts'
 
 /**
  * A connection with a verified ACCEPT, or the cause of the failure. A refusal includes the delay before the
  * next attempt.
  */
 export type HandshakeResult =
-  | { ok: true; socket: WebSocket; accept: Accept; sessionId: Uint8Array; acceptedAt: number }
-  | { ok: false; cause: LinkCause; retryAfterMs: number }
+  | { ok: true; socket: WebSocket; accept: AcceptMessage; sessionId: Uint8Array; acceptedAt: number }
+  | { ok: false; cause: DisconnectCause; retryAfterMs: number }
 
 /** Input of the handshake. The certificate of `tls` has already been checked against the pin. */
 export type HandshakeInput = {
@@ -26,17 +26,17 @@ export type HandshakeInput = {
   url: URL
   coordinator: LinkCoordinator
   keys: LinkKeys
-  entry: Entry
+  entry: HandshakeCredentials
   facts: HelloFacts
-  times: LinkTimes
+  times: LinkTimeouts
   signal: AbortSignal
 }
 
 /** Upgrades a pinned connection to `drover1` and goes through CHALLENGE, HELLO and ACCEPT. */
-export const shakeHands = async (input: HandshakeInput): Promise<HandshakeResult> => {
-  const upgraded = await upgradeInTime(input)
+export const performHandshake = async (input: HandshakeInput): Promise<HandshakeResult> => {
+  const upgraded = await upgradeWithTimeout(input)
   if (!upgraded.ok) return { ...upgraded, retryAfterMs: 0 }
-  const socket = clientSocket(input.tls, upgraded.head)
+  const socket = createClientSocket(input.tls, upgraded.head)
   const handshake = createClientHandshake({
     node: input.keys.node,
     sealPub: input.keys.sealPub,
@@ -48,15 +48,15 @@ export const shakeHands = async (input: HandshakeInput): Promise<HandshakeResult
     wallTime: Date.now(),
   })
   return new Promise<HandshakeResult>((resolve) => {
-    follow({ socket, handshake, times: input.times, signal: input.signal }, resolve)
+    runExchange({ socket, handshake, times: input.times, signal: input.signal }, resolve)
   })
 }
 
-type Upgraded = { ok: true; head: Buffer } | { ok: false; cause: LinkCause }
+type Upgraded = { ok: true; head: Buffer } | { ok: false; cause: DisconnectCause }
 
-const LATE: LinkCause = { code: 'timeout', detail: "the coordinator isn't responding" }
+const TIMEOUT_CAUSE: DisconnectCause = { code: 'timeout', detail: "the coordinator isn't responding" }
 
-const upgradeInTime = async ({ tls, url, times, signal }: HandshakeInput): Promise<Upgraded> => {
+const upgradeWithTimeout = async ({ tls, url, times, signal }: HandshakeInput): Promise<Upgraded> => {
   const time: { isOver: boolean } = { isOver: false }
   const giveUp = (): void => void tls.destroy()
   const timer = setTimeout(() => {
@@ -66,13 +66,16 @@ const upgradeInTime = async ({ tls, url, times, signal }: HandshakeInput): Promi
   signal.addEventListener('abort', giveUp, { once: true })
   if (signal.aborted) giveUp()
   try {
-    return { ok: true, head: await upgrade(tls, { host: url.host, path: AGENT_PATH, protocol: SUBPROTOCOL }) }
+    return {
+      ok: true,
+      head: await upgradeToWebSocket(tls, { host: url.host, path: AGENT_PATH, protocol: SUBPROTOCOL }),
+    }
   } catch (error) {
     giveUp()
     return {
       ok: false,
       cause: time.isOver
-        ? LATE
+        ? TIMEOUT_CAUSE
         : { code: 'ended', close: 1006, detail: error instanceof Error ? error.message : 'not upgraded' },
     }
   } finally {
@@ -81,33 +84,38 @@ const upgradeInTime = async ({ tls, url, times, signal }: HandshakeInput): Promi
   }
 }
 
-type Following = { socket: WebSocket; handshake: ClientHandshake; times: LinkTimes; signal: AbortSignal }
+type HandshakeExchange = {
+  socket: WebSocket
+  handshake: ClientHandshake
+  times: LinkTimeouts
+  signal: AbortSignal
+}
 
-const follow = (following: Following, resolve: (result: HandshakeResult) => void): void => {
-  const { socket, handshake, times, signal } = following
+const runExchange = (exchange: HandshakeExchange, resolve: (result: HandshakeResult) => void): void => {
+  const { socket, handshake, times, signal } = exchange
   const end = (result: HandshakeResult): void => {
     clearTimeout(timer)
     socket.off('message', received)
     socket.off('close', closed)
-    signal.removeEventListener('abort', late)
+    signal.removeEventListener('abort', onTimeout)
     if (!result.ok && socket.readyState !== WebSocket.CLOSED) socket.close()
     resolve(result)
   }
-  const fail = (cause: LinkCause, retryAfterMs = 0): void => end({ ok: false, cause, retryAfterMs })
-  const late = (): void => {
+  const fail = (cause: DisconnectCause, retryAfterMs = 0): void => end({ ok: false, cause, retryAfterMs })
+  const onTimeout = (): void => {
     socket.terminate()
-    fail(LATE)
+    fail(TIMEOUT_CAUSE)
   }
-  let timer = setTimeout(late, times.challenge)
+  let timer = setTimeout(onTimeout, times.challenge)
   const closed = (close: number): void =>
     fail({ code: 'ended', close, detail: 'closed during the handshake' })
   const received = (data: RawData, isBinary: boolean): void => {
-    const step: ClientStep = isBinary
-      ? handshake.receive(bytesOf(data))
+    const step: ClientHandshakeStep = isBinary
+      ? handshake.receive(rawDataToBytes(data))
       : { do: 'fail', close: 4400, fault: 'malformed', reason: 'text message' }
     if (step.do === 'send') {
       clearTimeout(timer)
-      timer = setTimeout(late, times.accept)
+      timer = setTimeout(onTimeout, times.accept)
       socket.send(step.bytes, { binary: true })
     } else if (step.do === 'open') {
       end({ ok: true, socket, accept: step.accept, sessionId: step.sessionId, acceptedAt: performance.now() })
@@ -118,14 +126,14 @@ const follow = (following: Following, resolve: (result: HandshakeResult) => void
       fail({ code: step.fault, detail: step.reason })
     }
   }
-  signal.addEventListener('abort', late, { once: true })
+  signal.addEventListener('abort', onTimeout, { once: true })
   socket.on('error', () => undefined)
   socket.on('message', received)
   socket.once('close', closed)
 }
 
 /** Converts any form of `ws` binary message to bytes. */
-export const bytesOf = (data: RawData): Uint8Array => {
+export const rawDataToBytes = (data: RawData): Uint8Array => {
   if (Array.isArray(data)) return new Uint8Array(Buffer.concat(data))
   return new Uint8Array(data)
 }

@@ -1,17 +1,17 @@
-export { LINK_TIMES, connect } from './connect.ts'
+export { DEFAULT_LINK_TIMEOUTS, connect } from './connect.ts'
 export {
   LinkClosed,
-  type Accepted,
+  type AcceptedEnrolment,
   type Link,
-  type LinkCause,
+  type DisconnectCause,
   type LinkCoordinator,
   type LinkKeys,
   type LinkMessage,
-  type LinkMessages,
+  type LinkMessageSchemas,
   type LinkOptions,
-  type LinkSays,
+  type LinkReports,
   type LinkState,
   type LinkStore,
-  type LinkTimes,
+  type LinkTimeouts,
   type SendOptions,
 } from './types.ts'

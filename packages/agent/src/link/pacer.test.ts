@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest'
-import { createPacer } from './pacer.ts'
+import { createWriteLimiter } from './pacer.ts'
 
 it('writes a burst immediately and the rest in order at the rate limit, and drops queued and later writes once stopped', () => {
   vi.useFakeTimers()
   let now = 0
-  const pacer = createPacer(() => now)
+  const pacer = createWriteLimiter(() => now)
   const written: number[] = []
   const dropped: number[] = []
   for (let at = 0; at < 130; at += 1)

@@ -1,24 +1,24 @@
 import { createTokenBucket, type Rate } from '@drover/protocol/wire'
 
 /** Runs writes in order, within the coordinator's per-host rate limit. */
-export type Pacer = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
+export type WriteLimiter = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
 
 /** A little below the coordinator's limit, so that a full outbox does not end the session. */
-const PACE: Rate = { perSecond: 40, burst: 120 }
+const WRITE_RATE: Rate = { perSecond: 40, burst: 120 }
 
 /**
  * Creates a write limiter; `monotonic` returns milliseconds. Once it is stopped, both queued and later writes
  * are dropped.
  */
-export const createPacer = (monotonic: () => number): Pacer => {
-  const bucket = createTokenBucket(PACE)
+export const createWriteLimiter = (monotonic: () => number): WriteLimiter => {
+  const bucket = createTokenBucket(WRITE_RATE)
   const waiting: { write: () => void; dropped: () => void }[] = []
   let isStopped = false
   let timer: NodeJS.Timeout | undefined
   const drain = (): void => {
     timer = undefined
     while (waiting.length > 0 && bucket.take(monotonic())) waiting.shift()?.write()
-    if (waiting.length > 0) timer = setTimeout(drain, 1000 / PACE.perSecond)
+    if (waiting.length > 0) timer = setTimeout(drain, 1000 / WRITE_RATE.perSecond)
   }
   return {
     add: (write, dropped) => {

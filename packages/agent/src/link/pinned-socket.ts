@@ -1,55 +1,58 @@
 import { createHash } from 'node:crypto'
 import { isIP, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
-import type { Proxies } from '@drover/protocol'
-import { tunnelTo } from '@drover/protocol/node'
+import type { ProxySettings } from '@drover/protocol'
+import { tunnelIfProxied } from '@drover/protocol/node'
 
 /**
  * A TLS connection whose certificate matches the pin, or the cause of the failure. No application data is
  * sent on a rejected connection.
  */
-export type PinnedResult =
+export type PinnedSocketResult =
   | { ok: true; socket: TLSSocket }
   | { ok: false; code: 'unreachable' | 'pin-mismatch' | 'timeout'; detail: string }
 
-export type PinnedTarget = {
+export type PinnedSocketOptions = {
   url: URL
   pin: string
   timeoutMs: number
   signal: AbortSignal
-  proxies: Proxies | null
+  proxies: ProxySettings | null
 }
 
 /**
  * Connects with TLS 1.3 and compares the certificate's SPKI with the pin before any data is written. Host
  * names and CAs are not checked, because the pin is the identity, so Node's own verification is turned off.
  */
-export const openPinnedSocket = async (target: PinnedTarget): Promise<PinnedResult> => {
+export const openPinnedSocket = async (target: PinnedSocketOptions): Promise<PinnedSocketResult> => {
   try {
-    return await secure(target, await tunnel(target))
+    return await connectAndVerifyPin(target, await tunnel(target))
   } catch (error) {
     return { ok: false, code: 'unreachable', detail: error instanceof Error ? error.message : String(error) }
   }
 }
 
-const tunnel = async ({ url, proxies, timeoutMs, signal }: PinnedTarget): Promise<Socket | null> =>
-  proxies && tunnelTo(url, proxies, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
+const tunnel = async ({ url, proxies, timeoutMs, signal }: PinnedSocketOptions): Promise<Socket | null> =>
+  proxies && tunnelIfProxied(url, proxies, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
 
-const secure = (target: PinnedTarget, through: Socket | null): Promise<PinnedResult> => {
+const connectAndVerifyPin = (
+  target: PinnedSocketOptions,
+  tunnelSocket: Socket | null,
+): Promise<PinnedSocketResult> => {
   const { url, pin, timeoutMs, signal } = target
   const host = url.hostname.replace(/^\[|\]$/g, '')
   const port = url.port === '' ? 443 : Number(url.port)
   const servername = isIP(host) === 0 ? host : ''
   // The empty CA list stops Node from loading its bundled root certificates.
   const socket = connectTls({
-    ...(through === null ? { host, port } : { socket: through }),
+    ...(tunnelSocket === null ? { host, port } : { socket: tunnelSocket }),
     servername,
     minVersion: 'TLSv1.3',
     rejectUnauthorized: false,
     ca: [],
   })
-  return new Promise<PinnedResult>((resolve) => {
-    const settle = (result: PinnedResult): void => {
+  return new Promise<PinnedSocketResult>((resolve) => {
+    const settle = (result: PinnedSocketResult): void => {
       clearTimeout(timer)
       signal.removeEventListener('abort', abort)
       socket.off('error', failed)

@@ -10,12 +10,14 @@ export type ServerClock = {
 }
 
 export const createServerClock = (): ServerClock => {
-  let known: { serverTime: number; monotonicMs: number } | null = null
+  let lastSync: { serverTime: number; monotonicMs: number } | null = null
   return {
     set: (serverTime, monotonicMs) => {
-      known = { serverTime, monotonicMs }
+      lastSync = { serverTime, monotonicMs }
     },
     at: (monotonicMs) =>
-      known === null ? null : Math.floor(known.serverTime + Math.max(0, monotonicMs - known.monotonicMs)),
+      lastSync === null
+        ? null
+        : Math.floor(lastSync.serverTime + Math.max(0, monotonicMs - lastSync.monotonicMs)),
   }
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { ackBodySchema, byeBodySchema, CLOSE } from '@drover/protocol/wire'
+import { ackBodySchema, byeBodySchema, CLOSE_CODES } from '@drover/protocol/wire'
 import {
   createFrameChannel,
   jsonBytes,
@@ -8,14 +8,14 @@ import {
   type FrameContent,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
-import { bytesOf, type HandshakeResult } from './handshake.ts'
-import { createPacer, type Pacer } from './pacer.ts'
+import { rawDataToBytes, type HandshakeResult } from './handshake.ts'
+import { createWriteLimiter, type WriteLimiter } from './pacer.ts'
 import {
   LinkClosed,
   type LinkMessage,
-  type LinkMessages,
+  type LinkMessageSchemas,
   type LinkOptions,
-  type LinkTimes,
+  type LinkTimeouts,
   type SendOptions,
 } from './types.ts'
 
@@ -27,11 +27,11 @@ export type AgentSession = {
 }
 
 type Pending = { resolve: () => void; reject: (error: Error) => void }
-type Running<M extends LinkMessages> = {
+type SessionState<M extends LinkMessageSchemas> = {
   socket: WebSocket
   channel: FrameChannel
   options: LinkOptions<M>
-  pacer: Pacer
+  pacer: WriteLimiter
   /** Sent messages awaiting acknowledgement, by message id. */
   unacknowledged: Map<string, Pending[]>
   inbox: Promise<void>
@@ -41,16 +41,16 @@ type Running<M extends LinkMessages> = {
  * Runs an accepted session. The first heartbeat is sent immediately, and the coordinator treats it as the
  * start of the session.
  */
-export const runSession = <M extends LinkMessages>(
+export const runSession = <M extends LinkMessageSchemas>(
   options: LinkOptions<M>,
   from: HandshakeResult & { ok: true },
-  times: LinkTimes,
+  times: LinkTimeouts,
 ): AgentSession => {
   const { socket, sessionId } = from
-  const { keys, coordinator, says } = options
+  const { keys, coordinator, reports } = options
   const channel = createFrameChannel({ sends: 'a2c', sessionId, key: keys.node, peer: coordinator.key })
-  const pacer = createPacer(() => performance.now())
-  const running: Running<M> = {
+  const pacer = createWriteLimiter(() => performance.now())
+  const running: SessionState<M> = {
     socket,
     channel,
     options,
@@ -58,24 +58,26 @@ export const runSession = <M extends LinkMessages>(
     unacknowledged: new Map(),
     inbox: Promise.resolve(),
   }
-  const dead = setTimeout(() => socket.terminate(), times.dead)
-  const beat = (): void => {
-    const { t, body } = says.heartbeat()
+  const idleTimer = setTimeout(() => socket.terminate(), times.dead)
+  const sendHeartbeat = (): void => {
+    const { t, body } = reports.heartbeat()
     send(running, { t, body, options: {} }).catch(() => undefined)
   }
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== WebSocket.OPEN) return
-    const result = isBinary ? channel.open(bytesOf(data)) : ({ ok: false, close: CLOSE.malformed } as const)
+    const result = isBinary
+      ? channel.open(rawDataToBytes(data))
+      : ({ ok: false, close: CLOSE_CODES.malformed } as const)
     if (!result.ok) return socket.close(result.close)
-    dead.refresh()
-    const close = take(running, result.frame)
+    idleTimer.refresh()
+    const close = handleFrame(running, result.frame)
     if (close !== null) socket.close(close)
   })
-  const timer = setInterval(beat, times.heartbeat)
+  const timer = setInterval(sendHeartbeat, times.heartbeat)
   const ended = new Promise<number>((resolve) => {
     const end = (code: number): void => {
       clearInterval(timer)
-      clearTimeout(dead)
+      clearTimeout(idleTimer)
       pacer.stop()
       for (const { reject } of [...running.unacknowledged.values()].flat())
         reject(new LinkClosed('session ended'))
@@ -85,7 +87,7 @@ export const runSession = <M extends LinkMessages>(
     if (socket.readyState === WebSocket.CLOSED) end(1006)
     else socket.once('close', end)
   })
-  beat()
+  sendHeartbeat()
   return {
     send: async (t, body, sendOptions = {}) => send(running, { t, body, options: sendOptions }),
     bye: async () => {
@@ -97,7 +99,10 @@ export const runSession = <M extends LinkMessages>(
 
 type Outgoing = { t: string; body: unknown; options: SendOptions }
 
-const send = async <M extends LinkMessages>(running: Running<M>, outgoing: Outgoing): Promise<void> => {
+const send = async <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  outgoing: Outgoing,
+): Promise<void> => {
   const { id = randomUUID(), re, ack = false } = outgoing.options
   const header = re === undefined ? { t: outgoing.t, id } : { t: outgoing.t, id, re }
   const frame: FrameContent = { kind: 'data', header, body: jsonBytes(outgoing.body) }
@@ -109,7 +114,10 @@ const send = async <M extends LinkMessages>(running: Running<M>, outgoing: Outgo
 }
 
 /** Frames are sealed at write time, because sequence numbers must arrive in order. */
-const write = async <M extends LinkMessages>(running: Running<M>, frame: FrameContent): Promise<void> => {
+const write = async <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  frame: FrameContent,
+): Promise<void> => {
   const { socket, channel, pacer } = running
   await new Promise<void>((resolve, reject) => {
     const dropped = (): void => reject(new LinkClosed('no session'))
@@ -125,11 +133,14 @@ const write = async <M extends LinkMessages>(running: Running<M>, frame: FrameCo
 }
 
 /** Handles one verified frame. Returns a WebSocket close code if the session must end, otherwise null. */
-const take = <M extends LinkMessages>(running: Running<M>, frame: FrameContent): number | null => {
-  if (frame.kind === 'data') return takeData(running, frame)
-  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE.malformed
+const handleFrame = <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  frame: FrameContent,
+): number | null => {
+  if (frame.kind === 'data') return handleDataFrame(running, frame)
+  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
   const ack = readJsonAs(ackBodySchema, frame.body)
-  if (!ack.ok) return CLOSE.malformed
+  if (!ack.ok) return CLOSE_CODES.malformed
   for (const id of ack.value.ids) {
     for (const { resolve } of running.unacknowledged.get(id) ?? []) resolve()
     running.unacknowledged.delete(id)
@@ -137,13 +148,16 @@ const take = <M extends LinkMessages>(running: Running<M>, frame: FrameContent):
   return null
 }
 
-const takeData = <M extends LinkMessages>(running: Running<M>, frame: FrameContent): number | null => {
+const handleDataFrame = <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  frame: FrameContent,
+): number | null => {
   const { options, socket } = running
   const { t, id, re } = frame.header
   const schema = Object.hasOwn(options.messages, t) ? options.messages[t] : undefined
-  if (schema === undefined) return CLOSE.malformed
+  if (schema === undefined) return CLOSE_CODES.malformed
   const body = readJsonAs(schema, frame.body)
-  if (!body.ok) return CLOSE.malformed
+  if (!body.ok) return CLOSE_CODES.malformed
   const message = { t, id, re, body: body.value } as LinkMessage<M>
   running.inbox = running.inbox
     .then(async () => {
@@ -151,12 +165,15 @@ const takeData = <M extends LinkMessages>(running: Running<M>, frame: FrameConte
       await acknowledge(running, id)
     })
     .catch(() => {
-      socket.close(CLOSE.internal)
+      socket.close(CLOSE_CODES.internal)
     })
   return null
 }
 
-const acknowledge = async <M extends LinkMessages>(running: Running<M>, id: string): Promise<void> => {
+const acknowledge = async <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  id: string,
+): Promise<void> => {
   if (running.socket.readyState !== WebSocket.OPEN) return
   // A failed write is ignored, because the coordinator resends the message and it is acknowledged then.
   await write(running, {
@@ -166,7 +183,7 @@ const acknowledge = async <M extends LinkMessages>(running: Running<M>, id: stri
   }).catch(() => undefined)
 }
 
-const bye = async <M extends LinkMessages>(running: Running<M>): Promise<void> => {
+const bye = async <M extends LinkMessageSchemas>(running: SessionState<M>): Promise<void> => {
   const frame: FrameContent = {
     kind: 'bye',
     header: { t: 'bye', id: randomUUID() },

@@ -1,6 +1,6 @@
-import type { Proxies } from '@drover/protocol'
+import type { ProxySettings } from '@drover/protocol'
 import type { HelloFacts, NodeState, RefuseCode, SignedEnrolment } from '@drover/protocol/wire'
-import type { Entry, SigningKey, VerifyKey } from '@drover/protocol/node'
+import type { HandshakeCredentials, SigningKey, VerifyKey } from '@drover/protocol/node'
 import type * as z from 'zod'
 
 /**
@@ -11,19 +11,19 @@ export type LinkCoordinator = {
   urls: readonly string[]
   readonly pin: string
   readonly key: VerifyKey
-  proxies?: () => Proxies
+  proxies?: () => ProxySettings
   /**
    * Applies the coordinator's signed key succession and returns true if `pin` changed. If omitted, the pin
    * never changes.
    */
-  heard?: (succession: readonly string[]) => boolean
+  applySuccession?: (succession: readonly string[]) => boolean
 }
 
 /** The host's own keys: it signs with `node`; secrets for it are sealed to `sealPub` (raw X25519). */
 export type LinkKeys = { node: SigningKey; sealPub: Uint8Array }
 
 /** The parts of an ACCEPT message that the agent persists. */
-export type Accepted = {
+export type AcceptedEnrolment = {
   nodeId: string
   state: NodeState
   enrolment: SignedEnrolment
@@ -37,32 +37,32 @@ export type LinkStore = {
    * Returns the enrolment record if there ever was one, otherwise the join token, otherwise null. A failed
    * session doesn't change it.
    */
-  entry: () => Promise<Entry | null>
+  entry: () => Promise<HandshakeCredentials | null>
   /** The last good list of the coordinator's URLs from an ACCEPT; empty before the first. */
   endpoints: () => Promise<readonly string[]>
   /**
    * Persists an ACCEPT. The write must be durable on resolve, because the coordinator then counts the session
    * as open.
    */
-  accepted: (accepted: Accepted) => Promise<void>
+  accepted: (accepted: AcceptedEnrolment) => Promise<void>
 }
 
 /** Supplies the host's reports: once in HELLO, and every 15 s in a heartbeat. */
-export type LinkSays = {
+export type LinkReports = {
   hello: () => Promise<HelloFacts>
   heartbeat: () => { t: string; body: unknown }
 }
 
 /** Maps each message type to the schema of its body. */
-export type LinkMessages = Readonly<Record<string, z.ZodType>>
+export type LinkMessageSchemas = Readonly<Record<string, z.ZodType>>
 
 /** A verified and validated message; `re` is the id of the message that it answers. */
-export type LinkMessage<M extends LinkMessages> = {
+export type LinkMessage<M extends LinkMessageSchemas> = {
   [T in keyof M & string]: { t: T; id: string; re: string | undefined; body: z.infer<M[T]> }
 }[keyof M & string]
 
 /** Why there is no session. Only `refused` is signed by the coordinator. */
-export type LinkCause =
+export type DisconnectCause =
   | { code: 'not-enrolled' }
   | { code: 'refused'; refuse: RefuseCode }
   | {
@@ -75,11 +75,11 @@ export type LinkCause =
 export type LinkState =
   | { kind: 'connecting'; url: string }
   | { kind: 'open'; url: string; nodeId: string; state: NodeState; epoch: number; skewMs: number }
-  | { kind: 'waiting'; cause: LinkCause; retryInMs: number }
+  | { kind: 'waiting'; cause: DisconnectCause; retryInMs: number }
   | { kind: 'closed' }
 
 /** Timeouts and intervals in milliseconds. The defaults come from the protocol. */
-export type LinkTimes = {
+export type LinkTimeouts = {
   connect: number
   challenge: number
   accept: number
@@ -91,18 +91,16 @@ export type LinkTimes = {
   retry: ((usualMs: number) => number) | null
 }
 
-export type LinkOptions<M extends LinkMessages> = {
+export type LinkOptions<M extends LinkMessageSchemas> = {
   coordinator: LinkCoordinator
   keys: LinkKeys
   store: LinkStore
-  says: LinkSays
+  reports: LinkReports
   messages: M
-  /**
-   * Must resolve only once the message is safely handled (journaled), because its id is acknowledged then.
-   */
+  /** Must resolve only once the message is safely handled (journaled), because its id is acknowledged then. */
   onMessage: (message: LinkMessage<M>) => Promise<void>
   onState: (state: LinkState) => void
-  times?: Partial<LinkTimes>
+  times?: Partial<LinkTimeouts>
 }
 
 /**

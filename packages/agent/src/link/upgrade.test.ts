@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { upgrade } from './upgrade.ts'
+import { upgradeToWebSocket } from './upgrade.ts'
 
 const ACCEPT = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
 const acceptOf = (request: string): string =>
@@ -21,10 +21,10 @@ const good = (request: string): readonly string[] => [
 
 describe('upgradeToWebSocket', () => {
   let server: Server
-  let answer: (request: string, socket: TLSSocket) => void
-  let asked: string
+  let respond: (request: string, socket: TLSSocket) => void
+  let lastRequest: string
   const open: TLSSocket[] = []
-  const ask = async (): Promise<string> => {
+  const requestUpgrade = async (): Promise<string> => {
     const tls = connect({
       host: '127.0.0.1',
       port: (server.address() as AddressInfo).port,
@@ -33,41 +33,45 @@ describe('upgradeToWebSocket', () => {
     })
     open.push(tls)
     await new Promise((resolve) => void tls.once('secureConnect', resolve))
-    const head = await upgrade(tls, { host: 'c.example:8443', path: '/agent/v1', protocol: 'drover1' })
+    const head = await upgradeToWebSocket(tls, {
+      host: 'c.example:8443',
+      path: '/agent/v1',
+      protocol: 'drover1',
+    })
     tls.unshift(head)
     return new Promise(
       (resolve) => void tls.once('data', (bytes: Buffer) => resolve(bytes.toString())).resume(),
     )
   }
-  const answerWith = (lines: (request: string) => readonly string[]): void => {
-    answer = (request, socket) => void socket.end(`${lines(request).join('\r\n')}\r\n\r\nrest`)
+  const respondWith = (lines: (request: string) => readonly string[]): void => {
+    respond = (request, socket) => void socket.end(`${lines(request).join('\r\n')}\r\n\r\nrest`)
   }
 
   beforeAll(async () => {
     server = createServer(await certificatePair(), (socket) => {
       socket.on('error', () => undefined)
       socket.once('data', (bytes: Buffer) => {
-        asked = bytes.toString()
-        answer(asked, socket)
+        lastRequest = bytes.toString()
+        respond(lastRequest, socket)
       })
     })
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   })
-  beforeEach(() => answerWith(good))
+  beforeEach(() => respondWith(good))
   afterAll(() => {
     for (const tls of open) tls.destroy()
     server.close()
   })
 
   it('sends a standard upgrade request and returns the bytes that follow the response', async () => {
-    expect(await ask()).toBe('rest')
-    expect(asked).toMatch(
+    expect(await requestUpgrade()).toBe('rest')
+    expect(lastRequest).toMatch(
       /^GET \/agent\/v1 HTTP\/1\.1\r\nHost: c\.example:8443\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: [\w+/]{22}==\r\nSec-WebSocket-Protocol: drover1\r\n\r\n$/,
     )
   })
 
   it('accepts a response that arrives in fragments', async () => {
-    answer = (request, socket) => {
+    respond = (request, socket) => {
       const characters = [...good(request).join('\r\n').split(''), '\r\n\r', '\n', 're', 'st']
       const next = (): void => {
         const character = characters.shift()
@@ -76,7 +80,7 @@ describe('upgradeToWebSocket', () => {
       }
       next()
     }
-    expect(await ask()).toMatch(/^re/)
+    expect(await requestUpgrade()).toMatch(/^re/)
   })
 
   it.each<[string, (lines: readonly string[]) => readonly string[], string]>([
@@ -99,12 +103,12 @@ describe('upgradeToWebSocket', () => {
     ['an extension', (lines) => [...lines, 'Sec-WebSocket-Extensions: permessage-deflate'], 'an extension'],
     ['an endless head', (lines) => [...lines, `X: ${'x'.repeat(20_000)}`], 'too long'],
   ])('rejects an upgrade response with %s', async (_name, change, why) => {
-    answerWith((request) => change(good(request)))
-    await expect(ask()).rejects.toThrow(why)
+    respondWith((request) => change(good(request)))
+    await expect(requestUpgrade()).rejects.toThrow(why)
   })
 
   it('rejects when the connection closes mid-response', async () => {
-    answer = (request, socket) => void socket.end(good(request).join('\r\n'))
-    await expect(ask()).rejects.toThrow('closed before')
+    respond = (request, socket) => void socket.end(good(request).join('\r\n'))
+    await expect(requestUpgrade()).rejects.toThrow('closed before')
   })
 })

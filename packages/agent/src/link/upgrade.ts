@@ -2,20 +2,27 @@ import { createHash, randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
 
 /** The Host header, the request path and the only acceptable subprotocol. */
-export type UpgradeRequest = { readonly host: string; readonly path: string; readonly protocol: string }
+export type WebSocketUpgradeRequest = {
+  readonly host: string
+  readonly path: string
+  readonly protocol: string
+}
 
 /** The constant that a WebSocket server hashes together with the client's key (RFC 6455, 1.3). */
-const GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
-const LONGEST_ANSWER = 16_384
+const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
+const MAX_RESPONSE_HEAD_BYTES = 16_384
 
 /**
  * Performs the WebSocket upgrade on an unused connection (RFC 6455, 4.1). Resolves with the bytes that
  * followed the response and leaves the connection paused; rejects on any other response or on close. It is
  * hand-written because `node:http` would stay in memory for the sake of one request.
  */
-export const upgrade = async (tls: TLSSocket, request: UpgradeRequest): Promise<Buffer> => {
+export const upgradeToWebSocket = async (
+  tls: TLSSocket,
+  request: WebSocketUpgradeRequest,
+): Promise<Buffer> => {
   const key = randomBytes(16).toString('base64')
-  const answered = readAnswer(tls)
+  const response = readResponseHead(tls)
   tls.write(
     [
       `GET ${request.path} HTTP/1.1`,
@@ -28,11 +35,11 @@ export const upgrade = async (tls: TLSSocket, request: UpgradeRequest): Promise<
       '\r\n',
     ].join('\r\n'),
   )
-  const { head, rest } = await answered
-  const problem = problemOf(
+  const { head, rest } = await response
+  const problem = validateResponseHead(
     head,
     createHash('sha1')
-      .update(key + GUID)
+      .update(key + WEBSOCKET_GUID)
       .digest('base64'),
     request.protocol,
   )
@@ -40,37 +47,37 @@ export const upgrade = async (tls: TLSSocket, request: UpgradeRequest): Promise<
   return rest
 }
 
-type Answer = { readonly head: string; readonly rest: Buffer }
+type HttpResponse = { readonly head: string; readonly rest: Buffer }
 
 /** Reads up to the empty line that ends the response headers. */
-const readAnswer = (tls: TLSSocket): Promise<Answer> =>
+const readResponseHead = (tls: TLSSocket): Promise<HttpResponse> =>
   new Promise((resolve, reject) => {
-    let held = Buffer.alloc(0)
+    let buffered = Buffer.alloc(0)
     const settle = (): void => {
-      tls.off('data', took)
+      tls.off('data', onData)
       tls.off('close', closed)
       tls.pause()
     }
-    const took = (bytes: Buffer): void => {
-      held = Buffer.concat([held, bytes])
-      const end = held.indexOf('\r\n\r\n')
-      if (end < 0 && held.length <= LONGEST_ANSWER) return
+    const onData = (bytes: Buffer): void => {
+      buffered = Buffer.concat([buffered, bytes])
+      const end = buffered.indexOf('\r\n\r\n')
+      if (end < 0 && buffered.length <= MAX_RESPONSE_HEAD_BYTES) return
       settle()
-      if (end < 0 || end > LONGEST_ANSWER)
+      if (end < 0 || end > MAX_RESPONSE_HEAD_BYTES)
         reject(new Error('the answer to the WebSocket upgrade is too long'))
-      else resolve({ head: held.toString('latin1', 0, end), rest: held.subarray(end + 4) })
+      else resolve({ head: buffered.toString('latin1', 0, end), rest: buffered.subarray(end + 4) })
     }
     const closed = (): void => {
       settle()
       reject(new Error('the connection closed before the WebSocket upgrade was answered'))
     }
-    tls.on('data', took)
+    tls.on('data', onData)
     tls.once('close', closed)
     if (tls.closed) closed()
   })
 
 /** Returns an error message if the response headers are invalid, otherwise null. */
-const problemOf = (head: string, accept: string, protocol: string): string | null => {
+const validateResponseHead = (head: string, accept: string, protocol: string): string | null => {
   const [status = '', ...lines] = head.split('\r\n')
   if (!/^HTTP\/1\.1 101(?: |$)/.test(status))
     return `the WebSocket upgrade was answered with ${JSON.stringify(status.slice(0, 80))}`

@@ -10,19 +10,20 @@ export type Commands = Readonly<Record<string, (args: readonly string[]) => Prom
  * Runs the command named in the process arguments, and handles `--version` and `--help`. Exits with 2 for an
  * unknown command and with 1 if the command throws.
  */
-export const dispatch = (commands: Commands, help: string): void => {
+export const dispatchCommand = (commands: Commands, help: string): void => {
   const all: Commands = {
     ...commands,
     '--version': async () => print(`${VERSION}\n`),
     '--help': async () => print(help),
   }
   const [typed = '--help', ...args] = process.argv.slice(2)
-  const word = [typed, ...args].some((one) => one === '--help' || one === '-h') ? '--help' : typed
-  const run = Object.hasOwn(all, word) ? all[word] : undefined
-  const code = run?.(args) ?? Promise.resolve(fail(`unknown command ${JSON.stringify(word)}; see --help`, 2))
+  const command = [typed, ...args].some((one) => one === '--help' || one === '-h') ? '--help' : typed
+  const run = Object.hasOwn(all, command) ? all[command] : undefined
+  const code =
+    run?.(args) ?? Promise.resolve(fail(`unknown command ${JSON.stringify(command)}; see --help`, 2))
   code.then(
-    (ended) => {
-      process.exitCode = ended
+    (exitCode) => {
+      process.exitCode = exitCode
     },
     (error: unknown) => {
       process.exitCode = fail(error instanceof Error ? error.message : String(error), 1)

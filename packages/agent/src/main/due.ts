@@ -1,15 +1,15 @@
 import process from 'node:process'
 import { HostIdSchema, wallClockOf } from '@drover/protocol'
-import { due as decide } from '../core/schedule/due.ts'
+import { findDueJobs as decide } from '../core/schedule/due.ts'
 import { createRealHost } from '../host/real/real-host.ts'
-import { readFired } from '../schedule/fired-file.ts'
+import { readLastRunTimes } from '../schedule/fired-file.ts'
 import { readSchedules } from '../schedule/schedule-file.ts'
 
 /**
  * The `due HOST-ID` command: prints the scheduled jobs that are due now as one line of JSON. Exits with 1 if
  * the schedule file is corrupt.
  */
-export const due = async (args: readonly string[]): Promise<number> => {
+export const runDueCommand = async (args: readonly string[]): Promise<number> => {
   if (args.length !== 1) throw new RangeError('usage: due HOST-ID')
   const host = createRealHost()
   const file = await readSchedules(host)
@@ -18,7 +18,7 @@ export const due = async (args: readonly string[]): Promise<number> => {
   const found = decide({
     schedules,
     since,
-    fired: await readFired(host),
+    fired: await readLastRunTimes(host),
     now: Date.now(),
     host: HostIdSchema.parse(args[0]),
     clockOf: wallClockOf,

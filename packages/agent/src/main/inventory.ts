@@ -1,6 +1,6 @@
 import { setPriority } from 'node:os'
 import process from 'node:process'
-import { DROVER, K3S, type SectionName } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT, type SectionName } from '@drover/protocol'
 import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from '../inventory/collect.ts'
 
@@ -8,11 +8,11 @@ import { collectInventory, isSectionName } from '../inventory/collect.ts'
  * Prints the named inventory sections (all by default) as one line of JSON. Exits with 2 for an unknown
  * section.
  */
-export const inventory = async (args: readonly string[]): Promise<number> => {
+export const runInventoryCommand = async (args: readonly string[]): Promise<number> => {
   const names = args.filter((arg) => arg !== '--fresh')
-  const strange = names.find((name) => !isSectionName(name))
-  if (strange !== undefined) {
-    process.stderr.write(`drover-agent: there is no section called ${JSON.stringify(strange)}\n`)
+  const unknownName = names.find((name) => !isSectionName(name))
+  if (unknownName !== undefined) {
+    process.stderr.write(`drover-agent: there is no section called ${JSON.stringify(unknownName)}\n`)
     return 2
   }
   setPriority(10)
@@ -20,8 +20,8 @@ export const inventory = async (args: readonly string[]): Promise<number> => {
     names.filter((name): name is SectionName => isSectionName(name)),
     {
       host: createRealHost(),
-      data: K3S.data,
-      state: DROVER.state,
+      data: K3S_LAYOUT.data,
+      state: DROVER_LAYOUT.state,
       now: Date.now,
       fresh: args.includes('--fresh'),
     },

@@ -6,7 +6,7 @@ import type { OrderKeys } from '../runner/accept-order.ts'
 import { createExecutor, type Executor, type Orders } from '../runner/executor.ts'
 import { createUnitLauncher } from '../runner/launch.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
-import { createDueByChild } from './due-by-child.ts'
+import { createChildDueJobsQuery } from './due-by-child.ts'
 
 /**
  * The executor's dependencies from the resident process. `program` is the script whose `run-step` command
@@ -32,20 +32,20 @@ const executorOf = (options: OrdersOptions): Executor =>
     serverNow: options.serverNow,
     launcher: createUnitLauncher(options.host, [process.execPath, options.program]),
     onReport: options.onReport,
-    onTrouble: options.log,
+    onWarning: options.log,
   })
 
 const schedulerOf = ({ host, nodeKey, program, log }: OrdersOptions, { fire, tried }: Executor): Scheduler =>
   createScheduler({
     host,
-    ask: createDueByChild(program, hostIdOf(nodeKey)),
+    queryDue: createChildDueJobsQuery(program, hostIdOf(nodeKey)),
     fire,
     tried,
     now: Date.now,
-    onTrouble: log,
+    onWarning: log,
   })
 
-const isEnd = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
+const isFinalReport = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
 
 /**
  * Wires up the executor and the scheduler for the resident process. Each order gets its own journal and runs
@@ -54,7 +54,7 @@ const isEnd = (report: OrderReport): boolean => report.state === 'done' || repor
 export const createOrders = (options: OrdersOptions): Orders => {
   const onReport = (report: OrderReport): void => {
     options.onReport(report)
-    if (isEnd(report)) scheduler.ended(report)
+    if (isFinalReport(report)) scheduler.onOrderEnded(report)
   }
   const executor = executorOf({ ...options, onReport })
   const scheduler = schedulerOf(options, executor)

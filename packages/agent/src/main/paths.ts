@@ -1,10 +1,10 @@
-import { DROVER } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 
 /** Locations of the agent's config file, state directory and status file. */
-export type AgentPaths = { readonly config: string; readonly state: string; readonly note: string }
+export type AgentPaths = { readonly config: string; readonly state: string; readonly statusFile: string }
 
-export const PATHS: AgentPaths = {
+export const AGENT_PATHS: AgentPaths = {
   config: '/etc/drover/agent.json',
-  state: DROVER.state,
-  note: '/run/drover/agent-state.json',
+  state: DROVER_LAYOUT.state,
+  statusFile: '/run/drover/agent-state.json',
 }

@@ -1,66 +1,64 @@
 import { hostname } from 'node:os'
 import { dirname, extname, join } from 'node:path'
 import process from 'node:process'
-import { DROVER, K3S } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
 import { equalBytes, keyFingerprint } from '@drover/protocol/node'
-import { type AgentConfig, readConfig } from '../config.ts'
+import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createReadCluster } from '../facts/read-cluster.ts'
 import { createReadFacts } from '../facts/read-facts.ts'
-import { watchingReaders } from '../facts/readers/index.ts'
+import { createStatefulReaders } from '../facts/readers/index.ts'
 import { followTool } from '../host/real/follow.ts'
-import { hostProxies } from '../host/real/host-proxies.ts'
-import { realLogSources } from '../host/real/log-sources.ts'
+import { readHostProxies } from '../host/real/host-proxies.ts'
+import { createRealLogSources } from '../host/real/log-sources.ts'
 import { createRealHost } from '../host/real/real-host.ts'
-import { showState } from '../resident/agent-state.ts'
-import { auditHeadsAt } from '../resident/audit-heads.ts'
+import { writeStatusFile } from '../resident/agent-state.ts'
+import { openAuditHeadStore } from '../resident/audit-heads.ts'
 import { countBoot } from '../resident/boot-count.ts'
-import { type FollowedCoordinator, openFollowed } from '../resident/followed-coordinator.ts'
-import { createHelloFacts, displayName } from '../resident/hello-facts.ts'
+import { type CoordinatorIdentityStore, openCoordinatorIdentity } from '../resident/followed-coordinator.ts'
+import { createHelloFacts, sanitizeHostname } from '../resident/hello-facts.ts'
 import { openLinkStore, type ResidentStore } from '../resident/link-store.ts'
 import { type NodeKeys, openNodeKeys } from '../resident/node-keys.ts'
 import { createPathProber } from '../resident/paths/path-prober.ts'
-import { probedHost } from '../resident/paths/probed-host.ts'
+import { createHostNetworkInfo } from '../resident/paths/probed-host.ts'
 import { runResident } from '../resident/run-resident.ts'
-import { stateOfLink } from '../resident/state-of-link.ts'
+import { toAgentStatus } from '../resident/state-of-link.ts'
 import { StateFileError } from '../resident/state-file-error.ts'
 import { readFences } from '../runner/fences.ts'
-import { readHead } from '../runner/journal-head.ts'
-import { mendClaim } from '../runner/mend-claim.ts'
-import { mendFences } from '../runner/mend-fences.ts'
-import { openOrderBook } from '../runner/order-book.ts'
-import { keepUp } from '../upkeep/index.ts'
-import { createCollectByChild } from './collect-by-child.ts'
+import { readJournalHead } from '../runner/journal-head.ts'
+import { repairClaim } from '../runner/mend-claim.ts'
+import { repairFences } from '../runner/mend-fences.ts'
+import { openJournalStore } from '../runner/order-book.ts'
+import { startDriftRepairs } from '../upkeep/index.ts'
+import { createChildInventoryCollector } from './collect-by-child.ts'
 import { createOrders } from './orders.ts'
-import { type AgentPaths, PATHS } from './paths.ts'
+import { type AgentPaths, AGENT_PATHS } from './paths.ts'
 
-/**
- * Runs the resident agent until SIGTERM or SIGINT. Returns exit code 78 if a config or state file is invalid.
- */
-export const run = async (version: string, paths: AgentPaths = PATHS): Promise<number> => {
+/** Runs the resident agent until SIGTERM or SIGINT. Returns exit code 78 if a config or state file is invalid. */
+export const runAgent = async (version: string, paths: AgentPaths = AGENT_PATHS): Promise<number> => {
   try {
-    await serve({ version, paths, ...open(paths) })
+    await serve({ version, paths, ...loadState(paths) })
     return 0
   } catch (error) {
     if (!(error instanceof StateFileError)) throw error
-    showState(paths.note, { state: 'refused', message: error.message })
+    writeStatusFile(paths.statusFile, { state: 'refused', message: error.message })
     log(error.message)
     return 78
   }
 }
 
-type Opened = {
+type LoadedState = {
   readonly config: AgentConfig
   readonly keys: NodeKeys
   readonly store: ResidentStore
-  readonly followed: FollowedCoordinator
+  readonly followed: CoordinatorIdentityStore
 }
 
-const open = (paths: AgentPaths): Opened => {
-  const config = orNext(() => readConfig(paths.config), NEXT.config)
-  const keys = orNext(() => openNodeKeys(`${paths.state}/keys`, log), NEXT.keys)
+const loadState = (paths: AgentPaths): LoadedState => {
+  const config = withRecoveryHint(() => readAgentConfig(paths.config), RECOVERY_HINTS.config)
+  const keys = withRecoveryHint(() => openNodeKeys(`${paths.state}/keys`, log), RECOVERY_HINTS.keys)
   if (equalBytes(keys.node.publicKey, config.coordinator.publicKey))
     throw new StateFileError(paths.config, "key: is this host's own key, not the coordinator's")
-  const followed = openFollowed(`${paths.state}/succession.json`, {
+  const followed = openCoordinatorIdentity(`${paths.state}/succession.json`, {
     key: config.coordinator,
     pin: config.pin,
     epoch: () => store.epoch(),
@@ -76,49 +74,49 @@ const open = (paths: AgentPaths): Opened => {
 }
 
 /** Recovery advice for files that the agent needs but can't recreate. */
-const NEXT = {
+const RECOVERY_HINTS = {
   config:
     "If you can't fix it, run an install line again: an enrolled host keeps its place and doesn't use the line up.",
   keys: "It says who this host is: if you can't fix it, run a new install line with --re-enrol at its end.",
 } as const
 
-const orNext = <T>(read: () => T, next: string): T => {
+const withRecoveryHint = <T>(read: () => T, hint: string): T => {
   try {
     return read()
   } catch (error) {
     if (!(error instanceof StateFileError)) throw error
-    throw new StateFileError(error.file, `${error.reason}. ${next}`, error.missing)
+    throw new StateFileError(error.file, `${error.reason}. ${hint}`, error.missing)
   }
 }
 
-type Parts = Opened & { readonly version: string; readonly paths: AgentPaths }
+type ServeOptions = LoadedState & { readonly version: string; readonly paths: AgentPaths }
 
-const serve = async ({ version, paths, config, keys, store, followed }: Parts): Promise<void> => {
+const serve = async ({ version, paths, config, keys, store, followed }: ServeOptions): Promise<void> => {
   const host = createRealHost()
-  const who = {
-    name: displayName(hostname()),
+  const identity = {
+    name: sanitizeHostname(hostname()),
     hostKey: keyFingerprint(keys.node.publicKey),
-    coordinatorKey: keyFingerprint(followed.known().key.publicKey),
+    coordinatorKey: keyFingerprint(followed.current().key.publicKey),
   }
   const program = process.argv[1] ?? ''
   const children = join(dirname(program), `children${extname(program)}`)
   const journals = `${paths.state}/journal`
-  const known = { book: openOrderBook(journals), coordinator: followed.keys(), log }
-  await mendFences(host, { ...known, epoch: store.epoch() })
-  await mendClaim(host, known)
-  const cluster = createReadCluster({ url: 'https://127.0.0.1:6443', tls: `${K3S.data}/server/tls` })
+  const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
+  await repairFences(host, { ...repairInput, epoch: store.epoch() })
+  await repairClaim(host, repairInput)
+  const cluster = createReadCluster({ url: 'https://127.0.0.1:6443', tls: `${K3S_LAYOUT.data}/server/tls` })
   const resident = await runResident({
     link: {
       coordinator: {
         urls: config.urls,
         get pin() {
-          return followed.known().pin
+          return followed.current().pin
         },
         get key() {
-          return followed.known().key
+          return followed.current().key
         },
-        proxies: hostProxies,
-        heard: followed.heard,
+        proxies: readHostProxies,
+        applySuccession: followed.applySuccession,
       },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
       store,
@@ -126,15 +124,15 @@ const serve = async ({ version, paths, config, keys, store, followed }: Parts): 
     hello: createHelloFacts({
       version,
       bundle: program,
-      policy: DROVER.policy,
-      boot: countBoot({ count: `${paths.state}/boot.json`, marker: `${paths.note}.boot` }, log),
-      journalHead: () => readHead(host),
+      policy: DROVER_LAYOUT.policy,
+      boot: countBoot({ count: `${paths.state}/boot.json`, marker: `${paths.statusFile}.boot` }, log),
+      journalHead: () => readJournalHead(host),
       maxEpochSeen: async () => Math.max(store.epoch(), (await readFences(host)).epoch),
     }),
     asked: {
-      logs: realLogSources(host),
-      paths: createPathProber(probedHost(host)),
-      heads: auditHeadsAt(`${paths.state}/audit-heads.json`, log),
+      logs: createRealLogSources(host),
+      paths: createPathProber(createHostNetworkInfo(host)),
+      heads: openAuditHeadStore(`${paths.state}/audit-heads.json`, log),
     },
     orders: ({ onReport, serverNow }) =>
       createOrders({
@@ -148,22 +146,22 @@ const serve = async ({ version, paths, config, keys, store, followed }: Parts): 
         log,
       }),
     facts: (isAtRest) => {
-      const { readers, stop } = keepUp({ host, isAtRest, follow: followTool, log })
+      const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: followTool, log })
       return {
-        read: createReadFacts({ host, cluster, readers: { ...readers, ...watchingReaders(Date.now) } }),
+        read: createReadFacts({ host, cluster, readers: { ...readers, ...createStatefulReaders(Date.now) } }),
         stop,
       }
     },
-    collect: createCollectByChild(children),
+    collect: createChildInventoryCollector(children),
     onLink: (state) => {
-      const shown = stateOfLink(state, hostProxies)
-      if (shown === null) return
-      showState(paths.note, shown, who)
-      log(`${shown.state}: ${shown.message}`)
+      const status = toAgentStatus(state, readHostProxies)
+      if (status === null) return
+      writeStatusFile(paths.statusFile, status, identity)
+      log(`${status.state}: ${status.message}`)
     },
     log,
   })
-  await signalled()
+  await waitForStopSignal()
   await resident.stop()
 }
 
@@ -171,7 +169,7 @@ const log = (line: string): void => {
   process.stderr.write(`${line}\n`)
 }
 
-const signalled = (): Promise<void> =>
+const waitForStopSignal = (): Promise<void> =>
   new Promise((resolve) => {
     process.once('SIGTERM', () => resolve())
     process.once('SIGINT', () => resolve())

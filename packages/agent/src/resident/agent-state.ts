@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
  * The status of the agent's connection to the coordinator, read by the installer and by operators on the
  * host.
  */
-export type AgentState = {
+export type AgentStatus = {
   readonly state: 'connecting' | 'pending' | 'enrolled' | 'refused'
   readonly message: string
   /** The host's id at the coordinator. Its name there may differ from its hostname. */
@@ -13,7 +13,7 @@ export type AgentState = {
 }
 
 /** The host name and both key fingerprints, for the operator to compare with those on the coordinator. */
-export type Introduction = {
+export type StatusIdentity = {
   readonly name: string
   readonly hostKey: string
   readonly coordinatorKey: string
@@ -23,10 +23,14 @@ export type Introduction = {
  * Replaces the status file. It lives on a tmpfs, so nothing is synced, and a full tmpfs must not stop the
  * agent.
  */
-export const showState = (path: string, state: AgentState, who: Partial<Introduction> = {}): void => {
+export const writeStatusFile = (
+  path: string,
+  state: AgentStatus,
+  identity: Partial<StatusIdentity> = {},
+): void => {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 })
-    writeFileSync(`${path}.new`, `${JSON.stringify({ ...state, ...who })}\n`, { mode: 0o644 })
+    writeFileSync(`${path}.new`, `${JSON.stringify({ ...state, ...identity })}\n`, { mode: 0o644 })
     renameSync(`${path}.new`, path)
   } catch {
     // Best effort: the session matters more than the status file.

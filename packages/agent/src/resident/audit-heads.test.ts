@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { HEADS_KEPT, TO_COORDINATOR } from '@drover/protocol'
+import { AUDIT_HEAD_RETENTION, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { expect, it, onTestFinished } from 'vitest'
-import { auditHeadsAt } from './audit-heads.ts'
+import { openAuditHeadStore } from './audit-heads.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 const headOf = (seq: number) => ({ seq, digest: String(seq).padStart(64, '0'), at: 1_800_000_000_000 })
 
 const open = () => {
@@ -13,28 +13,31 @@ const open = () => {
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [path, lines, clock] = [join(folder, 'audit-heads.json'), [] as string[], { now: 0 }]
   const log = (line: string): void => void lines.push(line)
-  return { path, lines, clock, heads: auditHeadsAt(path, log, () => clock.now) }
+  return { path, lines, clock, heads: openAuditHeadStore(path, log, () => clock.now) }
 }
 
 it('stores each audit log head once and always retains the first of each day', async () => {
   const { heads, clock } = open()
   for (const seq of [1, 1, 2]) await heads.keep(headOf(seq))
   expect(await heads.read()).toEqual([headOf(1), headOf(2)])
-  clock.now = DAY
+  clock.now = DAY_MS
   for (let seq = 3; seq <= 50; seq += 1) await heads.keep(headOf(seq))
   const kept = (await heads.read()).map(({ seq }) => seq)
-  expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + HEADS_KEPT.newest])
+  expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + AUDIT_HEAD_RETENTION.newest])
 })
 
 it('drops the oldest audit log head after a year, so that all retained heads fit in one message', async () => {
   const { heads, clock, path } = open()
-  const year = Array.from({ length: HEADS_KEPT.days }, (_, day) => ({ ...headOf(day + 1), day }))
+  const year = Array.from({ length: AUDIT_HEAD_RETENTION.days }, (_, day) => ({ ...headOf(day + 1), day }))
   writeFileSync(path, JSON.stringify({ heads: year }))
-  clock.now = HEADS_KEPT.days * DAY
+  clock.now = AUDIT_HEAD_RETENTION.days * DAY_MS
   for (let seq = 1_000; seq < 1_040; seq += 1) await heads.keep(headOf(seq))
-  const told = TO_COORDINATOR['audit.heads'].parse({ re: 'q', heads: await heads.read() })
-  expect([told.heads[0]?.seq, told.heads.length]).toEqual([2, HEADS_KEPT.days + HEADS_KEPT.newest])
-  expect(JSON.stringify(told).length).toBeLessThan(49_152)
+  const message = TO_COORDINATOR_SCHEMAS['audit.heads'].parse({ re: 'q', heads: await heads.read() })
+  expect([message.heads[0]?.seq, message.heads.length]).toEqual([
+    2,
+    AUDIT_HEAD_RETENTION.days + AUDIT_HEAD_RETENTION.newest,
+  ])
+  expect(JSON.stringify(message).length).toBeLessThan(49_152)
 })
 
 it('renames a corrupt audit heads file and starts a new one', async () => {

@@ -21,10 +21,10 @@ it("counts each boot once, even when boots share the kernel's boot id", () => {
     expect(countBoot(paths)).toEqual({ bootId: 'aaaa-2', count: 3 })
     // A lower count would look like a host that was rolled back.
     writeFileSync(paths.count, '{"bootId":')
-    const anew = count()
-    expect(anew).toBeGreaterThan(1_700_000_000)
+    const again = count()
+    expect(again).toBeGreaterThan(1_700_000_000)
     rmSync(paths.marker)
-    expect(count()).toBe(anew + 1)
+    expect(count()).toBe(again + 1)
   } finally {
     rmSync(folder, { recursive: true })
   }

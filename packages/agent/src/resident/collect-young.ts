@@ -2,4 +2,4 @@
  * Runs a minor garbage collection, which takes about 0.5 ms. Otherwise V8 waits until both semispaces (2 MB)
  * are full, and they stay resident while the agent is idle. Does nothing unless Node runs with --expose-gc.
  */
-export const collectYoung = (): void => globalThis.gc?.({ type: 'minor' })
+export const runMinorGc = (): void => globalThis.gc?.({ type: 'minor' })

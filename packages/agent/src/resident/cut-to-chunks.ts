@@ -1,13 +1,13 @@
 /** The budget of one chunk in bytes of JSON and in items. The protocol allows 32 KiB and 1000 items. */
-const [BYTES, MOST] = [24_000, 1_000]
+const [MAX_CHUNK_BYTES, MAX_CHUNK_ITEMS] = [24_000, 1_000]
 
 /** Splits items into chunks that each fit in a frame. An empty list gives one empty chunk. */
-export const cutToChunks = <T>(items: readonly T[]): readonly (readonly T[])[] => {
+export const splitIntoChunks = <T>(items: readonly T[]): readonly (readonly T[])[] => {
   const chunks: T[][] = [[]]
   let [size, count] = [0, 0]
   for (const item of items) {
     const bytes = Buffer.byteLength(JSON.stringify(item)) + 1
-    if (count === MOST || (size + bytes > BYTES && size > 0)) {
+    if (count === MAX_CHUNK_ITEMS || (size + bytes > MAX_CHUNK_BYTES && size > 0)) {
       chunks.push([])
       ;[size, count] = [0, 0]
     }

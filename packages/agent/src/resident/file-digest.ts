@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
 
-const CHUNK = 65_536
+const CHUNK_BYTES = 65_536
 
 /**
  * Returns a file's SHA-256 as hex, or null if it can't be read. Reads in small chunks to avoid creating
@@ -9,7 +9,7 @@ const CHUNK = 65_536
  */
 export const fileDigest = (path: string): string | null => {
   const hash = createHash('sha256')
-  const buffer = Buffer.allocUnsafe(CHUNK)
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
   let file = -1
   try {
     file = openSync(path, 'r')

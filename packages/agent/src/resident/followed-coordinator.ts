@@ -1,51 +1,49 @@
 import { rmSync } from 'node:fs'
-import { blobText, pinText } from '@drover/protocol/wire'
+import { base64UrlUpTo, tlsPinSchema } from '@drover/protocol/wire'
 import {
   allSuccessors,
   equalBytes,
   followSuccession,
-  type KnownAs,
+  type PinnedIdentity,
   type VerifyKey,
 } from '@drover/protocol/node'
 import * as z from 'zod'
 import { readJsonFile } from './read-json-file.ts'
-import { readOrSetAside } from './set-aside.ts'
+import { readOrQuarantine } from './set-aside.ts'
 import { StateFileError } from './state-file-error.ts'
 import { writeDurable } from './write-durable.ts'
 
 /** `pin` is stored for steps, which read it without verifying the signatures again. */
-const StoredSchema = z.strictObject({ pin: pinText, succession: z.array(blobText(1_024)).max(64) })
+const StoredSchema = z.strictObject({ pin: tlsPinSchema, succession: z.array(base64UrlUpTo(1_024)).max(64) })
 
 const read = (file: string): z.infer<typeof StoredSchema> =>
   readJsonFile(file, StoredSchema, { maxBytes: 131_072, secret: false })
 
 /** Tracks the coordinator's current key and certificate pin across key rotations. */
-export type FollowedCoordinator = {
-  readonly known: () => KnownAs
+export type CoordinatorIdentityStore = {
+  readonly current: () => PinnedIdentity
   /** Every signing key the coordinator has had, oldest first. Stored data may be signed by any of them. */
   readonly keys: () => readonly VerifyKey[]
   /** Applies the coordinator's signed key succession and returns true if its key or pin changed. */
-  readonly heard: (succession: readonly string[]) => boolean
+  readonly applySuccession: (succession: readonly string[]) => boolean
 }
 
-type Install = Omit<KnownAs, 'serial'>
+type InstalledIdentity = Omit<PinnedIdentity, 'serial'>
 
 /**
  * The identity from the join command, a logger, and the highest epoch seen. The epoch guards against an
  * attacker with a stolen old key replaying an old succession record.
  */
-type First = Install & {
+type IdentityStoreOptions = InstalledIdentity & {
   readonly epoch: () => number
   readonly log: (line: string) => void
 }
 
-const isSame = (a: KnownAs, b: KnownAs): boolean =>
+const isSame = (a: PinnedIdentity, b: PinnedIdentity): boolean =>
   a.pin === b.pin && equalBytes(a.key.publicKey, b.key.publicKey)
 
-/**
- * Returns all signing keys of the coordinator, starting from the installed one. Read-only, for use by steps.
- */
-export const readFollowedKeys = (file: string, install: Install): readonly VerifyKey[] => {
+/** Returns all signing keys of the coordinator, starting from the installed one. Read-only, for use by steps. */
+export const readCoordinatorKeys = (file: string, install: InstalledIdentity): readonly VerifyKey[] => {
   try {
     return allSuccessors({ ...install, serial: 0 }, read(file).succession).map(({ key }) => key)
   } catch (error) {
@@ -58,18 +56,21 @@ export const readFollowedKeys = (file: string, install: Install): readonly Verif
  * Starts from the identity in the join command and follows the coordinator's signed succession records, which
  * are stored in `file`. Records of another coordinator, left from before a reinstall, are removed.
  */
-export const openFollowed = (file: string, { key, pin, epoch, log }: First): FollowedCoordinator => {
-  const first: KnownAs = { key, pin, serial: 0 }
+export const openCoordinatorIdentity = (
+  file: string,
+  { key, pin, epoch, log }: IdentityStoreOptions,
+): CoordinatorIdentityStore => {
+  const first: PinnedIdentity = { key, pin, serial: 0 }
   const instead = 'the coordinator is asked for it again'
-  const stored = readOrSetAside(file, () => read(file), { log, instead })
+  const stored = readOrQuarantine(file, () => read(file), { log, instead })
   let all = allSuccessors(first, stored?.succession ?? [])
-  const known = (): KnownAs => all.at(-1) ?? first
+  const current = (): PinnedIdentity => all.at(-1) ?? first
   if (stored !== null && all.length === 1) rmSync(file, { force: true })
   return {
-    known,
+    current,
     keys: () => all.map((one) => one.key),
-    heard: (succession) => {
-      const before = known()
+    applySuccession: (succession) => {
+      const before = current()
       const next = followSuccession({ ...before, serial: Math.max(before.serial, epoch()) }, succession)
       if (isSame(next, before)) return false
       const content = { pin: next.pin, succession: [...succession] }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { helloFactsSchema } from '@drover/protocol/wire'
 import { expect, it } from 'vitest'
-import { createHelloFacts, displayName } from './hello-facts.ts'
+import { createHelloFacts, sanitizeHostname } from './hello-facts.ts'
 
 it('returns valid HELLO facts, including digests of the bundle and the policy', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-hello-'))
@@ -19,9 +19,9 @@ it('returns valid HELLO facts, including digests of the bundle and the policy', 
       journalHead: async () => ({ count: 3, hash: null }),
       maxEpochSeen: async () => 4,
     })
-    const said = await hello()
-    expect(helloFactsSchema.parse(said)).toEqual(said)
-    expect(said).toMatchObject({
+    const facts = await hello()
+    expect(helloFactsSchema.parse(facts)).toEqual(facts)
+    expect(facts).toMatchObject({
       bundleSha256: createHash('sha256').update('x'.repeat(200_000)).digest('hex'),
       policyDigest: null,
       bootCount: 2,
@@ -40,6 +40,6 @@ it.each([
   ['(none)', 'none'],
   ['---', 'host'],
   ['', 'host'],
-])('sanitizes hostname %j to %j', (name, shown) => {
-  expect(displayName(name)).toBe(shown)
+])('sanitizes hostname %j to %j', (name, expected) => {
+  expect(sanitizeHostname(name)).toBe(expected)
 })

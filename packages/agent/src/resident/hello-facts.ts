@@ -1,16 +1,16 @@
 import { hostname } from 'node:os'
-import { AGENT_CAPABILITY, capabilityEntry, TO_AGENT } from '@drover/protocol'
+import { AGENT_CAPABILITY, capabilityEntry, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
-import type { Boot } from './boot-count.ts'
+import type { BootInfo } from './boot-count.ts'
 import { fileDigest } from './file-digest.ts'
-import { machineHashes } from './machine-hashes.ts'
+import { readMachineHashes } from './machine-hashes.ts'
 
 /** Inputs of the HELLO message: values fixed for the life of the process, and getters for the rest. */
 export type HelloSources = {
   readonly version: string
   readonly bundle: string
   readonly policy: string
-  readonly boot: Boot
+  readonly boot: BootInfo
   readonly journalHead: () => Promise<HelloFacts['journalHead']>
   readonly maxEpochSeen: () => Promise<number>
 }
@@ -31,14 +31,14 @@ export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFac
     maxEpochSeen: await sources.maxEpochSeen(),
     sealSerial: 0,
     successionSerial: 0,
-    machine: machineHashes(),
-    hostname: displayName(hostname()),
-    takes: [...Object.keys(TO_AGENT), capabilityEntry(AGENT_CAPABILITY)],
+    machine: readMachineHashes(),
+    hostname: sanitizeHostname(hostname()),
+    takes: [...Object.keys(TO_AGENT_SCHEMAS), capabilityEntry(AGENT_CAPABILITY)],
   })
 }
 
 /** Makes a hostname valid for HELLO. Invalid characters become dashes, and an empty result becomes `host`. */
-export const displayName = (name: string): string => {
+export const sanitizeHostname = (name: string): string => {
   const clean = name
     .replaceAll(/[^A-Za-z0-9.-]/g, '-')
     .replace(/^[.-]+/, '')

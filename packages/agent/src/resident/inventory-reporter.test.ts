@@ -1,32 +1,32 @@
-import type { FromAgent, SectionName } from '@drover/protocol'
+import type { ToCoordinatorBody, SectionName } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { InventoryLine } from '../inventory/inventory-line.ts'
+import type { InventoryOutput } from '../inventory/inventory-line.ts'
 import { type InventoryReporter, startInventoryReporter } from './inventory-reporter.ts'
 
 const all = ['hardware', 'network', 'state'] as const
-const line = (names: readonly SectionName[]): InventoryLine =>
+const line = (names: readonly SectionName[]): InventoryOutput =>
   ({
     sections: Object.fromEntries((names.length > 0 ? names : all).map((name) => [name, { of: name }])),
     failed: {},
-  }) as unknown as InventoryLine
+  }) as unknown as InventoryOutput
 
 describe('startInventoryReporter', () => {
-  let asked: { sections: readonly SectionName[]; fresh: boolean }[]
-  let answer: (names: readonly SectionName[]) => Promise<InventoryLine>
-  let sent: FromAgent<'inventory'>[]
+  let requests: { sections: readonly SectionName[]; fresh: boolean }[]
+  let collectResult: (names: readonly SectionName[]) => Promise<InventoryOutput>
+  let sent: ToCoordinatorBody<'inventory'>[]
   let isOpen: boolean
   let errors: string[]
   let reporter: InventoryReporter
-  const pass = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
+  const advance = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
 
   beforeEach(async () => {
     vi.useFakeTimers()
-    ;[asked, sent, errors, isOpen] = [[], [], [], true]
-    answer = async (names) => line(names)
+    ;[requests, sent, errors, isOpen] = [[], [], [], true]
+    collectResult = async (names) => line(names)
     reporter = startInventoryReporter({
       collect: (sections, fresh) => {
-        asked.push({ sections, fresh })
-        return answer(sections)
+        requests.push({ sections, fresh })
+        return collectResult(sections)
       },
       send: async (message) => {
         if (!isOpen) throw new Error('no session')
@@ -35,7 +35,7 @@ describe('startInventoryReporter', () => {
       monotonic: () => performance.now(),
       onError: (error) => errors.push(error instanceof Error ? error.message : String(error)),
     })
-    await pass(0)
+    await advance(0)
   })
   afterEach(() => {
     reporter.stop()
@@ -43,39 +43,39 @@ describe('startInventoryReporter', () => {
   })
 
   it('collects and sends the full inventory at startup and every ten minutes', async () => {
-    expect(asked).toEqual([{ sections: [], fresh: false }])
+    expect(requests).toEqual([{ sections: [], fresh: false }])
     expect(sent).toEqual([{ ageMs: { hardware: 0, network: 0, state: 0 }, sections: line([]).sections }])
-    await pass(600_000)
-    expect(asked.length).toBe(2)
+    await advance(600_000)
+    expect(requests.length).toBe(2)
   })
 
   it('answers every refresh request, even after unsolicited reports have used up the rate limit', async () => {
-    for (let turn = 0; turn < 60; turn += 1) {
+    for (let i = 0; i < 60; i += 1) {
       reporter.collect(['network'])
-      await pass(0)
+      await advance(0)
     }
-    const told = sent.length
-    expect(told).toBeLessThan(30)
-    for (let turn = 1; turn <= 60; turn += 1) {
+    const sentBefore = sent.length
+    expect(sentBefore).toBeLessThan(30)
+    for (let i = 1; i <= 60; i += 1) {
       reporter.collect([], true)
-      await pass(0)
-      expect(sent.length).toBe(told + turn)
+      await advance(0)
+      expect(sent.length).toBe(sentBefore + i)
     }
   })
 
   it("measures a section's age from the start of its collection", async () => {
-    answer = async (names) => {
+    collectResult = async (names) => {
       await new Promise((resolve) => void setTimeout(resolve, 700))
       return line(names)
     }
     reporter.collect(['state'])
-    await pass(700)
+    await advance(700)
     expect(sent.at(-1)?.ageMs).toEqual({ state: 700 })
   })
 
   it('merges queued requests into one child process and sends only the requested sections', async () => {
     const gate = Promise.withResolvers<void>()
-    answer = async (names) => {
+    collectResult = async (names) => {
       await gate.promise
       return line(names)
     }
@@ -83,8 +83,8 @@ describe('startInventoryReporter', () => {
     reporter.collect(['network'])
     reporter.collect(['state'])
     gate.resolve()
-    await pass(0)
-    expect(asked.slice(1)).toEqual([
+    await advance(0)
+    expect(requests.slice(1)).toEqual([
       { sections: ['state'], fresh: false },
       { sections: ['network', 'state'], fresh: false },
     ])
@@ -93,25 +93,25 @@ describe('startInventoryReporter', () => {
 
   it('bypasses cached measurements when the user requests a refresh', async () => {
     reporter.collect([], true)
-    await pass(0)
-    expect(asked.at(-1)).toEqual({ sections: [], fresh: true })
+    await advance(0)
+    expect(requests.at(-1)).toEqual({ sections: [], fresh: true })
   })
 
   it('resends cached sections with their age when a session opens', async () => {
-    await pass(20_000)
+    await advance(20_000)
     reporter.resend()
-    await pass(0)
+    await advance(0)
     expect(sent.at(-1)?.ageMs).toEqual({ hardware: 20_000, network: 20_000, state: 20_000 })
   })
 
   it("stays within the coordinator's rate limit without losing updates", async () => {
     for (let round = 0; round < 30; round += 1) {
       reporter.collect(['network'])
-      await pass(1_000)
+      await advance(1_000)
     }
     expect(sent.length).toBeLessThanOrEqual(24)
     const before = sent.length
-    await pass(15_000)
+    await advance(15_000)
     expect(sent.length).toBe(before + 1)
     expect(sent.at(-1)?.ageMs['network']).toBeGreaterThan(0)
   })
@@ -119,62 +119,63 @@ describe('startInventoryReporter', () => {
   it('keeps unsent sections for the next session', async () => {
     isOpen = false
     reporter.collect(['state'])
-    await pass(0)
+    await advance(0)
     isOpen = true
     reporter.resend()
-    await pass(30_000)
+    await advance(30_000)
     expect(Object.keys(sent.at(-1)?.sections ?? {}).toSorted()).toEqual([...all])
   })
 
   it('logs failed sections, keeps the others, and continues after the child process fails', async () => {
-    answer = async () => ({ sections: line(['network']).sections, failed: { hardware: 'no answer' } })
+    collectResult = async () => ({ sections: line(['network']).sections, failed: { hardware: 'no answer' } })
     reporter.collect([])
-    await pass(0)
-    answer = () => Promise.reject(new Error('the child is gone'))
+    await advance(0)
+    collectResult = () => Promise.reject(new Error('the child is gone'))
     reporter.collect([])
-    await pass(0)
+    await advance(0)
     expect(errors).toEqual(['inventory: hardware: no answer', 'the child is gone'])
-    answer = async (names) => line(names)
+    collectResult = async (names) => line(names)
     reporter.collect(['state'])
-    await pass(30_000)
+    await advance(30_000)
     expect(Object.keys(sent.at(-1)?.sections ?? {})).toContain('state')
   })
 
   it('serves requests queued during a failed collection, and retries failures with backoff', async () => {
-    const gate = Promise.withResolvers<InventoryLine>()
-    answer = () => gate.promise
+    const gate = Promise.withResolvers<InventoryOutput>()
+    collectResult = () => gate.promise
     reporter.collect([], true)
     reporter.collect(['state'])
     gate.reject(new Error('systemd does not answer'))
-    answer = async (names) => (names.includes('state') ? line(names) : Promise.reject(new Error('still not')))
-    await pass(0)
-    expect(asked.slice(1)).toEqual([
+    collectResult = async (names) =>
+      names.includes('state') ? line(names) : Promise.reject(new Error('still not'))
+    await advance(0)
+    expect(requests.slice(1)).toEqual([
       { sections: [], fresh: true },
       { sections: ['state'], fresh: false },
     ])
-    const before = asked.length
-    await pass(70_000)
-    expect(asked.slice(before)).toEqual([1, 2, 3, 4].map(() => ({ sections: [], fresh: true })))
-    answer = async (names) => ({
+    const before = requests.length
+    await advance(70_000)
+    expect(requests.slice(before)).toEqual([1, 2, 3, 4].map(() => ({ sections: [], fresh: true })))
+    collectResult = async (names) => ({
       ...line(['network']),
       failed: names.length === 0 ? { hardware: 'no answer' } : {},
     })
-    await pass(100_000)
-    expect(asked.slice(-2)).toEqual([
+    await advance(100_000)
+    expect(requests.slice(-2)).toEqual([
       { sections: [], fresh: true },
       { sections: ['hardware'], fresh: true },
     ])
   })
 
   it('continues after a child process hangs', async () => {
-    answer = () => new Promise(() => undefined)
+    collectResult = () => new Promise(() => undefined)
     reporter.collect([])
-    await pass(120_000)
+    await advance(120_000)
     expect(errors).toEqual([expect.stringContaining('took longer than 120 s')])
-    answer = async (names) => line(names)
+    collectResult = async (names) => line(names)
     reporter.collect(['state'])
-    await pass(0)
-    expect(asked.at(-1)).toEqual({ sections: ['state'], fresh: false })
+    await advance(0)
+    expect(requests.at(-1)).toEqual({ sections: ['state'], fresh: false })
     expect(sent.at(-1)?.ageMs).toEqual({ state: 0 })
   })
 })

@@ -1,16 +1,16 @@
-import type { FromAgent, Inventory, SectionName } from '@drover/protocol'
+import type { ToCoordinatorBody, Inventory, SectionName } from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
-import type { InventoryLine } from '../inventory/inventory-line.ts'
-import { within } from './within.ts'
+import type { InventoryOutput } from '../inventory/inventory-line.ts'
+import { withTimeout } from './within.ts'
 
 export type InventoryReporterOptions = {
   /**
    * Collects these sections (all if empty) in a child process. `fresh` repeats the measurements that are
    * otherwise cached for a day.
    */
-  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryLine>
+  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>
   /** Resolves when written; rejects where there is no session. */
-  readonly send: (message: FromAgent<'inventory'>) => Promise<void>
+  readonly send: (message: ToCoordinatorBody<'inventory'>) => Promise<void>
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void
   readonly everyMs?: number
@@ -26,35 +26,39 @@ export type InventoryReporter = {
 }
 
 /** Ten minutes, because the planner won't use an inventory older than 15 minutes. */
-const EVERY_MS = 600_000
+const COLLECT_INTERVAL_MS = 600_000
 /** A backstop: the child process has its own, much shorter timeout. */
-const COLLECT_MS = 120_000
+const COLLECT_TIMEOUT_MS = 120_000
 /** Failed sections are retried after 5 s. The delay then doubles, up to the regular collection interval. */
-const AGAIN_MS = 5_000
+const INITIAL_RETRY_MS = 5_000
 /** The coordinator accepts one inventory per 10 s with a burst of 30, plus any that it requested. */
-const PACE = { perSecond: 0.08, burst: 20 } as const
+const SEND_RATE = { perSecond: 0.08, burst: 20 } as const
 
-type Known = { readonly section: unknown; readonly at: number }
-type Wanted = { readonly sections: ReadonlySet<SectionName>; readonly all: boolean; readonly fresh: boolean }
-type State = {
-  readonly known: Map<SectionName, Known>
+type CachedSection = { readonly section: unknown; readonly at: number }
+type CollectRequest = {
+  readonly sections: ReadonlySet<SectionName>
+  readonly all: boolean
+  readonly fresh: boolean
+}
+type ReporterState = {
+  readonly cached: Map<SectionName, CachedSection>
   readonly unsent: Set<SectionName>
-  wanted: Wanted | null
+  wanted: CollectRequest | null
   busy: boolean
   stopped: boolean
   timer: NodeJS.Timeout | undefined
   sending: NodeJS.Timeout | undefined
   /** The number of consecutive failed collections, followed by the state of the next retry. */
   failures: number
-  missing: Wanted | null
-  again: NodeJS.Timeout | undefined
+  missing: CollectRequest | null
+  retryTimer: NodeJS.Timeout | undefined
   readonly bucket: TokenBucket
 }
 
 /** Collects the full inventory immediately and then every ten minutes. */
 export const startInventoryReporter = (options: InventoryReporterOptions): InventoryReporter => {
-  const state: State = {
-    known: new Map(),
+  const state: ReporterState = {
+    cached: new Map(),
     unsent: new Set(),
     wanted: null,
     busy: false,
@@ -63,33 +67,37 @@ export const startInventoryReporter = (options: InventoryReporterOptions): Inven
     sending: undefined,
     failures: 0,
     missing: null,
-    again: undefined,
-    bucket: createTokenBucket(PACE),
+    retryTimer: undefined,
+    bucket: createTokenBucket(SEND_RATE),
   }
   const sender = createSender(options, state)
-  const want = (sections: readonly SectionName[], fresh = false): void => {
-    if (fresh) state.bucket.give(options.monotonic())
-    state.wanted = both(state.wanted, { sections: new Set(sections), all: sections.length === 0, fresh })
-    void run(options, state, sender)
+  const requestCollect = (sections: readonly SectionName[], fresh = false): void => {
+    if (fresh) state.bucket.refund(options.monotonic())
+    state.wanted = mergeRequests(state.wanted, {
+      sections: new Set(sections),
+      all: sections.length === 0,
+      fresh,
+    })
+    void drainRequests(options, state, sender)
   }
-  state.timer = setInterval(() => want([]), options.everyMs ?? EVERY_MS)
-  want([])
+  state.timer = setInterval(() => requestCollect([]), options.everyMs ?? COLLECT_INTERVAL_MS)
+  requestCollect([])
   return {
-    collect: want,
+    collect: requestCollect,
     resend: () => {
-      for (const name of state.known.keys()) state.unsent.add(name)
+      for (const name of state.cached.keys()) state.unsent.add(name)
       sender()
     },
     stop: () => {
       state.stopped = true
       clearInterval(state.timer)
       clearTimeout(state.sending)
-      clearTimeout(state.again)
+      clearTimeout(state.retryTimer)
     },
   }
 }
 
-const both = (one: Wanted | null, other: Wanted): Wanted =>
+const mergeRequests = (one: CollectRequest | null, other: CollectRequest): CollectRequest =>
   one === null
     ? other
     : {
@@ -98,31 +106,35 @@ const both = (one: Wanted | null, other: Wanted): Wanted =>
         fresh: one.fresh || other.fresh,
       }
 
-const run = async (options: InventoryReporterOptions, state: State, sender: () => void): Promise<void> => {
+const drainRequests = async (
+  options: InventoryReporterOptions,
+  state: ReporterState,
+  sender: () => void,
+): Promise<void> => {
   if (state.busy) return
   state.busy = true
-  for (let wanted = takeWanted(state); wanted !== null && !state.stopped; wanted = takeWanted(state)) {
-    const missing = await readOnce(options, state, { wanted, sender })
+  for (let wanted = takeRequest(state); wanted !== null && !state.stopped; wanted = takeRequest(state)) {
+    const missing = await collectOnce(options, state, { wanted, sender })
     state.failures = missing === null ? 0 : state.failures + 1
-    if (missing !== null) readAgain(options, state, { wanted: missing, sender })
+    if (missing !== null) scheduleRetry(options, state, { wanted: missing, sender })
   }
   state.busy = false
 }
 
-type Reading = { readonly wanted: Wanted; readonly sender: () => void }
+type CollectJob = { readonly wanted: CollectRequest; readonly sender: () => void }
 
 /** Collects the requested sections. Returns a request for those that failed, or null if all succeeded. */
-const readOnce = async (
+const collectOnce = async (
   options: InventoryReporterOptions,
-  state: State,
-  { wanted, sender }: Reading,
-): Promise<Wanted | null> => {
+  state: ReporterState,
+  { wanted, sender }: CollectJob,
+): Promise<CollectRequest | null> => {
   const startedAt = options.monotonic()
   try {
-    const line = await within('reading the inventory', COLLECT_MS, () =>
+    const line = await withTimeout('reading the inventory', COLLECT_TIMEOUT_MS, () =>
       options.collect(wanted.all ? [] : [...wanted.sections], wanted.fresh),
     )
-    keep(options, state, { line, startedAt })
+    cacheSections(options, state, { line, startedAt })
     sender()
     const failed = new Set(Object.keys(line.failed) as SectionName[])
     return failed.size === 0 ? null : { sections: failed, all: false, fresh: wanted.fresh }
@@ -133,33 +145,40 @@ const readOnce = async (
 }
 
 /** Schedules a retry, so that callers needn't repeat their request and the inventory doesn't go stale. */
-const readAgain = (options: InventoryReporterOptions, state: State, { wanted, sender }: Reading): void => {
-  state.missing = both(state.missing, wanted)
-  clearTimeout(state.again)
+const scheduleRetry = (
+  options: InventoryReporterOptions,
+  state: ReporterState,
+  { wanted, sender }: CollectJob,
+): void => {
+  state.missing = mergeRequests(state.missing, wanted)
+  clearTimeout(state.retryTimer)
   if (state.stopped) return
-  const afterMs = Math.min(options.everyMs ?? EVERY_MS, AGAIN_MS * 2 ** (state.failures - 1))
-  state.again = setTimeout(() => {
-    if (state.missing !== null) state.wanted = both(state.wanted, state.missing)
+  const afterMs = Math.min(
+    options.everyMs ?? COLLECT_INTERVAL_MS,
+    INITIAL_RETRY_MS * 2 ** (state.failures - 1),
+  )
+  state.retryTimer = setTimeout(() => {
+    if (state.missing !== null) state.wanted = mergeRequests(state.wanted, state.missing)
     state.missing = null
-    void run(options, state, sender)
+    void drainRequests(options, state, sender)
   }, afterMs)
 }
 
-const takeWanted = (state: State): Wanted | null => {
+const takeRequest = (state: ReporterState): CollectRequest | null => {
   const { wanted } = state
   state.wanted = null
   return wanted
 }
 
 /** A section's age counts from the start of its collection. */
-const keep = (
+const cacheSections = (
   options: InventoryReporterOptions,
-  state: State,
-  { line, startedAt }: { readonly line: InventoryLine; readonly startedAt: number },
+  state: ReporterState,
+  { line, startedAt }: { readonly line: InventoryOutput; readonly startedAt: number },
 ): void => {
   for (const [name, section] of Object.entries(line.sections) as [SectionName, unknown][]) {
     if (section === undefined) continue
-    state.known.set(name, { section, at: startedAt })
+    state.cached.set(name, { section, at: startedAt })
     state.unsent.add(name)
   }
   const failed = Object.entries(line.failed).map(([name, reason]) => `${name}: ${reason}`)
@@ -170,7 +189,7 @@ const keep = (
  * Sends unsent sections within the coordinator's rate limit. Sections that fail to send are kept for the next
  * session.
  */
-const createSender = (options: InventoryReporterOptions, state: State): (() => void) => {
+const createSender = (options: InventoryReporterOptions, state: ReporterState): (() => void) => {
   const send = (): void => {
     clearTimeout(state.sending)
     if (state.stopped || state.unsent.size === 0) return
@@ -189,17 +208,17 @@ const createSender = (options: InventoryReporterOptions, state: State): (() => v
 
 const messageOf = (
   options: InventoryReporterOptions,
-  state: State,
+  state: ReporterState,
   names: readonly SectionName[],
-): FromAgent<'inventory'> => {
+): ToCoordinatorBody<'inventory'> => {
   const now = options.monotonic()
   const ages: Record<string, number> = {}
   const sections: Record<string, unknown> = {}
   for (const name of names) {
-    const known = state.known.get(name)
-    if (known === undefined) continue
-    ages[name] = Math.max(0, Math.round(now - known.at))
-    sections[name] = known.section
+    const cached = state.cached.get(name)
+    if (cached === undefined) continue
+    ages[name] = Math.max(0, Math.round(now - cached.at))
+    sections[name] = cached.section
   }
   return { ageMs: ages, sections: sections as Inventory }
 }

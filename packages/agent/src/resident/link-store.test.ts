@@ -4,25 +4,25 @@ import { join } from 'node:path'
 import {
   generateSigningPair,
   hostIdOf,
-  makeToken,
+  generateToken,
   signEnrolment,
-  signingKey,
-  toText,
-  tokenText,
-  verifyKey,
+  signingKeyFromSeed,
+  toBase64Url,
+  formatToken,
+  toVerifyKey,
 } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Accepted } from '../link/index.ts'
+import type { AcceptedEnrolment } from '../link/index.ts'
 import { openLinkStore, type ResidentStore } from './link-store.ts'
 
-const coordinatorKey = signingKey(generateSigningPair().secret)
+const coordinatorKey = signingKeyFromSeed(generateSigningPair().secret)
 const node = generateSigningPair().publicKey
-const acceptedBy = (key = coordinatorKey, more: Partial<Accepted> = {}): Accepted => {
+const acceptedBy = (key = coordinatorKey, more: Partial<AcceptedEnrolment> = {}): AcceptedEnrolment => {
   const nodeId = hostIdOf(node)
   return {
     nodeId,
     state: 'active',
-    enrolment: signEnrolment({ nodeId, nodePub: toText(node), serial: 1, at: 5 }, key),
+    enrolment: signEnrolment({ nodeId, nodePub: toBase64Url(node), serial: 1, at: 5 }, key),
     endpoints: ['https://10.0.0.1:8443'],
     epoch: 3,
     ...more,
@@ -32,7 +32,7 @@ const acceptedBy = (key = coordinatorKey, more: Partial<Accepted> = {}): Accepte
 describe('openLinkStore', () => {
   let folder: string
   const open = (): ResidentStore => {
-    const coordinator = verifyKey(coordinatorKey.publicKey)
+    const coordinator = toVerifyKey(coordinatorKey.publicKey)
     if (coordinator === null) throw new Error('weak key')
     return openLinkStore({
       record: join(folder, 'enrolment.json'),
@@ -52,16 +52,20 @@ describe('openLinkStore', () => {
   })
 
   it('enrols with the join token, deletes it, and then resumes with the enrolment record', async () => {
-    const token = makeToken('join')
-    putToken(`${tokenText(token)}\n`)
+    const token = generateToken('join')
+    putToken(`${formatToken(token)}\n`)
     const store = open()
     expect(await store.entry()).toEqual({ mode: 'enrol', token })
     const accepted = acceptedBy()
     await store.accepted(accepted)
     expect(existsSync(join(folder, 'join-token'))).toBe(false)
-    for (const held of [store, open()]) {
-      expect(await held.entry()).toEqual({ mode: 'resume', enrolment: accepted.enrolment })
-      expect([await held.endpoints(), held.epoch(), held.isEnrolled()]).toEqual([accepted.endpoints, 3, true])
+    for (const current of [store, open()]) {
+      expect(await current.entry()).toEqual({ mode: 'resume', enrolment: accepted.enrolment })
+      expect([await current.endpoints(), current.epoch(), current.isEnrolled()]).toEqual([
+        accepted.endpoints,
+        3,
+        true,
+      ])
     }
     expect(statSync(join(folder, 'enrolment.json')).mode & 0o777).toBe(0o600)
   })
@@ -78,16 +82,16 @@ describe('openLinkStore', () => {
 
   it("rejects another coordinator's enrolment record unless a join token is present", async () => {
     const store = open()
-    await store.accepted(acceptedBy(signingKey(generateSigningPair().secret)))
+    await store.accepted(acceptedBy(signingKeyFromSeed(generateSigningPair().secret)))
     expect(open).toThrow(/signed by another coordinator/)
-    const token = makeToken('join')
-    putToken(tokenText(token))
+    const token = generateToken('join')
+    putToken(formatToken(token))
     expect(await open().entry()).toEqual({ mode: 'enrol', token })
   })
 
   it.each([
     ['K10abc::server:secret', /isn't a join token \(k3s-token\)/],
-    [tokenText(makeToken('api')), /isn't a join token \(other-kind\)/],
+    [formatToken(generateToken('api')), /isn't a join token \(other-kind\)/],
     ['\n', /isn't a join token \(empty\)/],
     ['drvj1_x', /isn't a join token \(not-a-token\)/],
   ])('rejects the invalid join token %j without echoing it', (text, reason) => {
@@ -97,7 +101,7 @@ describe('openLinkStore', () => {
   })
 
   it('rejects a join token file that other users can read', () => {
-    putToken(tokenText(makeToken('join')), 0o644)
+    putToken(formatToken(generateToken('join')), 0o644)
     expect(open).toThrow(/join-token: has mode 0644/)
   })
 

@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from 'node:fs'
 import * as z from 'zod'
 import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
-import { openEnrolment, parseToken, type Token } from '@drover/protocol/node'
-import type { Accepted, LinkStore } from '../link/index.ts'
+import { verifyEnrolment, parseToken, type TokenParts } from '@drover/protocol/node'
+import type { AcceptedEnrolment, LinkStore } from '../link/index.ts'
 import type { OrderKeys } from '../runner/accept-order.ts'
-import { readChecked } from './read-checked.ts'
+import { readTrustedFile } from './read-checked.ts'
 import { readJsonFile } from './read-json-file.ts'
-import { isSetAside, readOrSetAside } from './set-aside.ts'
+import { isQuarantined, readOrQuarantine } from './set-aside.ts'
 import { StateFileError } from './state-file-error.ts'
 import { writeDurable } from './write-durable.ts'
 
@@ -45,7 +45,7 @@ export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
       if (stored !== null) return { mode: 'resume', enrolment: stored.enrolment }
       if (token !== null) return { mode: 'enrol', token }
       // The host's key is enough to resume: the coordinator signs a new record.
-      return isSetAside(options.record) ? { mode: 'resume', enrolment: null } : null
+      return isQuarantined(options.record) ? { mode: 'resume', enrolment: null } : null
     },
     endpoints: async () => stored?.endpoints ?? [],
     accepted: async (accepted) => {
@@ -61,7 +61,7 @@ export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
   }
 }
 
-const storedOf = (accepted: Accepted, before: Stored | null): Stored => ({
+const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored => ({
   nodeId: accepted.nodeId,
   enrolment: accepted.enrolment,
   endpoints: [...(accepted.endpoints.length > 0 ? accepted.endpoints : (before?.endpoints ?? []))],
@@ -75,9 +75,9 @@ const storedOf = (accepted: Accepted, before: Stored | null): Stored => ({
 const readStored = (options: LinkStoreOptions): Stored | null => {
   const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
   const instead = 'the coordinator is asked for a new one'
-  const stored = readOrSetAside(options.record, read, { log: options.log ?? (() => undefined), instead })
+  const stored = readOrQuarantine(options.record, read, { log: options.log ?? (() => undefined), instead })
   if (stored === null) return null
-  if (isOf(stored.enrolment, options.coordinator)) return stored
+  if (isSignedByAny(stored.enrolment, options.coordinator)) return stored
   if (existsSync(options.token)) return null
   throw new StateFileError(
     options.record,
@@ -85,12 +85,12 @@ const readStored = (options: LinkStoreOptions): Stored | null => {
   )
 }
 
-const isOf = (enrolment: SignedEnrolment, keys: OrderKeys): boolean =>
-  ('publicKey' in keys ? [keys] : keys).some((key) => openEnrolment(enrolment, key) !== null)
+const isSignedByAny = (enrolment: SignedEnrolment, keys: OrderKeys): boolean =>
+  ('publicKey' in keys ? [keys] : keys).some((key) => verifyEnrolment(enrolment, key) !== null)
 
-const readToken = (path: string): Token | null => {
+const readToken = (path: string): TokenParts | null => {
   if (!existsSync(path)) return null
-  const read = parseToken('join', readChecked(path, { maxBytes: 4_096, secret: true }))
+  const read = parseToken('join', readTrustedFile(path, { maxBytes: 4_096, secret: true }))
   if (!read.ok)
     throw new StateFileError(
       path,

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { machineHashes } from './machine-hashes.ts'
+import { readMachineHashes } from './machine-hashes.ts'
 
 describe('readMachineHashes', () => {
   let root: string
@@ -20,18 +20,18 @@ describe('readMachineHashes', () => {
   afterEach(() => rmSync(root, { recursive: true }))
 
   it('returns null for identifiers that the host does not have', () => {
-    expect(machineHashes(root)).toEqual({ machineId: null, productUuid: null, macs: null })
+    expect(readMachineHashes(root)).toEqual({ machineId: null, productUuid: null, macs: null })
   })
 
   it('distinguishes machines without revealing their identifiers', () => {
     put('etc/machine-id', 'e33f0c7a8fbb4b0a8d3a4f7f1c0d2e5b')
     put('sys/class/dmi/id/product_uuid', '4C4C4544-0000')
-    const one = machineHashes(root)
+    const one = readMachineHashes(root)
     expect(one.machineId).toMatch(/^[0-9a-f]{64}$/)
     expect(one.productUuid).not.toBe(one.machineId)
     put('etc/machine-id', 'e33f0c7a8fbb4b0a8d3a4f7f1c0d2e5c')
     put('sys/class/dmi/id/product_uuid', '4c4c4544-0000')
-    expect(machineHashes(root)).toEqual({
+    expect(readMachineHashes(root)).toEqual({
       ...one,
       machineId: expect.not.stringMatching(one.machineId ?? '') as string,
     })
@@ -41,7 +41,7 @@ describe('readMachineHashes', () => {
     link('eth0', { 'device/vendor': '0x8086', address: '52:54:00:00:00:01' })
     link('eth1', { 'device/vendor': '0x8086', address: '52:54:00:00:00:02' })
     link('br0', { address: '02:00:00:00:00:09', addr_assign_type: '3' })
-    const plain = machineHashes(root).macs
+    const plain = readMachineHashes(root).macs
     rmSync(join(root, 'sys'), { recursive: true })
     link('a', {
       'device/vendor': 'x',
@@ -56,16 +56,16 @@ describe('readMachineHashes', () => {
       'bonding_slave/perm_hwaddr': '52:54:00:00:00:01',
     })
     link('wlan0', { 'device/vendor': 'x', address: '9a:00:00:00:00:01', addr_assign_type: '3' })
-    expect(machineHashes(root).macs).toBe(plain)
+    expect(readMachineHashes(root).macs).toBe(plain)
   })
 
   it('uses the MAC of the first Ethernet link in a container', () => {
     link('lo', { type: '772', ifindex: '1', address: '00:00:00:00:00:00' })
     link('cni0', { ifindex: '9', addr_assign_type: '3', address: 'aa:00:00:00:00:01' })
     link('host0', { ifindex: '2', addr_assign_type: '3', address: 'f2:3a:cf:63:6d:f6' })
-    const with_ = machineHashes(root).macs
+    const withBridge = readMachineHashes(root).macs
     rmSync(join(root, 'sys/class/net/cni0'), { recursive: true })
-    expect(machineHashes(root).macs).toBe(with_)
-    expect(with_).not.toBeNull()
+    expect(readMachineHashes(root).macs).toBe(withBridge)
+    expect(withBridge).not.toBeNull()
   })
 })

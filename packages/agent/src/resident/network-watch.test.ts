@@ -8,15 +8,15 @@ it('calls back for each network change after the first poll', () => {
     () => (changes += 1),
     () => texts.shift() ?? '',
   )
-  const seen = Array.from({ length: 5 }, () => (watch.look(), changes))
+  const seen = Array.from({ length: 5 }, () => (watch.poll(), changes))
   expect(seen).toEqual([0, 0, 1, 1, 2])
 })
 
 it("reports no change when this machine's network is unchanged", () => {
   let changes = 0
   const watch = createNetworkWatch(() => (changes += 1))
-  watch.look()
-  watch.look()
+  watch.poll()
+  watch.poll()
   expect(changes).toBe(0)
 })
 
@@ -33,6 +33,6 @@ it('retries at the next poll when the network state cannot be read', () => {
     () => (changes += 1),
     () => reads.shift()?.() ?? '',
   )
-  const seen = Array.from({ length: 3 }, () => (watch.look(), changes))
+  const seen = Array.from({ length: 3 }, () => (watch.poll(), changes))
   expect(seen).toEqual([0, 0, 1])
 })

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 
 /** Calls back when one of this host's addresses or IPv4 routes was added or removed since the last poll. */
-export type NetworkWatch = { readonly look: () => void }
+export type NetworkWatch = { readonly poll: () => void }
 
 /**
  * A poll is cheap (two system calls and one small file), so it runs with every heartbeat. The first poll only
@@ -11,7 +11,7 @@ export type NetworkWatch = { readonly look: () => void }
 export const createNetworkWatch = (onChange: () => void, read: () => string = readNetwork): NetworkWatch => {
   let last: string | null = null
   return {
-    look: () => {
+    poll: () => {
       const now = orNull(read)
       if (now === null) return
       if (last !== null && last !== now) onChange()
@@ -39,11 +39,11 @@ const readNetwork = (): string => {
       .filter((one) => !one.internal && !one.address.startsWith('fe80:'))
       .map((one) => `${name} ${one.cidr ?? one.address}`),
   )
-  return [...addresses.toSorted(), routes()].join('\n')
+  return [...addresses.toSorted(), readRoutes()].join('\n')
 }
 
 /** Interface, destination, gateway, metric and mask of /proc/net/route, without its counters. */
-const routes = (): string => {
+const readRoutes = (): string => {
   try {
     const lines = readFileSync('/proc/net/route', 'utf8').trim().split('\n').slice(1)
     return lines

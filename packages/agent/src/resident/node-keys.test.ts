@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateSealPair, toText } from '@drover/protocol/node'
+import { generateSealPair, toBase64Url } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openNodeKeys, readNodeKeys } from './node-keys.ts'
 
@@ -58,17 +58,20 @@ describe('openNodeKeys', () => {
   it.each<[string, () => void, RegExp]>([
     ['lost', () => rmSync(path('seal.json')), /seal\.json: is missing; a new key/],
     ['empty', () => writeFileSync(path('seal.json'), ''), /seal\.json: is empty; a new key/],
-  ])('keeps the host identity and regenerates the seal key when that key is %s', (_what, harm, said) => {
-    const { node, seal } = openNodeKeys(folder)
-    harm()
-    expect(() => readNodeKeys(folder)).toThrow(/seal\.json: is/)
-    const lines: string[] = []
-    const after = openNodeKeys(folder, (line) => void lines.push(line))
-    expect(after.node.publicKey).toEqual(node.publicKey)
-    expect(after.seal).not.toEqual(seal)
-    expect(lines).toEqual([expect.stringMatching(said)])
-    expect(openNodeKeys(folder).seal).toEqual(after.seal)
-  })
+  ])(
+    'keeps the host identity and regenerates the seal key when that key is %s',
+    (_what, damage, expectedLog) => {
+      const { node, seal } = openNodeKeys(folder)
+      damage()
+      expect(() => readNodeKeys(folder)).toThrow(/seal\.json: is/)
+      const lines: string[] = []
+      const after = openNodeKeys(folder, (line) => void lines.push(line))
+      expect(after.node.publicKey).toEqual(node.publicKey)
+      expect(after.seal).not.toEqual(seal)
+      expect(lines).toEqual([expect.stringMatching(expectedLog)])
+      expect(openNodeKeys(folder).seal).toEqual(after.seal)
+    },
+  )
 
   it.each<[string, () => void, RegExp]>([
     [
@@ -98,12 +101,12 @@ describe('openNodeKeys', () => {
     ],
     [
       'all zero',
-      () => edit('node.json', (key) => ({ ...key, secret: toText(new Uint8Array(32)) })),
+      () => edit('node.json', (key) => ({ ...key, secret: toBase64Url(new Uint8Array(32)) })),
       /all zero/,
     ],
     [
       'a pair that does not match',
-      () => edit('node.json', (key) => ({ ...key, public: toText(generateSealPair().publicKey) })),
+      () => edit('node.json', (key) => ({ ...key, public: toBase64Url(generateSealPair().publicKey) })),
       /node\.json: the public key doesn't match/,
     ],
     [
@@ -118,9 +121,9 @@ describe('openNodeKeys', () => {
     ],
     ['PEM', () => writeFileSync(path('node.json'), '-----BEGIN PRIVATE KEY-----\n'), /node\.json: line 1: /],
     ['empty', () => writeFileSync(path('node.json'), ''), /node\.json: is empty/],
-  ])('rejects a key that is %s', (_, spoil, reason) => {
+  ])('rejects a key that is %s', (_, damage, reason) => {
     openNodeKeys(folder)
-    spoil()
+    damage()
     expect(() => openNodeKeys(folder)).toThrow(reason)
   })
 })

@@ -1,16 +1,16 @@
 import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
-import { bytesText } from '@drover/protocol/wire'
+import { base64UrlOfLength } from '@drover/protocol/wire'
 import {
   equalBytes,
-  fromText,
+  fromBase64Url,
   generateSealPair,
   generateSigningPair,
   privateKeyObject,
   rawPublicKey,
-  sealKeyFault,
-  signingKey,
-  toText,
+  validateSealKey,
+  signingKeyFromSeed,
+  toBase64Url,
   type RawKeyPair,
   type SigningKey,
 } from '@drover/protocol/node'
@@ -23,11 +23,11 @@ export type NodeKeys = { readonly node: SigningKey; readonly seal: RawKeyPair }
 
 const KeySchema = z.strictObject({
   type: z.enum(['ed25519', 'x25519']),
-  public: bytesText(32),
-  secret: bytesText(32),
+  public: base64UrlOfLength(32),
+  secret: base64UrlOfLength(32),
 })
 type KeyType = z.infer<typeof KeySchema>['type']
-const NAMES: Readonly<Record<string, KeyType>> = { 'node.json': 'ed25519', 'seal.json': 'x25519' }
+const KEY_FILES: Readonly<Record<string, KeyType>> = { 'node.json': 'ed25519', 'seal.json': 'x25519' }
 
 /**
  * Loads the keys from a directory (0700, files 0600), generating them if there are none. Throws
@@ -45,7 +45,7 @@ export const openNodeKeys = (folder: string, log: (line: string) => void = () =>
     create(folder, 'node.json', generateSigningPair())
   }
   // Only the node key determines the host's identity.
-  const node = signingKey(readPair(`${folder}/node.json`, 'ed25519').secret)
+  const node = signingKeyFromSeed(readPair(`${folder}/node.json`, 'ed25519').secret)
   return { node, seal: openSealKey(folder, log) }
 }
 
@@ -68,7 +68,7 @@ const openSealKey = (folder: string, log: (line: string) => void): RawKeyPair =>
 export const readNodeKeys = (folder: string): NodeKeys => {
   const node = readPair(`${folder}/node.json`, 'ed25519')
   const seal = readPair(`${folder}/seal.json`, 'x25519')
-  return { node: signingKey(node.secret), seal }
+  return { node: signingKeyFromSeed(node.secret), seal }
 }
 
 const prepare = (folder: string): void => {
@@ -76,17 +76,21 @@ const prepare = (folder: string): void => {
   const mode = statSync(folder).mode & 0o777
   if ((mode & 0o077) !== 0)
     throw new StateFileError(folder, `has mode 0${mode.toString(8)}; it must be 0700 or stricter`)
-  for (const name of Object.keys(NAMES)) rmSync(`${folder}/${name}.new`, { force: true })
-  const stranger = readdirSync(folder).find((name) => !Object.hasOwn(NAMES, name))
-  if (stranger !== undefined)
+  for (const name of Object.keys(KEY_FILES)) rmSync(`${folder}/${name}.new`, { force: true })
+  const unexpectedFile = readdirSync(folder).find((name) => !Object.hasOwn(KEY_FILES, name))
+  if (unexpectedFile !== undefined)
     throw new StateFileError(
-      `${folder}/${stranger}`,
+      `${folder}/${unexpectedFile}`,
       "isn't a Drover file; don't keep copies of keys next to them",
     )
 }
 
 const create = (folder: string, name: string, pair: RawKeyPair): void => {
-  const content = { type: NAMES[name], public: toText(pair.publicKey), secret: toText(pair.secret) }
+  const content = {
+    type: KEY_FILES[name],
+    public: toBase64Url(pair.publicKey),
+    secret: toBase64Url(pair.secret),
+  }
   createDurable(`${folder}/${name}`, `${JSON.stringify(content)}\n`, 0o600)
   chmodSync(`${folder}/${name}`, 0o600)
 }
@@ -95,12 +99,12 @@ const readPair = (path: string, type: KeyType): RawKeyPair => {
   const stored = readJsonFile(path, KeySchema, { maxBytes: 1_024, secret: true })
   if (stored.type !== type)
     throw new StateFileError(path, `has a key of type ${stored.type} instead of ${type}`)
-  const [publicKey, secret] = [fromText(stored.public), fromText(stored.secret)]
+  const [publicKey, secret] = [fromBase64Url(stored.public), fromBase64Url(stored.secret)]
   if (publicKey === null || secret === null) throw new StateFileError(path, "isn't base64url")
   if (secret.every((byte) => byte === 0)) throw new StateFileError(path, 'the secret key is all zeros')
   if (!equalBytes(publicKey, publicOf(type, secret)))
     throw new StateFileError(path, "the public key doesn't match the secret key")
-  if (type === 'x25519' && sealKeyFault(publicKey) !== null)
+  if (type === 'x25519' && validateSealKey(publicKey) !== null)
     throw new StateFileError(path, "the public key isn't a valid point")
   return { publicKey, secret }
 }

@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Server } from 'node:net'
 import { HostIdSchema } from '@drover/protocol'
 import { afterEach, expect, test } from 'vitest'
-import { probe } from './probe.ts'
+import { probeTcpTargets } from './probe.ts'
 
 const host = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
 const servers: Server[] = []
@@ -20,7 +20,7 @@ test('reports a listening port as open and a closed one as refused, with connect
   const open = await listen()
   const closed = 1 // A fixed port, because one that was free a moment ago may have been taken since.
   const targets = [closed, open].map((port) => ({ host, ip: '127.0.0.1', port }))
-  const { id, results } = await probe({ id: 'p1', from: '127.0.0.1', targets, tries: 3 })
+  const { id, results } = await probeTcpTargets({ id: 'p1', from: '127.0.0.1', targets, tries: 3 })
   expect(id).toBe('p1')
   expect(results.map(({ port, outcome }) => [port, outcome])).toEqual([
     [closed, 'refused'],
@@ -31,7 +31,7 @@ test('reports a listening port as open and a closed one as refused, with connect
 
 test('reports unreachable when the source address does not belong to this host', async () => {
   const port = await listen()
-  const { results } = await probe({
+  const { results } = await probeTcpTargets({
     id: 'p2',
     from: '192.0.2.1',
     targets: [{ host, ip: '127.0.0.1', port }],

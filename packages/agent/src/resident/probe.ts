@@ -1,22 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ForAgent, FromAgent } from '@drover/protocol'
-import { type Dialled, makeDial } from '@drover/protocol/node'
-import { someAtATime } from './some-at-a-time.ts'
+import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
+import { type DialResult, makeDial } from '@drover/protocol/node'
+import { mapConcurrently } from './some-at-a-time.ts'
 
-type Target = ForAgent<'probe'>['targets'][number]
-type Result = FromAgent<'probed'>['results'][number]
+type Target = ToAgentBody<'probe'>['targets'][number]
+type Result = ToCoordinatorBody<'probed'>['results'][number]
 
 /**
  * The timeout of one attempt and the pause between attempts (ms), the max number of timed-out attempts, and
  * the number of targets dialled in parallel.
  */
-export const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, atOnce: 32 } as const
+export const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 } as const
 
 const RANKS: Readonly<Record<Result['outcome'], number>> = { open: 0, refused: 1, unreachable: 2, timeout: 3 }
 
-const probeOne = async (target: Target, { from, tries }: ForAgent<'probe'>): Promise<Result> => {
+const probeOne = async (target: Target, { from, tries }: ToAgentBody<'probe'>): Promise<Result> => {
   const dial = makeDial({ from, withinMs: PROBE_LIMITS.tryMs })
-  const done: Dialled[] = []
+  const done: DialResult[] = []
   while (
     done.length < tries &&
     done.filter(({ outcome }) => outcome === 'timeout').length < PROBE_LIMITS.timeouts
@@ -35,7 +35,11 @@ const probeOne = async (target: Target, { from, tries }: ForAgent<'probe'>): Pro
 }
 
 /** Opens `tries` consecutive TCP connections to each target, several targets in parallel. No data is sent. */
-export const probe = async (asked: ForAgent<'probe'>): Promise<FromAgent<'probed'>> => ({
-  id: asked.id,
-  results: await someAtATime(asked.targets, PROBE_LIMITS.atOnce, (target) => probeOne(target, asked)),
+export const probeTcpTargets = async (
+  request: ToAgentBody<'probe'>,
+): Promise<ToCoordinatorBody<'probed'>> => ({
+  id: request.id,
+  results: await mapConcurrently(request.targets, PROBE_LIMITS.concurrency, (target) =>
+    probeOne(target, request),
+  ),
 })

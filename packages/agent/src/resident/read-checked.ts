@@ -5,25 +5,25 @@ import { fromUtf8 } from '@drover/protocol/node'
 import { StateFileError } from './state-file-error.ts'
 
 /** The file's max size in bytes, and whether it holds a secret, in which case only its owner may read it. */
-export type FileRules = { readonly maxBytes: number; readonly secret: boolean }
+export type TrustedFileRules = { readonly maxBytes: number; readonly secret: boolean }
 
 /**
  * Reads a text file that only root or the agent's user can have written: a regular file with one hard link,
  * not writable by others, in a directory where others can't replace it. Throws StateFileError otherwise.
  */
-export const readChecked = (path: string, rules: FileRules): string => {
-  const file = openPlain(path)
+export const readTrustedFile = (path: string, rules: TrustedFileRules): string => {
+  const file = openNoFollow(path)
   try {
     const fault = fileFault(fstatSync(file), rules) ?? folderFault(path)
     if (fault !== null) throw new StateFileError(path, fault)
-    return textOf(path, readWhole(file, rules.maxBytes + 1), rules)
+    return textOf(path, readUpTo(file, rules.maxBytes + 1), rules)
   } finally {
     closeSync(file)
   }
 }
 
 /** Opens a file without following a symlink or blocking on a FIFO. */
-const openPlain = (path: string): number => {
+const openNoFollow = (path: string): number => {
   try {
     return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
   } catch (error) {
@@ -33,10 +33,10 @@ const openPlain = (path: string): number => {
   }
 }
 
-const fileFault = (stats: Stats, rules: FileRules): string | null => {
+const fileFault = (stats: Stats, rules: TrustedFileRules): string | null => {
   if (!stats.isFile()) return stats.isDirectory() ? 'is a folder' : "isn't a regular file"
   if (stats.nlink > 1) return `has ${String(stats.nlink)} hard links`
-  if (!isOurs(stats)) return `belongs to user ${String(stats.uid)} instead of root`
+  if (!hasTrustedOwner(stats)) return `belongs to user ${String(stats.uid)} instead of root`
   const mode = (stats.mode & 0o777).toString(8).padStart(4, '0')
   if ((stats.mode & (rules.secret ? 0o077 : 0o022)) !== 0)
     return `has mode ${mode}; it must be ${rules.secret ? '0600' : '0644'} or stricter`
@@ -48,22 +48,22 @@ const fileFault = (stats: Stats, rules: FileRules): string | null => {
 
 const folderFault = (path: string): string | null => {
   const stats = statSync(dirname(path))
-  if (!isOurs(stats)) return `is in a folder that belongs to user ${String(stats.uid)}`
+  if (!hasTrustedOwner(stats)) return `is in a folder that belongs to user ${String(stats.uid)}`
   const sticky = (stats.mode & 0o1000) !== 0
   return (stats.mode & 0o022) !== 0 && !sticky ? 'is in a folder that others can write to' : null
 }
 
-const isOurs = (stats: Stats): boolean => stats.uid === 0 || stats.uid === process.geteuid?.()
+const hasTrustedOwner = (stats: Stats): boolean => stats.uid === 0 || stats.uid === process.geteuid?.()
 
-const readWhole = (file: number, most: number): Uint8Array => {
-  const bytes = Buffer.alloc(most)
+const readUpTo = (file: number, max: number): Uint8Array => {
+  const bytes = Buffer.alloc(max)
   let length = 0
-  for (let read = -1; read !== 0 && length < most; length += read)
-    read = readSync(file, bytes, length, most - length, null)
+  for (let read = -1; read !== 0 && length < max; length += read)
+    read = readSync(file, bytes, length, max - length, null)
   return bytes.subarray(0, length)
 }
 
-const textOf = (path: string, bytes: Uint8Array, rules: FileRules): string => {
+const textOf = (path: string, bytes: Uint8Array, rules: TrustedFileRules): string => {
   if (bytes.length > rules.maxBytes) throw new StateFileError(path, 'grew while it was being read')
   const text = fromUtf8(bytes)
   if (text === null) throw new StateFileError(path, "isn't UTF-8")

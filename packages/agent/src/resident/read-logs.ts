@@ -1,9 +1,9 @@
-import type { ForAgent, FromAgent } from '@drover/protocol'
-import { scrub } from '../core/scrub.ts'
+import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
+import { redactSecrets } from '../core/scrub.ts'
 import type { ToolsReader } from '../host/tools.ts'
-import { cutToChunks } from './cut-to-chunks.ts'
+import { splitIntoChunks } from './cut-to-chunks.ts'
 
-const LINE = 2_000
+const MAX_LINE_LENGTH = 2_000
 
 /**
  * Returns the last lines of a unit's journal, with secrets masked, in chunks that each fit in a frame. The
@@ -11,26 +11,26 @@ const LINE = 2_000
  */
 export const readLogs = async (
   tools: Pick<ToolsReader, 'read'>,
-  asked: ForAgent<'logs.read'>,
-): Promise<readonly FromAgent<'logs.chunk'>[]> => {
+  request: ToAgentBody<'logs.read'>,
+): Promise<readonly ToCoordinatorBody<'logs.chunk'>[]> => {
   const args = [
     '-u',
-    `${asked.unit}.service`,
+    `${request.unit}.service`,
     '-n',
-    String(asked.lines),
+    String(request.lines),
     '-o',
     'short-iso',
     '--no-pager',
     '-q',
   ]
   const { stdout, stderr, code } = await tools.read('journalctl', args)
-  const text = scrub(code === 0 ? stdout : stderr, [])
+  const text = redactSecrets(code === 0 ? stdout : stderr, [])
   const lines = text
     .split('\n')
     .filter((line) => line !== '')
-    .slice(-asked.lines)
-  return cutToChunks(lines.map((line) => line.slice(0, LINE))).map((part, index, all) => ({
-    re: asked.id,
+    .slice(-request.lines)
+  return splitIntoChunks(lines.map((line) => line.slice(0, MAX_LINE_LENGTH))).map((part, index, all) => ({
+    re: request.id,
     lines: [...part],
     end: index === all.length - 1,
   }))

@@ -5,7 +5,7 @@ import { createReportOutbox } from './report-outbox.ts'
 const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }
 const done: OrderReport = { ...id, state: 'done', result: {}, recovered: false, elapsedMs: 5 }
 const progress: OrderReport = { ...id, state: 'progress', phase: 'applying', detail: 'x', elapsedMs: 1 }
-const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+const flushPromises = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 const makeOutbox = () => {
   const acknowledged: OrderReport[] = []
@@ -34,7 +34,7 @@ describe('createReportOutbox', () => {
       ['done', true],
     ])
     for (const { answer } of sent) answer.resolve()
-    await settled()
+    await flushPromises()
     expect(acknowledged).toEqual([done])
   })
 
@@ -44,12 +44,12 @@ describe('createReportOutbox', () => {
     outbox.resend()
     expect(sent.length).toBe(1)
     sent[0]?.answer.reject(new Error('session ended'))
-    await settled()
+    await flushPromises()
     expect(acknowledged).toEqual([])
     outbox.resend()
     expect(sent.length).toBe(2)
     sent[1]?.answer.resolve()
-    await settled()
+    await flushPromises()
     outbox.resend()
     expect(sent.length).toBe(2)
   })

@@ -1,5 +1,5 @@
 import type { OrderReport } from '@drover/protocol'
-import { hasEnded } from '../core/has-ended.ts'
+import { isFinalReport } from '../core/has-ended.ts'
 import type { Orders } from '../runner/executor.ts'
 
 /**
@@ -25,11 +25,11 @@ export type ReportOutbox = {
 export const createReportOutbox = ({ orders, send }: ReportOutboxOptions): ReportOutbox => {
   const inFlight = new Set<string>()
   const deliver = (report: OrderReport): void => {
-    const isEnd = hasEnded(report)
+    const isFinal = isFinalReport(report)
     const key = `${report.order} ${String(report.attempt)}`
-    if (isEnd && inFlight.has(key)) return
-    if (isEnd) inFlight.add(key)
-    const sent = send(report, isEnd).then(() => (isEnd ? orders.acknowledge(report) : undefined))
+    if (isFinal && inFlight.has(key)) return
+    if (isFinal) inFlight.add(key)
+    const sent = send(report, isFinal).then(() => (isFinal ? orders.acknowledge(report) : undefined))
     // An unacknowledged result is resent in the next session.
     sent
       .catch(() => undefined)

@@ -1,26 +1,26 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BARE_TOLD, OrderIdSchema, type OrderReport, type SectionName } from '@drover/protocol'
-import { hostIdOf, tokenText } from '@drover/protocol/node'
+import { DEFAULT_REPORTED_FACTS, OrderIdSchema, type OrderReport, type SectionName } from '@drover/protocol'
+import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import {
-  type CoordinatorHalf,
-  type FromHost,
-  startCoordinatorHalf,
+  type TestHubServer,
+  type ReceivedMessage,
+  startTestHubServer,
 } from '../../../../test/kit/resident/coordinator-half.ts'
 import { startProxy } from '../../../../test/kit/proxy/start-proxy.ts'
 import { loopbackHost } from '../../../../test/kit/resident/loopback-host.ts'
-import { plainFacts } from '../../../../test/kit/wire/identity.ts'
+import { DEFAULT_HELLO_FACTS } from '../../../../test/kit/wire/identity.ts'
 import { eventually } from '../../../../test/kit/wire/eventually.ts'
-import { readConfig } from '../config.ts'
+import { readAgentConfig } from '../config.ts'
 import type { LinkState } from '../link/index.ts'
 import type { Orders } from '../runner/executor.ts'
-import { auditHeadsAt } from './audit-heads.ts'
+import { openAuditHeadStore } from './audit-heads.ts'
 import { openLinkStore } from './link-store.ts'
 import { openNodeKeys } from './node-keys.ts'
 import { createPathProber } from './paths/path-prober.ts'
-import { type OrdersParts, type Resident, runResident } from './run-resident.ts'
+import { type ExecutorCallbacks, type Resident, runResident } from './run-resident.ts'
 
 const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }
 const done: OrderReport = { ...id, state: 'done', result: {}, recovered: false, elapsedMs: 1 }
@@ -32,7 +32,7 @@ const makeOrders = () => {
     submitted: [] as unknown[],
     pending: [] as OrderReport[],
     acknowledged: [] as OrderReport['order'][],
-    parts: null as OrdersParts | null,
+    parts: null as ExecutorCallbacks | null,
   }
   const orders: Orders = {
     submit: async (signed) => void kept.submitted.push(signed),
@@ -45,19 +45,19 @@ const makeOrders = () => {
     start: () => undefined,
     stop: () => undefined,
   }
-  return { kept, make: (parts: OrdersParts) => ((kept.parts = parts), orders) }
+  return { kept, make: (parts: ExecutorCallbacks) => ((kept.parts = parts), orders) }
 }
 
 describe('runResident against a minimal coordinator', () => {
   let folder: string
-  let coordinator: CoordinatorHalf
+  let coordinator: TestHubServer
   let residents: Resident[]
   let states: LinkState[]
-  let asked: { sections: readonly SectionName[]; fresh: boolean }[]
+  let collectRequests: { sections: readonly SectionName[]; fresh: boolean }[]
   let executor: ReturnType<typeof makeOrders>
 
   const start = async (https = ''): Promise<Resident> => {
-    const config = readConfig(join(folder, 'agent.json'))
+    const config = readAgentConfig(join(folder, 'agent.json'))
     const keys = openNodeKeys(join(folder, 'keys'))
     const store = openLinkStore({
       record: join(folder, 'enrolment.json'),
@@ -77,7 +77,7 @@ describe('runResident against a minimal coordinator', () => {
         times: { retry: () => 20 },
       },
       hello: async () => ({
-        ...plainFacts,
+        ...DEFAULT_HELLO_FACTS,
         journalHead: { count: executor.kept.submitted.length, hash: null },
       }),
       asked: {
@@ -89,15 +89,15 @@ describe('runResident against a minimal coordinator', () => {
           keepsJournal: () => true,
         },
         paths: createPathProber(loopbackHost()),
-        heads: auditHeadsAt(join(folder, 'audit-heads.json'), () => undefined),
+        heads: openAuditHeadStore(join(folder, 'audit-heads.json'), () => undefined),
       },
       orders: executor.make,
       facts: () => ({
-        read: async () => ({ facts: BARE_TOLD, cluster: null }),
+        read: async () => ({ facts: DEFAULT_REPORTED_FACTS, cluster: null }),
         stop: () => undefined,
       }),
       collect: async (sections, fresh) => {
-        asked.push({ sections, fresh })
+        collectRequests.push({ sections, fresh })
         return { sections: { network: { nics: [], routes: [], defaultRoute: null } }, failed: {} }
       },
       onLink: (state) => states.push(state),
@@ -106,18 +106,21 @@ describe('runResident against a minimal coordinator', () => {
     residents.push(resident)
     return resident
   }
-  const heard = <T extends FromHost['t']>(t: T, from = 0): Promise<Extract<FromHost, { t: T }>> =>
+  const waitForMessage = <T extends ReceivedMessage['t']>(
+    t: T,
+    from = 0,
+  ): Promise<Extract<ReceivedMessage, { t: T }>> =>
     eventually(`a message ${t}`, () =>
-      coordinator.received.slice(from).find((one): one is Extract<FromHost, { t: T }> => one.t === t),
+      coordinator.received.slice(from).find((one): one is Extract<ReceivedMessage, { t: T }> => one.t === t),
     )
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'drover-resident-'))
-    ;[residents, states, asked] = [[], [], []]
+    ;[residents, states, collectRequests] = [[], [], []]
     executor = makeOrders()
-    coordinator = await startCoordinatorHalf()
+    coordinator = await startTestHubServer()
     writeFileSync(join(folder, 'agent.json'), coordinator.agentJson)
-    writeFileSync(join(folder, 'join-token'), tokenText(coordinator.registry.token()), { mode: 0o600 })
+    writeFileSync(join(folder, 'join-token'), formatToken(coordinator.registry.token()), { mode: 0o600 })
   })
   afterEach(async () => {
     await Promise.all(residents.map((resident) => resident.stop()))
@@ -127,9 +130,9 @@ describe('runResident against a minimal coordinator', () => {
 
   it('enrols once and reports heartbeat, facts and inventory', async () => {
     await start()
-    expect((await heard('heartbeat')).body).toMatchObject({ openOrders: 0 })
-    expect((await heard('facts')).body).toMatchObject({ facts: { claim: null } })
-    expect((await heard('inventory')).body.sections).toEqual({
+    expect((await waitForMessage('heartbeat')).body).toMatchObject({ openOrders: 0 })
+    expect((await waitForMessage('facts')).body).toMatchObject({ facts: { claim: null } })
+    expect((await waitForMessage('inventory')).body.sections).toEqual({
       network: { nics: [], routes: [], defaultRoute: null },
     })
     expect(existsSync(join(folder, 'join-token'))).toBe(false)
@@ -145,7 +148,7 @@ describe('runResident against a minimal coordinator', () => {
     await first.stop()
     expect(JSON.stringify(states)).toContain(`the proxy ${proxy.url} asks for a user name`)
     await start(proxy.url.replace('//', '//anna:secret@'))
-    await heard('heartbeat')
+    await waitForMessage('heartbeat')
     expect(JSON.stringify(states)).not.toMatch(/wrong|secret/)
     expect(proxy.asked.at(-1)).toBe(
       `CONNECT ${new URL(coordinator.url).host.replace('127.0.0.1', 'coordinator.test')}`,
@@ -155,7 +158,7 @@ describe('runResident against a minimal coordinator', () => {
 
   it('reconnects as the same host without a join token', async () => {
     const first = await start()
-    await heard('heartbeat')
+    await waitForMessage('heartbeat')
     await first.stop()
     expect(states.at(-1)).toEqual({ kind: 'closed' })
     await start()
@@ -166,7 +169,7 @@ describe('runResident against a minimal coordinator', () => {
 
   it("submits orders to the executor before acknowledging them, and gives it the coordinator's time", async () => {
     await start()
-    await heard('heartbeat')
+    await waitForMessage('heartbeat')
     await coordinator.send('order', order)
     await eventually('the order', () => executor.kept.submitted.length === 1)
     expect(executor.kept.submitted).toEqual([order])
@@ -175,7 +178,7 @@ describe('runResident against a minimal coordinator', () => {
 
   it('resends a result across sessions until it is stored, followed by fresh facts', async () => {
     await start()
-    await heard('inventory')
+    await waitForMessage('inventory')
     let refusals = 1
     coordinator.onMessage.store = async (message) => {
       if (message.t === 'report' && refusals-- > 0) throw new Error('the disk is full')
@@ -183,21 +186,21 @@ describe('runResident against a minimal coordinator', () => {
     executor.kept.pending = [done]
     const from = coordinator.received.length
     executor.kept.parts?.onReport(done)
-    expect((await heard('report', from)).body).toEqual(done)
+    expect((await waitForMessage('report', from)).body).toEqual(done)
     await eventually('the acknowledgement', () => executor.kept.acknowledged.length === 1)
     expect(coordinator.opened.length).toBe(2)
-    await heard(
+    await waitForMessage(
       'facts',
       coordinator.received.findIndex((one) => one.t === 'report'),
     )
     await eventually('another look at the state', () =>
-      asked.some(({ sections }) => sections.includes('state')),
+      collectRequests.some(({ sections }) => sections.includes('state')),
     )
   })
 
   it('handles observe, inventory refresh, audit and log requests', async () => {
     await start()
-    await heard('inventory')
+    await waitForMessage('inventory')
     const from = coordinator.received.length
     await coordinator.send('observe', { everyMs: 250, forMs: 60_000 })
     await eventually(
@@ -206,23 +209,27 @@ describe('runResident against a minimal coordinator', () => {
     )
     await coordinator.send('inventory.refresh', {})
     await eventually('a fresh inventory', () =>
-      asked.some(({ fresh, sections }) => fresh && sections.length === 0),
+      collectRequests.some(({ fresh, sections }) => fresh && sections.length === 0),
     )
     const head = { seq: 4, digest: 'd', at: 1 }
     await coordinator.send('audit.keep', head)
     await coordinator.send('audit.read', { id: 'a' })
-    expect((await heard('audit.heads')).body).toEqual({ re: 'a', heads: [head] })
+    expect((await waitForMessage('audit.heads')).body).toEqual({ re: 'a', heads: [head] })
     await coordinator.send('logs.read', { id: 'q', unit: 'k3s', lines: 10 })
-    expect((await heard('logs.chunk')).body).toEqual({ re: 'q', lines: ['one', 'two'], end: true })
-    const question = { id: 's', component: 'etcd', sinceS: null, lines: 10, bytes: 1000 } as const
-    await coordinator.send('logs.search', question)
-    expect((await heard('logs.found')).body).toMatchObject({ re: 's', lines: [], end: { more: false } })
+    expect((await waitForMessage('logs.chunk')).body).toEqual({ re: 'q', lines: ['one', 'two'], end: true })
+    const request = { id: 's', component: 'etcd', sinceS: null, lines: 10, bytes: 1000 } as const
+    await coordinator.send('logs.search', request)
+    expect((await waitForMessage('logs.found')).body).toMatchObject({
+      re: 's',
+      lines: [],
+      end: { more: false },
+    })
   })
 
   it('reports why the coordinator refused the connection', async () => {
     writeFileSync(
       join(folder, 'join-token'),
-      tokenText({ kind: 'join', id: 'aaaaaaaaaa', secret: new Uint8Array(32) }),
+      formatToken({ kind: 'join', id: 'aaaaaaaaaa', secret: new Uint8Array(32) }),
       { mode: 0o600 },
     )
     await start()

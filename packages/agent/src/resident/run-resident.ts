@@ -1,28 +1,28 @@
 import { uptime } from 'node:os'
 import {
-  type FromAgent,
+  type ToCoordinatorBody,
   type OrderReport,
   type SectionName,
-  TO_AGENT,
-  type ToCoordinator,
+  TO_AGENT_SCHEMAS,
+  type ToCoordinatorName,
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
-import { hasEnded } from '../core/has-ended.ts'
+import { isFinalReport } from '../core/has-ended.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { LogSources } from '../host/log-sources.ts'
-import type { InventoryLine } from '../inventory/inventory-line.ts'
+import type { InventoryOutput } from '../inventory/inventory-line.ts'
 import type { Orders } from '../runner/executor.ts'
 import { connect, type Link, LinkClosed, type LinkOptions, type LinkState } from '../link/index.ts'
-import type { AuditHeads } from './audit-heads.ts'
-import { collectYoung } from './collect-young.ts'
+import type { AuditHeadStore } from './audit-heads.ts'
+import { runMinorGc } from './collect-young.ts'
 import { startFactsReporter } from './facts-reporter.ts'
-import { type Handlers, handlersOf } from './handlers.ts'
+import { type MessageHandlers, createMessageHandlers } from './handlers.ts'
 import { startInventoryReporter } from './inventory-reporter.ts'
 import { createNetworkWatch } from './network-watch.ts'
 import type { PathProber } from './paths/path-prober.ts'
 import { createReportOutbox } from './report-outbox.ts'
 
-type Messages = typeof TO_AGENT
+type Messages = typeof TO_AGENT_SCHEMAS
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
 
 /** Dependencies of the long-running agent process. */
@@ -31,24 +31,22 @@ export type ResidentOptions = {
   /** Returns the facts for HELLO. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** The sources used to answer the coordinator's queries. */
-  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeads }
+  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeadStore }
   /**
    * Builds the executor. Its reports go to the coordinator, whose clock (ms, null until known) decides
    * whether an order has expired.
    */
-  readonly orders: (parts: OrdersParts) => Orders
-  /**
-   * Builds the facts reader. While no order is open, it may also repair drift in what earlier orders set up.
-   */
+  readonly orders: (parts: ExecutorCallbacks) => Orders
+  /** Builds the facts reader. While no order is open, it may also repair drift in what earlier orders set up. */
   readonly facts: (isAtRest: () => boolean) => { readonly read: ReadFacts; readonly stop: () => void }
-  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryLine>
+  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>
   readonly onLink: (state: LinkState) => void
   /** Writes one line to the unit's log. */
-  readonly log: (line: string) => void
+  readonly log: (linkRef: string) => void
 }
 
 /** Callbacks that the resident process passes to the executor. */
-export type OrdersParts = {
+export type ExecutorCallbacks = {
   readonly onReport: (report: OrderReport) => void
   readonly serverNow: () => number | null
 }
@@ -63,10 +61,10 @@ export type Resident = {
  * Debounce delays for re-reading ports and disk after a step, and addresses after a change. Steps come in
  * series, k3s creates interfaces one by one, and each read costs a process.
  */
-const [STATE_QUIET_MS, NETWORK_QUIET_MS] = [10_000, 2_000]
+const [STATE_DEBOUNCE_MS, NETWORK_DEBOUNCE_MS] = [10_000, 2_000]
 
 /** Runs `work` once there has been no call for `ms`. */
-const whenQuiet = (ms: number, work: () => void): (() => void) => {
+const debounce = (ms: number, work: () => void): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   return () => {
     clearTimeout(timer)
@@ -97,10 +95,14 @@ export const runResident = async (options: ResidentOptions): Promise<Resident> =
 
 /** Components that send before the link exists get LinkClosed, just as they do between sessions. */
 const assemble = (options: ResidentOptions) => {
-  const line: { link: Link | null } = { link: null }
-  const send = async <T extends ToCoordinator>(t: T, body: FromAgent<T>, ack = false): Promise<void> => {
-    if (line.link === null) throw new LinkClosed('not connected yet')
-    await line.link.send(t, body, { ack })
+  const linkRef: { link: Link | null } = { link: null }
+  const send = async <T extends ToCoordinatorName>(
+    t: T,
+    body: ToCoordinatorBody<T>,
+    ack = false,
+  ): Promise<void> => {
+    if (linkRef.link === null) throw new LinkClosed('not connected yet')
+    await linkRef.link.send(t, body, { ack })
   }
   const monotonic = (): number => performance.now()
   const onError = (error: unknown): void => {
@@ -112,36 +114,36 @@ const assemble = (options: ResidentOptions) => {
     monotonic,
     onError,
   })
-  const watch = createNetworkWatch(whenQuiet(NETWORK_QUIET_MS, () => inventory.collect(['network'])))
-  const source = options.facts(() => line.link !== null && orders.open() === 0)
+  const watch = createNetworkWatch(debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network'])))
+  const source = options.facts(() => linkRef.link !== null && orders.open() === 0)
   const facts = startFactsReporter({
-    read: (isAnew) => {
-      watch.look()
-      return source.read(isAnew)
+    read: (bypassCache) => {
+      watch.poll()
+      return source.read(bypassCache)
     },
     send: (body) => send('facts', body),
     sendNodes: (body) => send('nodes', body),
     monotonic,
     onError,
-    onRead: collectYoung,
+    onRead: runMinorGc,
   })
-  const collectSoon = whenQuiet(STATE_QUIET_MS, () => inventory.collect(['state']))
+  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => inventory.collect(['state']))
   const onReport = (report: OrderReport): void => {
     outbox.deliver(report)
-    if (!hasEnded(report)) return
+    if (!isFinalReport(report)) return
     facts.now()
     collectSoon()
   }
-  const orders = options.orders({ onReport, serverNow: () => line.link?.serverNow() ?? null })
+  const orders = options.orders({ onReport, serverNow: () => linkRef.link?.serverNow() ?? null })
   const outbox = createReportOutbox({ orders, send: (report, ack) => send('report', report, ack) })
-  const opened = (): void => {
+  const onSessionOpen = (): void => {
     outbox.resend()
     facts.now()
     inventory.resend()
   }
-  const handlers = handlersOf({ ...options.asked, orders, facts, inventory, send, onError })
+  const handlers = createMessageHandlers({ ...options.asked, orders, facts, inventory, send, onError })
   const attach = (link: Link): void => {
-    line.link = link
+    linkRef.link = link
   }
   return {
     orders,
@@ -149,14 +151,14 @@ const assemble = (options: ResidentOptions) => {
     facts,
     inventory,
     attach,
-    linkParts: linkPartsOf({ options, orders, handlers, opened }),
+    linkParts: linkPartsOf({ options, orders, handlers, opened: onSessionOpen }),
   }
 }
 
 type LinkWiring = {
   readonly options: ResidentOptions
   readonly orders: Orders
-  readonly handlers: Handlers
+  readonly handlers: MessageHandlers
   readonly opened: () => void
 }
 
@@ -164,10 +166,10 @@ const linkPartsOf = ({
   options,
   orders,
   handlers,
-  opened,
-}: LinkWiring): Pick<LinkOptions<Messages>, 'messages' | 'says' | 'onMessage' | 'onState'> => ({
-  messages: TO_AGENT,
-  says: {
+  opened: onSessionOpen,
+}: LinkWiring): Pick<LinkOptions<Messages>, 'messages' | 'reports' | 'onMessage' | 'onState'> => ({
+  messages: TO_AGENT_SCHEMAS,
+  reports: {
     hello: options.hello,
     heartbeat: () => ({
       t: 'heartbeat',
@@ -187,6 +189,6 @@ const linkPartsOf = ({
   },
   onState: (state) => {
     options.onLink(state)
-    if (state.kind === 'open') opened()
+    if (state.kind === 'open') onSessionOpen()
   },
 })

@@ -1,23 +1,24 @@
-import { type ForAgent, K3S } from '@drover/protocol'
-import { containerdLines } from '../core/logs/containerd-lines.ts'
+import { type ToAgentBody, K3S_LAYOUT } from '@drover/protocol'
+import { parseContainerdLog } from '../core/logs/containerd-lines.ts'
 import type { LogSources } from '../host/log-sources.ts'
-import { absolutePath, below } from '../host/path.ts'
-import { type LogsFound, newestLines } from './newest-lines.ts'
+import { absolutePath, joinPath } from '../host/path.ts'
+import { type LogSearchResult, createLogLineCollector } from './newest-lines.ts'
 
-const FOLDER = absolutePath(`${K3S.data}/agent/containerd`)
+const CONTAINERD_DIR = absolutePath(`${K3S_LAYOUT.data}/agent/containerd`)
 /** Only the tail of the log is read, because the file can reach 50 MB. */
-const TAIL = 2_097_152
-const NONE = { text: '', isWhole: true }
+const MAX_TAIL_BYTES = 2_097_152
+const EMPTY_TAIL = { text: '', isComplete: true }
 
 /** Returns the last lines that containerd wrote to its own log file after `since`. */
 export const searchContainerd = async (
   sources: LogSources,
-  asked: ForAgent<'logs.search'>,
+  request: ToAgentBody<'logs.search'>,
   since: number,
-): Promise<LogsFound> => {
-  const { text, isWhole } = (await sources.tail(below(FOLDER, 'containerd.log'), TAIL)) ?? NONE
-  const all = containerdLines(text)
-  const newest = newestLines(asked)
+): Promise<LogSearchResult> => {
+  const { text, isComplete: isWhole } =
+    (await sources.tail(joinPath(CONTAINERD_DIR, 'containerd.log'), MAX_TAIL_BYTES)) ?? EMPTY_TAIL
+  const all = parseContainerdLog(text)
+  const newest = createLogLineCollector(request)
   const recent = all.filter(({ at }) => at >= since)
   const hasRoom = recent.toReversed().every(newest.add)
   const isAll = hasRoom && recent.length === all.length
@@ -31,4 +32,4 @@ export const searchContainerd = async (
 
 /** k3s rotates the log when it reaches 50 MB. */
 const hasOlderFiles = async (sources: LogSources): Promise<boolean> =>
-  (await sources.list(FOLDER))?.some((name) => name.startsWith('containerd-')) ?? false
+  (await sources.list(CONTAINERD_DIR))?.some((name) => name.startsWith('containerd-')) ?? false

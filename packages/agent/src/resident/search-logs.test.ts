@@ -1,4 +1,4 @@
-import { type ForAgent, type LogLine, TO_COORDINATOR } from '@drover/protocol'
+import { type ToAgentBody, type LogLine, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { LogSources } from '../host/log-sources.ts'
 import { searchLogs } from './search-logs.ts'
@@ -7,10 +7,10 @@ const NOW = 1_780_000_000_000
 const etcd = (text: string): string => `{"level":"info","msg":"${text}"}`
 
 /** Journal entries as pairs of age in seconds and text. */
-type Written = readonly (readonly [ago: number, text: string])[]
+type FakeJournal = readonly (readonly [ago: number, text: string])[]
 
 const hostWith = (
-  journal: Written,
+  journal: FakeJournal,
   more: Partial<LogSources> & { readonly containerd?: string } = {},
 ): LogSources & { readonly asked: (readonly string[])[] } => {
   const asked: (readonly string[])[] = []
@@ -20,7 +20,7 @@ const hostWith = (
     read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
     list: async () => [],
     keepsJournal: () => true,
-    tail: async () => (containerd === undefined ? null : { text: containerd, isWhole: true }),
+    tail: async () => (containerd === undefined ? null : { text: containerd, isComplete: true }),
     lines: async (_tool, args, take) => {
       asked.push(args)
       const since = Number(args.find((arg) => arg.startsWith('--since=@'))?.slice('--since=@'.length) ?? 0)
@@ -35,12 +35,12 @@ const hostWith = (
   }
 }
 
-const search = async (host: LogSources, asked: Partial<ForAgent<'logs.search'>> = {}) => {
-  const question = { id: 'q', component: 'etcd', sinceS: null, lines: 100, bytes: 1_000_000 } as const
-  const chunks = await searchLogs(host, { ...question, ...asked }, NOW)
+const search = async (host: LogSources, asked: Partial<ToAgentBody<'logs.search'>> = {}) => {
+  const request = { id: 'q', component: 'etcd', sinceS: null, lines: 100, bytes: 1_000_000 } as const
+  const chunks = await searchLogs(host, { ...request, ...asked }, NOW)
   for (const chunk of chunks) {
     expect(Buffer.byteLength(JSON.stringify(chunk))).toBeLessThan(32_768)
-    expect(TO_COORDINATOR['logs.found'].safeParse(chunk).success).toBe(true)
+    expect(TO_COORDINATOR_SCHEMAS['logs.found'].safeParse(chunk).success).toBe(true)
   }
   expect(chunks.map(({ end }) => end !== null)).toEqual([...chunks.slice(1).map(() => false), true])
   return { lines: chunks.flatMap(({ lines }) => lines), end: chunks.at(-1)?.end }
@@ -49,7 +49,7 @@ const search = async (host: LogSources, asked: Partial<ForAgent<'logs.search'>> 
 const ages = (lines: readonly LogLine[]): readonly number[] => lines.map(({ at }) => (NOW - at) / 1000)
 
 describe('searchLogs', () => {
-  const journal: Written = [
+  const journal: FakeJournal = [
     [90, etcd('one')],
     [80, 'time="2026-11-21T09:38:21Z" level=info msg="of k3s"'],
     [70, etcd('two')],
@@ -77,8 +77,8 @@ describe('searchLogs', () => {
 
   it('masks secrets, including the middle lines of a PEM key, and splits long logs into frames', async () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj'
-    const said = [etcd(`token=K10${'a'.repeat(64)}::server:verysecret`), key]
-    const { lines } = await search(hostWith(said.map((text, at) => [9 - at, text] as const)))
+    const texts = [etcd(`token=K10${'a'.repeat(64)}::server:verysecret`), key]
+    const { lines } = await search(hostWith(texts.map((text, at) => [9 - at, text] as const)))
     expect(lines.map(({ text }) => text).join()).not.toMatch(/verysecret|MIIE/)
     const long = Array.from({ length: 3000 }, (_, at) => [9000 - at, etcd('ü"'.repeat(at % 300))] as const)
     expect((await search(hostWith(long), { lines: 9999, bytes: 10 ** 7 })).lines.length).toBe(3000)
@@ -93,11 +93,11 @@ describe('searchLogs', () => {
     expect([ages(all.lines), all.end]).toEqual([[90, 90, 60], { more: false, begins: null }])
     const recent = await search(host, { component: 'containerd', sinceS: 70 })
     expect([ages(recent.lines), recent.end]).toEqual([[60], { more: false, begins: null }])
-    const packed = hostWith([], {
+    const rotated = hostWith([], {
       containerd,
       list: async () => ['containerd-2026.log.gz', 'containerd.log'],
     })
-    expect((await search(packed, { component: 'containerd', sinceS: 3600 })).end).toEqual({
+    expect((await search(rotated, { component: 'containerd', sinceS: 3600 })).end).toEqual({
       more: false,
       begins: { at: NOW - 90_000, why: 'file' },
     })

@@ -1,7 +1,7 @@
 /** Maps over a list with limited concurrency, preserving the order of results. */
-export const someAtATime = async <T, R>(
+export const mapConcurrently = async <T, R>(
   items: readonly T[],
-  atOnce: number,
+  concurrency: number,
   work: (item: T) => Promise<R>,
 ): Promise<R[]> => {
   const results: R[] = []
@@ -9,6 +9,6 @@ export const someAtATime = async <T, R>(
   const worker = async (): Promise<void> => {
     for (const [index, item] of waiting) results[index] = await work(item)
   }
-  await Promise.all(Array.from({ length: atOnce }, worker))
+  await Promise.all(Array.from({ length: concurrency }, worker))
   return results
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { LinkState } from '../link/index.ts'
-import { stateOfLink } from './state-of-link.ts'
+import { toAgentStatus } from './state-of-link.ts'
 
 const open = { kind: 'open', url: 'https://c', nodeId: 'h-a', epoch: 1, skewMs: 0 } as const
 const none = () => ({ http: '', https: '', except: '' })
@@ -11,7 +11,7 @@ const waiting = (cause: Extract<LinkState, { kind: 'waiting' }>['cause']): LinkS
 })
 
 it('uses the host id, not its name, in the approval command', () => {
-  expect(stateOfLink({ ...open, state: 'pending', skewMs: 0 }, none)).toMatchObject({
+  expect(toAgentStatus({ ...open, state: 'pending', skewMs: 0 }, none)).toMatchObject({
     id: 'h-a',
     message: expect.stringMatching(/drover approve host h-a$/) as string,
   })
@@ -31,12 +31,12 @@ it.each<[LinkState, string | undefined]>([
   [waiting({ code: 'ended', close: 1006, detail: 'x' }), 'connecting'],
   [{ kind: 'closed' }, undefined],
 ])('maps link state %j to status %s', (link, state) => {
-  expect(stateOfLink(link, none)?.state).toBe(state)
+  expect(toAgentStatus(link, none)?.state).toBe(state)
 })
 
 it('names the proxy in use without its credentials', () => {
   const proxies = () => ({ ...none(), https: 'http://anna:secret@proxy.example:3128' })
-  expect(stateOfLink({ ...open, state: 'active' }, proxies)?.message).toBe(
+  expect(toAgentStatus({ ...open, state: 'active' }, proxies)?.message).toBe(
     'h-a is connected to https://c through the proxy http://proxy.example:3128',
   )
 })

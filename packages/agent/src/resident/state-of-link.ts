@@ -1,9 +1,9 @@
-import { type Proxies, proxyFor, shownProxy } from '@drover/protocol'
+import { type ProxySettings, proxyFor, formatProxyUrl } from '@drover/protocol'
 import type { RefuseCode } from '@drover/protocol/wire'
-import type { LinkCause, LinkState } from '../link/index.ts'
-import type { AgentState } from './agent-state.ts'
+import type { DisconnectCause, LinkState } from '../link/index.ts'
+import type { AgentStatus } from './agent-state.ts'
 
-const REFUSALS: Readonly<Record<RefuseCode, string>> = {
+const REFUSAL_MESSAGES: Readonly<Record<RefuseCode, string>> = {
   'token-refused':
     'the join token is unknown, used up, expired or revoked: create a new install line with drover install-line',
   'unknown-node':
@@ -19,7 +19,7 @@ const REFUSALS: Readonly<Record<RefuseCode, string>> = {
  * Converts the link state to the status shown to the installer and to operators on the host. Returns null if
  * there is nothing new to show.
  */
-export const stateOfLink = (link: LinkState, proxies: () => Proxies): AgentState | null => {
+export const toAgentStatus = (link: LinkState, proxies: () => ProxySettings): AgentStatus | null => {
   switch (link.kind) {
     case 'connecting':
       return { state: 'connecting', message: `connecting to ${link.url}` }
@@ -32,30 +32,33 @@ export const stateOfLink = (link: LinkState, proxies: () => Proxies): AgentState
           }
         : {
             state: 'enrolled',
-            message: `${link.nodeId} is connected to ${link.url}${through(link.url, proxies)}`,
+            message: `${link.nodeId} is connected to ${link.url}${proxySuffix(link.url, proxies)}`,
             id: link.nodeId,
           }
     case 'waiting':
-      return stateOfCause(link.cause)
+      return statusOfCause(link.cause)
     case 'closed':
       return null
   }
 }
 
-const stateOfCause = (cause: LinkCause): AgentState => {
+const statusOfCause = (cause: DisconnectCause): AgentStatus => {
   if (cause.code === 'not-enrolled')
     return {
       state: 'refused',
       message: 'there is no join token: install with a line from drover install-line',
     }
   if (cause.code !== 'refused') return { state: 'connecting', message: `${cause.code}: ${cause.detail}` }
-  return { state: cause.refuse === 'busy' ? 'connecting' : 'refused', message: REFUSALS[cause.refuse] }
+  return {
+    state: cause.refuse === 'busy' ? 'connecting' : 'refused',
+    message: REFUSAL_MESSAGES[cause.refuse],
+  }
 }
 
-const through = (url: string, proxies: () => Proxies): string => {
+const proxySuffix = (url: string, proxies: () => ProxySettings): string => {
   try {
     const proxy = proxyFor(new URL(url), proxies())
-    return proxy === null ? '' : ` through the proxy ${shownProxy(proxy)}`
+    return proxy === null ? '' : ` through the proxy ${formatProxyUrl(proxy)}`
   } catch {
     return '' // The proxy settings became invalid after the link was opened.
   }

@@ -2,14 +2,14 @@
  * Resolves with the result of `work`, or rejects after `ms`. The work isn't cancelled, and a late result is
  * discarded.
  */
-export const within = async <T>(what: string, ms: number, work: () => Promise<T>): Promise<T> => {
-  const late = Promise.withResolvers<never>()
+export const withTimeout = async <T>(label: string, ms: number, work: () => Promise<T>): Promise<T> => {
+  const timeout = Promise.withResolvers<never>()
   const timer = setTimeout(
-    () => late.reject(new Error(`${what} took longer than ${String(ms / 1000)} s; trying again`)),
+    () => timeout.reject(new Error(`${label} took longer than ${String(ms / 1000)} s; trying again`)),
     ms,
   )
   try {
-    return await Promise.race([work(), late.promise])
+    return await Promise.race([work(), timeout.promise])
   } finally {
     clearTimeout(timer)
   }

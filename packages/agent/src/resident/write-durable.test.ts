@@ -11,7 +11,7 @@ const MODULE = new URL('write-durable.ts', import.meta.url).href
  * Writes 2,000 characters in a process limited to 512-byte files. As on a filling disk, the first write is
  * short and signals that only by its byte count.
  */
-const writeWithoutRoom = (path: string): void => {
+const writeWithSizeLimit = (path: string): void => {
   const program = `import { writeDurable } from ${JSON.stringify(MODULE)}; writeDurable(${JSON.stringify(path)}, 'x'.repeat(2000), 0o600)`
   execFileSync(
     '/bin/sh',
@@ -32,7 +32,7 @@ it('keeps the old file and leaves no temporary file when there is no space for t
   const folder = mkdtempSync(join(tmpdir(), 'drover-durable-'))
   try {
     writeFileSync(join(folder, 'record.json'), 'the record')
-    expect(() => writeWithoutRoom(join(folder, 'record.json'))).toThrow('EFBIG')
+    expect(() => writeWithSizeLimit(join(folder, 'record.json'))).toThrow('EFBIG')
     expect(readFileSync(join(folder, 'record.json'), 'utf8')).toBe('the record')
     expect(readdirSync(folder)).toEqual(['record.json'])
   } finally {

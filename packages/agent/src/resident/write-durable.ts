@@ -14,8 +14,8 @@ import { dirname } from 'node:path'
 
 /** Replaces a file atomically: a power cut leaves either the old or the new content. */
 export const writeDurable = (path: string, text: string, mode: number): void => {
-  const fresh = writeBeside(path, text, mode)
-  renameSync(fresh, path)
+  const tempPath = writeTempFile(path, text, mode)
+  renameSync(tempPath, path)
   syncFolder(dirname(path))
 }
 
@@ -24,11 +24,11 @@ export const writeDurable = (path: string, text: string, mode: number): void => 
  * none.
  */
 export const createDurable = (path: string, text: string, mode: number): void => {
-  const fresh = writeBeside(path, text, mode)
+  const tempPath = writeTempFile(path, text, mode)
   try {
-    linkSync(fresh, path)
+    linkSync(tempPath, path)
   } finally {
-    unlinkSync(fresh)
+    unlinkSync(tempPath)
     syncFolder(dirname(path))
   }
 }
@@ -38,11 +38,11 @@ export const makeFolder = (path: string, mode: number): void => {
   mkdirSync(path, { recursive: true, mode })
 }
 
-const writeBeside = (path: string, text: string, mode: number): string => {
-  const fresh = `${path}.new`
-  rmSync(fresh, { force: true })
+const writeTempFile = (path: string, text: string, mode: number): string => {
+  const tempPath = `${path}.new`
+  rmSync(tempPath, { force: true })
   const file = openSync(
-    fresh,
+    tempPath,
     constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW,
     mode,
   )
@@ -51,12 +51,12 @@ const writeBeside = (path: string, text: string, mode: number): string => {
     writeFileSync(file, text)
     fsyncSync(file)
   } catch (error) {
-    rmSync(fresh, { force: true })
+    rmSync(tempPath, { force: true })
     throw error
   } finally {
     closeSync(file)
   }
-  return fresh
+  return tempPath
 }
 
 const syncFolder = (path: string): void => {

@@ -1,48 +1,54 @@
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type Order } from '@drover/protocol'
-import { newOrderKeys, sealAndSign, STRANGER } from '@drover/test/kit/orders/sign-order.ts'
-import { dropRoot, HOST, hostOf, newRoot, orderOf } from '@drover/test/contracts/step/step-case.ts'
+import { newOrderKeys, sealAndSign, OTHER_HOST_ID } from '@drover/test/kit/orders/sign-order.ts'
+import {
+  removeHostRoot,
+  CASE_HOST_ID,
+  fakeHostAt,
+  createHostRoot,
+  orderForCase,
+} from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { acceptOrder, readOrder } from './accept-order.ts'
+import { acceptOrder, verifyOrder } from './accept-order.ts'
 import { readFences } from './fences.ts'
 
-const held = { root: '' }
+const fixture = { root: '' }
 const keys = newOrderKeys()
 beforeEach(() => {
-  held.root = newRoot()
-  mkdirSync(`${held.root}/etc/drover`)
+  fixture.root = createHostRoot()
+  mkdirSync(`${fixture.root}/etc/drover`)
 })
-afterEach(() => dropRoot(held.root))
+afterEach(() => removeHostRoot(fixture.root))
 
 const accept = (change: Partial<Order> = {}, now: number | null = 1000) => {
-  const order = { ...orderOf('k3s.config'), ...change } as Order
+  const order = { ...orderForCase('k3s.config'), ...change } as Order
   return acceptOrder(order, {
-    host: hostOf(held.root),
-    hostId: HOST,
+    host: fakeHostAt(fixture.root),
+    hostId: CASE_HOST_ID,
     coordinatorKey: () => keys.verify,
     serverNow: () => now,
   })
 }
-const claim = (text: string): void => writeFileSync(`${held.root}/var/lib/drover/claim.json`, text)
+const claim = (text: string): void => writeFileSync(`${fixture.root}/var/lib/drover/claim.json`, text)
 const policy = (value: unknown, mode = 0o644): void =>
   writeFileSync(
-    `${held.root}/etc/drover/policy.json`,
+    `${fixture.root}/etc/drover/policy.json`,
     typeof value === 'string' ? value : JSON.stringify(value),
     { mode },
   )
-const policyForAll = (): void => {
+const worldWritablePolicy = (): void => {
   policy({ version: 1 })
-  chmodSync(`${held.root}/etc/drover/policy.json`, 0o666)
+  chmodSync(`${fixture.root}/etc/drover/policy.json`, 0o666)
 }
 
 describe('verifyOrder', () => {
   it('accepts only unmodified orders signed by the coordinator', async () => {
-    const signed = await sealAndSign(keys, orderOf('k3s.config'), {})
-    expect(readOrder(signed, keys.verify)?.kind).toBe('k3s.config')
-    expect(readOrder(signed, newOrderKeys().verify)).toBeNull()
+    const signed = await sealAndSign(keys, orderForCase('k3s.config'), {})
+    expect(verifyOrder(signed, keys.verify)?.kind).toBe('k3s.config')
+    expect(verifyOrder(signed, newOrderKeys().verify)).toBeNull()
     const changed = Buffer.from(signed.order, 'base64url').toString().replace('"attempt":1', '"attempt":2')
     expect(
-      readOrder({ ...signed, order: Buffer.from(changed).toString('base64url') }, keys.verify),
+      verifyOrder({ ...signed, order: Buffer.from(changed).toString('base64url') }, keys.verify),
     ).toBeNull()
   })
 })
@@ -50,17 +56,17 @@ describe('verifyOrder', () => {
 describe('acceptOrder', () => {
   it('accepts a valid order and persists its epoch and fence', async () => {
     expect(await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })).toMatchObject({ ok: true })
-    expect(await readFences(hostOf(held.root))).toEqual({ epoch: 4, fences: { home: 9 } })
+    expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { home: 9 } })
   })
 
   it.each([
-    ['another host', { audience: STRANGER }, 'order.audience'],
+    ['another host', { audience: OTHER_HOST_ID }, 'order.audience'],
     ['a kind that is not known', { kind: 'host.shell' }, 'order.kind'],
     ['params that are not of the kind', { params: { role: 'king' } }, 'order.kind'],
     ['a time that is over', { notAfter: 999 }, 'order.expired'],
   ] as const)('refuses an order for %s', async (_name, change, code) => {
     expect(await accept(change as Partial<Order>)).toMatchObject({ ok: false, code })
-    expect((await readFences(hostOf(held.root))).epoch).toBe(0)
+    expect((await readFences(fakeHostAt(fixture.root))).epoch).toBe(0)
   })
 
   it("refuses all orders until the coordinator's time is known", async () => {
@@ -82,7 +88,7 @@ describe('acceptOrder', () => {
   it('resets the fences on a higher epoch and then refuses the earlier epoch', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 5, fence: { resource: 'home', value: 2 } })).toMatchObject({ ok: true })
-    expect(await readFences(hostOf(held.root))).toEqual({ epoch: 5, fences: { home: 2 } })
+    expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 5, fences: { home: 2 } })
     expect(await accept({ epoch: 5, fence: { resource: 'home', value: 1 } })).toMatchObject({
       code: 'order.fence',
     })
@@ -92,7 +98,7 @@ describe('acceptOrder', () => {
   })
 
   it('throws instead of guessing when the fences file is corrupt', async () => {
-    writeFileSync(`${held.root}/var/lib/drover/fences.json`, '{"epoch":')
+    writeFileSync(`${fixture.root}/var/lib/drover/fences.json`, '{"epoch":')
     await expect(accept()).rejects.toMatchObject({ code: 'step.journal' })
   })
 
@@ -112,7 +118,7 @@ describe('acceptOrder', () => {
   })
 
   it('refuses an order when the VETO file exists', async () => {
-    writeFileSync(`${held.root}/etc/drover/VETO`, '')
+    writeFileSync(`${fixture.root}/etc/drover/VETO`, '')
     expect(await accept()).toMatchObject({ code: 'order.veto' })
   })
 
@@ -122,9 +128,9 @@ describe('acceptOrder', () => {
     ['is not JSON', () => policy('{"version":1,}')],
     ['has a key twice', () => policy('{"version":1,"deny_types":[],"deny_types":[]}')],
     ['is empty', () => policy('')],
-    ['may be written by others', () => policyForAll()],
-    ['is a link', () => symlinkSync('/etc/hostname', `${held.root}/etc/drover/policy.json`)],
-    ['is a folder', () => mkdirSync(`${held.root}/etc/drover/policy.json`)],
+    ['may be written by others', () => worldWritablePolicy()],
+    ['is a link', () => symlinkSync('/etc/hostname', `${fixture.root}/etc/drover/policy.json`)],
+    ['is a folder', () => mkdirSync(`${fixture.root}/etc/drover/policy.json`)],
     ['is far too large', () => policy(`{"version":1}${' '.repeat(70_000)}`)],
   ])('refuses an order when policy.json %s', async (_name, make) => {
     make()

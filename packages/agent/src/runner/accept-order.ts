@@ -4,14 +4,14 @@ import {
   type Order,
   OrderSchema,
   type TypedOrder,
-  typeOrder,
+  toTypedOrder,
 } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
-import { openOrder, type VerifyKey } from '@drover/protocol/node'
+import { verifySignedOrder, type VerifyKey } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
 import { fenceFault, raiseFences, readFences } from './fences.ts'
-import { readDenial } from './gate.ts'
+import { checkOrderPolicy } from './gate.ts'
 
 /**
  * The coordinator's signing key, or all keys it has had, since orders in flight may carry an older signature.
@@ -20,7 +20,7 @@ import { readDenial } from './gate.ts'
 export type OrderKeys = VerifyKey | readonly VerifyKey[]
 
 /** This host's identity, the coordinator's keys, and the coordinator's clock (ms, null until known). */
-export type AcceptOptions = {
+export type AcceptOrderOptions = {
   readonly host: HostWriter
   readonly hostId: HostId
   readonly coordinatorKey: () => OrderKeys
@@ -31,21 +31,21 @@ export type AcceptOptions = {
  * An order that may be executed, or the reason it was refused. `order` is null if the signature is invalid,
  * because its content can't be trusted then.
  */
-export type Accepted =
+export type AcceptResult =
   | { readonly ok: true; readonly order: TypedOrder }
   | { readonly ok: false; readonly order: Order | null; readonly code: ErrorCode; readonly message: string }
 
 /** Verifies the signature over the exact bytes, then parses them. Returns null if either fails. */
-export const readOrder = (signed: SignedOrderText, keys: OrderKeys): Order | null => {
+export const verifyOrder = (signed: SignedOrderText, keys: OrderKeys): Order | null => {
   for (const key of 'publicKey' in keys ? [keys] : keys) {
-    const opened = openOrder(signed, key, OrderSchema)
+    const opened = verifySignedOrder(signed, key, OrderSchema)
     if (opened.ok) return opened.order
   }
   return null
 }
 
 const claimFault = async (host: HostWriter, order: Order): Promise<string | null> => {
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   if (claim === 'damaged') return 'claim.json is damaged'
   if (claim === null) return null
   if (claim.cluster !== order.cluster) return `this host belongs to cluster ${claim.cluster}`
@@ -54,7 +54,7 @@ const claimFault = async (host: HostWriter, order: Order): Promise<string | null
     : null
 }
 
-const FENCE_SAID = {
+const FENCE_MESSAGES = {
   'order.epoch': 'this host has already seen an order from a later epoch',
   'order.fence': 'this host has already seen a later order for the same thing',
 } as const
@@ -63,24 +63,25 @@ const FENCE_SAID = {
  * Validates a verified order: audience, epoch, fence, expiry by the coordinator's clock, kind and params,
  * policy and VETO, and claim. For an accepted order, the fences are raised on disk before this resolves.
  */
-export const acceptOrder = async (order: Order, options: AcceptOptions): Promise<Accepted> => {
+export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Promise<AcceptResult> => {
   const { host, hostId, serverNow } = options
-  const no = (code: ErrorCode, message: string): Accepted => ({ ok: false, order, code, message })
-  if (order.audience !== hostId) return no('order.audience', `the order is for ${order.audience}`)
-  const late = fenceFault(await readFences(host), order)
-  if (late !== null) return no(late, FENCE_SAID[late])
+  const refuse = (code: ErrorCode, message: string): AcceptResult => ({ ok: false, order, code, message })
+  if (order.audience !== hostId) return refuse('order.audience', `the order is for ${order.audience}`)
+  const stale = fenceFault(await readFences(host), order)
+  if (stale !== null) return refuse(stale, FENCE_MESSAGES[stale])
   const now = serverNow()
   if (now === null || now > order.notAfter)
-    return no(
+    return refuse(
       'order.expired',
       now === null ? "the coordinator's time isn't known yet" : 'the order arrived too late',
     )
-  const typed = typeOrder(order)
-  if (typed === null) return no('order.kind', `this version doesn't know ${order.kind} with these parameters`)
-  const denial = await readDenial(host, typed)
-  if (denial !== null) return no(denial.code, denial.message)
+  const typed = toTypedOrder(order)
+  if (typed === null)
+    return refuse('order.kind', `this version doesn't know ${order.kind} with these parameters`)
+  const denial = await checkOrderPolicy(host, typed)
+  if (denial !== null) return refuse(denial.code, denial.message)
   const claim = await claimFault(host, order)
-  if (claim !== null) return no('order.claim', claim)
+  if (claim !== null) return refuse('order.claim', claim)
   await raiseFences(host, order)
   return { ok: true, order: typed }
 }

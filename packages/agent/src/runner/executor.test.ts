@@ -1,31 +1,38 @@
 import { writeFileSync } from 'node:fs'
 import { type OrderReport, OrderReportSchema } from '@drover/protocol'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { dropRoot, HOST, hostOf, newRoot, orderOf, SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import {
+  removeHostRoot,
+  CASE_HOST_ID,
+  fakeHostAt,
+  createHostRoot,
+  orderForCase,
+  CASE_SECRETS,
+} from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createExecutor, type Executor } from './executor.ts'
-import { readHead } from './journal-head.ts'
+import { readJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
 import { journalName, readJournal } from './journal.ts'
 import type { Launcher } from './launch.ts'
-import { runJournaled } from './run-journaled.ts'
+import { runJournaledOrder } from './run-journaled.ts'
 
 const keys = newOrderKeys()
-type Held = { root: string; reports: OrderReport[]; troubles: string[]; open: Executor[] }
-const nothing = (): Held => ({ root: newRoot(), reports: [], troubles: [], open: [] })
-const held: { now: Held | null } = { now: null }
-const now = (): Held => {
-  if (held.now === null) throw new Error('no test runs')
-  return held.now
+type Fixture = { root: string; reports: OrderReport[]; troubles: string[]; open: Executor[] }
+const newFixture = (): Fixture => ({ root: createHostRoot(), reports: [], troubles: [], open: [] })
+const fixture: { now: Fixture | null } = { now: null }
+const current = (): Fixture => {
+  if (fixture.now === null) throw new Error('no test runs')
+  return fixture.now
 }
 
 beforeEach(() => {
-  held.now = nothing()
+  fixture.now = newFixture()
 })
 afterEach(() => {
-  for (const executor of now().open) executor.stop()
-  dropRoot(now().root)
+  for (const executor of current().open) executor.stop()
+  removeHostRoot(current().root)
 })
 
 /** Runs the child's real code in this process. `die` makes it exit without doing anything. */
@@ -37,12 +44,12 @@ const launcher = (starts: AttemptId[], die = (): boolean => false): Launcher => 
       if (die()) return
       running.add(id.order)
       const child = {
-        dir: `${now().root}.journal`,
-        host: () => hostOf(now().root),
+        dir: `${current().root}.journal`,
+        host: () => fakeHostAt(current().root),
         coordinatorKey: async () => keys.verify,
         sealKey: async () => keys.seal.secret,
       }
-      void runJournaled(id, child).finally(() => running.delete(id.order))
+      void runJournaledOrder(id, child).finally(() => running.delete(id.order))
     },
     isRunning: async (id) => running.has(id.order),
   }
@@ -50,114 +57,114 @@ const launcher = (starts: AttemptId[], die = (): boolean => false): Launcher => 
 
 const executorOf = (wanted: Launcher): Executor => {
   const executor = createExecutor({
-    dir: `${now().root}.journal`,
-    host: hostOf(now().root),
-    hostId: HOST,
+    dir: `${current().root}.journal`,
+    host: fakeHostAt(current().root),
+    hostId: CASE_HOST_ID,
     coordinatorKey: () => keys.verify,
     serverNow: () => 1000,
     launcher: wanted,
-    onReport: (report) => now().reports.push(report),
-    onTrouble: (text) => now().troubles.push(text),
-    lookEveryMs: 5,
+    onReport: (report) => current().reports.push(report),
+    onWarning: (text) => current().troubles.push(text),
+    pollIntervalMs: 5,
   })
-  now().open.push(executor)
+  current().open.push(executor)
   return executor
 }
 
-const install = orderOf('binary.install')
-const config = orderOf('k3s.config')
-const ends = (): readonly string[] =>
-  now()
+const install = orderForCase('binary.install')
+const config = orderForCase('k3s.config')
+const results = (): readonly string[] =>
+  current()
     .reports.filter(({ state }) => state !== 'received' && state !== 'progress')
     .map((report) => `${report.order} ${report.state}`)
 const ended = (count: number): Promise<void> =>
-  vi.waitFor(() => expect(ends()).toHaveLength(count), { timeout: 20_000 })
+  vi.waitFor(() => expect(results()).toHaveLength(count), { timeout: 20_000 })
 
 describe('createExecutor', () => {
   it('executes orders in arrival order and keeps their results until acknowledged', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
     executor.start()
-    await executor.submit(await sealAndSign(keys, install, SECRETS))
-    await executor.submit(await sealAndSign(keys, config, SECRETS))
+    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, config, CASE_SECRETS))
     await ended(2)
-    expect(ends()).toEqual([`${install.id} done`, `${config.id} done`])
+    expect(results()).toEqual([`${install.id} done`, `${config.id} done`])
     expect(starts.map(({ order }) => order)).toEqual([install.id, config.id])
     expect(executor.pending()).toHaveLength(2)
     executor.acknowledge({ order: install.id, attempt: 1 })
     executor.acknowledge({ order: install.id, attempt: 1 })
     expect(executor.pending().map(({ order }) => order)).toEqual([config.id])
     expect(executor.open()).toBe(0)
-    expect(await readHead(hostOf(now().root))).toMatchObject({ count: 2 })
+    expect(await readJournalHead(fakeHostAt(current().root))).toMatchObject({ count: 2 })
   })
 
   it('answers a duplicate order with the recorded result and does not run it again', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
-    const signed = await sealAndSign(keys, install, SECRETS)
+    const signed = await sealAndSign(keys, install, CASE_SECRETS)
     await executor.submit(signed)
     await ended(1)
     await executor.submit(signed)
-    expect(ends()).toEqual([`${install.id} done`, `${install.id} done`])
+    expect(results()).toEqual([`${install.id} done`, `${install.id} done`])
     expect(starts).toHaveLength(1)
   })
 
   it('journals a refusal permanently, but records nothing for an order with an invalid signature', async () => {
     writeFileSync(
-      `${now().root}/var/lib/drover/claim.json`,
+      `${current().root}/var/lib/drover/claim.json`,
       '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}',
     )
     const executor = executorOf(launcher([]))
-    await executor.submit(await sealAndSign(newOrderKeys(), install, SECRETS))
-    expect(now().reports).toEqual([])
-    expect(now().troubles).toEqual(["refused an order: its signature isn't valid"])
-    await executor.submit(await sealAndSign(keys, install, SECRETS))
+    await executor.submit(await sealAndSign(newOrderKeys(), install, CASE_SECRETS))
+    expect(current().reports).toEqual([])
+    expect(current().troubles).toEqual(["refused an order: its signature isn't valid"])
+    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
     expect(executor.pending()).toMatchObject([{ order: install.id, state: 'refused', code: 'order.claim' }])
   })
 
   it('resumes orders left by an earlier process', async () => {
     const never: Launcher = { start: () => new Promise(() => undefined), isRunning: async () => false }
     const first = executorOf(never)
-    await first.submit(await sealAndSign(keys, install, SECRETS))
+    await first.submit(await sealAndSign(keys, install, CASE_SECRETS))
     expect(first.open()).toBe(1)
     first.stop()
     const second = executorOf(launcher([]))
     second.start()
     await ended(1)
-    expect(ends()).toEqual([`${install.id} done`])
+    expect(results()).toEqual([`${install.id} done`])
   })
 
   it("keeps the order and retries when systemd fails to report the unit's state", async () => {
     const starts: AttemptId[] = []
     const works = launcher(starts)
-    let asked = 0
+    let calls = 0
     const executor = executorOf({
       ...works,
       isRunning: (id) =>
-        [1, 2].includes((asked += 1))
+        [1, 2].includes((calls += 1))
           ? Promise.reject(new Error('systemctl show failed'))
           : works.isRunning(id),
     })
-    await executor.submit(await sealAndSign(keys, install, SECRETS))
+    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
     await ended(1)
-    expect(ends()).toEqual([`${install.id} done`])
+    expect(results()).toEqual([`${install.id} done`])
     expect(starts).toHaveLength(1)
-    expect(now().troubles).toHaveLength(2)
-    expect(now().troubles[0]).toContain('systemctl show failed; trying again')
+    expect(current().troubles).toHaveLength(2)
+    expect(current().troubles[0]).toContain('systemctl show failed; trying again')
   })
 
   it('restarts a child that exited without a result, and eventually gives up', async () => {
     const starts: AttemptId[] = []
     let deaths = 0
     const executor = executorOf(launcher(starts, () => (deaths += 1) <= 2))
-    await executor.submit(await sealAndSign(keys, install, SECRETS))
+    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
     await ended(1)
     expect(starts).toHaveLength(3)
-    expect(ends()).toEqual([`${install.id} done`])
+    expect(results()).toEqual([`${install.id} done`])
     const always = executorOf(launcher(starts, () => true))
-    await always.submit(await sealAndSign(keys, config, SECRETS))
+    await always.submit(await sealAndSign(keys, config, CASE_SECRETS))
     await ended(2)
-    expect(now().reports.at(-1)).toMatchObject({
+    expect(current().reports.at(-1)).toMatchObject({
       state: 'failed',
       code: 'step.indeterminate',
       undone: 'nothing-to-undo',
@@ -166,16 +173,16 @@ describe('createExecutor', () => {
 
   it('reports a corrupt journal and leaves it unchanged', async () => {
     const first = executorOf(launcher([]))
-    const signed = await sealAndSign(keys, install, SECRETS)
+    const signed = await sealAndSign(keys, install, CASE_SECRETS)
     await first.submit(signed)
     await ended(1)
-    const path = `${now().root}.journal/${journalName({ order: install.id, attempt: 1 })}`
+    const path = `${current().root}.journal/${journalName({ order: install.id, attempt: 1 })}`
     writeFileSync(path, 'x'.repeat(5), { flag: 'r+' })
     expect(() => readJournal(path)).toThrow('broken record')
     const second = executorOf(launcher([]))
     second.start()
     await second.submit(signed)
-    expect(now().reports.slice(-2)).toMatchObject([
+    expect(current().reports.slice(-2)).toMatchObject([
       { state: 'failed', code: 'step.journal' },
       { state: 'failed', code: 'step.journal' },
     ])
@@ -184,17 +191,17 @@ describe('createExecutor', () => {
   it('relays step progress, and keeps tokens out of journals and reports', async () => {
     const executor = executorOf(launcher([]))
     for (const kind of ['binary.install', 'k3s.config', 'k3s.start'] as const)
-      await executor.submit(await sealAndSign(keys, orderOf(kind), SECRETS))
+      await executor.submit(await sealAndSign(keys, orderForCase(kind), CASE_SECRETS))
     await ended(3)
-    expect(ledgerOf(now().root)).toEqual(['start server', 'initialise'])
-    const told = now().reports.flatMap((report) =>
+    expect(k3sLedgerOf(current().root)).toEqual(['start server', 'initialise'])
+    const withProgress = current().reports.flatMap((report) =>
       report.state === 'progress' ? [OrderReportSchema.parse(report).order] : [],
     )
-    expect(told).toContain(install.id)
+    expect(withProgress).toContain(install.id)
     const journals = [install, config].map(({ id }) =>
-      JSON.stringify(readJournal(`${now().root}.journal/${journalName({ order: id, attempt: 1 })}`)),
+      JSON.stringify(readJournal(`${current().root}.journal/${journalName({ order: id, attempt: 1 })}`)),
     )
-    for (const secret of Object.values(SECRETS))
-      expect(`${journals.join()} ${JSON.stringify(now().reports)}`).not.toContain(secret)
+    for (const secret of Object.values(CASE_SECRETS))
+      expect(`${journals.join()} ${JSON.stringify(current().reports)}`).not.toContain(secret)
   })
 })

@@ -1,18 +1,24 @@
-import { DroverError, type ErrorCode, type Firing, type Order, type OrderReport } from '@drover/protocol'
+import {
+  DroverError,
+  type ErrorCode,
+  type ScheduledJob,
+  type Order,
+  type OrderReport,
+} from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
-import type { Tried } from '../core/schedule/retry.ts'
-import { acceptOrder, type AcceptOptions, readOrder } from './accept-order.ts'
-import { type Carrier, carryOut, type CarryOptions, waitAfter } from './carry-out.ts'
-import { arrival, byArrival, isOpen, keyOf } from './entry-order.ts'
-import { takeFiring, triedOf } from './fire.ts'
-import { advanceHead } from './journal-head.ts'
+import type { JobAttempts } from '../core/schedule/retry.ts'
+import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
+import { type Supervisor, superviseAttempt, type SupervisorOptions, reportAndBackOff } from './carry-out.ts'
+import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-order.ts'
+import { journalScheduledJob, jobAttemptsOf } from './fire.ts'
+import { advanceJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
-import { endReport, type Entry, openOrderBook, type OrderBook } from './order-book.ts'
-import { type AttemptQueue, createQueue } from './queue.ts'
-import { sweepUndo } from './sweep-undo.ts'
+import { finalReportOf, type AttemptEntry, openJournalStore, type JournalStore } from './order-book.ts'
+import { type AttemptQueue, createAttemptQueue } from './queue.ts'
+import { sweepRollbackCopies } from './sweep-undo.ts'
 
 /** Dependencies for accepting and executing orders in the resident process. */
-export type ExecutorOptions = AcceptOptions & CarryOptions
+export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
 
 /**
  * Accepts orders, runs them one at a time in child processes, and keeps their results until they are
@@ -27,9 +33,9 @@ export type Executor = {
    * Accepts a job from the host's own schedule. On resolve it is durable in the journal; throws if it
    * couldn't be written.
    */
-  readonly fire: (firing: Firing) => Promise<void>
+  readonly fire: (job: ScheduledJob) => Promise<void>
   /** Returns the journaled attempts of a scheduled job, or null if there are none. */
-  readonly tried: (firing: Firing) => Tried | null
+  readonly tried: (job: ScheduledJob) => JobAttempts | null
   /** Records that the coordinator has stored this order's result. */
   readonly acknowledge: (ended: AttemptId) => void
   /** Reports of finished orders that haven't been acknowledged. */
@@ -40,56 +46,60 @@ export type Executor = {
   readonly stop: () => void
 }
 
-/**
- * The part of the executor that the coordinator session uses. Orders outlive sessions and the process itself.
- */
+/** The part of the executor that the coordinator session uses. Orders outlive sessions and the process itself. */
 export type Orders = Omit<Executor, 'fire' | 'tried'>
 
-const KEEP = 200
+const RETAINED_JOURNALS = 200
 
-type Inner = {
+type ExecutorState = {
   readonly options: ExecutorOptions
-  readonly book: OrderBook
+  readonly book: JournalStore
   readonly queue: AttemptQueue
   /** The promise chain that serializes submissions. */
-  taking: Promise<void>
+  submissions: Promise<void>
   /** Attempts with a corrupt journal. Each is reported once and never modified. */
-  readonly broken: Set<string>
+  readonly corrupt: Set<string>
 }
 
 /** Creates the executor for a journal directory. Nothing runs until `start` is called. */
 export const createExecutor = (options: ExecutorOptions): Executor => {
   let stopped = false
-  const carrier: Carrier = {
+  const supervisor: Supervisor = {
     options,
-    book: openOrderBook(options.dir, options.hook),
+    book: openJournalStore(options.dir, options.hook),
     isStopped: () => stopped,
   }
-  const queue = createQueue({
-    carryOut: (id) => carryOut(carrier, id),
-    waitAfter: (id, about) => waitAfter(carrier, id, about),
+  const queue = createAttemptQueue({
+    execute: (id) => superviseAttempt(supervisor, id),
+    backOff: (id, options) => reportAndBackOff(supervisor, id, options),
   })
-  const inner: Inner = { options, book: carrier.book, queue, taking: Promise.resolve(), broken: new Set() }
+  const state: ExecutorState = {
+    options,
+    book: supervisor.book,
+    queue,
+    submissions: Promise.resolve(),
+    corrupt: new Set(),
+  }
   return {
     start: () => {
-      tidy(inner)
-      sweepUndo(options.host, inner.book).catch((error: unknown) =>
-        options.onTrouble(`couldn't remove what was kept for rollbacks: ${String(error)}`),
+      pruneJournals(state)
+      sweepRollbackCopies(options.host, state.book).catch((error: unknown) =>
+        options.onWarning(`couldn't remove what was kept for rollbacks: ${String(error)}`),
       )
-      for (const entry of inner.book.all().toSorted(byArrival)) {
-        if (entry.corrupt !== null) sayBroken(inner, entry)
-        else if (isOpen(entry)) queue.push(entry.id)
+      for (const entry of state.book.all().toSorted(byArrival)) {
+        if (entry.corrupt !== null) reportCorruptJournal(state, entry)
+        else if (isOrderOpen(entry)) queue.push(entry.id)
       }
     },
-    submit: (signed) => inTurn(inner, () => submit(inner, signed)),
-    fire: (firing) => inTurn(inner, () => fire(inner, firing)),
-    tried: (firing) => triedOf(inner.book, firing),
-    acknowledge: ({ order, attempt }) => acknowledge(inner, { order, attempt }),
+    submit: (signed) => serialized(state, () => submit(state, signed)),
+    fire: (job) => serialized(state, () => submitScheduledJob(state, job)),
+    tried: (job) => jobAttemptsOf(state.book, job),
+    acknowledge: ({ order, attempt }) => acknowledge(state, { order, attempt }),
     pending: () =>
-      inner.book
+      state.book
         .all()
         .flatMap((entry) =>
-          entry.state.at === 'ended' && !entry.state.acknowledged ? [endReport(entry)] : [],
+          entry.state.at === 'ended' && !entry.state.acknowledged ? [finalReportOf(entry)] : [],
         )
         .filter((one) => one !== null),
     open: queue.size,
@@ -100,11 +110,11 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   }
 }
 
-const sayBroken = (inner: Inner, entry: Entry): void => {
-  if (inner.broken.has(keyOf(entry.id))) return
-  inner.broken.add(keyOf(entry.id))
-  inner.options.onTrouble(entry.corrupt ?? '')
-  inner.options.onReport({
+const reportCorruptJournal = (state: ExecutorState, entry: AttemptEntry): void => {
+  if (state.corrupt.has(attemptKey(entry.id))) return
+  state.corrupt.add(attemptKey(entry.id))
+  state.options.onWarning(entry.corrupt ?? '')
+  state.options.onReport({
     ...entry.id,
     state: 'failed',
     code: 'step.journal',
@@ -115,19 +125,19 @@ const sayBroken = (inner: Inner, entry: Entry): void => {
   })
 }
 
-const acknowledge = (inner: Inner, id: AttemptId): void => {
-  const entry = inner.book.find(id)
+const acknowledge = (state: ExecutorState, id: AttemptId): void => {
+  const entry = state.book.find(id)
   if (entry?.state.at !== 'ended' || entry.state.acknowledged) return
-  inner.book.append(id, [{ type: 'ACKED' }])
-  tidy(inner)
+  state.book.append(id, [{ type: 'ACKED' }])
+  pruneJournals(state)
 }
 
 /** A failure is only logged, because old journals cost disk space and nothing else. */
-const tidy = (inner: Inner): void => {
+const pruneJournals = (state: ExecutorState): void => {
   try {
-    inner.book.compact(KEEP)
+    state.book.compact(RETAINED_JOURNALS)
   } catch (error) {
-    inner.options.onTrouble(`couldn't remove old journals: ${String(error)}`)
+    state.options.onWarning(`couldn't remove old journals: ${String(error)}`)
   }
 }
 
@@ -135,60 +145,60 @@ const tidy = (inner: Inner): void => {
  * Runs submissions one at a time, because a closed session may still be submitting an order when the next
  * session delivers it again.
  */
-const inTurn = (inner: Inner, take: () => Promise<void>): Promise<void> => {
-  const taken = inner.taking.then(take)
-  inner.taking = taken.catch(() => undefined)
+const serialized = (state: ExecutorState, take: () => Promise<void>): Promise<void> => {
+  const taken = state.submissions.then(take)
+  state.submissions = taken.catch(() => undefined)
   return taken
 }
 
-const fire = async (inner: Inner, firing: Firing): Promise<void> => {
-  const { host, hostId, onReport } = inner.options
-  const id = await takeFiring(firing, {
+const submitScheduledJob = async (state: ExecutorState, job: ScheduledJob): Promise<void> => {
+  const { host, hostId, onReport } = state.options
+  const id = await journalScheduledJob(job, {
     host,
     hostId,
-    book: inner.book,
-    at: () => arrivalNow(inner),
+    book: state.book,
+    at: () => nextArrivalTime(state),
     onReport,
   })
-  if (id !== null) inner.queue.push(id)
+  if (id !== null) state.queue.push(id)
 }
 
-const submit = async (inner: Inner, signed: SignedOrderText): Promise<void> => {
-  const { options, book } = inner
-  const order = readOrder(signed, options.coordinatorKey())
-  if (order === null) return options.onTrouble("refused an order: its signature isn't valid")
+const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<void> => {
+  const { options, book } = state
+  const order = verifyOrder(signed, options.coordinatorKey())
+  if (order === null) return options.onWarning("refused an order: its signature isn't valid")
   const id = { order: order.id, attempt: order.attempt }
-  const known = book.find(id)
-  if (known !== null && known.corrupt !== null) return sayAgainBroken(inner, known)
-  if (known !== null && known.state.at !== 'empty') return goOn(inner, known)
+  const existing = book.find(id)
+  if (existing !== null && existing.corrupt !== null) return reportCorruptJournalAgain(state, existing)
+  if (existing !== null && existing.state.at !== 'empty') return resumeKnownOrder(state, existing)
   try {
-    await takeOver(inner, order, signed)
+    await journalOrder(state, order, signed)
   } catch (error) {
-    notTaken(inner, id, error)
+    handleJournalFailure(state, id, error)
   }
 }
 
 /** Reports the state of an order that is already journaled, and queues it if it is still open. */
-const goOn = (inner: Inner, entry: Entry): void => {
-  inner.options.onReport(endReport(entry) ?? { ...entry.id, state: 'received' })
-  if (isOpen(entry)) inner.queue.push(entry.id)
+const resumeKnownOrder = (state: ExecutorState, entry: AttemptEntry): void => {
+  state.options.onReport(finalReportOf(entry) ?? { ...entry.id, state: 'received' })
+  if (isOrderOpen(entry)) state.queue.push(entry.id)
 }
 
 /**
  * Journals the order as either refused or received in a single record. With two records, a power cut between
  * them could turn a refused order into a received one.
  */
-const takeOver = async (inner: Inner, order: Order, signed: SignedOrderText): Promise<void> => {
-  const { options, book } = inner
+const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOrderText): Promise<void> => {
+  const { options, book } = state
   const id = { order: order.id, attempt: order.attempt }
   const accepted = await acceptOrder(order, options)
   if (accepted.ok) {
-    await advanceHead(options.host, signed.order)
+    await advanceJournalHead(options.host, signed.order)
     book.append(id, [
-      { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: arrivalNow(inner) },
+      { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: nextArrivalTime(state) },
     ])
     options.onReport({ ...id, state: 'received' })
-    return inner.queue.push(id)
+    return state.queue.push(id)
   }
   const { code, message } = accepted
   if (code !== 'order.audience') book.append(id, [{ type: 'REFUSED', code, message }])
@@ -199,19 +209,20 @@ const takeOver = async (inner: Inner, order: Order, signed: SignedOrderText): Pr
  * Returns a time later than all earlier orders, even if the host's clock was set back, so that orders run in
  * arrival order.
  */
-const arrivalNow = (inner: Inner): number =>
-  Math.max(Date.now(), ...inner.book.all().map((entry) => arrival(entry) + 1))
+const nextArrivalTime = (state: ExecutorState): number =>
+  Math.max(Date.now(), ...state.book.all().map((entry) => arrivalTimeOf(entry) + 1))
 
 /**
  * An order that couldn't be journaled is never started. The coordinator gets the reason, and the session
  * continues.
  */
-const notTaken = (inner: Inner, id: AttemptId, error: unknown): void => {
+const handleJournalFailure = (state: ExecutorState, id: AttemptId, error: unknown): void => {
   const message = error instanceof Error ? error.message : String(error)
-  inner.options.onTrouble(`couldn't take over ${keyOf(id)}: ${message}`)
-  const known = inner.book.find(id)
-  if (known !== null && known.corrupt === null && known.state.at !== 'empty') return goOn(inner, known)
-  inner.options.onReport({
+  state.options.onWarning(`couldn't take over ${attemptKey(id)}: ${message}`)
+  const existing = state.book.find(id)
+  if (existing !== null && existing.corrupt === null && existing.state.at !== 'empty')
+    return resumeKnownOrder(state, existing)
+  state.options.onReport({
     ...id,
     state: 'refused',
     code: codeOf(error, message),
@@ -224,7 +235,7 @@ const codeOf = (error: unknown, message: string): ErrorCode => {
   return error instanceof DroverError ? error.code : 'step.journal'
 }
 
-const sayAgainBroken = (inner: Inner, entry: Entry): void => {
-  inner.broken.delete(keyOf(entry.id))
-  sayBroken(inner, entry)
+const reportCorruptJournalAgain = (state: ExecutorState, entry: AttemptEntry): void => {
+  state.corrupt.delete(attemptKey(entry.id))
+  reportCorruptJournal(state, entry)
 }

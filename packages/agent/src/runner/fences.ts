@@ -3,7 +3,7 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 
-const FILE = absolutePath('/var/lib/drover/fences.json')
+const FENCES_FILE = absolutePath('/var/lib/drover/fences.json')
 const FencesSchema = z.strictObject({
   epoch: z.int().min(0),
   fences: z.record(z.string().max(128), z.int().min(1)),
@@ -20,12 +20,12 @@ export type Fences = z.infer<typeof FencesSchema>
  * let old orders in.
  */
 export const readFences = async (host: HostReader): Promise<Fences> => {
-  const bytes = await host.files.read(FILE)
+  const bytes = await host.files.read(FENCES_FILE)
   if (bytes === null) return { epoch: 0, fences: {} }
   try {
     return FencesSchema.parse(JSON.parse(new TextDecoder().decode(bytes)))
   } catch (cause) {
-    throw new DroverError('step.journal', `${FILE} is damaged`, { cause })
+    throw new DroverError('step.journal', `${FENCES_FILE} is damaged`, { cause })
   }
 }
 
@@ -45,7 +45,7 @@ export const fenceFault = (
  * Returns the fences raised to the order's epoch and fence, or the same object if those aren't higher. A
  * higher epoch resets the fences.
  */
-export const raised = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fence'>): Fences => {
+export const withRaisedFences = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fence'>): Fences => {
   const { resource, value } = fence
   const isNewEpoch = epoch > seen.epoch
   if (epoch < seen.epoch || (!isNewEpoch && value <= (seen.fences[resource] ?? 0))) return seen
@@ -54,11 +54,11 @@ export const raised = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fe
 
 /** Writes the fences durably. */
 export const writeFences = (host: HostWriter, fences: Fences): Promise<void> =>
-  host.files.write(FILE, `${JSON.stringify(fences)}\n`, 0o600)
+  host.files.write(FENCES_FILE, `${JSON.stringify(fences)}\n`, 0o600)
 
 /** Durably records the order's epoch and fence if they are higher than the stored ones. */
 export const raiseFences = async (host: HostWriter, order: Pick<Order, 'epoch' | 'fence'>): Promise<void> => {
   const seen = await readFences(host)
-  const next = raised(seen, order)
+  const next = withRaisedFences(seen, order)
   if (next !== seen) await writeFences(host, next)
 }

@@ -1,19 +1,19 @@
 import {
-  DROVER,
+  DROVER_LAYOUT,
   parseStrictJson,
-  plainJson,
+  normalizePastedJson,
   type StepClass,
   type StepKind,
   STEPS,
   type TypedOrder,
 } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
-import { type Denial, judge, type PolicyFile, readPolicy } from '../core/policy.ts'
+import { type PolicyDenial, evaluatePolicy, type PolicyFile, parseHostPolicy } from '../core/policy.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 
-const POLICY = absolutePath(DROVER.policy)
-const VETO = absolutePath(DROVER.veto)
+const POLICY = absolutePath(DROVER_LAYOUT.policy)
+const VETO = absolutePath(DROVER_LAYOUT.veto)
 
 const loadPolicy = async (host: HostReader): Promise<PolicyFile> => {
   const stat = await host.files.stat(POLICY)
@@ -24,15 +24,15 @@ const loadPolicy = async (host: HostReader): Promise<PolicyFile> => {
   if (stat.bytes > 65_536) return { is: 'broken', why: 'it is larger than 64 KiB' }
   const text = decodeText((await host.files.read(POLICY)) ?? new Uint8Array())
   const written = parseStrictJson(text)
-  const parsed = written.ok ? written : parseStrictJson(plainJson(text))
-  if (parsed.ok) return readPolicy(parsed.value)
+  const parsed = written.ok ? written : parseStrictJson(normalizePastedJson(text))
+  if (parsed.ok) return parseHostPolicy(parsed.value)
   return {
     is: 'broken',
     why: `line ${String(text.slice(0, parsed.at).split('\n').length)}: ${parsed.reason}`,
   }
 }
 
-export const classOf = (order: TypedOrder): StepClass => {
+export const stepClassOf = (order: TypedOrder): StepClass => {
   const definition = STEPS[order.kind] as { readonly class: (params: unknown) => StepClass }
   return definition.class(order.params)
 }
@@ -41,13 +41,13 @@ export const classOf = (order: TypedOrder): StepClass => {
  * Re-reads the host's policy and VETO files. Returns why a step of this kind and class is denied, or null if
  * it is allowed.
  */
-export const readRefusal = async (
+export const checkStepPolicy = async (
   host: HostReader,
   kind: StepKind,
   stepClass: StepClass,
-): Promise<Denial | null> =>
-  judge({ kind, class: stepClass, file: await loadPolicy(host), veto: await host.files.has(VETO) })
+): Promise<PolicyDenial | null> =>
+  evaluatePolicy({ kind, class: stepClass, file: await loadPolicy(host), veto: await host.files.has(VETO) })
 
 /** Returns why the host's policy or VETO file denies the order's step, or null if it is allowed. */
-export const readDenial = (host: HostReader, order: TypedOrder): Promise<Denial | null> =>
-  readRefusal(host, order.kind, classOf(order))
+export const checkOrderPolicy = (host: HostReader, order: TypedOrder): Promise<PolicyDenial | null> =>
+  checkStepPolicy(host, order.kind, stepClassOf(order))

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { countAnew } from './count-anew.ts'
+import { counterRestartValue } from './count-anew.ts'
 
-const FILE = absolutePath('/var/lib/drover/journal-head.json')
+const HEAD_FILE = absolutePath('/var/lib/drover/journal-head.json')
 const HeadSchema = z.strictObject({ count: z.int().min(0), hash: z.string().nullable() })
 
 /**
@@ -17,21 +17,21 @@ export type JournalHead = z.infer<typeof HeadSchema>
  * Reads the journal head; the count is 0 before the first order. If the file is corrupt, the count restarts
  * from a higher value.
  */
-export const readHead = async (host: HostReader): Promise<JournalHead> => {
-  const bytes = await host.files.read(FILE)
+export const readJournalHead = async (host: HostReader): Promise<JournalHead> => {
+  const bytes = await host.files.read(HEAD_FILE)
   if (bytes === null) return { count: 0, hash: null }
   try {
     return HeadSchema.parse(JSON.parse(new TextDecoder().decode(bytes)))
   } catch {
-    return { count: countAnew(), hash: null }
+    return { count: counterRestartValue(), hash: null }
   }
 }
 
 /** Durably adds one order, given as its wire text, to the count and the hash chain. */
-export const advanceHead = async (host: HostWriter, order: string): Promise<void> => {
-  const { count, hash } = await readHead(host)
+export const advanceJournalHead = async (host: HostWriter, order: string): Promise<void> => {
+  const { count, hash } = await readJournalHead(host)
   const next = createHash('sha256')
     .update(`${hash ?? ''}\n${order}`)
     .digest('hex')
-  await host.files.write(FILE, `${JSON.stringify({ count: count + 1, hash: next })}\n`, 0o600)
+  await host.files.write(HEAD_FILE, `${JSON.stringify({ count: count + 1, hash: next })}\n`, 0o600)
 }

@@ -14,10 +14,10 @@ import { join } from 'node:path'
 import { OrderIdSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { attemptOf, journalName, openJournal, readJournal } from './journal.ts'
-import { encodeRecord, readRecords } from './journal-bytes.ts'
+import { parseJournalName, journalName, openJournal, readJournal } from './journal.ts'
+import { encodeRecord, decodeRecords } from './journal-bytes.ts'
 
-const held = { folder: '' }
+const fixture = { folder: '' }
 const ID = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 2 }
 const RECORDS: readonly JournalRecord[] = [
   { type: 'RECEIVED', order: 'b3JkZXI', signature: 'c2ln', at: 5 },
@@ -30,9 +30,9 @@ const RECORDS: readonly JournalRecord[] = [
 const BYTES = Buffer.concat(RECORDS.map(encodeRecord))
 
 beforeAll(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-journal-'))
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-journal-'))
 })
-afterAll(() => rmSync(held.folder, { recursive: true }))
+afterAll(() => rmSync(fixture.folder, { recursive: true }))
 
 describe('journal encoding', () => {
   it('encodes a record as length, crc32, type and JSON', () => {
@@ -47,7 +47,7 @@ describe('journal encoding', () => {
     )
     for (let length = 0; length <= BYTES.length; length += 1) {
       const whole = ends.filter((end) => end <= length).length
-      expect(readRecords(BYTES.subarray(0, length))).toEqual({
+      expect(decodeRecords(BYTES.subarray(0, length))).toEqual({
         records: RECORDS.slice(0, whole),
         end: ends[whole - 1] ?? 0,
         corrupt: null,
@@ -60,18 +60,18 @@ describe('journal encoding', () => {
     for (let at = 0; at < BYTES.length; at += 1) {
       const changed = Buffer.from(BYTES)
       changed[at] = (changed[at] ?? 0) ^ 0x41
-      const read = readRecords(changed)
+      const read = decodeRecords(changed)
       expect(read.records).toEqual(RECORDS.slice(0, read.records.length))
       expect({ at, refused: read.corrupt !== null }).toEqual({ at, refused: at < last })
     }
   })
 
   it('rejects a record of an unknown type', () => {
-    const stranger = encodeRecord({ type: 'ACKED' })
-    const whole = Buffer.concat([encodeRecord({ type: 'CHECKED', outcome: 'needed', said: '' }), stranger])
-    const body = Buffer.from(whole.subarray(8, whole.length - stranger.length))
+    const trailing = encodeRecord({ type: 'ACKED' })
+    const whole = Buffer.concat([encodeRecord({ type: 'CHECKED', outcome: 'needed', said: '' }), trailing])
+    const body = Buffer.from(whole.subarray(8, whole.length - trailing.length))
     body[0] = 99
-    expect(readRecords(encodeUnknown(body)).corrupt).toBe('unknown record at byte 0')
+    expect(decodeRecords(encodeUnknown(body)).corrupt).toBe('unknown record at byte 0')
   })
 })
 
@@ -96,22 +96,22 @@ const crcOf = (bytes: Uint8Array): number => {
 
 describe('journal files', () => {
   it('stores records in a root-only file and calls the hook before and after each write', () => {
-    const told: string[] = []
-    const journal = openJournal(join(held.folder, 'one'), ID, (when, record) =>
-      told.push(`${when} ${record.type}`),
+    const hookCalls: string[] = []
+    const journal = openJournal(join(fixture.folder, 'one'), ID, (when, record) =>
+      hookCalls.push(`${when} ${record.type}`),
     )
     for (const record of RECORDS.slice(0, 2)) journal.append(record)
     journal.close()
-    expect(told).toEqual(['before RECEIVED', 'after RECEIVED', 'before CHECKED', 'after CHECKED'])
+    expect(hookCalls).toEqual(['before RECEIVED', 'after RECEIVED', 'before CHECKED', 'after CHECKED'])
     expect(statSync(journal.path).mode & 0o777).toBe(0o600)
-    expect(statSync(join(held.folder, 'one')).mode & 0o777).toBe(0o700)
+    expect(statSync(join(fixture.folder, 'one')).mode & 0o777).toBe(0o700)
     expect(readJournal(journal.path)).toEqual(RECORDS.slice(0, 2))
   })
 
   it('truncates a torn write on open and appends after the last complete record', () => {
-    const path = join(held.folder, journalName(ID))
+    const path = join(fixture.folder, journalName(ID))
     writeFileSync(path, BYTES.subarray(0, BYTES.length - 2))
-    const journal = openJournal(held.folder, ID)
+    const journal = openJournal(fixture.folder, ID)
     expect(journal.records()).toEqual(RECORDS.slice(0, -1))
     journal.append({ type: 'ACKED' })
     journal.close()
@@ -119,41 +119,41 @@ describe('journal files', () => {
   })
 
   it('rejects a journal that is corrupt in the middle and leaves it unchanged', () => {
-    const path = join(held.folder, journalName(ID))
+    const path = join(fixture.folder, journalName(ID))
     const broken = Buffer.from(BYTES)
     broken[20] = (broken[20] ?? 0) ^ 1
     writeFileSync(path, broken)
-    expect(() => openJournal(held.folder, ID)).toThrow(expect.objectContaining({ code: 'step.journal' }))
+    expect(() => openJournal(fixture.folder, ID)).toThrow(expect.objectContaining({ code: 'step.journal' }))
     expect(() => readJournal(path)).toThrow('broken record at byte 0')
     expect(readFileSync(path).equals(broken)).toBe(true)
   })
 
   it('throws step.journal when the journal cannot be written or read', () => {
-    const path = join(held.folder, 'file')
+    const path = join(fixture.folder, 'file')
     writeFileSync(path, '')
     expect(() => openJournal(path, ID)).toThrow(expect.objectContaining({ code: 'step.journal' }))
-    expect(() => readJournal(join(held.folder, 'nothing'))).toThrow(
+    expect(() => readJournal(join(fixture.folder, 'nothing'))).toThrow(
       expect.objectContaining({ code: 'step.journal' }),
     )
   })
 
   it('parses the attempt from a journal file name and ignores other files', () => {
-    expect(attemptOf(journalName(ID))).toEqual(ID)
+    expect(parseJournalName(journalName(ID))).toEqual(ID)
     for (const name of [
       'ord-aaaaaaaaaaaaaaaa-0.jnl',
       'ord-aaaaaaaaaaaaaaaa-2.said',
       'ord-AAAAAAAAAAAAAAAA-2.jnl',
       '../x.jnl',
     ])
-      expect(attemptOf(name)).toBeNull()
+      expect(parseJournalName(name)).toBeNull()
   })
 
   it('does not leak a file descriptor when the journal cannot be opened', () => {
     const id = { order: ID.order, attempt: 77 }
-    const path = `${held.folder}/${journalName(id)}`
+    const path = `${fixture.folder}/${journalName(id)}`
     writeFileSync(path, '')
     truncateSync(path, 3 * 2 ** 30)
-    expect(() => openJournal(held.folder, id)).toThrow("can't be opened")
+    expect(() => openJournal(fixture.folder, id)).toThrow("can't be opened")
     const open = readdirSync('/proc/self/fd').filter(
       (fd) => existsSync(`/proc/self/fd/${fd}`) && readlinkSync(`/proc/self/fd/${fd}`) === path,
     )

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { encodeRecord, readRecords } from './journal-bytes.ts'
+import { encodeRecord, decodeRecords } from './journal-bytes.ts'
 
 /** Called before a record is written and after it is durable. Tests use it to simulate power cuts. */
 export type AppendHook = (when: 'before' | 'after', record: JournalRecord) => void
@@ -32,21 +32,21 @@ export type AttemptId = { readonly order: OrderId; readonly attempt: number }
 export const journalName = (id: AttemptId): string => `${id.order}-${String(id.attempt)}.jnl`
 
 /** Parses a journal file name into its attempt. Returns null for any other file. */
-export const attemptOf = (name: string): AttemptId | null => {
+export const parseJournalName = (name: string): AttemptId | null => {
   const [, order = '', attempt = ''] = /^(.+)-([1-9]\d{0,8})\.jnl$/.exec(name) ?? []
   const id = OrderIdSchema.safeParse(order)
   return id.success ? { order: id.data, attempt: Number(attempt) } : null
 }
 
-const fault = (path: string, what: string, cause?: unknown): DroverError =>
+const journalError = (path: string, what: string, cause?: unknown): DroverError =>
   new DroverError('step.journal', `${path}: ${what}`, cause === undefined ? {} : { cause })
 
-const orFault = <T>(path: string, what: string, run: () => T): T => {
+const withJournalError = <T>(path: string, what: string, run: () => T): T => {
   try {
     return run()
   } catch (error) {
     if (error instanceof DroverError) throw error
-    throw fault(path, `${what}: ${error instanceof Error ? error.message : String(error)}`, error)
+    throw journalError(path, `${what}: ${error instanceof Error ? error.message : String(error)}`, error)
   }
 }
 
@@ -64,8 +64,8 @@ const syncFolder = (folder: string): void => {
  * is corrupt.
  */
 export const readJournal = (path: string): readonly JournalRecord[] => {
-  const read = readRecords(orFault(path, "can't be read", () => readFileSync(path)))
-  if (read.corrupt !== null) throw fault(path, read.corrupt)
+  const read = decodeRecords(withJournalError(path, "can't be read", () => readFileSync(path)))
+  if (read.corrupt !== null) throw journalError(path, read.corrupt)
   return read.records
 }
 
@@ -75,12 +75,12 @@ export const readJournal = (path: string): readonly JournalRecord[] => {
  */
 export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = () => undefined): Journal => {
   const path = `${folder}/${journalName(id)}`
-  return orFault(path, "can't be opened", () => {
+  return withJournalError(path, "can't be opened", () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const fd = openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW, 0o600)
     try {
-      const read = readRecords(readFileSync(fd))
-      if (read.corrupt !== null) throw fault(path, read.corrupt)
+      const read = decodeRecords(readFileSync(fd))
+      if (read.corrupt !== null) throw journalError(path, read.corrupt)
       ftruncateSync(fd, read.end)
       fsyncSync(fd)
       syncFolder(folder)
@@ -92,7 +92,7 @@ export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = ()
   })
 }
 
-type Open = {
+type OpenJournalFile = {
   readonly path: string
   readonly fd: number
   readonly hook: AppendHook
@@ -100,12 +100,12 @@ type Open = {
   readonly records: JournalRecord[]
 }
 
-const appendTo = (open: Open): Journal => ({
+const appendTo = (open: OpenJournalFile): Journal => ({
   path: open.path,
   records: () => open.records,
   append: (record) => {
     open.hook('before', record)
-    orFault(open.path, "can't be written", () => {
+    withJournalError(open.path, "can't be written", () => {
       const bytes = encodeRecord(record)
       for (let done = 0; done < bytes.length;)
         done += writeSync(open.fd, bytes, done, bytes.length - done, open.end + done)

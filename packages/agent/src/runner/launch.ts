@@ -1,6 +1,6 @@
 import { runAsUnit } from '../host/run-as-unit.ts'
 import type { ToolsWriter } from '../host/tools.ts'
-import { isStopped, type UnitsReader } from '../host/units.ts'
+import { isUnitStopped, type UnitsReader } from '../host/units.ts'
 import type { AttemptId } from './journal.ts'
 
 /**
@@ -13,9 +13,9 @@ export type Launcher = {
 }
 
 /** The name of an attempt's transient unit. */
-export const stepUnit = (id: AttemptId): string => `drover-step-${id.order}-${String(id.attempt)}`
+export const stepUnitName = (id: AttemptId): string => `drover-step-${id.order}-${String(id.attempt)}`
 
-const PROPERTIES = [
+const UNIT_PROPERTIES = [
   'KillMode=control-group',
   'WorkingDirectory=/',
   'UMask=0077',
@@ -27,7 +27,7 @@ const PROPERTIES = [
  * Restrictions on every step, whatever its order says. Options that give the unit a private file system view
  * can't be used, because steps must write, mount and unmount on the host itself.
  */
-const PROTECTIONS = [
+const HARDENING_PROPERTIES = [
   'LockPersonality=yes',
   'RestrictRealtime=yes',
   'SystemCallArchitectures=native',
@@ -47,10 +47,14 @@ export const createUnitLauncher = (
 ): Launcher => ({
   start: (id, limitMs) =>
     runAsUnit(host.tools, {
-      unit: stepUnit(id),
+      unit: stepUnitName(id),
       options: ['--collect'],
-      properties: [...PROPERTIES, ...PROTECTIONS, `RuntimeMaxSec=${String(Math.ceil(limitMs / 1000))}`],
+      properties: [
+        ...UNIT_PROPERTIES,
+        ...HARDENING_PROPERTIES,
+        `RuntimeMaxSec=${String(Math.ceil(limitMs / 1000))}`,
+      ],
       command: [...command, 'run-step', id.order, String(id.attempt)],
     }),
-  isRunning: async (id) => !isStopped(await host.units.state(stepUnit(id))),
+  isRunning: async (id) => !isUnitStopped(await host.units.state(stepUnitName(id))),
 })

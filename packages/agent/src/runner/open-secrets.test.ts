@@ -1,15 +1,15 @@
 import type { TypedOrder } from '@drover/protocol'
 import { sealContextOf } from '@drover/protocol'
-import { sealSecret, toText, utf8 } from '@drover/protocol/node'
+import { sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { newOrderKeys } from '@drover/test/kit/orders/sign-order.ts'
-import { orderOf } from '@drover/test/contracts/step/step-case.ts'
+import { orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 import { openSecrets } from './open-secrets.ts'
 
 const keys = newOrderKeys()
-const order = orderOf('k3s.config')
+const order = orderForCase('k3s.config')
 const seal = async (text: string, context = sealContextOf(order, 'server-token')): Promise<string> =>
-  toText(await sealSecret(utf8(text), context, keys.seal.publicKey))
+  toBase64Url(await sealSecret(utf8(text), context, keys.seal.publicKey))
 const withTokens = (server: string, agent: string): TypedOrder =>
   ({ ...order, sealed: { 'server-token': server, 'agent-token': agent } }) as TypedOrder
 const open = (sealed: TypedOrder, secret = keys.seal.secret): Promise<unknown> =>
@@ -22,7 +22,7 @@ describe('openSecrets', () => {
       'server-token': 'server-word',
       'agent-token': 'agent-word',
     })
-    expect(await open(orderOf('k3s.start'))).toEqual({})
+    expect(await open(orderForCase('k3s.start'))).toEqual({})
   })
 
   it('rejects a secret that is missing, not plain text, or sealed for another order, name or host', async () => {

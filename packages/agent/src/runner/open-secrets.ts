@@ -1,5 +1,5 @@
 import { DroverError, sealContextOf, STEPS, type TypedOrder } from '@drover/protocol'
-import { fromText, fromUtf8, openSealed } from '@drover/protocol/node'
+import { fromBase64Url, fromUtf8, openSealed } from '@drover/protocol/node'
 
 /**
  * Decrypts the sealed secrets that an order's step needs. Throws step.secret if one is missing or wasn't
@@ -12,7 +12,7 @@ export const openSecrets = async (
   const definition = STEPS[order.kind] as { readonly secrets: (params: unknown) => readonly string[] }
   const secrets: Record<string, string> = {}
   for (const name of definition.secrets(order.params)) {
-    const sealed = fromText(order.sealed[name] ?? '')
+    const sealed = fromBase64Url(order.sealed[name] ?? '')
     if (sealed === null || sealed.length === 0)
       throw new DroverError('step.secret', `the order doesn't have the secret ${name}`)
     const opened = await openSealed(sealed, sealContextOf(order, name), await sealKey())

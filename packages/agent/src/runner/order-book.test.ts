@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { OrderIdSchema } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { journalName } from './journal.ts'
-import { endReport, openOrderBook, readSaid, saidPath } from './order-book.ts'
+import { finalReportOf, openJournalStore, readProgress, progressPath } from './order-book.ts'
 
-const held = { folder: '' }
+const fixture = { folder: '' }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-book-'))
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-book-'))
 })
-afterEach(() => rmSync(held.folder, { recursive: true }))
+afterEach(() => rmSync(fixture.folder, { recursive: true }))
 
 const id = (letter: string) => ({ order: OrderIdSchema.parse(`ord-${letter.repeat(16)}`), attempt: 1 })
 const RECEIVED = { type: 'RECEIVED', order: 'a', signature: 'b', at: 1 } as const
@@ -19,30 +19,30 @@ const ACKED = { type: 'ACKED' } as const
 
 describe('openJournalStore', () => {
   it('removes the oldest acknowledged journals and never an unacknowledged one', () => {
-    const book = openOrderBook(held.folder)
+    const book = openJournalStore(fixture.folder)
     for (const [index, letter] of ['a', 'b', 'c'].entries()) {
       book.append(id(letter), [RECEIVED, REFUSED, ACKED])
-      utimesSync(`${held.folder}/${journalName(id(letter))}`, index + 1, index + 1)
+      utimesSync(`${fixture.folder}/${journalName(id(letter))}`, index + 1, index + 1)
     }
     book.append(id('d'), [RECEIVED, REFUSED])
     book.append(id('e'), [RECEIVED])
-    utimesSync(`${held.folder}/${journalName(id('d'))}`, 0, 0)
-    writeFileSync(saidPath(held.folder, id('a')), '{}')
-    writeFileSync(`${held.folder}/notes of somebody`, '')
+    utimesSync(`${fixture.folder}/${journalName(id('d'))}`, 0, 0)
+    writeFileSync(progressPath(fixture.folder, id('a')), '{}')
+    writeFileSync(`${fixture.folder}/notes of somebody`, '')
     book.compact(1)
-    expect(readdirSync(held.folder).toSorted()).toEqual([
+    expect(readdirSync(fixture.folder).toSorted()).toEqual([
       'notes of somebody',
       journalName(id('c')),
       journalName(id('d')),
       journalName(id('e')),
     ])
-    expect(existsSync(saidPath(held.folder, id('a')))).toBe(false)
+    expect(existsSync(progressPath(fixture.folder, id('a')))).toBe(false)
     expect(book.all()).toHaveLength(3)
     expect(book.find(id('a'))).toBeNull()
   })
 
   it('builds a report for each kind of result, and none for an unfinished order', () => {
-    const book = openOrderBook(held.folder)
+    const book = openJournalStore(fixture.folder)
     book.append(id('a'), [RECEIVED])
     book.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
     book.append(id('c'), [
@@ -57,7 +57,7 @@ describe('openJournalStore', () => {
       },
     ])
     book.append(id('d'), [RECEIVED, REFUSED])
-    const reports = book.all().map(endReport)
+    const reports = book.all().map(finalReportOf)
     expect(reports[0]).toBeNull()
     expect(reports[1]).toEqual({ ...id('b'), state: 'done', result: 1, recovered: true, elapsedMs: 5 })
     expect(reports[2]).toMatchObject({
@@ -69,11 +69,11 @@ describe('openJournalStore', () => {
   })
 
   it('tolerates a missing or partly written progress file', () => {
-    expect(readSaid(held.folder, id('a'))).toBeNull()
-    writeFileSync(saidPath(held.folder, id('a')), '{"state":"prog')
-    expect(readSaid(held.folder, id('a'))).toBeNull()
+    expect(readProgress(fixture.folder, id('a'))).toBeNull()
+    writeFileSync(progressPath(fixture.folder, id('a')), '{"state":"prog')
+    expect(readProgress(fixture.folder, id('a'))).toBeNull()
     const progress = { ...id('a'), state: 'progress', phase: 'applying', detail: 'd', elapsedMs: 1 }
-    writeFileSync(saidPath(held.folder, id('a')), JSON.stringify(progress))
-    expect(readSaid(held.folder, id('a'))).toEqual(progress)
+    writeFileSync(progressPath(fixture.folder, id('a')), JSON.stringify(progress))
+    expect(readProgress(fixture.folder, id('a'))).toEqual(progress)
   })
 })

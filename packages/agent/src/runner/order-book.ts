@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { type OrderReport, OrderReportSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { type StepState, stateOf } from '../core/step-machine.ts'
+import { type StepState, stepStateOf } from '../core/step-machine.ts'
 import {
   type AppendHook,
   type AttemptId,
-  attemptOf,
+  parseJournalName,
   type Journal,
   journalName,
   openJournal,
@@ -13,7 +13,7 @@ import {
 } from './journal.ts'
 
 /** One attempt of an order, as read from its journal. `corrupt` says why the journal can't be read. */
-export type Entry = {
+export type AttemptEntry = {
   readonly id: AttemptId
   readonly records: readonly JournalRecord[]
   readonly state: StepState
@@ -21,10 +21,10 @@ export type Entry = {
 }
 
 /** The journal directory, with one file per attempt of an order. */
-export type OrderBook = {
+export type JournalStore = {
   readonly folder: string
-  readonly all: () => readonly Entry[]
-  readonly find: (id: AttemptId) => Entry | null
+  readonly all: () => readonly AttemptEntry[]
+  readonly find: (id: AttemptId) => AttemptEntry | null
   /** Appends records to an attempt's journal, creating it if needed. */
   readonly append: (id: AttemptId, records: readonly JournalRecord[]) => void
   readonly open: (id: AttemptId) => Journal
@@ -32,10 +32,10 @@ export type OrderBook = {
   readonly compact: (keep: number) => void
 }
 
-const readEntry = (folder: string, id: AttemptId): Entry => {
+const readEntry = (folder: string, id: AttemptId): AttemptEntry => {
   try {
     const records = readJournal(`${folder}/${journalName(id)}`)
-    return { id, records, state: stateOf(records), corrupt: null }
+    return { id, records, state: stepStateOf(records), corrupt: null }
   } catch (error) {
     return {
       id,
@@ -47,14 +47,14 @@ const readEntry = (folder: string, id: AttemptId): Entry => {
 }
 
 /** A deleted directory counts as empty. The next journal recreates it. */
-const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : [])
+const listFiles = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : [])
 
 /** Opens the journal directory (0700), creating it if needed. `hook` is for tests. */
-export const openOrderBook = (folder: string, hook?: AppendHook): OrderBook => {
+export const openJournalStore = (folder: string, hook?: AppendHook): JournalStore => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const ids = (): readonly AttemptId[] =>
-    namesIn(folder)
-      .map(attemptOf)
+    listFiles(folder)
+      .map(parseJournalName)
       .filter((id) => id !== null)
   const append = (id: AttemptId, records: readonly JournalRecord[]): void => {
     const journal = openJournal(folder, id, hook)
@@ -91,7 +91,7 @@ export const openOrderBook = (folder: string, hook?: AppendHook): OrderBook => {
 const isAcknowledged = (state: StepState): boolean => state.at === 'ended' && state.acknowledged
 
 /** The report of an attempt's result, or null if it hasn't finished. */
-export const endReport = ({ id, state }: Pick<Entry, 'id' | 'state'>): OrderReport | null => {
+export const finalReportOf = ({ id, state }: Pick<AttemptEntry, 'id' | 'state'>): OrderReport | null => {
   if (state.at !== 'ended') return null
   const { end } = state
   if (end.type === 'DONE') {
@@ -107,9 +107,9 @@ export const endReport = ({ id, state }: Pick<Entry, 'id' | 'state'>): OrderRepo
  * Reads the child's latest progress report from a small, unsynced file next to the journal. Returns null if
  * there is none.
  */
-export const readSaid = (folder: string, id: AttemptId): OrderReport | null => {
+export const readProgress = (folder: string, id: AttemptId): OrderReport | null => {
   try {
-    const value: unknown = JSON.parse(readFileSync(saidPath(folder, id), 'utf8'))
+    const value: unknown = JSON.parse(readFileSync(progressPath(folder, id), 'utf8'))
     const read = OrderReportSchema.safeParse(value)
     return read.success ? read.data : null
   } catch {
@@ -118,5 +118,5 @@ export const readSaid = (folder: string, id: AttemptId): OrderReport | null => {
 }
 
 /** The path of the file in which the child process reports its progress. */
-export const saidPath = (folder: string, id: AttemptId): string =>
+export const progressPath = (folder: string, id: AttemptId): string =>
   `${folder}/${journalName(id).replace(/\.jnl$/, '.said')}`

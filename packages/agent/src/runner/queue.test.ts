@@ -1,7 +1,7 @@
 import { OrderIdSchema } from '@drover/protocol'
 import { describe, expect, it, vi } from 'vitest'
 import type { AttemptId } from './journal.ts'
-import { createQueue } from './queue.ts'
+import { createAttemptQueue } from './queue.ts'
 
 const id = (name: string, attempt = 1): AttemptId => ({
   order: OrderIdSchema.parse(`ord-${name.repeat(16)}`),
@@ -10,19 +10,19 @@ const id = (name: string, attempt = 1): AttemptId => ({
 const [A, B] = [id('a'), id('b')]
 
 /** A queue whose attempts finish only when the test calls `endOne`. */
-const held = (fails = 0) => {
+const createManualQueue = (fails = 0) => {
   const ends: (() => void)[] = []
   const begun: AttemptId[] = []
   const waited: number[] = []
   let left = fails
-  const queue = createQueue({
-    carryOut: async (one) => {
+  const queue = createAttemptQueue({
+    execute: async (one) => {
       begun.push(one)
       left -= 1
       if (left >= 0) throw new Error('systemd does not answer')
       await new Promise<void>((resolve) => ends.push(resolve))
     },
-    waitAfter: async (_one, { failures }) => void waited.push(failures),
+    backOff: async (_one, { failures }) => void waited.push(failures),
   })
   return { queue, begun, waited, endOne: () => ends.shift()?.() }
 }
@@ -30,7 +30,7 @@ const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { tim
 
 describe('createAttemptQueue', () => {
   it('executes attempts one at a time and ignores duplicates', async () => {
-    const { queue, begun, endOne } = held()
+    const { queue, begun, endOne } = createManualQueue()
     for (const one of [A, B, A, B]) queue.push(one)
     expect([begun, queue.size()]).toEqual([[A], 2])
     endOne()
@@ -43,13 +43,13 @@ describe('createAttemptQueue', () => {
   })
 
   it('treats two attempts of the same order as distinct', () => {
-    const { queue } = held()
+    const { queue } = createManualQueue()
     for (const one of [A, id('a', 2)]) queue.push(one)
     expect(queue.size()).toBe(2)
   })
 
   it('retries an attempt whose execution rejected before starting later ones', async () => {
-    const { queue, begun, waited, endOne } = held(2)
+    const { queue, begun, waited, endOne } = createManualQueue(2)
     for (const one of [A, B]) queue.push(one)
     await eventually(() => expect(begun).toEqual([A, A, A]))
     expect([waited, queue.size()]).toEqual([[1, 2], 2])
@@ -58,7 +58,7 @@ describe('createAttemptQueue', () => {
   })
 
   it('resumes after running empty, and starts nothing once stopped', async () => {
-    const { queue, begun, endOne } = held()
+    const { queue, begun, endOne } = createManualQueue()
     queue.push(A)
     endOne()
     await eventually(() => expect(queue.size()).toBe(0))

@@ -1,17 +1,17 @@
-import { keyOf } from './entry-order.ts'
+import { attemptKey } from './entry-order.ts'
 import type { AttemptId } from './journal.ts'
 
 /** Callbacks that the queue runs for each attempt. */
-export type QueueOptions = {
+export type AttemptQueueOptions = {
   /** Resolves when the attempt has a result. Rejects if its state couldn't be determined. */
-  readonly carryOut: (id: AttemptId) => Promise<void>
+  readonly execute: (id: AttemptId) => Promise<void>
   /**
    * Called and awaited after `execute` rejects, before the same attempt is retried. `failures` counts
    * consecutive rejections.
    */
-  readonly waitAfter: (
+  readonly backOff: (
     id: AttemptId,
-    about: { readonly error: string; readonly failures: number },
+    options: { readonly error: string; readonly failures: number },
   ) => Promise<void>
 }
 
@@ -25,18 +25,24 @@ export type AttemptQueue = {
   readonly stop: () => void
 }
 
-type State = { readonly waiting: AttemptId[]; current: string | null; running: boolean; stopped: boolean }
+type QueueState = {
+  readonly waiting: AttemptId[]
+  current: string | null
+  running: boolean
+  stopped: boolean
+}
 
-export const createQueue = (options: QueueOptions): AttemptQueue => {
-  const state: State = { waiting: [], current: null, running: false, stopped: false }
+export const createAttemptQueue = (options: AttemptQueueOptions): AttemptQueue => {
+  const state: QueueState = { waiting: [], current: null, running: false, stopped: false }
   return {
     push: (id) => {
-      const key = keyOf(id)
-      if (state.current !== key && !state.waiting.some((one) => keyOf(one) === key)) state.waiting.push(id)
-      void work(options, state)
+      const key = attemptKey(id)
+      if (state.current !== key && !state.waiting.some((one) => attemptKey(one) === key))
+        state.waiting.push(id)
+      void drain(options, state)
     },
     size: () =>
-      new Set([...state.waiting.map(keyOf), ...(state.current === null ? [] : [state.current])]).size,
+      new Set([...state.waiting.map(attemptKey), ...(state.current === null ? [] : [state.current])]).size,
     stop: () => {
       state.stopped = true
     },
@@ -44,17 +50,17 @@ export const createQueue = (options: QueueOptions): AttemptQueue => {
 }
 
 /** Runs attempts one at a time, retrying one whose state couldn't be determined (systemd didn't respond). */
-const work = async (options: QueueOptions, state: State): Promise<void> => {
+const drain = async (options: AttemptQueueOptions, state: QueueState): Promise<void> => {
   if (state.running) return
   state.running = true
   let failures = 0
   for (let id = state.waiting.shift(); id !== undefined && !state.stopped; id = state.waiting.shift()) {
-    state.current = keyOf(id)
-    const error = await options.carryOut(id).then(() => null, String)
+    state.current = attemptKey(id)
+    const error = await options.execute(id).then(() => null, String)
     failures = error === null ? 0 : failures + 1
     if (error === null) continue
     state.waiting.unshift(id)
-    await options.waitAfter(id, { error, failures })
+    await options.backOff(id, { error, failures })
   }
   state.current = null
   state.running = false

@@ -2,29 +2,29 @@ import { renameSync, writeFileSync } from 'node:fs'
 import { type OrderReport } from '@drover/protocol'
 import {
   type AgentSettings,
-  readAgentSettings,
-  readEndpoints,
-  readFollowedPin,
-  RELEASE_BASE,
+  parseAgentSettings,
+  parseCoordinatorEndpoints,
+  parseRotatedPin,
+  DEFAULT_RELEASE_URL,
 } from '../core/agent-settings.ts'
-import { PROXY_FILE, readProxyFile } from '../core/proxy-file.ts'
-import { claimFault } from '../core/schedule/firing-order.ts'
-import type { End } from '../core/step-machine.ts'
+import { PROXY_FILE, parseProxyFile } from '../core/proxy-file.ts'
+import { checkJobClaim } from '../core/schedule/firing-order.ts'
+import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
 import { absolutePath } from '../host/path.ts'
-import { moduleOf } from '../steps/index.ts'
-import { asideFolder } from '../steps/pieces/set-aside.ts'
+import { stepModuleOf } from '../steps/index.ts'
+import { undoDirOf } from '../steps/pieces/set-aside.ts'
 import type { OrderKeys } from './accept-order.ts'
-import { readDenial } from './gate.ts'
+import { checkOrderPolicy } from './gate.ts'
 import { type AppendHook, type AttemptId, openJournal } from './journal.ts'
 import { openSecrets } from './open-secrets.ts'
-import { orderIn } from './order-in.ts'
-import { saidPath } from './order-book.ts'
-import { runVerbs, type StepClock } from './run-verbs.ts'
+import { readJournaledOrder } from './order-in.ts'
+import { progressPath } from './order-book.ts'
+import { runStepPhases, type StepClock } from './run-verbs.ts'
 
 /** Dependencies of the child process that executes one order. */
-export type ChildOptions = {
+export type StepProcessOptions = {
   readonly dir: string
   /** Creates the host interface. The signal aborts its sleeps and downloads. */
   readonly host: (signal: AbortSignal) => HostWriter
@@ -36,46 +36,51 @@ export type ChildOptions = {
   readonly clock?: StepClock
 }
 
-const SETTINGS = absolutePath('/etc/drover/agent.json')
-const ENROLMENT = absolutePath('/var/lib/drover/enrolment.json')
-const SUCCESSION = absolutePath('/var/lib/drover/succession.json')
+const SETTINGS_FILE = absolutePath('/etc/drover/agent.json')
+const ENROLMENT_FILE = absolutePath('/var/lib/drover/enrolment.json')
+const SUCCESSION_FILE = absolutePath('/var/lib/drover/succession.json')
 
 /** The addresses most recently announced by the coordinator come before those from the installation. */
 const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
-  const told = readEndpoints((await host.files.text(ENROLMENT)) ?? '')
-  const set = readAgentSettings((await host.files.text(SETTINGS)) ?? '') ?? {
-    releaseBase: RELEASE_BASE,
+  const announced = parseCoordinatorEndpoints((await host.files.text(ENROLMENT_FILE)) ?? '')
+  const configured = parseAgentSettings((await host.files.text(SETTINGS_FILE)) ?? '') ?? {
+    releaseBase: DEFAULT_RELEASE_URL,
     coordinators: [],
     pin: null,
   }
-  const proxies = readProxyFile((await host.files.text(absolutePath(PROXY_FILE))) ?? '')
-  const pin = readFollowedPin((await host.files.text(SUCCESSION)) ?? '') ?? set.pin
-  return { ...set, pin, proxies, coordinators: [...new Set([...told, ...set.coordinators])] }
+  const proxies = parseProxyFile((await host.files.text(absolutePath(PROXY_FILE))) ?? '')
+  const pin = parseRotatedPin((await host.files.text(SUCCESSION_FILE)) ?? '') ?? configured.pin
+  return {
+    ...configured,
+    pin,
+    proxies,
+    coordinators: [...new Set([...announced, ...configured.coordinators])],
+  }
 }
 
 /** Executes or resumes one journaled order. Resolves with its final journal record. */
-export const runJournaled = async (id: AttemptId, options: ChildOptions): Promise<End> => {
+export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptions): Promise<FinalRecord> => {
   const { dir } = options
   const host = options.host(new AbortController().signal)
   const journal = openJournal(dir, id, options.hook)
   try {
     const [first] = journal.records()
-    const order = orderIn(id, first, await options.coordinatorKey())
-    const end = await runVerbs({
+    const order = readJournaledOrder(id, first, await options.coordinatorKey())
+    const end = await runStepPhases({
       order,
-      module: moduleOf(order.kind),
+      module: stepModuleOf(order.kind),
       host: options.host,
       journal,
       denial: async () =>
-        (await readDenial(host, order)) ??
-        (first?.type === 'FIRED' ? claimFault(order, await readClaim(host)) : null),
+        (await checkOrderPolicy(host, order)) ??
+        (first?.type === 'FIRED' ? checkJobClaim(order, await readClaimFile(host)) : null),
       secrets: () => openSecrets(order, options.sealKey),
       settings: await loadSettings(host),
-      progress: (progress) => tell(dir, { ...id, state: 'progress', ...progress }, id),
+      progress: (progress) => writeProgress(dir, { ...id, state: 'progress', ...progress }, id),
       ...(options.clock === undefined ? {} : { clock: options.clock }),
     })
-    const isStuck = end.type === 'FAILED' && end.undone === 'undo-failed' // The operator may need the rollback copies then.
-    if (!isStuck) await host.files.removeTree(asideFolder(order)).catch(() => undefined)
+    const undoFailed = end.type === 'FAILED' && end.undone === 'undo-failed' // The operator may need the rollback copies then.
+    if (!undoFailed) await host.files.removeTree(undoDirOf(order)).catch(() => undefined)
     return end
   } finally {
     journal.close()
@@ -83,8 +88,8 @@ export const runJournaled = async (id: AttemptId, options: ChildOptions): Promis
 }
 
 /** Writes the latest progress next to the journal for the resident process. Losing it is harmless. */
-const tell = (dir: string, report: OrderReport, id: AttemptId): void => {
-  const path = saidPath(dir, id)
+const writeProgress = (dir: string, report: OrderReport, id: AttemptId): void => {
+  const path = progressPath(dir, id)
   try {
     writeFileSync(`${path}.tmp`, JSON.stringify(report), { mode: 0o600 })
     renameSync(`${path}.tmp`, path)

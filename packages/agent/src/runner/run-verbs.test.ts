@@ -1,37 +1,37 @@
 import type { StepKind } from '@drover/protocol'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { pictureOf } from '@drover/test/contracts/step/carry-out.ts'
-import { hostOf, orderOf, SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { captureHostState } from '@drover/test/contracts/step/carry-out.ts'
+import { fakeHostAt, orderForCase, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
-import { RELEASE_BASE } from '../core/agent-settings.ts'
-import type { Denial } from '../core/policy.ts'
-import { moduleOf } from '../steps/index.ts'
+import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
+import type { PolicyDenial } from '../core/policy.ts'
+import { stepModuleOf } from '../steps/index.ts'
 import type { StepModule } from '../steps/step.ts'
 import { openJournal } from './journal.ts'
-import { type Progress, runVerbs, type RunVerbsOptions } from './run-verbs.ts'
+import { type StepProgress, runStepPhases, type RunStepOptions } from './run-verbs.ts'
 
-const fresh = createModels()
-const order = orderOf('k3s.config')
-const run = async (root: string, change: Partial<RunVerbsOptions>) => {
+const fresh = createPreparedHostFactory()
+const order = orderForCase('k3s.config')
+const run = async (root: string, change: Partial<RunStepOptions>) => {
   const journal = openJournal(`${root}.journal`, { order: order.id, attempt: 1 })
-  const options: RunVerbsOptions = {
+  const options: RunStepOptions = {
     order,
-    module: moduleOf('k3s.config'),
-    host: () => hostOf(root),
+    module: stepModuleOf('k3s.config'),
+    host: () => fakeHostAt(root),
     journal,
     denial: async () => null,
-    secrets: async () => SECRETS,
-    settings: { releaseBase: RELEASE_BASE, coordinators: [], pin: null },
+    secrets: async () => CASE_SECRETS,
+    settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: null },
     progress: () => undefined,
     ...change,
   }
-  const end = await runVerbs(options).finally(() => journal.close())
+  const end = await runStepPhases(options).finally(() => journal.close())
   return { end, types: journal.records().map(({ type }) => type), text: JSON.stringify(journal.records()) }
 }
 
 /** The k3s.config module with some phases replaced. */
 const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> => ({
-  ...moduleOf('k3s.config'),
+  ...stepModuleOf('k3s.config'),
   ...verbs,
 })
 
@@ -49,9 +49,9 @@ describe('runStepPhases', () => {
 
   it('checks the veto before every change, and makes no more changes once it appears mid-step', async () => {
     const root = await fresh('k3s.config')
-    let asked = 0
-    const denial = async (): Promise<Denial | null> =>
-      (asked += 1) > 6 ? { code: 'order.veto', message: 'VETO is there' } : null
+    let calls = 0
+    const denial = async (): Promise<PolicyDenial | null> =>
+      (calls += 1) > 6 ? { code: 'order.veto', message: 'VETO is there' } : null
     const { end, types } = await run(root, { denial })
     expect(end).toMatchObject({ type: 'FAILED', code: 'order.veto', undone: 'undo-failed' })
     expect(types.slice(-3)).toEqual(['UNDOING', 'UNDONE', 'FAILED'])
@@ -59,7 +59,7 @@ describe('runStepPhases', () => {
 
   it('rolls back when verification fails', async () => {
     const root = await fresh('k3s.config')
-    const before = pictureOf(root)
+    const before = captureHostState(root)
     const { end } = await run(root, {
       module: moduleWith({
         verify: async () => {
@@ -68,7 +68,7 @@ describe('runStepPhases', () => {
       }),
     })
     expect(end).toMatchObject({ type: 'FAILED', code: 'step.tool', message: 'not so', undone: 'undone' })
-    expect(pictureOf(root)).toEqual(before)
+    expect(captureHostState(root)).toEqual(before)
   })
 
   it('reports a failed undo with its reason', async () => {
@@ -101,27 +101,27 @@ describe('runStepPhases', () => {
   })
 
   it("keeps the order's secrets out of the journal and progress reports", async () => {
-    const said: Progress[] = []
+    const reports: StepProgress[] = []
     const module = moduleWith({
       apply: async (_host, context) => {
-        context.say(`the token is ${SECRETS['server-token']}`)
-        throw new Error(`k3s said: ${SECRETS['agent-token']} is wrong`)
+        context.reportProgress(`the token is ${CASE_SECRETS['server-token']}`)
+        throw new Error(`k3s said: ${CASE_SECRETS['agent-token']} is wrong`)
       },
     })
     const { end, text } = await run(await fresh('k3s.config'), {
       module,
-      progress: (progress) => said.push(progress),
+      progress: (progress) => reports.push(progress),
     })
     expect(end).toMatchObject({ message: 'k3s said: [secret] is wrong' })
-    for (const secret of Object.values(SECRETS))
-      expect(`${text} ${JSON.stringify(said)}`).not.toContain(secret)
+    for (const secret of Object.values(CASE_SECRETS))
+      expect(`${text} ${JSON.stringify(reports)}`).not.toContain(secret)
   })
 
   it('changes nothing when the secrets cannot be decrypted', async () => {
     const root = await fresh('k3s.config')
-    const before = pictureOf(root)
+    const before = captureHostState(root)
     const { end } = await run(root, { secrets: () => Promise.reject(new Error('no key')) })
     expect(end).toMatchObject({ type: 'FAILED', undone: 'nothing-to-undo' })
-    expect(pictureOf(root)).toEqual(before)
+    expect(captureHostState(root)).toEqual(before)
   })
 })

@@ -1,32 +1,32 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError, type Json, type StepKind, STEPS, type TypedOrder } from '@drover/protocol'
 import type { AgentSettings } from '../core/agent-settings.ts'
-import type { JournalRecord, Undone } from '../core/journal-record.ts'
-import type { Denial } from '../core/policy.ts'
-import { scrub } from '../core/scrub.ts'
+import type { JournalRecord, UndoOutcome } from '../core/journal-record.ts'
+import type { PolicyDenial } from '../core/policy.ts'
+import { redactSecrets } from '../core/scrub.ts'
 import {
-  advance,
-  type End,
-  type Failure,
-  nextVerb,
-  stateOf,
+  advanceStepState,
+  type FinalRecord,
+  type StepFailure,
+  nextStepPhase,
+  stepStateOf,
   type StepState,
-  type Verb,
+  type StepPhase,
 } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 import type { StepContext, StepModule } from '../steps/step.ts'
 import type { Journal } from './journal.ts'
 
 /** A progress report from a running step. */
-export type Progress = {
+export type StepProgress = {
   readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'
   readonly detail: string
   readonly elapsedMs: number
 }
 
 /** A step module of any kind. */
-export type AnyModule = StepModule<StepKind>
+export type AnyStepModule = StepModule<StepKind>
 
 /** A step's time source: a monotonic clock in ms, and a factory for timeout signals. */
 export type StepClock = { readonly monotonic: () => number; readonly timeout: (ms: number) => AbortSignal }
@@ -34,11 +34,11 @@ export type StepClock = { readonly monotonic: () => number; readonly timeout: (m
 const STEP_CLOCK: StepClock = { monotonic: () => performance.now(), timeout: (ms) => AbortSignal.timeout(ms) }
 
 /** Dependencies for running one step. Only tests pass `clock`. */
-export type RunVerbsOptions = StepParts & { readonly clock?: StepClock }
+export type RunStepOptions = StepParts & { readonly clock?: StepClock }
 
 type StepParts = {
   readonly order: TypedOrder
-  readonly module: AnyModule
+  readonly module: AnyStepModule
   /**
    * Creates the host interface. The signal aborts its sleeps and downloads; the step and its undo each get
    * their own.
@@ -46,46 +46,44 @@ type StepParts = {
   readonly host: (signal: AbortSignal) => HostWriter
   readonly journal: Journal
   /** Re-reads policy and VETO. Returns why changes are denied now, or null. */
-  readonly denial: () => Promise<Denial | null>
+  readonly denial: () => Promise<PolicyDenial | null>
   readonly secrets: () => Promise<Readonly<Record<string, string>>>
   readonly settings: AgentSettings
-  readonly progress: (progress: Progress) => void
+  readonly progress: (progress: StepProgress) => void
 }
 
-export const UNDO_TIME = 120_000
+export const UNDO_TIMEOUT_MS = 120_000
 
-type Running = {
-  readonly options: RunVerbsOptions
+type StepRun = {
+  readonly options: RunStepOptions
   readonly clock: StepClock
   readonly context: StepContext<StepKind>
   readonly startedAt: number
   readonly recovered: boolean
-  phase: Progress['phase']
+  phase: StepProgress['phase']
   said: string
 }
 
-/**
- * Runs an order's step, resuming from the journal if it has already started, and returns the final record.
- */
-export const runVerbs = async (options: RunVerbsOptions): Promise<End> => {
+/** Runs an order's step, resuming from the journal if it has already started, and returns the final record. */
+export const runStepPhases = async (options: RunStepOptions): Promise<FinalRecord> => {
   const { journal } = options
-  let state: StepState = stateOf(journal.records())
+  let state: StepState = stepStateOf(journal.records())
   let resumed = state.at !== 'empty' && state.at !== 'received'
   const running = await begin(options, resumed)
   for (;;) {
-    const verb = nextVerb(state, resumed)
+    const verb = nextStepPhase(state, resumed)
     resumed = false
     if (verb.verb === 'stop') return verb.end
     const record = await perform(running, verb, state)
     journal.append(record)
-    state = advance(state, record)
+    state = advanceStepState(state, record)
   }
 }
 
-const begin = async (options: RunVerbsOptions, recovered: boolean): Promise<Running> => {
+const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepRun> => {
   const { order, clock = STEP_CLOCK } = options
   const startedAt = clock.monotonic()
-  const running: Running = {
+  const running: StepRun = {
     options,
     clock,
     startedAt,
@@ -97,7 +95,7 @@ const begin = async (options: RunVerbsOptions, recovered: boolean): Promise<Runn
       params: order.params,
       secrets: {},
       settings: options.settings,
-      say: (detail) => tell(running, detail),
+      reportProgress: (detail) => reportProgress(running, detail),
       signal: clock.timeout(STEPS[order.kind].timeout),
       elapsed: () => clock.monotonic() - startedAt,
     } as StepContext<StepKind>,
@@ -105,19 +103,19 @@ const begin = async (options: RunVerbsOptions, recovered: boolean): Promise<Runn
   return running
 }
 
-const tell = (running: Running, detail: string): void => {
+const reportProgress = (running: StepRun, detail: string): void => {
   running.said = detail
   const { phase, options } = running
   options.progress({ phase, detail: masked(running, detail, 2000), elapsedMs: elapsedOf(running) })
 }
 
-const elapsedOf = ({ clock, startedAt }: Running): number =>
+const elapsedOf = ({ clock, startedAt }: StepRun): number =>
   Math.max(0, Math.round(clock.monotonic() - startedAt))
 
-const masked = (running: Running, text: string, limit: number): string =>
-  scrub(text, Object.values(running.context.secrets)).slice(0, limit)
+const masked = (running: StepRun, text: string, limit: number): string =>
+  redactSecrets(text, Object.values(running.context.secrets)).slice(0, limit)
 
-const failureOf = (running: Running, error: unknown): Failure => {
+const failureOf = (running: StepRun, error: unknown): StepFailure => {
   const message = error instanceof Error ? error.message : String(error)
   const known = error instanceof DroverError ? error : null
   const evidence = known?.evidence ?? (error instanceof Error ? (error.stack ?? '') : '')
@@ -127,8 +125,8 @@ const failureOf = (running: Running, error: unknown): Failure => {
 }
 
 const perform = async (
-  running: Running,
-  verb: Exclude<Verb, { verb: 'stop' }>,
+  running: StepRun,
+  verb: Exclude<StepPhase, { verb: 'stop' }>,
   state: StepState,
 ): Promise<JournalRecord> => {
   const elapsedMs = elapsedOf(running)
@@ -145,27 +143,27 @@ const perform = async (
     case 'begin':
     case 'apply':
     case 'verify':
-      return forward(running, verb).catch((error: unknown) =>
-        giveUp(running, failureOf(running, error), state),
+      return runForward(running, verb).catch((error: unknown) =>
+        failureRecord(running, failureOf(running, error), state),
       )
   }
 }
 
 /** A failure before the first change ends the step. After that, the host is rolled back first. */
-const giveUp = (running: Running, failure: Failure, state: StepState): JournalRecord => {
+const failureRecord = (running: StepRun, failure: StepFailure, state: StepState): JournalRecord => {
   const begun =
     state.at === 'applying' || state.at === 'applied' || (state.at === 'checked' && state.before !== null)
   if (begun) return { type: 'UNDOING', ...failure }
   return { type: 'FAILED', ...failure, undone: 'nothing-to-undo', elapsedMs: elapsedOf(running) }
 }
 
-type Forward = Extract<Verb, { verb: 'check' | 'begin' | 'apply' | 'verify' }>
+type Forward = Extract<StepPhase, { verb: 'check' | 'begin' | 'apply' | 'verify' }>
 
-const forward = async (running: Running, verb: Forward): Promise<JournalRecord> => {
+const runForward = async (running: StepRun, verb: Forward): Promise<JournalRecord> => {
   const { module } = running.options
-  if (verb.verb === 'check') return inTime(running, 'checking', () => check(running))
+  if (verb.verb === 'check') return runPhase(running, 'checking', () => check(running))
   if (verb.verb === 'verify') {
-    const result = await inTime(running, 'verifying', (host, context) =>
+    const result = await runPhase(running, 'verifying', (host, context) =>
       module.verify(host, context, verb.receipt),
     )
     return { type: 'VERIFIED', result: result as Json }
@@ -174,99 +172,101 @@ const forward = async (running: Running, verb: Forward): Promise<JournalRecord> 
   if (verb.verb === 'apply') {
     return {
       type: 'APPLIED',
-      receipt: await inTime(running, 'applying', (host, context) => module.apply(host, context, verb.notes)),
+      receipt: await runPhase(running, 'applying', (host, context) =>
+        module.apply(host, context, verb.notes),
+      ),
     }
   }
   const notes =
-    verb.notes ?? (await inTime(running, 'applying', (host, context) => module.note(host, context)))
+    verb.notes ?? (await runPhase(running, 'applying', (host, context) => module.note(host, context)))
   return { type: 'APPLYING', notes }
 }
 
-const check = async (running: Running): Promise<JournalRecord> => {
+const check = async (running: StepRun): Promise<JournalRecord> => {
   await loadSecrets(running)
   const answer = await running.options.module.check(
     running.options.host(running.context.signal),
     running.context,
   )
-  const said = masked(running, answer.said, 2000)
-  if (answer.is !== 'blocked') return { type: 'CHECKED', outcome: answer.is, said }
+  const message = masked(running, answer.said, 2000)
+  if (answer.is !== 'blocked') return { type: 'CHECKED', outcome: answer.is, said: message }
   return {
     type: 'CHECKED',
     outcome: 'blocked',
-    said,
+    said: message,
     code: answer.code,
     evidence: masked(running, answer.evidence ?? '', 8000),
   }
 }
 
-const loadSecrets = async (running: Running): Promise<void> => {
+const loadSecrets = async (running: StepRun): Promise<void> => {
   if (Object.keys(running.context.secrets).length > 0) return
   Object.assign(running.context.secrets, await running.options.secrets())
 }
 
 /** Wraps the host so that every change first checks the timeout and the policy. */
-const guarded = (running: Running, signal: AbortSignal): HostWriter =>
-  wrapChanges(running.options.host(signal), async (_name, _what, go) => {
-    if (signal.aborted) throw timeout(running)
+const guardedHost = (running: StepRun, signal: AbortSignal): HostWriter =>
+  interceptMutations(running.options.host(signal), async (_name, _what, go) => {
+    if (signal.aborted) throw timeoutError(running)
     const denial = await running.options.denial()
     if (denial !== null) throw new DroverError(denial.code, denial.message)
     return go()
   })
 
-const timeout = (running: Running): DroverError =>
+const timeoutError = (running: StepRun): DroverError =>
   new DroverError('step.timeout', `timed out; last status: ${running.said}`)
 
 /**
  * Runs one phase until it finishes or the step times out. A phase that ignores the abort signal gets ten more
  * seconds to settle.
  */
-const inTime = async <T>(
-  running: Running,
-  phase: Progress['phase'],
+const runPhase = async <T>(
+  running: StepRun,
+  phase: StepProgress['phase'],
   verb: (host: HostWriter, context: StepContext<StepKind>) => Promise<T>,
 ): Promise<T> => {
   const { signal } = running.context
   running.phase = phase
-  const over = Promise.withResolvers<never>()
-  const end = (): void => over.reject(timeout(running))
-  if (signal.aborted) throw timeout(running)
+  const aborted = Promise.withResolvers<never>()
+  const end = (): void => aborted.reject(timeoutError(running))
+  if (signal.aborted) throw timeoutError(running)
   signal.addEventListener('abort', end, { once: true })
-  const work = verb(guarded(running, signal), running.context)
+  const work = verb(guardedHost(running, signal), running.context)
   try {
-    return await Promise.race([work, over.promise])
+    return await Promise.race([work, aborted.promise])
   } catch (error) {
-    if (isOver(signal)) await settled(work, 10_000)
+    if (isAborted(signal)) await waitToSettle(work, 10_000)
     throw error
   } finally {
     signal.removeEventListener('abort', end)
-    over.promise.catch(() => undefined)
+    aborted.promise.catch(() => undefined)
   }
 }
 
-const isOver = (signal: AbortSignal): boolean => signal.aborted
+const isAborted = (signal: AbortSignal): boolean => signal.aborted
 
-const settled = async (work: Promise<unknown>, ms: number): Promise<void> => {
+const waitToSettle = async (work: Promise<unknown>, ms: number): Promise<void> => {
   const timer = new AbortController()
   const limit = wait(ms, undefined, { signal: timer.signal }).catch(() => undefined)
   await Promise.race([work.catch(() => undefined), limit])
   timer.abort()
 }
 
-const undo = async (running: Running, notes: Json | null): Promise<{ undone: Undone; why: string }> => {
+const undo = async (running: StepRun, notes: Json | null): Promise<{ undone: UndoOutcome; why: string }> => {
   const { module } = running.options
   if (module.undo === 'irreversible' || module.undo === 'nothing-to-undo')
     return { undone: module.undo, why: '' }
   if (notes === null) return { undone: 'nothing-to-undo', why: '' }
-  const later: Running = {
+  const undoRun: StepRun = {
     ...running,
     phase: 'undoing',
-    context: { ...running.context, signal: running.clock.timeout(UNDO_TIME) },
+    context: { ...running.context, signal: running.clock.timeout(UNDO_TIMEOUT_MS) },
   }
-  const { undo: putBack } = module
+  const { undo: undoStep } = module
   try {
-    await inTime(later, 'undoing', (host, context) => putBack(host, context, notes))
+    await runPhase(undoRun, 'undoing', (host, context) => undoStep(host, context, notes))
     return { undone: 'undone', why: '' }
   } catch (error) {
-    return { undone: 'undo-failed', why: failureOf(later, error).message }
+    return { undone: 'undo-failed', why: failureOf(undoRun, error).message }
   }
 }

@@ -1,13 +1,13 @@
-import { DROVER } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
-import { absolutePath, below } from '../host/path.ts'
-import type { Entry, OrderBook } from './order-book.ts'
-import { attemptOf } from './journal.ts'
+import { absolutePath, joinPath } from '../host/path.ts'
+import type { AttemptEntry, JournalStore } from './order-book.ts'
+import { parseJournalName } from './journal.ts'
 
-const FOLDER = absolutePath(`${DROVER.state}/undo`)
+const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)
 
 /** The rollback copies of a failed undo are kept, because the operator may need them. */
-const isOver = (entry: Entry | null): boolean =>
+const isSafeToRemove = (entry: AttemptEntry | null): boolean =>
   entry?.state.at === 'ended' &&
   !(entry.state.end.type === 'FAILED' && entry.state.end.undone === 'undo-failed')
 
@@ -15,12 +15,12 @@ const isOver = (entry: Entry | null): boolean =>
  * Removes the rollback copies (including token files) of finished attempts whose child process was killed
  * before it could clean up.
  */
-export const sweepUndo = async (
+export const sweepRollbackCopies = async (
   host: Pick<HostWriter, 'files'>,
-  book: Pick<OrderBook, 'find'>,
+  book: Pick<JournalStore, 'find'>,
 ): Promise<void> => {
-  for (const name of (await host.files.list(FOLDER)) ?? []) {
-    const id = attemptOf(`${name}.jnl`)
-    if (id !== null && isOver(book.find(id))) await host.files.removeTree(below(FOLDER, name))
+  for (const name of (await host.files.list(UNDO_DIR)) ?? []) {
+    const id = parseJournalName(`${name}.jnl`)
+    if (id !== null && isSafeToRemove(book.find(id))) await host.files.removeTree(joinPath(UNDO_DIR, name))
   }
 }

@@ -1,32 +1,32 @@
 import { statSync, writeFileSync } from 'node:fs'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { readSnapshots } from '../host/read/snapshots.ts'
 import { createScheduler } from './scheduler.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 it('stops reporting a corrupt snapshot once a step has failed on it, until it is fetched again', async () => {
   const root = await fresh('snapshot.delete')
-  const host = hostOf(root)
+  const host = fakeHostAt(root)
   const names = async (): Promise<string[]> => (await readSnapshots(host)).map(({ name }) => name).toSorted()
   const file = `${root}/var/lib/drover/snapshots/older/state.db`
   writeFileSync(file, Buffer.alloc(statSync(file).size))
   const scheduler = createScheduler({
     host,
     now: Date.now,
-    onTrouble: () => undefined,
-    ask: async () => ({ fire: [], pass: {}, nextAt: null }),
+    onWarning: () => undefined,
+    queryDue: async () => ({ fire: [], pass: {}, nextAt: null }),
     fire: async () => undefined,
     tried: () => null,
   })
   onTestFinished(scheduler.stop)
-  const order = orderOf('snapshot.fetch')
+  const order = orderForCase('snapshot.fetch')
   const failure = { code: 'snapshot.damaged', message: '', evidence: '', undone: 'undone' } as const
-  scheduler.ended({ order: order.id, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
+  scheduler.onOrderEnded({ order: order.id, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
   await expect.poll(names).toEqual(['first'])
-  expect(await carryOut({ root, order })).toMatchObject({ type: 'DONE' })
+  expect(await executeTestOrder({ root, order })).toMatchObject({ type: 'DONE' })
   expect(await names()).toEqual(['first', 'older'])
 })

@@ -1,6 +1,11 @@
 import type { OrderReport } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
-import { damageMark, isIntact, readSnapshot, readSnapshots } from '../host/read/snapshots.ts'
+import {
+  snapshotDamageMarker,
+  isSnapshotIntact,
+  readSnapshot,
+  readSnapshots,
+} from '../host/read/snapshots.ts'
 
 /**
  * After a step has run into a damaged snapshot, checks all snapshots and marks the damaged ones. They are no
@@ -9,9 +14,9 @@ import { damageMark, isIntact, readSnapshot, readSnapshots } from '../host/read/
 export const markDamagedSnapshots = async (host: HostWriter, report: OrderReport): Promise<void> => {
   if (report.state !== 'failed' || report.code !== 'snapshot.damaged') return
   for (const snapshot of await readSnapshots(host)) {
-    if (await isIntact(host, snapshot)) continue
+    if (await isSnapshotIntact(host, snapshot)) continue
     // A step may have removed or replaced it while it was being read.
     if ((await readSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256)
-      await host.files.write(damageMark(snapshot.name), '', 0o600)
+      await host.files.write(snapshotDamageMarker(snapshot.name), '', 0o600)
   }
 }

@@ -1,9 +1,9 @@
-import { ClusterNameSchema, DROVER, ScheduleSchema, TimeSchema } from '@drover/protocol'
+import { ClusterNameSchema, DROVER_LAYOUT, ScheduleSchema, TimeSchema } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 
-export const SCHEDULES = absolutePath(DROVER.schedules)
+export const SCHEDULES_FILE = absolutePath(DROVER_LAYOUT.schedules)
 
 const FileSchema = z.strictObject({
   version: z.literal(1),
@@ -19,7 +19,7 @@ export const renderSchedules = (file: Omit<ScheduleFile, 'version'>): string =>
 
 /** Reads the host's schedules. Returns null if there are none, or `damaged` if the file is invalid. */
 export const readSchedules = async (host: HostReader): Promise<ScheduleFile | null | 'damaged'> => {
-  const text = await host.files.text(SCHEDULES)
+  const text = await host.files.text(SCHEDULES_FILE)
   if (text === null) return null
   try {
     return FileSchema.parse(JSON.parse(text))

@@ -1,19 +1,24 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import {
-  DROVER,
-  type Firing,
+  DROVER_LAYOUT,
+  type ScheduledJob,
   type OrderReport,
   OrderIdSchema,
   type Schedule,
   wallClockOf,
 } from '@drover/protocol'
-import { dropRoot, HOST, hostOf, newRoot } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld, unitOf } from '@drover/test/kit/fake-host/world.ts'
+import {
+  removeHostRoot,
+  CASE_HOST_ID,
+  fakeHostAt,
+  createHostRoot,
+} from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState, ensureSimUnit } from '@drover/test/kit/fake-host/world.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { type Due, due } from '../core/schedule/due.ts'
-import type { Tried } from '../core/schedule/retry.ts'
-import { readFired, writeFired } from './fired-file.ts'
+import { type DueJobs, findDueJobs } from '../core/schedule/due.ts'
+import type { JobAttempts } from '../core/schedule/retry.ts'
+import { readLastRunTimes, writeLastRunTimes } from './fired-file.ts'
 import { readSchedules, renderSchedules } from './schedule-file.ts'
 import { createScheduler, type Scheduler } from './scheduler.ts'
 
@@ -28,79 +33,79 @@ const SIX: Schedule = {
 }
 const at = (text: string): number => Date.parse(`2026-11-${text}:00Z`)
 
-type Held = {
+type Fixture = {
   root: string
   now: number
   asked: number
   fired: string[]
   troubles: string[]
   fails: boolean
-  tried: Record<string, Tried>
+  tried: Record<string, JobAttempts>
   read: number
 }
-const held: { now: Held | null; scheduler: Scheduler | null } = { now: null, scheduler: null }
-const current = (): Held => {
-  if (held.now === null) throw new Error('no test runs')
-  return held.now
+const shared: { now: Fixture | null; scheduler: Scheduler | null } = { now: null, scheduler: null }
+const current = (): Fixture => {
+  if (shared.now === null) throw new Error('no test runs')
+  return shared.now
 }
 
 /** Runs the child process's logic in this process. */
-const askOf = (of: Held) => async (): Promise<Due> => {
-  of.asked += 1
-  const file = await readSchedules(hostOf(of.root))
+const fakeQueryDue = (fixture: Fixture) => async (): Promise<DueJobs> => {
+  fixture.asked += 1
+  const file = await readSchedules(fakeHostAt(fixture.root))
   if (file === null || file === 'damaged') throw new Error('damaged')
-  return due({
+  return findDueJobs({
     ...file,
-    fired: await readFired(hostOf(of.root)),
-    now: of.now,
-    host: HOST,
+    fired: await readLastRunTimes(fakeHostAt(fixture.root)),
+    now: fixture.now,
+    host: CASE_HOST_ID,
     clockOf: wallClockOf,
   })
 }
 
-const fireOf =
-  (of: Held) =>
-  async ({ what, schedule, at: planned }: Firing): Promise<void> => {
-    if (of.fails) throw new Error('ENOSPC')
+const fakeSubmit =
+  (fixture: Fixture) =>
+  async ({ what, schedule, at: planned }: ScheduledJob): Promise<void> => {
+    if (fixture.fails) throw new Error('ENOSPC')
     const name = `${what} ${schedule} ${new Date(planned).toISOString().slice(5, 16)}`
-    of.fired.push(name)
-    of.tried[name] = { attempts: (of.tried[name]?.attempts ?? 0) + 1, failed: false }
+    fixture.fired.push(name)
+    fixture.tried[name] = { attempts: (fixture.tried[name]?.attempts ?? 0) + 1, failed: false }
   }
 
-const triedOf =
-  (of: Held) =>
-  ({ what, schedule, at: planned }: Firing): Tried | null => {
-    of.read += 1
-    return of.tried[`${what} ${schedule} ${new Date(planned).toISOString().slice(5, 16)}`] ?? null
+const fakeAttempts =
+  (fixture: Fixture) =>
+  ({ what, schedule, at: planned }: ScheduledJob): JobAttempts | null => {
+    fixture.read += 1
+    return fixture.tried[`${what} ${schedule} ${new Date(planned).toISOString().slice(5, 16)}`] ?? null
   }
 
 const scheduler = (): Scheduler => {
-  if (held.scheduler === null) throw new Error('no test runs')
-  return held.scheduler
+  if (shared.scheduler === null) throw new Error('no test runs')
+  return shared.scheduler
 }
 const file = (name: string): string => `${current().root}${name}`
 const schedules = (change: Partial<Schedule> = {}, cluster = 'home'): void =>
   writeFileSync(
-    file(DROVER.schedules),
+    file(DROVER_LAYOUT.schedules),
     renderSchedules({ cluster: cluster as never, since: at('20T00:30'), schedules: [{ ...SIX, ...change }] }),
   )
 
-const startAnew = (mine: Held): void => {
-  held.scheduler = createScheduler({
-    host: hostOf(mine.root),
-    ask: askOf(mine),
-    fire: fireOf(mine),
-    tried: triedOf(mine),
-    now: () => mine.now,
-    onTrouble: (text) => mine.troubles.push(text),
-    lookEveryMs: 5,
+const newScheduler = (fixture: Fixture): void => {
+  shared.scheduler = createScheduler({
+    host: fakeHostAt(fixture.root),
+    queryDue: fakeQueryDue(fixture),
+    fire: fakeSubmit(fixture),
+    tried: fakeAttempts(fixture),
+    now: () => fixture.now,
+    onWarning: (text) => fixture.troubles.push(text),
+    pollIntervalMs: 5,
   })
 }
 
 /** Each test gets its own fixture, because a stopped scheduler may still be finishing a poll. */
-const createHeld = (): void => {
-  const root = newRoot()
-  const mine: Held = {
+const createFixture = (): void => {
+  const root = createHostRoot()
+  const fixture: Fixture = {
     root,
     now: at('21T13:00'),
     asked: 0,
@@ -110,9 +115,9 @@ const createHeld = (): void => {
     tried: {},
     read: 0,
   }
-  held.now = mine
-  startAnew(mine)
-  writeFileSync(file(DROVER.claim), `{"cluster":"home","incarnation":1,"seed":"${HOST}"}`)
+  shared.now = fixture
+  newScheduler(fixture)
+  writeFileSync(file(DROVER_LAYOUT.claim), `{"cluster":"home","incarnation":1,"seed":"${CASE_HOST_ID}"}`)
 }
 
 const NOON = 'sched six 11-21T12:00'
@@ -121,7 +126,7 @@ const NOON_ORDER = OrderIdSchema.parse('sched-six-20261121t1200z')
 /** Marks the last attempt of the noon job as failed. */
 const noonFails = (): void => {
   current().tried[NOON] = { attempts: current().tried[NOON]?.attempts ?? 1, failed: true }
-  scheduler().ended({
+  scheduler().onOrderEnded({
     order: NOON_ORDER,
     attempt: 1,
     state: 'failed',
@@ -155,21 +160,22 @@ const putSnapshot = (name: string, grade = 'consistent'): void => {
   writeFileSync(file(`/var/lib/drover/snapshots/${name}/meta.json`), JSON.stringify(meta))
 }
 
-const k3sIs = (active: 'inactive' | 'active'): void => {
+const setK3sState = (active: 'inactive' | 'active'): void => {
   mkdirSync(file('/etc/systemd/system'), { recursive: true })
   writeFileSync(file('/etc/systemd/system/k3s.service'), '')
-  changeWorld(current().root, (world) =>
-    Object.assign(unitOf(world, 'k3s'), { active, enabled: true, read: '' }),
+  updateHostState(current().root, (state) =>
+    Object.assign(ensureSimUnit(state, 'k3s'), { active, enabled: true, read: '' }),
   )
 }
 
 const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 10_000, interval: 2 })
-const noted = (): Promise<Readonly<Record<string, number>>> => readFired(hostOf(current().root))
+const lastRunTimes = (): Promise<Readonly<Record<string, number>>> =>
+  readLastRunTimes(fakeHostAt(current().root))
 
-beforeEach(createHeld)
+beforeEach(createFixture)
 afterEach(() => {
   scheduler().stop()
-  dropRoot(current().root)
+  removeHostRoot(current().root)
 })
 
 describe('createScheduler', () => {
@@ -177,7 +183,7 @@ describe('createScheduler', () => {
     schedules()
     scheduler().start()
     await eventually(() =>
-      expect(readFileSync(file(DROVER.fired), 'utf8')).toBe(`{"six":${String(at('21T12:00'))}}\n`),
+      expect(readFileSync(file(DROVER_LAYOUT.fired), 'utf8')).toBe(`{"six":${String(at('21T12:00'))}}\n`),
     )
     current().now = at('21T18:00')
     await eventually(() => expect(current().fired).toHaveLength(2))
@@ -191,7 +197,7 @@ describe('createScheduler', () => {
     const { asked } = current()
     for (const minute of [5, 10, 15]) {
       current().now = at(`21T13:${String(minute).padStart(2, '0')}`)
-      scheduler().ended({
+      scheduler().onOrderEnded({
         order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'),
         attempt: 1,
         state: 'done',
@@ -210,11 +216,11 @@ describe('createScheduler', () => {
     schedules({ cron: '30 12 * * *' })
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:30']))
     schedules({ cron: '45 12 * * *' })
-    utimesSync(file(DROVER.schedules), 1, 1)
+    utimesSync(file(DROVER_LAYOUT.schedules), 1, 1)
     await eventually(() => expect(current().fired).toHaveLength(2))
-    rmSync(file(DROVER.schedules))
+    rmSync(file(DROVER_LAYOUT.schedules))
     current().now = at('25T13:00')
-    scheduler().ended({
+    scheduler().onOrderEnded({
       order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'),
       attempt: 1,
       state: 'done',
@@ -239,10 +245,10 @@ describe('createScheduler', () => {
   })
 
   it.each([
-    ['until k3s is up, as after a boot', () => (k3sIs('active'), void (current().now += 10))],
+    ['until k3s is up, as after a boot', () => (setK3sState('active'), void (current().now += 10))],
     ['but not for good', () => void (current().now += 600_000)],
   ])('defers a scheduled job %s', async (_name, then) => {
-    k3sIs('inactive')
+    setK3sState('inactive')
     schedules()
     scheduler().start()
     await eventually(() => {
@@ -259,7 +265,7 @@ describe('createScheduler', () => {
     current().fails = true
     scheduler().start()
     await eventually(() => expect(current().troubles).toHaveLength(1))
-    expect(await noted()).toEqual({})
+    expect(await lastRunTimes()).toEqual({})
     current().fails = false
     current().now += 60_000
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:00']))
@@ -282,24 +288,24 @@ describe('createScheduler', () => {
     }
     const { read } = current()
     current().now += 10 * 60_000
-    await hostOf(current().root).pause(50)
+    await fakeHostAt(current().root).pause(50)
     expect([current().fired, current().read - read]).toEqual([[NOON, NOON, NOON, NOON, NOON], 0])
   })
 
   it('retries a failed job left by an earlier process, after waiting the full delay again', async () => {
     schedules()
-    await writeFired(hostOf(current().root), { six: at('21T12:00') })
+    await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 2, failed: true }
     scheduler().start()
     await eventually(() => expect(current().read).toBeGreaterThan(1))
     scheduler().stop()
     current().now += 4 * 60_000
-    startAnew(current())
+    newScheduler(current())
     scheduler().start()
     const { read } = current()
     await eventually(() => expect(current().read).toBeGreaterThan(read + 2))
     current().now += 4 * 60_000
-    await hostOf(current().root).pause(30)
+    await fakeHostAt(current().root).pause(30)
     expect(current().fired).toEqual([])
     current().now += 60_000
     await eventually(() => expect(current().fired).toEqual([NOON]))
@@ -312,63 +318,65 @@ describe('createScheduler', () => {
     noonFails()
     current().now = at('21T18:00')
     await eventually(() => expect(current().fired).toEqual([NOON, 'sched six 11-21T18:00']))
-    rmSync(file(DROVER.schedules))
+    rmSync(file(DROVER_LAYOUT.schedules))
     current().tried['sched six 11-21T18:00'] = { attempts: 1, failed: true }
     noonFails()
     current().now += 120_000
-    await hostOf(current().root).pause(50)
+    await fakeHostAt(current().root).pause(50)
     expect(current().fired).toHaveLength(2)
   })
 
   it('does not retry while k3s is starting', async () => {
     schedules()
-    await writeFired(hostOf(current().root), { six: at('21T12:00') })
+    await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 1, failed: true }
-    k3sIs('inactive')
+    setK3sState('inactive')
     scheduler().start()
     await eventually(() => expect(current().read).toBeGreaterThan(1))
     current().now += 61_000
     const { read } = current()
     await eventually(() => expect(current().read).toBeGreaterThan(read + 2))
     expect(current().fired).toEqual([])
-    k3sIs('active')
+    setK3sState('active')
     await eventually(() => expect(current().fired).toEqual([NOON]))
   })
 
   it.each([
     ['of another cluster', () => schedules({}, 'other'), /cluster other/],
-    ['damaged', () => writeFileSync(file(DROVER.schedules), '{'), /damaged/],
+    ['damaged', () => writeFileSync(file(DROVER_LAYOUT.schedules), '{'), /damaged/],
     [
       'of a host whose claim is damaged',
-      () => (schedules(), writeFileSync(file(DROVER.claim), '{')),
+      () => (schedules(), writeFileSync(file(DROVER_LAYOUT.claim), '{')),
       /claim\.json is damaged/,
     ],
-  ])('runs no jobs when the schedules are %s', async (_name, prepare, said) => {
+  ])('runs no jobs when the schedules are %s', async (_name, prepare, expectedWarning) => {
     prepare()
     scheduler().start()
-    await eventually(() => expect(current().troubles[0]).toMatch(said))
+    await eventually(() => expect(current().troubles[0]).toMatch(expectedWarning))
     expect(current().asked).toBe(0)
   })
 
   it('runs no jobs on a host without a cluster', async () => {
-    rmSync(file(DROVER.claim))
+    rmSync(file(DROVER_LAYOUT.claim))
     schedules()
     scheduler().start()
-    await hostOf(current().root).pause(50)
+    await fakeHostAt(current().root).pause(50)
     expect(current()).toMatchObject({ asked: 0, fired: [], troubles: [] })
   })
 
   it('continues from the current time after the clock was years ahead', async () => {
     schedules()
-    await writeFired(hostOf(current().root), { six: Date.parse('2038-01-19T00:00:00Z') })
+    await writeLastRunTimes(fakeHostAt(current().root), { six: Date.parse('2038-01-19T00:00:00Z') })
     scheduler().start()
-    await eventually(() => expect(readFileSync(file(DROVER.fired), 'utf8')).toContain(String(at('21T13:00'))))
+    await eventually(() =>
+      expect(readFileSync(file(DROVER_LAYOUT.fired), 'utf8')).toContain(String(at('21T13:00'))),
+    )
     expect(current().fired).toEqual([])
   })
 
   it('after a successful job, prunes snapshots older than the retained consistent ones', async () => {
     schedules()
-    await writeFired(hostOf(current().root), { six: at('21T12:00') })
+    await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     scheduler().start()
     for (const name of [
       'six-20261120t0000z',
@@ -386,7 +394,7 @@ describe('createScheduler', () => {
       recovered: false,
       elapsedMs: 1,
     }
-    scheduler().ended({
+    scheduler().onOrderEnded({
       ...made,
       state: 'failed',
       code: 'step.space',
@@ -394,7 +402,7 @@ describe('createScheduler', () => {
       evidence: '',
       undone: 'undone',
     })
-    scheduler().ended(made)
+    scheduler().onOrderEnded(made)
     await eventually(() => expect(current().fired).toEqual(['prune six 11-20T00:00']))
   })
   it('cleans up old pre-change snapshots after a successful order, but not after the cleanup job itself', async () => {
@@ -407,7 +415,7 @@ describe('createScheduler', () => {
       recovered: false,
       elapsedMs: 1,
     }
-    scheduler().ended({
+    scheduler().onOrderEnded({
       ...order,
       state: 'failed',
       code: 'step.space',
@@ -415,14 +423,14 @@ describe('createScheduler', () => {
       evidence: '',
       undone: 'undone',
     })
-    scheduler().ended({ ...order, order: OrderIdSchema.parse('tidy-kept-20261121t1259z') })
-    await hostOf(current().root).pause(50)
+    scheduler().onOrderEnded({ ...order, order: OrderIdSchema.parse('tidy-kept-20261121t1259z') })
+    await fakeHostAt(current().root).pause(50)
     expect(current().fired).toEqual([])
-    scheduler().ended(order)
+    scheduler().onOrderEnded(order)
     await eventually(() => expect(current().fired).toEqual(['tidy kept 11-21T13:00']))
-    rmSync(file(DROVER.claim))
-    scheduler().ended(order)
-    await hostOf(current().root).pause(50)
+    rmSync(file(DROVER_LAYOUT.claim))
+    scheduler().onOrderEnded(order)
+    await fakeHostAt(current().root).pause(50)
     expect([current().fired.length, current().troubles]).toEqual([1, []])
   })
 })

@@ -1,39 +1,37 @@
 import {
-  type Firing,
+  type ScheduledJob,
   type OrderReport,
-  readFiringId,
+  parseScheduledJobId,
   type Schedule,
   type Time,
-  unitOf,
+  k3sUnitOf,
 } from '@drover/protocol'
-import type { Due } from '../core/schedule/due.ts'
-import type { Tried } from '../core/schedule/retry.ts'
-import { toPrune } from '../core/schedule/to-prune.ts'
+import type { DueJobs } from '../core/schedule/due.ts'
+import type { JobAttempts } from '../core/schedule/retry.ts'
+import { selectPruneJobs } from '../core/schedule/to-prune.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
 import { readAllSnapshots } from '../host/read/snapshots.ts'
-import { readFired, writeFired } from './fired-file.ts'
+import { readLastRunTimes, writeLastRunTimes } from './fired-file.ts'
 import { markDamagedSnapshots } from './mark-damaged.ts'
-import { createRetries, type Retries } from './retries.ts'
-import { readSchedules, SCHEDULES, type ScheduleFile } from './schedule-file.ts'
-import { tidyFiring } from './tidy-firing.ts'
+import { createJobRetries, type JobRetries } from './retries.ts'
+import { readSchedules, SCHEDULES_FILE, type ScheduleFile } from './schedule-file.ts'
+import { nextCleanupJob } from './tidy-firing.ts'
 
 /** Dependencies of the scheduler. */
 export type SchedulerOptions = {
   readonly host: HostWriter
-  /**
-   * Asks a child process which jobs are due, because time zone data is too large for a long-running process.
-   */
-  readonly ask: () => Promise<Due>
+  /** Asks a child process which jobs are due, because time zone data is too large for a long-running process. */
+  readonly queryDue: () => Promise<DueJobs>
   /** Submits a scheduled job to the executor. It is durable on resolve. */
-  readonly fire: (firing: Firing) => Promise<void>
+  readonly fire: (job: ScheduledJob) => Promise<void>
   /** Returns the journaled attempts of a scheduled job, or null if there are none. */
-  readonly tried: (firing: Firing) => Tried | null
+  readonly tried: (job: ScheduledJob) => JobAttempts | null
   /** The host's wall clock, in Unix ms. */
   readonly now: () => Time
-  readonly onTrouble: (text: string) => void
+  readonly onWarning: (text: string) => void
   /** The max interval between polls of the clock and the schedule file. */
-  readonly lookEveryMs?: number
+  readonly pollIntervalMs?: number
 }
 
 /** Runs the host's scheduled jobs until stopped. */
@@ -43,30 +41,30 @@ export type Scheduler = {
    * Polls immediately after an order ends. Prunes old snapshots after a successful job, and schedules a retry
    * after a failed one.
    */
-  readonly ended: (report: OrderReport) => void
+  readonly onOrderEnded: (report: OrderReport) => void
   readonly stop: () => void
 }
 
-const LOOK_MS = 15_000
-const AGAIN_MS = 60_000
+const POLL_INTERVAL_MS = 15_000
+const ERROR_RETRY_MS = 60_000
 /** If the clock jumps back by more than this, the due jobs are recomputed. */
-const BACK_MS = 5_000
+const CLOCK_JUMP_TOLERANCE_MS = 5_000
 /**
  * How long a job may be deferred while k3s starts, such as after a boot. A snapshot taken before k3s is up
  * isn't consistent.
  */
-const START_MS = 600_000
+const MAX_STARTUP_DEFERRAL_MS = 600_000
 
-type State = {
+type SchedulerState = {
   timer: NodeJS.Timeout | undefined
   stopped: boolean
-  looking: boolean
-  owed: boolean
-  seen: string
+  polling: boolean
+  pollRequested: boolean
+  fileVersion: string
   nextAt: Time | null
   lastNow: Time
   startingSince: Time | null
-  readonly retries: Retries
+  readonly retries: JobRetries
 }
 
 /**
@@ -74,55 +72,55 @@ type State = {
  * changed at any time.
  */
 export const createScheduler = (options: SchedulerOptions): Scheduler => {
-  const retries = createRetries({
+  const retries = createJobRetries({
     tried: options.tried,
     fire: options.fire,
-    isPutOff: () => isPutOff(options, state),
+    isDeferred: () => isWaitingForK3s(options, state),
   })
-  const state: State = {
+  const state: SchedulerState = {
     timer: undefined,
     stopped: false,
-    looking: false,
-    owed: false,
-    seen: '',
+    polling: false,
+    pollRequested: false,
+    fileVersion: '',
     nextAt: null,
     lastNow: 0,
     startingSince: null,
     retries,
   }
-  const look = (): void => {
+  const poll = (): void => {
     clearTimeout(state.timer)
-    state.owed = true
-    if (state.looking || state.stopped) return
-    state.looking = true
+    state.pollRequested = true
+    if (state.polling || state.stopped) return
+    state.polling = true
     void run()
   }
   const run = async (): Promise<void> => {
-    while (state.owed && !state.stopped) {
-      state.owed = false
-      await lookAt(options, state).catch((error: unknown) => {
-        state.nextAt = options.now() + AGAIN_MS
-        options.onTrouble(`schedules on this host: ${error instanceof Error ? error.message : String(error)}`)
+    while (state.pollRequested && !state.stopped) {
+      state.pollRequested = false
+      await runJobsAndRetries(options, state).catch((error: unknown) => {
+        state.nextAt = options.now() + ERROR_RETRY_MS
+        options.onWarning(`schedules on this host: ${error instanceof Error ? error.message : String(error)}`)
       })
     }
-    state.looking = false
-    if (!state.stopped) state.timer = setTimeout(look, waitMs(options, state))
+    state.polling = false
+    if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state))
   }
   const ended = (report: OrderReport): void => {
-    const firing = readFiringId(report.order)
-    if (firing?.what === 'sched' && report.state === 'failed') retries.failed()
-    look()
+    const job = parseScheduledJobId(report.order)
+    if (job?.what === 'sched' && report.state === 'failed') retries.failed()
+    poll()
     markDamagedSnapshots(options.host, report).catch((error: unknown) =>
-      options.onTrouble(`couldn't check the snapshots: ${String(error)}`),
+      options.onWarning(`couldn't check the snapshots: ${String(error)}`),
     )
     if (report.state === 'done')
-      removeOld(options, firing).catch((error: unknown) =>
-        options.onTrouble(`couldn't remove old snapshots: ${String(error)}`),
+      removeOldSnapshots(options, job).catch((error: unknown) =>
+        options.onWarning(`couldn't remove old snapshots: ${String(error)}`),
       )
   }
   return {
-    start: look,
-    ended,
+    start: poll,
+    onOrderEnded: ended,
     stop: () => {
       state.stopped = true
       clearTimeout(state.timer)
@@ -130,42 +128,42 @@ export const createScheduler = (options: SchedulerOptions): Scheduler => {
   }
 }
 
-const waitMs = ({ now, lookEveryMs = LOOK_MS }: SchedulerOptions, { nextAt }: State): number =>
-  nextAt === null ? lookEveryMs : Math.max(0, Math.min(lookEveryMs, nextAt - now()))
+const waitMs = (
+  { now, pollIntervalMs = POLL_INTERVAL_MS }: SchedulerOptions,
+  { nextAt }: SchedulerState,
+): number => (nextAt === null ? pollIntervalMs : Math.max(0, Math.min(pollIntervalMs, nextAt - now())))
 
-const lookAt = async (options: SchedulerOptions, state: State): Promise<void> => {
-  await lookOnce(options, state)
-  await state.retries.look(options.now(), async () => firedOf(options.host))
+const runJobsAndRetries = async (options: SchedulerOptions, state: SchedulerState): Promise<void> => {
+  await runJobsIfDue(options, state)
+  await state.retries.poll(options.now(), async () => lastRunTimesOf(options.host))
 }
 
 /** The scheduled time of the last job of each schedule that the host currently has. */
-const firedOf = async (host: HostWriter): Promise<Readonly<Record<string, Time>>> => {
-  const [file, fired] = await Promise.all([schedulesOf(host), readFired(host)])
+const lastRunTimesOf = async (host: HostWriter): Promise<Readonly<Record<string, Time>>> => {
+  const [file, fired] = await Promise.all([schedulesOf(host), readLastRunTimes(host)])
   return Object.fromEntries(
     (file?.schedules ?? []).flatMap(({ name }) => (fired[name] === undefined ? [] : [[name, fired[name]]])),
   )
 }
 
 /** Spawns the child only if the file changed, the clock went back or a job is due. */
-const lookOnce = async (options: SchedulerOptions, state: State): Promise<void> => {
+const runJobsIfDue = async (options: SchedulerOptions, state: SchedulerState): Promise<void> => {
   const { host } = options
-  const stat = await host.files.stat(SCHEDULES)
-  const seen = stat === null ? '' : `${String(stat.modifiedMs)} ${String(stat.bytes)}`
+  const stat = await host.files.stat(SCHEDULES_FILE)
+  const fileVersion = stat === null ? '' : `${String(stat.modifiedMs)} ${String(stat.bytes)}`
   const now = options.now()
-  const isBack = now < state.lastNow - BACK_MS
+  const clockWentBack = now < state.lastNow - CLOCK_JUMP_TOLERANCE_MS
   const isDue = state.nextAt !== null && now >= state.nextAt
   state.lastNow = now
-  if (seen === state.seen && !isBack && !isDue) return
-  const file = seen === '' ? null : await schedulesOf(host)
-  state.nextAt = file === null ? null : await fireDue(options, state)
-  state.seen = seen
+  if (fileVersion === state.fileVersion && !clockWentBack && !isDue) return
+  const file = fileVersion === '' ? null : await schedulesOf(host)
+  state.nextAt = file === null ? null : await submitDueJobs(options, state)
+  state.fileVersion = fileVersion
 }
 
-/**
- * Returns the schedules of the host's own cluster. Throws if they are corrupt or belong to another cluster.
- */
+/** Returns the schedules of the host's own cluster. Throws if they are corrupt or belong to another cluster. */
 const schedulesOf = async (host: HostWriter): Promise<ScheduleFile | null> => {
-  const [file, claim] = await Promise.all([readSchedules(host), readClaim(host)])
+  const [file, claim] = await Promise.all([readSchedules(host), readClaimFile(host)])
   if (file === null || claim === null) return null
   if (file === 'damaged' || claim === 'damaged')
     throw new Error(`${file === 'damaged' ? 'schedules.json' : 'claim.json'} is damaged`)
@@ -178,16 +176,16 @@ const schedulesOf = async (host: HostWriter): Promise<ScheduleFile | null> => {
  * A job is journaled before it is recorded as run. After a crash in between it is due again, and the journal
  * prevents a second run.
  */
-const fireDue = async (options: SchedulerOptions, state: State): Promise<Time | null> => {
-  const { fire, pass, nextAt } = await options.ask()
-  let fired = { ...(await readFired(options.host)), ...pass }
-  if (Object.keys(pass).length > 0) await writeFired(options.host, fired)
-  if (fire.length > 0 && (await isPutOff(options, state)))
-    return options.now() + (options.lookEveryMs ?? LOOK_MS)
+const submitDueJobs = async (options: SchedulerOptions, state: SchedulerState): Promise<Time | null> => {
+  const { fire, pass, nextAt } = await options.queryDue()
+  let fired = { ...(await readLastRunTimes(options.host)), ...pass }
+  if (Object.keys(pass).length > 0) await writeLastRunTimes(options.host, fired)
+  if (fire.length > 0 && (await isWaitingForK3s(options, state)))
+    return options.now() + (options.pollIntervalMs ?? POLL_INTERVAL_MS)
   for (const { name, at } of fire) {
     await options.fire({ what: 'sched', schedule: name, at })
     fired = { ...fired, [name]: at }
-    await writeFired(options.host, fired)
+    await writeLastRunTimes(options.host, fired)
   }
   return nextAt
 }
@@ -196,27 +194,29 @@ const fireDue = async (options: SchedulerOptions, state: State): Promise<Time | 
  * True while k3s is enabled but not yet running, for a few minutes at most. A failed or disabled k3s isn't
  * waited for.
  */
-const isPutOff = async ({ host, now }: SchedulerOptions, state: State): Promise<boolean> => {
-  const { active, enabled } = await host.units.state(unitOf('server'))
-  const isComing = enabled && (active === 'activating' || active === 'inactive')
-  state.startingSince = isComing ? (state.startingSince ?? now()) : null
-  return state.startingSince !== null && now() - state.startingSince < START_MS
+const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: SchedulerState): Promise<boolean> => {
+  const { active, enabled } = await host.units.state(k3sUnitOf('server'))
+  const isStarting = enabled && (active === 'activating' || active === 'inactive')
+  state.startingSince = isStarting ? (state.startingSince ?? now()) : null
+  return state.startingSince !== null && now() - state.startingSince < MAX_STARTUP_DEFERRAL_MS
 }
 
 /**
  * After a successful job, prunes its schedule's older snapshots. After that or any coordinator order, also
  * removes old pre-change snapshots and rollback copies.
  */
-const removeOld = async (options: SchedulerOptions, ended: Firing | null): Promise<void> => {
+const removeOldSnapshots = async (options: SchedulerOptions, ended: ScheduledJob | null): Promise<void> => {
   if (ended?.what === 'sched') await prune(options, ended)
-  const tidy = ended === null || ended.what === 'sched' ? await tidyFiring(options.host, options.now()) : null
+  const tidy =
+    ended === null || ended.what === 'sched' ? await nextCleanupJob(options.host, options.now()) : null
   if (tidy !== null) await options.fire(tidy)
 }
 
-const prune = async ({ host, fire, now }: SchedulerOptions, made: Firing): Promise<void> => {
+const prune = async ({ host, fire, now }: SchedulerOptions, finishedJob: ScheduledJob): Promise<void> => {
   const file = await schedulesOf(host)
-  const schedule: Schedule | undefined = file?.schedules.find(({ name }) => name === made.schedule)
+  const schedule: Schedule | undefined = file?.schedules.find(({ name }) => name === finishedJob.schedule)
   if (file === null || schedule === undefined) return
   const snapshots = await readAllSnapshots(host)
-  for (const firing of toPrune(snapshots, schedule, { cluster: file.cluster, now: now() })) await fire(firing)
+  for (const job of selectPruneJobs(snapshots, schedule, { cluster: file.cluster, now: now() }))
+    await fire(job)
 }

@@ -1,23 +1,32 @@
-import type { Firing, Time } from '@drover/protocol'
-import { KEEPS } from '../core/schedule/firing-order.ts'
-import { toTidy } from '../core/snapshots/to-tidy.ts'
+import type { ScheduledJob, Time } from '@drover/protocol'
+import { TIDY_RETENTION } from '../core/schedule/firing-order.ts'
+import { selectCleanup } from '../core/snapshots/to-tidy.ts'
 import type { HostReader } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { readAsides } from '../host/read/asides.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readRollbackCopies } from '../host/read/asides.ts'
 import { readAllSnapshots } from '../host/read/snapshots.ts'
 
-const MINUTE = 60_000
+const MINUTE_MS = 60_000
 
 /**
  * Returns the job that removes old pre-change snapshots and rollback copies, at most once a minute. Null if
  * nothing is old enough.
  */
-export const tidyFiring = async (host: HostReader, now: Time): Promise<Firing | null> => {
-  const claim = await readClaim(host)
+export const nextCleanupJob = async (host: HostReader, now: Time): Promise<ScheduledJob | null> => {
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged') return null
-  const [snapshots, asides] = await Promise.all([readAllSnapshots(host), readAsides(host, claim.incarnation)])
-  const { snapshots: names, folders } = toTidy({ snapshots, asides, cluster: claim.cluster, ...KEEPS, now })
+  const [snapshots, rollbackCopies] = await Promise.all([
+    readAllSnapshots(host),
+    readRollbackCopies(host, claim.incarnation),
+  ])
+  const { snapshots: names, folders } = selectCleanup({
+    snapshots,
+    rollbackCopies,
+    cluster: claim.cluster,
+    ...TIDY_RETENTION,
+    now,
+  })
   return names.length + folders.length === 0
     ? null
-    : { what: 'tidy', schedule: 'kept', at: Math.floor(now / MINUTE) * MINUTE }
+    : { what: 'tidy', schedule: 'kept', at: Math.floor(now / MINUTE_MS) * MINUTE_MS }
 }

@@ -1,21 +1,24 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut, pictureOf } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost, fakeBinary, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
 import type { HostWriter } from '../host/host.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'binary.install'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('binary.install', place), params: { ...PARAMS['binary.install'], ...change } }) as TypedOrder
+  ({
+    ...orderForCase('binary.install', place),
+    params: { ...CASE_PARAMS['binary.install'], ...change },
+  }) as TypedOrder
 const shaOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
-const offering = (root: string, bytes: Uint8Array): HostWriter =>
+const hostServing = (root: string, bytes: Uint8Array): HostWriter =>
   createFakeHost({ root, origin: () => bytes })
 const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 
@@ -26,19 +29,23 @@ describe('binary.install', () => {
     ['an empty file', new Uint8Array(), 'binary.unrunnable'],
   ])('rejects %s even if its hash matches the order', async (_name, bytes, code) => {
     const root = await fresh('binary.install')
-    const before = pictureOf(root)
-    const end = await carryOut({
+    const before = captureHostState(root)
+    const end = await executeTestOrder({
       root,
       order: order({ sha256: shaOf(bytes), images: [] }),
-      host: offering(root, bytes),
+      host: hostServing(root, bytes),
     })
     expect(end).toMatchObject({ type: 'FAILED', code, undone: 'undone' })
-    expect(pictureOf(root)).toEqual(before)
+    expect(captureHostState(root)).toEqual(before)
   })
 
   it('rejects a download with the wrong hash and reports both hashes', async () => {
     const root = await fresh('binary.install')
-    const end = await carryOut({ root, order: order(), host: offering(root, text('something else')) })
+    const end = await executeTestOrder({
+      root,
+      order: order(),
+      host: hostServing(root, text('something else')),
+    })
     expect(end).toMatchObject({ type: 'FAILED', code: 'binary.hash', undone: 'undone' })
     expect('evidence' in end ? end.evidence : '').toContain(shaOf(text('something else')))
   })
@@ -48,7 +55,7 @@ describe('binary.install', () => {
     async (origin) => {
       const root = await fresh('binary.install')
       const host = createFakeHost({ root, origin: () => null })
-      expect(await carryOut({ root, order: order({ origin }), host })).toMatchObject({
+      expect(await executeTestOrder({ root, order: order({ origin }), host })).toMatchObject({
         type: 'FAILED',
         code: 'binary.origin',
         undone: 'undone',
@@ -58,23 +65,23 @@ describe('binary.install', () => {
 
   it('unpacks k3s in advance with kubectl only on the first install', async () => {
     const root = await fresh('binary.install')
-    const asked: string[] = []
-    const offered = offering(root, fakeBinary('v1.36.2+k3s1'))
+    const kubectlCalls: string[] = []
+    const offered = hostServing(root, fakeBinary('v1.36.2+k3s1'))
     const kubectl: HostWriter['kube']['kubectl'] = (args, ms) => (
-      asked.push(args.join(' ')),
+      kubectlCalls.push(args.join(' ')),
       offered.kube.kubectl(args, ms)
     )
-    const host = standIn(offered, { kube: { kubectl } })
+    const host = withHostOverrides(offered, { kube: { kubectl } })
     const installed = order({ sha256: shaOf(fakeBinary('v1.36.2+k3s1')), images: [] })
-    expect(await carryOut({ root, order: installed, host })).toMatchObject({ type: 'DONE' })
-    expect([asked, existsSync(`${root}/var/lib/rancher/k3s/data/current/bin`)]).toEqual([
+    expect(await executeTestOrder({ root, order: installed, host })).toMatchObject({ type: 'DONE' })
+    expect([kubectlCalls, existsSync(`${root}/var/lib/rancher/k3s/data/current/bin`)]).toEqual([
       ['version --client'],
       true,
     ])
     const later = order({ sha256: shaOf(fakeBinary('v1.36.3+k3s1')), version: 'v1.36.3+k3s1', images: [] }, 1)
-    const newer = standIn(offering(root, fakeBinary('v1.36.3+k3s1')), { kube: { kubectl } })
-    expect(await carryOut({ root, order: later, host: newer })).toMatchObject({ type: 'DONE' })
-    expect(asked).toEqual(['version --client'])
+    const newer = withHostOverrides(hostServing(root, fakeBinary('v1.36.3+k3s1')), { kube: { kubectl } })
+    expect(await executeTestOrder({ root, order: later, host: newer })).toMatchObject({ type: 'DONE' })
+    expect(kubectlCalls).toEqual(['version --client'])
   })
 
   it('uses any file in the import directory that has the right hash', async () => {
@@ -82,7 +89,7 @@ describe('binary.install', () => {
     mkdirSync(`${root}/var/lib/drover/import`)
     writeFileSync(`${root}/var/lib/drover/import/other`, 'other')
     writeFileSync(`${root}/var/lib/drover/import/brought by hand`, fakeBinary('v1.36.2+k3s1'))
-    const end = await carryOut({ root, order: order({ origin: 'file', images: [] }) })
+    const end = await executeTestOrder({ root, order: order({ origin: 'file', images: [] }) })
     expect(end).toMatchObject({ type: 'DONE', result: { from: 'file' } })
     const [brought, installed] = ['var/lib/drover/import/brought by hand', 'usr/local/bin/k3s'].map((path) =>
       statSync(`${root}/${path}`),
@@ -93,10 +100,10 @@ describe('binary.install', () => {
 
   it('removes partial downloads after a timeout in the middle of an image', async () => {
     const root = await fresh('binary.install')
-    const before = pictureOf(root)
+    const before = captureHostState(root)
     const incoming = `${root}/var/lib/rancher/k3s/agent/images/.k3s-airgap-images-amd64.tar.zst.drover-incoming`
     let undoing = false
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       if (existsSync(incoming) && name !== 'files.remove')
         throw new DroverError('step.timeout', 'not done in time')
       if (name === 'files.remove' && what.endsWith('.drover-incoming') && !undoing) {
@@ -105,25 +112,25 @@ describe('binary.install', () => {
       }
       return go()
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'step.timeout',
       undone: 'undone',
     })
     expect(existsSync(incoming)).toBe(false)
-    expect(pictureOf(root)).toEqual(before)
+    expect(captureHostState(root)).toEqual(before)
   })
 
   it('refuses to replace a k3s that Drover did not install, unless it is the identical file', async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/k3s`, fakeBinary('v1.30.0+k3s1'), { mode: 0o755 })
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
       undone: 'nothing-to-undo',
     })
     writeFileSync(`${root}/usr/local/bin/k3s`, fakeBinary('v1.36.2+k3s1'), { mode: 0o755 })
-    expect(await carryOut({ root, order: order({ images: [] }, 1) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ images: [] }, 1) })).toMatchObject({
       type: 'DONE',
       result: { from: 'present', bytes: 0 },
     })
@@ -135,13 +142,16 @@ describe('binary.install', () => {
       `${root}/etc/systemd/system/k3s.service`,
       '[Service]\nExecStart=/usr/local/bin/k3s server\n',
     )
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.foreign',
+    })
   })
 
   it("does not replace the host's own kubectl with a link", async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/kubectl`, 'mine', { mode: 0o755 })
-    await carryOut({ root, order: order() })
+    await executeTestOrder({ root, order: order() })
     expect(readFileSync(`${root}/usr/local/bin/kubectl`, 'utf8')).toBe('mine')
     expect(readlinkSync(`${root}/usr/local/bin/crictl`)).toBe('k3s')
     const installed = JSON.parse(readFileSync(`${root}/var/lib/drover/k3s-installed.json`, 'utf8')) as {
@@ -153,10 +163,10 @@ describe('binary.install', () => {
   it('keeps the previous binary on upgrade', async () => {
     const root = await fresh('k3s.config')
     const next = fakeBinary('v1.36.3+k3s1')
-    const end = await carryOut({
+    const end = await executeTestOrder({
       root,
       order: order({ version: 'v1.36.3+k3s1', sha256: shaOf(next), images: [] }, 1),
-      host: offering(root, next),
+      host: hostServing(root, next),
     })
     expect(end).toMatchObject({ type: 'DONE', result: { bytes: next.length, from: 'release' } })
     expect(readFileSync(`${root}/var/lib/drover/previous/k3s`)).toEqual(
@@ -169,9 +179,9 @@ describe('binary.install', () => {
     const next = fakeBinary('v1.36.3+k3s1')
     const running = (): string => readFileSync(`${root}/usr/local/bin/k3s`, 'utf8')
     const facts = async () =>
-      (await readFacts({ host: hostOf(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
+      (await readFacts({ host: fakeHostAt(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
     const upgrade = order({ version: 'v1.36.3+k3s1', sha256: shaOf(next), images: [] }, 1)
-    expect(await carryOut({ root, order: upgrade, host: offering(root, next) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: upgrade, host: hostServing(root, next) })).toMatchObject({
       type: 'DONE',
     })
     powerCycle(root)
@@ -179,13 +189,20 @@ describe('binary.install', () => {
     expect(await facts()).toMatchObject({ binary: { version: 'v1.36.3+k3s1' }, k3s: { current: false } })
 
     const back = order({ images: [] }, 2)
-    expect(await carryOut({ root, order: back })).toMatchObject({ type: 'DONE', result: { from: 'present' } })
+    expect(await executeTestOrder({ root, order: back })).toMatchObject({
+      type: 'DONE',
+      result: { from: 'present' },
+    })
     expect(existsSync(`${root}/usr/local/bin/k3s-next`)).toBe(false)
     expect(await facts()).toMatchObject({ binary: { version: 'v1.36.2+k3s1' } })
 
-    const again = { ...upgrade, id: orderOf('binary.install', 3).id }
-    expect(await carryOut({ root, order: again, host: offering(root, next) })).toMatchObject({ type: 'DONE' })
-    expect(await carryOut({ root, order: orderOf('k3s.start', 4) })).toMatchObject({ type: 'DONE' })
+    const again = { ...upgrade, id: orderForCase('binary.install', 3).id }
+    expect(await executeTestOrder({ root, order: again, host: hostServing(root, next) })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(await executeTestOrder({ root, order: orderForCase('k3s.start', 4) })).toMatchObject({
+      type: 'DONE',
+    })
     expect(running()).toContain('v1.36.3+k3s1')
     expect(existsSync(`${root}/usr/local/bin/k3s-next`)).toBe(false)
     expect(await facts()).toMatchObject({ k3s: { current: true, runs: 'v1.36.3+k3s1' } })
@@ -193,8 +210,8 @@ describe('binary.install', () => {
 
   it('changes nothing when the disk is full', async () => {
     const root = await fresh('binary.install')
-    const host = standIn(hostOf(root), { files: { freeBytes: async () => 10_000_000 } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 10_000_000 } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'step.space',
       undone: 'nothing-to-undo',

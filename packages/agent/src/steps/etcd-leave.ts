@@ -1,14 +1,19 @@
-import { canonicalAddress, DroverError, K3S } from '@drover/protocol'
+import { canonicalAddress, DroverError, K3S_LAYOUT } from '@drover/protocol'
 import { parseIpAddr } from '../core/parse/ip-addr.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { DATASTORE } from '../host/read/datastore.ts'
-import { AT } from '../host/read/k3s-marks.ts'
-import { heldClaim } from './pieces/against-claim.ts'
-import { readStood, standAgain, StoodSchema, stopServer } from './pieces/stop-server.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { DATASTORE_PATHS } from '../host/read/datastore.ts'
+import { HOST_PATHS } from '../host/read/k3s-marks.ts'
+import { matchClaim } from './pieces/against-claim.ts'
+import {
+  captureServerState,
+  restoreServerState,
+  SavedServerStateSchema,
+  stopAndDisableServer,
+} from './pieces/stop-server.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
-const ASIDE = absolutePath(K3S.movedData)
+const MOVED_DATA_DIR = absolutePath(K3S_LAYOUT.movedData)
 
 const hasAddress = async (host: HostReader, ip: string): Promise<boolean> => {
   const { stdout } = await host.tools.read('ip', ['-j', '-d', 'addr'])
@@ -16,11 +21,11 @@ const hasAddress = async (host: HostReader, ip: string): Promise<boolean> => {
   return own.some((one) => canonicalAddress(one.ip) === canonicalAddress(ip))
 }
 
-const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): Promise<Check> => {
-  const claim = await heldClaim(host, params)
+const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): Promise<StepCheckResult> => {
+  const claim = await matchClaim(host, params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
-  if (!(await host.files.has(DATASTORE.folder)))
-    return (await host.files.has(AT.wasActive))
+  if (!(await host.files.has(DATASTORE_PATHS.folder)))
+    return (await host.files.has(HOST_PATHS.wasActive))
       ? { is: 'partial', said: 'it was started but not finished' }
       : { is: 'satisfied', said: 'it has no etcd member' }
   return (await hasAddress(host, params.ip))
@@ -35,25 +40,26 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
 export const etcdLeave: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,
-  note: async (host) => readStood(host, await host.files.has(DATASTORE.folder)),
-  apply: async (host, { say }) => {
+  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  apply: async (host, { reportProgress: say }) => {
     say('stopping k3s')
-    await stopServer(host)
-    if (await host.files.has(DATASTORE.folder)) {
-      await host.files.removeTree(ASIDE)
-      await host.files.rename(DATASTORE.folder, ASIDE)
+    await stopAndDisableServer(host)
+    if (await host.files.has(DATASTORE_PATHS.folder)) {
+      await host.files.removeTree(MOVED_DATA_DIR)
+      await host.files.rename(DATASTORE_PATHS.folder, MOVED_DATA_DIR)
     }
-    await host.files.remove(AT.wasActive)
+    await host.files.remove(HOST_PATHS.wasActive)
     return null
   },
   verify: async (host, context) => {
-    const { is, said } = await check(host, context)
-    if (is !== 'satisfied') throw new DroverError('step.tool', said)
+    const { is, said: message } = await check(host, context)
+    if (is !== 'satisfied') throw new DroverError('step.tool', message)
     return {}
   },
-  undo: async (host, { say }, notes) => {
-    const was = StoodSchema.parse(notes)
-    if (was.db && !(await host.files.has(DATASTORE.folder))) await host.files.rename(ASIDE, DATASTORE.folder)
-    await standAgain(host, was, say)
+  undo: async (host, { reportProgress: say }, notes) => {
+    const before = SavedServerStateSchema.parse(notes)
+    if (before.db && !(await host.files.has(DATASTORE_PATHS.folder)))
+      await host.files.rename(MOVED_DATA_DIR, DATASTORE_PATHS.folder)
+    await restoreServerState(host, before, say)
   },
 }

@@ -1,82 +1,85 @@
 import { writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, JOINER, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import {
+  fakeHostAt,
+  JOINING_MEMBER,
+  orderForCase,
+  CASE_PARAMS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
-import { RELEASE_BASE } from '../core/agent-settings.ts'
+import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { HostWriter } from '../host/host.ts'
 import { etcdPromote } from './etcd-promote.ts'
 import type { StepContext } from './step.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'etcd.promote'>> = {}, place = 0): TypedOrder<'etcd.promote'> =>
   ({
-    ...orderOf('etcd.promote', place),
-    params: { ...PARAMS['etcd.promote'], ...change },
+    ...orderForCase('etcd.promote', place),
+    params: { ...CASE_PARAMS['etcd.promote'], ...change },
   }) as TypedOrder<'etcd.promote'>
-const LEARNER = { ...JOINER, learner: true }
+const LEARNER = { ...JOINING_MEMBER, learner: true }
 
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
-  changeWorld(root, ({ etcd }) => void (etcd !== null && change(etcd)))
+  updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
 
-/**
- * Runs apply with a fake clock that only advances on pauses. Returns the outcome and all progress messages.
- */
+/** Runs apply with a fake clock that only advances on pauses. Returns the outcome and all progress messages. */
 const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.promote'>> = {}) => {
-  const said: string[] = []
+  const progress: string[] = []
   let now = 0
   const clocked = { ...host, pause: async (ms: number) => void (now += ms) }
   const context: StepContext<'etcd.promote'> = {
     order: order(params),
     params: order(params).params,
     secrets: {},
-    settings: { releaseBase: RELEASE_BASE, coordinators: [], pin: '' },
-    say: (detail) => void said.push(detail),
+    settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: '' },
+    reportProgress: (detail) => void progress.push(detail),
     signal: new AbortController().signal,
     elapsed: () => now,
   }
   const end = await etcdPromote.apply(clocked, context, null).catch((error: unknown) => error)
-  return { end, said, now }
+  return { end, said: progress, now }
 }
 
 describe('etcd.promote', () => {
   it('waits for the learner to appear and catch up, then promotes it once', async () => {
     const root = await fresh('etcd.promote')
-    const { end, said } = await applyWith(hostOf(root))
-    expect(end).toEqual({ id: JOINER.id, promoted: true })
-    expect(said).toEqual([
+    const { end, said: progress } = await applyWith(fakeHostAt(root))
+    expect(end).toEqual({ id: JOINING_MEMBER.id, promoted: true })
+    expect(progress).toEqual([
       'there is no etcd member at 10.0.0.12 yet',
-      `learner ${JOINER.id} hasn't caught up with the leader yet`,
-      `learner ${JOINER.id} has been promoted; waiting for the member list to show it`,
+      `learner ${JOINING_MEMBER.id} hasn't caught up with the leader yet`,
+      `learner ${JOINING_MEMBER.id} has been promoted; waiting for the member list to show it`,
     ])
-    expect(ledgerOf(root).filter((line) => line.startsWith('promote'))).toEqual(['promote two-f4edddc2'])
+    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual(['promote two-f4edddc2'])
   })
 
   it('returns the member id and the number of voters', async () => {
     const root = await fresh('etcd.promote')
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINER.id, voters: 2 },
+      result: { id: JOINING_MEMBER.id, voters: 2 },
     })
   })
 
   it('succeeds without promoting when k3s has already promoted the learner', async () => {
     const root = await fresh('etcd.promote')
-    changeEtcd(root, (etcd) => etcd.members.push({ ...JOINER, learner: false }))
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    changeEtcd(root, (etcd) => etcd.members.push({ ...JOINING_MEMBER, learner: false }))
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINER.id },
+      result: { id: JOINING_MEMBER.id },
     })
-    expect(ledgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
+    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
   })
 
-  const REFUSING: readonly {
+  const REFUSAL_CASES: readonly {
     readonly by: string
     readonly change?: (root: string) => void
     readonly params?: Partial<StepParams<'etcd.promote'>>
@@ -97,7 +100,7 @@ describe('etcd.promote', () => {
     },
     {
       by: 'does not run',
-      change: (root) => simUnitDo(root, 'stop', 'k3s'),
+      change: (root) => simSystemctl(root, 'stop', 'k3s'),
       code: 'etcd.promote',
       message: "this host can't promote: its etcd isn't responding yet",
     },
@@ -122,22 +125,22 @@ describe('etcd.promote', () => {
       change: (root) =>
         changeEtcd(root, (etcd) => void etcd.members.push(LEARNER, { ...LEARNER, id: '5', name: '' })),
       code: 'etcd.promote',
-      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINER.id} (two-f4edddc2)`,
+      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_MEMBER.id} (two-f4edddc2)`,
     },
   ]
 
-  it.each(REFUSING)(
+  it.each(REFUSAL_CASES)(
     'refuses without asking etcd to promote on a host that $by',
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.promote')
       change?.(root)
-      expect(await carryOut({ root, order: order(params) })).toMatchObject({
+      expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
         type: 'FAILED',
         code,
         message,
         undone: 'nothing-to-undo',
       })
-      expect(ledgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
+      expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
     },
   )
 
@@ -149,14 +152,14 @@ describe('etcd.promote', () => {
         members: [...etcd.members, { ...LEARNER, name: 'three-f4edddc2' }],
       }),
     )
-    const { end, now } = await applyWith(hostOf(root))
+    const { end, now } = await applyWith(fakeHostAt(root))
     expect(end).toMatchObject({
       code: 'etcd.promote',
       message:
         "two didn't become a voter within 360 s: the etcd member at 10.0.0.12 is three-f4edddc2, which doesn't belong to two",
     })
     expect(now).toBe(360_000)
-    expect(readWorld(root).etcd?.members.at(-1)).toMatchObject({ learner: true })
+    expect(readHostState(root).etcd?.members.at(-1)).toMatchObject({ learner: true })
   })
 
   it('fails when the learner is unreachable for a minute, so that it can be removed', async () => {
@@ -164,12 +167,12 @@ describe('etcd.promote', () => {
     changeEtcd(root, (etcd) => Object.assign(etcd, { coming: null, members: [...etcd.members, LEARNER] }))
     const promote: HostWriter['etcd']['promote'] = async () => null
     const { end, now } = await applyWith(
-      standIn(hostOf(root), { etcd: { promote, hears: async () => false } }),
+      withHostOverrides(fakeHostAt(root), { etcd: { promote, canReachPeer: async () => false } }),
     )
     expect([end, now]).toMatchObject([
       {
         code: 'etcd.promote',
-        message: `learner ${JOINER.id} of two hasn't responded to its peers for 60 s`,
+        message: `learner ${JOINING_MEMBER.id} of two hasn't responded to its peers for 60 s`,
       },
       60_000,
     ])
@@ -184,41 +187,45 @@ describe('etcd.promote', () => {
       { status: 400, body: '{"message":"member is in sync with leader"}' },
     ]
     const promote: HostWriter['etcd']['promote'] = async (id) =>
-      answers.length > 0 ? (answers.shift() ?? null) : hostOf(root).etcd.promote(id)
-    const host = standIn(hostOf(root), { etcd: { promote } })
-    const { end, said } = await applyWith(host)
+      answers.length > 0 ? (answers.shift() ?? null) : fakeHostAt(root).etcd.promote(id)
+    const host = withHostOverrides(fakeHostAt(root), { etcd: { promote } })
+    const { end, said: progress } = await applyWith(host)
     expect(end).toMatchObject({ promoted: true })
-    expect(said.slice(0, 2)).toEqual([
-      `etcd isn't responding to the request to promote learner ${JOINER.id}`,
-      `etcd isn't promoting learner ${JOINER.id} yet: etcdserver: no leader`,
+    expect(progress.slice(0, 2)).toEqual([
+      `etcd isn't responding to the request to promote learner ${JOINING_MEMBER.id}`,
+      `etcd isn't promoting learner ${JOINING_MEMBER.id} yet: etcdserver: no leader`,
     ])
   })
 
   it('keeps trying while the member list is temporarily unavailable', async () => {
     const root = await fresh('etcd.promote')
-    let silent = 3
-    const host = hostOf(root, ({ url }) =>
-      url.endsWith('/member/list') && (silent -= 1) > 0 ? null : undefined,
+    let failuresLeft = 3
+    const host = fakeHostAt(root, ({ url }) =>
+      url.endsWith('/member/list') && (failuresLeft -= 1) > 0 ? null : undefined,
     )
-    const { end, said } = await applyWith(host)
+    const { end, said: progress } = await applyWith(host)
     expect(end).toMatchObject({ promoted: true })
-    expect(said[0]).toBe("etcd on this host isn't listing its members")
+    expect(progress[0]).toBe("etcd on this host isn't listing its members")
   })
 
   it('does not promote again after a crash between the promotion and its journal record', async () => {
     const root = await fresh('etcd.promote')
     const promote: HostWriter['etcd']['promote'] = async (id) =>
-      (await hostOf(root).etcd.promote(id))?.status === 200 ? Promise.reject(new Error('cut')) : null
+      (await fakeHostAt(root).etcd.promote(id))?.status === 200 ? Promise.reject(new Error('cut')) : null
     expect(
-      await carryOut({ root, order: order(), host: standIn(hostOf(root), { etcd: { promote } }) }),
+      await executeTestOrder({
+        root,
+        order: order(),
+        host: withHostOverrides(fakeHostAt(root), { etcd: { promote } }),
+      }),
     ).toMatchObject({
       type: 'FAILED',
       undone: 'irreversible',
     })
-    expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINER.id, voters: 2 },
+      result: { id: JOINING_MEMBER.id, voters: 2 },
     })
-    expect(ledgerOf(root).filter((line) => line.startsWith('promote'))).toHaveLength(1)
+    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toHaveLength(1)
   })
 })

@@ -1,32 +1,42 @@
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, JOINER, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import {
+  fakeHostAt,
+  JOINING_MEMBER,
+  orderForCase,
+  CASE_PARAMS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'etcd.remove'>> = {}, place = 0): TypedOrder<'etcd.remove'> =>
   ({
-    ...orderOf('etcd.remove', place),
-    params: { ...PARAMS['etcd.remove'], ...change },
+    ...orderForCase('etcd.remove', place),
+    params: { ...CASE_PARAMS['etcd.remove'], ...change },
   }) as TypedOrder<'etcd.remove'>
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
-  changeWorld(root, ({ etcd }) => void (etcd !== null && change(etcd)))
+  updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
 const removals = (root: string): readonly string[] =>
-  ledgerOf(root).filter((line) => line.startsWith('remove'))
+  k3sLedgerOf(root).filter((line) => line.startsWith('remove'))
 const asLearner = (etcd: SimEtcd): void =>
-  void (etcd.members = etcd.members.map((one) => (one.id === JOINER.id ? { ...one, learner: true } : one)))
+  void (etcd.members = etcd.members.map((one) =>
+    one.id === JOINING_MEMBER.id ? { ...one, learner: true } : one,
+  ))
 
 describe('etcd.remove', () => {
   it("removes another server's member once and returns the number of voters", async () => {
     const root = await fresh('etcd.remove')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { voters: 1 } })
-    expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'DONE',
+      result: { voters: 1 },
+    })
+    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
       type: 'DONE',
       result: { voters: 1 },
     })
@@ -36,7 +46,9 @@ describe('etcd.remove', () => {
   it('removes a learner when the order is restricted to learners', async () => {
     const root = await fresh('etcd.remove')
     changeEtcd(root, asLearner)
-    expect(await carryOut({ root, order: order({ only: 'learner' }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ only: 'learner' }) })).toMatchObject({
+      type: 'DONE',
+    })
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
@@ -46,13 +58,13 @@ describe('etcd.remove', () => {
     const remove = async (id: string) =>
       (refusals -= 1) >= 0
         ? { status: 503, body: '{"code":14,"message":"etcdserver: unhealthy cluster"}' }
-        : hostOf(root).etcd.remove(id)
-    const host = standIn(hostOf(root), { etcd: { remove } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
+        : fakeHostAt(root).etcd.remove(id)
+    const host = withHostOverrides(fakeHostAt(root), { etcd: { remove } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
     expect(refusals).toBe(-1)
   })
 
-  const REFUSING: readonly {
+  const REFUSAL_CASES: readonly {
     readonly where: string
     readonly change?: (root: string) => void
     readonly params?: Partial<StepParams<'etcd.remove'>>
@@ -89,7 +101,7 @@ describe('etcd.remove', () => {
     },
     {
       where: 'k3s does not run',
-      change: (root) => simUnitDo(root, 'stop', 'k3s'),
+      change: (root) => simSystemctl(root, 'stop', 'k3s'),
       code: 'etcd.remove',
       message: "this host can't remove members: its etcd isn't responding yet",
     },
@@ -102,18 +114,21 @@ describe('etcd.remove', () => {
     {
       where: 'more than one member matches',
       change: (root) =>
-        changeEtcd(root, (etcd) => void etcd.members.push({ ...JOINER, id: '5', name: '', learner: true })),
+        changeEtcd(
+          root,
+          (etcd) => void etcd.members.push({ ...JOINING_MEMBER, id: '5', name: '', learner: true }),
+        ),
       code: 'etcd.remove',
-      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINER.id} (two-f4edddc2)`,
+      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_MEMBER.id} (two-f4edddc2)`,
     },
   ]
 
-  it.each(REFUSING)(
+  it.each(REFUSAL_CASES)(
     'refuses without asking etcd to remove anything when $where',
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.remove')
       change?.(root)
-      expect(await carryOut({ root, order: order(params) })).toMatchObject({
+      expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
         type: 'FAILED',
         code,
         message,

@@ -1,20 +1,25 @@
-import { type Digests, DroverError, membersDigest, type Ruleset, rulesDigest } from '@drover/protocol'
-import { isBootSet, noteBoot, restoreBoot } from './pieces/firewall-boot.ts'
+import { type RulesetDigests, DroverError, membersDigest, type Ruleset, rulesDigest } from '@drover/protocol'
+import {
+  isFirewallEnabledAtBoot,
+  saveFirewallBootState,
+  restoreFirewallBootState,
+} from './pieces/firewall-boot.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { asideFolder } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { undoDirOf } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'firewall.commit'>
 
-const isSame = (kept: Ruleset | null, { rules, members }: Digests): boolean =>
-  kept !== null && rulesDigest(kept) === rules && membersDigest(kept) === members
+const isSame = (persisted: Ruleset | null, { rules, members }: RulesetDigests): boolean =>
+  persisted !== null && rulesDigest(persisted) === rules && membersDigest(persisted) === members
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   if ((await host.firewall.backend()) === null) return blocked('firewall.backend', "nft isn't installed")
   const { active, staged } = await host.firewall.state()
   if (active?.digests.rules === params.rules && staged === null) {
-    const isKept = isSame(await host.firewall.kept(), active.digests) && (await isBootSet(host))
-    return isKept
+    const isPersisted =
+      isSame(await host.firewall.kept(), active.digests) && (await isFirewallEnabledAtBoot(host))
+    return isPersisted
       ? { is: 'satisfied', said: 'these rules are already kept' }
       : { is: 'partial', said: 'in force, not kept yet' }
   }
@@ -34,15 +39,15 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   return null
 }
 
-const MOST_LOOKS = 100
+const MAX_POLLS = 100
 
 const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) => {
-  for (let looks = 1; ; looks += 1) {
-    const { is, said } = await check(host, context)
+  for (let polls = 1; ; polls += 1) {
+    const { is, said: message } = await check(host, context)
     const { active } = await host.firewall.state()
     if (is === 'satisfied' && active !== null) return active.digests
-    if (looks >= MOST_LOOKS || context.signal.aborted)
-      throw new DroverError('step.tool', `the rules couldn't be kept: ${said}`)
+    if (polls >= MAX_POLLS || context.signal.aborted)
+      throw new DroverError('step.tool', `the rules couldn't be kept: ${message}`)
     await host.pause(50) // systemd starts the unit asynchronously.
   }
 }
@@ -51,8 +56,8 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
 export const firewallCommit: StepModule<'firewall.commit'> = {
   kind: 'firewall.commit',
   check,
-  note: (host, context) => noteBoot(host, asideFolder(context.order)),
+  note: (host, context) => saveFirewallBootState(host, undoDirOf(context.order)),
   apply,
   verify,
-  undo: (host, _context, notes) => restoreBoot(host, notes),
+  undo: (host, _context, notes) => restoreFirewallBootState(host, notes),
 }

@@ -1,15 +1,15 @@
-import { DroverError, listedMembers, membersDigest, unlikeMembers } from '@drover/protocol'
-import { FIREWALL_AT } from '../host/firewall/at.ts'
+import { DroverError, verifiedMemberList, membersDigest, findMemberListProblem } from '@drover/protocol'
+import { FIREWALL_PATHS } from '../host/firewall/at.ts'
 import type { HostReader } from '../host/host.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'firewall.members'>
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   if ((await host.firewall.backend()) === null) return blocked('firewall.backend', "nft isn't installed")
-  const wrong = unlikeMembers(params)
-  if (wrong !== null) return blocked('firewall.other-members', wrong)
+  const mismatch = findMemberListProblem(params)
+  if (mismatch !== null) return blocked('firewall.other-members', mismatch)
   const { active } = await host.firewall.state()
   if (active?.digests.rules !== params.rules)
     return blocked(
@@ -17,8 +17,9 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
       active === null ? 'no rules are in force' : 'other rules are in force',
     )
   const wanted = params.members.digest
-  const kept = await host.firewall.kept()
-  const isDone = active.digests.members === wanted && kept !== null && membersDigest(kept) === wanted
+  const persisted = await host.firewall.kept()
+  const isDone =
+    active.digests.members === wanted && persisted !== null && membersDigest(persisted) === wanted
   return isDone
     ? { is: 'satisfied', said: 'the rules already let these members in' }
     : { is: 'needed', said: 'the rules let other members in' }
@@ -28,20 +29,20 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
 export const firewallMembers: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,
-  note: (host, context) => setAside(host, asideFolder(context.order), [FIREWALL_AT.active]),
+  note: (host, context) => saveFiles(host, undoDirOf(context.order), [FIREWALL_PATHS.active]),
   apply: async (host, { params }) => {
-    await host.firewall.setMembers(listedMembers(params))
+    await host.firewall.setMembers(verifiedMemberList(params))
     return null
   },
   verify: async (host, context) => {
     const { active } = await host.firewall.state()
-    const { is, said } = await check(host, context)
+    const { is, said: message } = await check(host, context)
     if (is !== 'satisfied' || active === null)
-      throw new DroverError('step.tool', `the members let in aren't the ones ordered: ${said}`)
+      throw new DroverError('step.tool', `the members let in aren't the ones ordered: ${message}`)
     return active.digests
   },
   undo: async (host, _context, notes) => {
-    await putBack(host, AsideSchema.parse(notes))
+    await restoreFiles(host, SavedFilesSchema.parse(notes))
     await host.firewall.restore()
     await host.firewall.align()
   },

@@ -1,20 +1,25 @@
-import { DroverError, FIREWALL } from '@drover/protocol'
+import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
 import { NO_TABLE } from '../core/firewall/state.ts'
-import { FIREWALL_AT } from '../host/firewall/at.ts'
-import { noteBoot, restoreBoot } from './pieces/firewall-boot.ts'
+import { FIREWALL_PATHS } from '../host/firewall/at.ts'
+import { saveFirewallBootState, restoreFirewallBootState } from './pieces/firewall-boot.ts'
 import type { HostReader } from '../host/host.ts'
-import { asideFolder } from './pieces/set-aside.ts'
+import { undoDirOf } from './pieces/set-aside.ts'
 import type { StepModule } from './step.ts'
 
 /** Lists the parts of Drover's firewall that are still on the host. */
-const traces = async (host: HostReader): Promise<readonly string[]> => {
+const findLeftovers = async (host: HostReader): Promise<readonly string[]> => {
   const found: string[] = []
-  for (const path of [FIREWALL_AT.active, FIREWALL_AT.unitFile, FIREWALL_AT.revert, FIREWALL_AT.replaced])
+  for (const path of [
+    FIREWALL_PATHS.active,
+    FIREWALL_PATHS.unitFile,
+    FIREWALL_PATHS.revert,
+    FIREWALL_PATHS.replaced,
+  ])
     if (await host.files.has(path)) found.push(path)
-  const unit = await host.units.state(FIREWALL.unit)
-  if (unit.load !== 'not-found') found.push(`${FIREWALL.unit}.service`)
+  const unit = await host.units.state(FIREWALL_LAYOUT.unit)
+  if (unit.load !== 'not-found') found.push(`${FIREWALL_LAYOUT.unit}.service`)
   if ((await host.firewall.backend()) !== null && (await host.firewall.state()) !== NO_TABLE)
-    found.push(`table ${FIREWALL.table}`)
+    found.push(`table ${FIREWALL_LAYOUT.table}`)
   if ((await host.firewall.compare([])) !== null) found.push('rules in ufw or firewalld')
   return found
 }
@@ -23,17 +28,17 @@ const traces = async (host: HostReader): Promise<readonly string[]> => {
 export const firewallRemove: StepModule<'firewall.remove'> = {
   kind: 'firewall.remove',
   check: async (host) => {
-    const found = await traces(host)
+    const found = await findLeftovers(host)
     return found.length === 0
       ? { is: 'satisfied', said: 'there is no firewall from Drover here' }
       : { is: 'needed', said: `to be removed: ${found.join(', ')}` }
   },
-  note: (host, context) => noteBoot(host, asideFolder(context.order)),
+  note: (host, context) => saveFirewallBootState(host, undoDirOf(context.order)),
   apply: async (host) => ({ removed: [...(await host.firewall.remove())] }),
   verify: async (host, _context, receipt) => {
-    const found = await traces(host)
+    const found = await findLeftovers(host)
     if (found.length > 0) throw new DroverError('step.tool', `still there: ${found.join(', ')}`)
     return { removed: (receipt as { removed?: string[] } | null)?.removed ?? [] }
   },
-  undo: (host, _context, notes) => restoreBoot(host, notes),
+  undo: (host, _context, notes) => restoreFirewallBootState(host, notes),
 }

@@ -1,18 +1,21 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
-const check = async (host: HostReader, { params }: StepContext<'firewall.replace'>): Promise<Check> => {
+const check = async (
+  host: HostReader,
+  { params }: StepContext<'firewall.replace'>,
+): Promise<StepCheckResult> => {
   const { frontEnd, turn } = params
-  const isNoted = (await host.firewall.replaced()) === frontEnd
+  const isRecorded = (await host.firewall.replaced()) === frontEnd
   if (turn === 'on')
-    return isNoted
+    return isRecorded
       ? { is: 'needed', said: 'Drover has turned it off' }
       : { is: 'satisfied', said: "Drover hasn't turned it off" }
   if ((await host.firewall.kept()) === null)
     return blocked('firewall.other-rules', 'no rules from Drover are kept, so the host would be left open')
   if ((await host.firewall.inCharge())?.frontEnd !== frontEnd) return { is: 'satisfied', said: 'it is off' }
-  return { is: isNoted ? 'partial' : 'needed', said: 'it is on' }
+  return { is: isRecorded ? 'partial' : 'needed', said: 'it is on' }
 }
 
 /** Turns ufw or firewalld off once Drover's rules are permanent, or turns it back on. */
@@ -26,9 +29,9 @@ export const firewallReplace: StepModule<'firewall.replace'> = {
     return null
   },
   verify: async (host, context) => {
-    const { is, said } = await check(host, context)
+    const { is, said: message } = await check(host, context)
     if (is !== 'satisfied')
-      throw new DroverError('step.tool', `${context.params.frontEnd} isn't as ordered: ${said}`)
+      throw new DroverError('step.tool', `${context.params.frontEnd} isn't as ordered: ${message}`)
     return {}
   },
   undo: async (host, { params }) => {

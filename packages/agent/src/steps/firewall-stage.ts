@@ -1,18 +1,18 @@
 import {
-  type Digests,
+  type RulesetDigests,
   DroverError,
-  listedMembers,
+  verifiedMemberList,
   rulesDigest,
   type Ruleset,
   type StepParams,
-  unlikeMembers,
+  findMemberListProblem,
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { FirewallState } from '../core/firewall/state.ts'
-import { wouldCutOff } from './pieces/would-cut-off.ts'
+import { findFirewallLockout } from './pieces/would-cut-off.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'firewall.stage'>
 
@@ -20,24 +20,24 @@ const ReceiptSchema = z.strictObject({ deadlineMs: z.int().min(0) })
 
 const rulesetOf = (params: StepParams<'firewall.stage'>): Ruleset => ({
   ...params.ruleset,
-  ...listedMembers(params),
+  ...verifiedMemberList(params),
 })
 
 /** Returns the digests of these rules if they are in force, staged or permanently. Otherwise null. */
-const inForce = ({ active, staged }: FirewallState, rules: string): Digests | null =>
-  [staged, active].find((held) => held?.digests.rules === rules)?.digests ?? null
+const activeDigests = ({ active, staged }: FirewallState, rules: string): RulesetDigests | null =>
+  [staged, active].find((loaded) => loaded?.digests.rules === rules)?.digests ?? null
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   if ((await host.firewall.backend()) === null) return blocked('firewall.backend', "nft isn't installed")
-  const wrong = unlikeMembers(params)
-  if (wrong !== null) return blocked('firewall.other-members', wrong)
+  const mismatch = findMemberListProblem(params)
+  if (mismatch !== null) return blocked('firewall.other-members', mismatch)
   const state = await host.firewall.state()
-  if (inForce(state, rulesDigest(params.ruleset)) !== null)
+  if (activeDigests(state, rulesDigest(params.ruleset)) !== null)
     return { is: 'satisfied', said: 'these rules are in force' }
   const other = await host.firewall.inCharge()
   if (other?.frontEnd === null) return blocked('firewall.other-in-charge', other.evidence)
-  const cut = await wouldCutOff(host, rulesetOf(params), params.keep)
-  if (cut !== null) return blocked('firewall.cuts-off', cut)
+  const lockout = await findFirewallLockout(host, rulesetOf(params), params.keep)
+  if (lockout !== null) return blocked('firewall.cuts-off', lockout)
   return { is: 'needed', said: state.active === null ? 'no rules are in force' : 'other rules are in force' }
 }
 
@@ -48,9 +48,7 @@ const uptimeMs = async (host: HostReader): Promise<number> => {
   return Number.isFinite(seconds) ? Math.round(seconds * 1000) : 0
 }
 
-/**
- * Applies firewall rules as a trial. Unless they are committed in time, the host rolls back automatically.
- */
+/** Applies firewall rules as a trial. Unless they are committed in time, the host rolls back automatically. */
 export const firewallStage: StepModule<'firewall.stage'> = {
   kind: 'firewall.stage',
   check,
@@ -61,9 +59,9 @@ export const firewallStage: StepModule<'firewall.stage'> = {
     return { deadlineMs }
   },
   verify: async (host, { params }, receipt) => {
-    const held = inForce(await host.firewall.state(), rulesDigest(params.ruleset))
-    if (held === null) throw new DroverError('firewall.not-staged', "the rules aren't in force")
-    return { ...held, ...ReceiptSchema.parse(receipt ?? { deadlineMs: 0 }) }
+    const loaded = activeDigests(await host.firewall.state(), rulesDigest(params.ruleset))
+    if (loaded === null) throw new DroverError('firewall.not-staged', "the rules aren't in force")
+    return { ...loaded, ...ReceiptSchema.parse(receipt ?? { deadlineMs: 0 }) }
   },
   undo: async (host) => {
     await host.firewall.restore()

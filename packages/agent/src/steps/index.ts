@@ -81,5 +81,5 @@ export const STEP_MODULES = {
  * Returns the module for a step kind. The cast is safe because an order's params were validated against its
  * kind.
  */
-export const moduleOf = (kind: StepKind): StepModule<StepKind> =>
+export const stepModuleOf = (kind: StepKind): StepModule<StepKind> =>
   STEP_MODULES[kind] as unknown as StepModule<StepKind>

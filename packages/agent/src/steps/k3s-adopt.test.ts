@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { carryOut, pictureOf } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { orderOf, PARAMS, SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'k3s.adopt'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('k3s.adopt', place), params: { ...PARAMS['k3s.adopt'], ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.adopt', place), params: { ...CASE_PARAMS['k3s.adopt'], ...change } }) as TypedOrder
 const K3S = '/etc/rancher/k3s'
 const OWN_TOKEN = '/var/lib/rancher/k3s/server/token'
 
@@ -17,11 +17,11 @@ describe('k3s.adopt', () => {
   it("moves all settings into Drover's files, backs up the originals, and restarts nothing", async () => {
     const root = await fresh('k3s.adopt')
     const read = (path: string): string => readFileSync(`${root}${path}`, 'utf8')
-    const before = ledgerOf(root)
-    const end = await carryOut({ root, order: order() })
+    const before = k3sLedgerOf(root)
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE' })
     expect('result' in end ? end.result : {}).toHaveProperty('sealed')
-    expect(ledgerOf(root)).toEqual(before)
+    expect(k3sLedgerOf(root)).toEqual(before)
     expect(read('/etc/systemd/system/k3s.service')).toContain('ExecStart=/usr/local/bin/k3s server\n')
     expect(read('/etc/systemd/system/k3s.service.env')).toBe("HTTP_PROXY='http://proxy:3128'\n")
     expect(read(`${K3S}/drover-server-token`)).toBe(`K10${'a'.repeat(64)}::server:secret\n`)
@@ -39,7 +39,7 @@ describe('k3s.adopt', () => {
     const root = await fresh('k3s.adopt')
     const server = `${root}/var/lib/rancher/k3s/server`
     mkdirSync(`${server}/db.before-2`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(server).filter((name) => name.startsWith('db.before'))).toEqual([
       `db.before-2.${order().id}`,
     ])
@@ -48,22 +48,22 @@ describe('k3s.adopt', () => {
   it('removes the 60-adopted.yaml of an earlier adoption when the spec has all settings', async () => {
     const root = await fresh('k3s.adopt')
     writeFileSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`, 'disable: [traefik]\n')
-    expect(await carryOut({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
   })
 
   it("gives another server the first server's tokens only if its own server token matches", async () => {
     const root = await fresh('k3s.adopt')
-    const before = pictureOf(root)
+    const before = captureHostState(root)
     const other = { tells: false, ca: 'b'.repeat(64) }
-    expect(await carryOut({ root, order: order(other) })).toMatchObject({ code: 'k3s.adopt' })
-    expect(pictureOf(root)).toEqual(before)
-    writeFileSync(`${root}${OWN_TOKEN}`, `K10${'b'.repeat(64)}::server:${SECRETS['server-token']}\n`)
-    const end = await carryOut({ root, order: order(other, 1) })
+    expect(await executeTestOrder({ root, order: order(other) })).toMatchObject({ code: 'k3s.adopt' })
+    expect(captureHostState(root)).toEqual(before)
+    writeFileSync(`${root}${OWN_TOKEN}`, `K10${'b'.repeat(64)}::server:${CASE_SECRETS['server-token']}\n`)
+    const end = await executeTestOrder({ root, order: order(other, 1) })
     expect(end).toMatchObject({ type: 'DONE' })
     expect('result' in end ? end.result : {}).not.toHaveProperty('sealed')
     expect(readFileSync(`${root}${K3S}/drover-agent-token`, 'utf8')).toBe(
-      `K10${'b'.repeat(64)}::node:${SECRETS['agent-token']}\n`,
+      `K10${'b'.repeat(64)}::node:${CASE_SECRETS['agent-token']}\n`,
     )
   })
 
@@ -82,7 +82,8 @@ describe('k3s.adopt', () => {
     ['no token', (root) => rmSync(`${root}${OWN_TOKEN}`), {}],
     [
       'a service that does not run',
-      (root) => changeWorld(root, ({ units }) => void (units['k3s'] && (units['k3s'].active = 'inactive'))),
+      (root) =>
+        updateHostState(root, ({ units }) => void (units['k3s'] && (units['k3s'].active = 'inactive'))),
       {},
     ],
     [
@@ -93,8 +94,8 @@ describe('k3s.adopt', () => {
   ])('refuses to adopt and changes nothing on a host with %s', async (_what, change, params) => {
     const root = await fresh('k3s.adopt')
     change(root)
-    const before = pictureOf(root)
-    expect(await carryOut({ root, order: order(params) })).toMatchObject({ code: 'k3s.adopt' })
-    expect(pictureOf(root)).toEqual(before)
+    const before = captureHostState(root)
+    expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({ code: 'k3s.adopt' })
+    expect(captureHostState(root)).toEqual(before)
   })
 })

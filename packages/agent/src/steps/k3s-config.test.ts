@@ -1,24 +1,24 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut, pictureOf } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS, SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 import { readK3s } from '../facts/readers/k3s.ts'
 import { settingsDigests } from '../host/read/k3s-marks.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const P = PARAMS['k3s.config']
+const fresh = createPreparedHostFactory()
+const P = CASE_PARAMS['k3s.config']
 const order = (change: Partial<StepParams<'k3s.config'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('k3s.config', place), params: { ...P, ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.config', place), params: { ...P, ...change } }) as TypedOrder
 
 describe('k3s.config', () => {
   it('stores tokens in root-only files', async () => {
     const root = await fresh('k3s.start')
     for (const name of ['server', 'agent'] as const) {
       const path = `${root}/etc/rancher/k3s/drover-${name}-token`
-      expect(readFileSync(path, 'utf8')).toBe(`${SECRETS[`${name}-token`]}\n`)
+      expect(readFileSync(path, 'utf8')).toBe(`${CASE_SECRETS[`${name}-token`]}\n`)
       expect(statSync(path).mode & 0o777).toBe(0o600)
     }
   })
@@ -31,14 +31,14 @@ describe('k3s.config', () => {
       https: 'http://anna:a%40b@proxy.example',
       except: 'registry.lan, 203.0.113.0/24',
     }
-    await carryOut({ root, order: order(), proxies })
+    await executeTestOrder({ root, order: order(), proxies })
     const [, https, except, ...more] = readFileSync(path, 'utf8').split('\n')
     expect([https, ...more]).toEqual(['CONTAINERD_HTTPS_PROXY=http://anna:a%40b@proxy.example:1080', ''])
     expect(except).toMatch(
       /^CONTAINERD_NO_PROXY=registry\.lan,203\.0\.113\.0\/24,127\.0\.0\.0\/8,10\.0\.0\.0\/8,/,
     )
     expect(statSync(path).mode & 0o777).toBe(0o600)
-    await carryOut({ root, order: order({}, 1) })
+    await executeTestOrder({ root, order: order({}, 1) })
     expect(readFileSync(path, 'utf8')).not.toContain('PROXY')
   })
 
@@ -47,7 +47,7 @@ describe('k3s.config', () => {
     const path = `${root}/etc/systemd/system/k3s.service.env`
     writeFileSync(path, 'HTTPS_PROXY=http://mine.example:3128\n')
     const proxies = { http: '', https: 'http://proxy.example', except: '' }
-    expect(await carryOut({ root, order: order(), proxies })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order(), proxies })).toMatchObject({ type: 'DONE' })
     expect(readFileSync(path, 'utf8')).toBe('HTTPS_PROXY=http://mine.example:3128\n')
   })
 
@@ -58,7 +58,7 @@ describe('k3s.config', () => {
   ])('refuses to overwrite a %s that Drover did not write', async (path, text) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}${path}`, text)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
       undone: 'nothing-to-undo',
@@ -69,7 +69,10 @@ describe('k3s.config', () => {
   it('requires a k3s binary that Drover installed', async () => {
     const root = await fresh('k3s.config')
     rmSync(`${root}/var/lib/drover/k3s-installed.json`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.foreign',
+    })
   })
 
   it.each([
@@ -79,7 +82,7 @@ describe('k3s.config', () => {
   ])("refuses an order when the host's claim names %s", async (_name, claim) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       undone: 'nothing-to-undo',
@@ -96,7 +99,7 @@ describe('k3s.config', () => {
       const root = await fresh(start)
       writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))
       if (start === 'k3s.start') writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
-      return carryOut({ root, order: order({ claim: wanted }, 1) })
+      return executeTestOrder({ root, order: order({ claim: wanted }, 1) })
     }
     expect(await claimed('k3s.config', P.claim, other)).toMatchObject({ type: 'DONE' })
     expect(await claimed('k3s.config', other, P.claim)).toMatchObject({ type: 'FAILED', code: 'order.claim' })
@@ -105,10 +108,10 @@ describe('k3s.config', () => {
 
   it('accepts the next incarnation and refuses a corrupt claim', async () => {
     const root = await fresh('k3s.start')
-    const next = await carryOut({ root, order: order({ claim: { ...P.claim, incarnation: 2 } }, 1) })
+    const next = await executeTestOrder({ root, order: order({ claim: { ...P.claim, incarnation: 2 } }, 1) })
     expect(next).toMatchObject({ type: 'DONE', result: { changed: ['/var/lib/drover/claim.json'] } })
     writeFileSync(`${root}/var/lib/drover/claim.json`, '{')
-    expect(await carryOut({ root, order: order({}, 2) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({}, 2) })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
     })
@@ -116,7 +119,7 @@ describe('k3s.config', () => {
 
   it('refuses to give a host a second role', async () => {
     const root = await fresh('k3s.start')
-    expect(await carryOut({ root, order: order({ role: 'agent' }, 1) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ role: 'agent' }, 1) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
     })
@@ -127,7 +130,7 @@ describe('k3s.config', () => {
     mkdirSync(`${root}/etc/rancher/k3s/config.yaml.d`, { recursive: true })
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'debug: true\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/50-drover.yaml`, 'token: by-hand\n')
-    const end = await carryOut({ root, order: order({}, 1) })
+    const end = await executeTestOrder({ root, order: order({}, 1) })
     expect(end).toMatchObject({
       type: 'DONE',
       result: { changed: ['/etc/rancher/k3s/config.yaml.d/50-drover.yaml'] },
@@ -137,28 +140,33 @@ describe('k3s.config', () => {
 
   it('restores replaced files byte for byte on failure', async () => {
     const root = await fresh('k3s.start')
-    const before = pictureOf(root)
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const before = captureHostState(root)
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       if (name === 'files.write' && what.endsWith('claim.json')) throw new Error('no')
       return go()
     })
     const changed = order({ config: { ...P.config, debug: true }, claim: { ...P.claim, incarnation: 2 } }, 1)
-    expect(await carryOut({ root, order: changed, host })).toMatchObject({ type: 'FAILED', undone: 'undone' })
-    expect(pictureOf(root)).toEqual(before)
+    expect(await executeTestOrder({ root, order: changed, host })).toMatchObject({
+      type: 'FAILED',
+      undone: 'undone',
+    })
+    expect(captureHostState(root)).toEqual(before)
   })
 
   it('needs no restart for a label change, even if an older Drover agent started k3s', async () => {
     const root = await fresh('node.label')
-    const host = hostOf(root)
+    const host = fakeHostAt(root)
     const path = `${root}/var/lib/drover/k3s-started.json`
     const { earlier } = await settingsDigests(host, 'server')
     const mark = JSON.parse(readFileSync(path, 'utf8')) as object
     writeFileSync(path, `${JSON.stringify({ ...mark, settings: earlier[0] })}\n`)
     const config = { ...P.config, 'node-label': ['tier=web'], 'node-taint': ['own=:NoSchedule'] }
-    expect(await carryOut({ root, order: order({ config }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ config }) })).toMatchObject({ type: 'DONE' })
     expect((await readK3s(host))?.current).toBe(true)
     const other = { ...config, debug: true }
-    expect(await carryOut({ root, order: order({ config: other }, 1) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ config: other }, 1) })).toMatchObject({
+      type: 'DONE',
+    })
     expect((await readK3s(host))?.current).toBe(false)
   })
 })

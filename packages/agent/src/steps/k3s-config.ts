@@ -1,39 +1,52 @@
-import { DroverError, K3S, type Role, uninstallOf, unitFileOf, unitOf } from '@drover/protocol'
-import { wantedFiles, type WantedFile } from '../core/k3s/files.ts'
-import { renderMark } from '../core/k3s/marks.ts'
-import { unitIsOurs } from '../core/k3s/unit.ts'
+import {
+  DroverError,
+  K3S_LAYOUT,
+  type Role,
+  uninstallScriptOf,
+  k3sUnitFileOf,
+  k3sUnitOf,
+} from '@drover/protocol'
+import { desiredK3sFiles, type DesiredFile } from '../core/k3s/files.ts'
+import { renderMarker } from '../core/k3s/marks.ts'
+import { hasDroverHeader } from '../core/k3s/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, readClaim, readInstalled, readStarted, settingsDigests } from '../host/read/k3s-marks.ts'
-import { readPinned } from '../host/read/tokens.ts'
+import {
+  HOST_PATHS,
+  readClaimFile,
+  readInstalledMarker,
+  readStartedMarker,
+  settingsDigests,
+} from '../host/read/k3s-marks.ts'
+import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
-import { hasRun } from './pieces/against-first.ts'
-import { earlierTokens } from './pieces/earlier-tokens.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { proxyEnv } from './pieces/proxy-env.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
-import { whyKeepTokens } from './pieces/token-guard.ts'
-import { forgetList } from './pieces/token-list.ts'
-import { uncopied } from './pieces/uncopied.ts'
+import { hasK3sRun } from './pieces/against-first.ts'
+import { earlierTokenFingerprints } from './pieces/earlier-tokens.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { desiredProxyEnvFiles } from './pieces/proxy-env.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { checkTokenOverwrite } from './pieces/token-guard.ts'
+import { removeTokenList } from './pieces/token-list.ts'
+import { checkUnplannedEtcdMigration } from './pieces/uncopied.ts'
 
 type Context = StepContext<'k3s.config'>
 
-const wanted = async (host: HostReader, context: Context): Promise<readonly WantedFile[]> => [
-  ...(await proxyEnv(host, context)),
-  ...wantedFiles({
+const desiredFiles = async (host: HostReader, context: Context): Promise<readonly DesiredFile[]> => [
+  ...(await desiredProxyEnvFiles(host, context)),
+  ...desiredK3sFiles({
     ...context.params,
     secrets: context.secrets,
-    earlier: await earlierTokens(host, context.secrets['server-token'] ?? ''),
+    earlier: await earlierTokenFingerprints(host, context.secrets['server-token'] ?? ''),
   }),
 ]
 
-const differs = async (host: HostReader, file: WantedFile): Promise<boolean> => {
+const differs = async (host: HostReader, file: DesiredFile): Promise<boolean> => {
   const path = absolutePath(file.path)
   const stat = await host.files.stat(path)
   return stat?.kind !== 'file' || stat.mode !== file.mode || (await host.files.text(path)) !== file.text
 }
 
-const differing = async (host: HostReader, context: Context): Promise<readonly WantedFile[]> => {
-  const files = await wanted(host, context)
+const outdatedFiles = async (host: HostReader, context: Context): Promise<readonly DesiredFile[]> => {
+  const files = await desiredFiles(host, context)
   const changed = await Promise.all(files.map((file) => differs(host, file)))
   return files.filter((_, index) => changed[index] === true)
 }
@@ -41,19 +54,20 @@ const differing = async (host: HostReader, context: Context): Promise<readonly W
 const otherRole = (role: Role): Role => (role === 'server' ? 'agent' : 'server')
 
 /** Returns the paths of a k3s that Drover didn't install, if any. */
-const foreign = async (host: HostReader): Promise<readonly string[]> => {
+const findForeignFiles = async (host: HostReader): Promise<readonly string[]> => {
   const found: string[] = []
   for (const path of [
-    unitFileOf('server'),
-    unitFileOf('agent'),
-    K3S.killall,
-    uninstallOf('server'),
-    uninstallOf('agent'),
+    k3sUnitFileOf('server'),
+    k3sUnitFileOf('agent'),
+    K3S_LAYOUT.killall,
+    uninstallScriptOf('server'),
+    uninstallScriptOf('agent'),
   ]) {
     const text = await host.files.text(absolutePath(path))
-    if (text !== null && !unitIsOurs(text)) found.push(path)
+    if (text !== null && !hasDroverHeader(text)) found.push(path)
   }
-  if ((await readInstalled(host)) === null && (await host.files.has(AT.binary))) found.push(AT.binary)
+  if ((await readInstalledMarker(host)) === null && (await host.files.has(HOST_PATHS.binary)))
+    found.push(HOST_PATHS.binary)
   return found
 }
 
@@ -62,35 +76,35 @@ const foreign = async (host: HostReader): Promise<readonly string[]> => {
  * of an incarnation if it is already a member, because it then has the data and won't initialize a new
  * cluster.
  */
-const contradiction = async (host: HostReader, { order, params }: Context): Promise<string | null> => {
-  const claim = await readClaim(host)
+const claimConflict = async (host: HostReader, { order, params }: Context): Promise<string | null> => {
+  const claim = await readClaimFile(host)
   if (claim === 'damaged') return 'claim.json is damaged'
   if (claim === null) return null
   if (claim.cluster !== params.claim.cluster) return `this host belongs to cluster ${claim.cluster}`
   if (claim.incarnation > params.claim.incarnation)
     return `this host is on incarnation ${String(claim.incarnation)}, later than ${String(params.claim.incarnation)}`
   const isOther = claim.incarnation === params.claim.incarnation && claim.seed !== params.claim.seed
-  return isOther && params.claim.seed === order.audience && !(await hasRun(host))
+  return isOther && params.claim.seed === order.audience && !(await hasK3sRun(host))
     ? `the first server of this incarnation is ${claim.seed}, and k3s has never run here`
     : null
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
-  const traces = await foreign(host)
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const traces = await findForeignFiles(host)
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
-  const against = await contradiction(host, context)
-  if (against !== null) return blocked('order.claim', against)
-  const other = unitFileOf(otherRole(context.params.role))
+  const conflict = await claimConflict(host, context)
+  if (conflict !== null) return blocked('order.claim', conflict)
+  const other = k3sUnitFileOf(otherRole(context.params.role))
   if (await host.files.has(absolutePath(other)))
     return blocked('k3s.foreign', `this host has the other role: ${other} exists`)
-  const kept = await whyKeepTokens(host, context)
-  if (kept !== null) return blocked('k3s.token', kept)
-  const harm = await uncopied(host, Object.keys(context.params.config))
-  if (harm !== null) return blocked('k3s.uncopied', harm)
-  const files = await differing(host, context)
+  const tokenBlocker = await checkTokenOverwrite(host, context)
+  if (tokenBlocker !== null) return blocked('k3s.token', tokenBlocker)
+  const backupBlocker = await checkUnplannedEtcdMigration(host, Object.keys(context.params.config))
+  if (backupBlocker !== null) return blocked('k3s.uncopied', backupBlocker)
+  const files = await outdatedFiles(host, context)
   if (files.length > 0)
     return { is: 'needed', said: `to be written: ${files.map((file) => file.path).join(', ')}` }
-  const unit = await host.units.state(unitOf(context.params.role))
+  const unit = await host.units.state(k3sUnitOf(context.params.role))
   if (unit.stale || unit.load !== 'loaded')
     return { is: 'needed', said: "systemd hasn't read the new service file yet" }
   return { is: 'satisfied', said: 'all settings are up to date' }
@@ -100,51 +114,52 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
  * A k3s agent reads its token once and keeps looking for a server with the CA named in it. If it hasn't found
  * one yet, it is restarted to pick up the new token.
  */
-const lookAgain = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
-  if (role === 'agent' && (await host.units.state(unitOf(role))).active === 'activating')
-    await host.units.restart(unitOf(role))
+const restartJoiningAgent = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
+  if (role === 'agent' && (await host.units.state(k3sUnitOf(role))).active === 'activating')
+    await host.units.restart(k3sUnitOf(role))
 }
 
 /**
  * A server that was started with an older token than the datastore's rejects its own token list from then on,
  * even with the right token. Once the list is deleted, it uses the datastore's.
  */
-const forgetTokens = async (
+const resetStaleTokenList = async (
   host: HostWriter,
   { params: { role } }: Context,
-  files: readonly WantedFile[],
+  files: readonly DesiredFile[],
 ): Promise<void> => {
-  const isOther = role === 'server' && files.some(({ path }) => path === K3S.serverToken)
-  if (isOther && (await host.units.state(unitOf(role))).active === 'activating') await forgetList(host)
+  const isOther = role === 'server' && files.some(({ path }) => path === K3S_LAYOUT.serverToken)
+  if (isOther && (await host.units.state(k3sUnitOf(role))).active === 'activating')
+    await removeTokenList(host)
 }
 
 /**
  * Older Drover agents included labels and taints in the settings digest recorded at k3s's last start. Updates
  * that digest while it still matches, or k3s would appear to need a restart.
  */
-const recount = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
-  const started = await readStarted(host)
+const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
+  const started = await readStartedMarker(host)
   const { settings, earlier } = await settingsDigests(host, role)
   if (started !== null && earlier.includes(started.settings) && started.settings !== settings)
-    await host.files.write(AT.started, renderMark({ ...started, settings }), 0o644)
+    await host.files.write(HOST_PATHS.started, renderMarker({ ...started, settings }), 0o644)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
-  await recount(host, context)
-  const files = await differing(host, context)
-  const pinned = await readPinned(host, context.params.role)
+  await migrateSettingsDigest(host, context)
+  const files = await outdatedFiles(host, context)
+  const pinned = await readPinnedCaHash(host, context.params.role)
   for (const file of files) await host.files.write(absolutePath(file.path), file.text, file.mode)
-  await forgetTokens(host, context, files)
+  await resetStaleTokenList(host, context, files)
   await host.units.reload()
-  const isOther = files.some(({ path }) => path === K3S.agentToken)
-  if (isOther && pinned !== null) await lookAgain(host, context)
+  const isOther = files.some(({ path }) => path === K3S_LAYOUT.agentToken)
+  if (isOther && pinned !== null) await restartJoiningAgent(host, context)
   return { changed: files.map((file) => file.path) }
 }
 
 const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt) => {
-  const [file] = await differing(host, context)
+  const [file] = await outdatedFiles(host, context)
   if (file !== undefined) throw new DroverError('step.tool', `${file.path} isn't what Drover wrote`)
-  const unit = await host.units.state(unitOf(context.params.role))
+  const unit = await host.units.state(k3sUnitOf(context.params.role))
   if (unit.load !== 'loaded' || unit.stale)
     throw new DroverError('step.tool', `systemd reports the service as ${unit.stale ? 'stale' : unit.load}`)
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
@@ -155,15 +170,15 @@ export const k3sConfig: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,
   note: async (host, context) =>
-    setAside(
+    saveFiles(
       host,
-      asideFolder(context.order),
-      (await wanted(host, context)).map((file) => absolutePath(file.path)),
+      undoDirOf(context.order),
+      (await desiredFiles(host, context)).map((file) => absolutePath(file.path)),
     ),
   apply,
   verify,
   undo: async (host, _context, notes) => {
-    await putBack(host, AsideSchema.parse(notes))
+    await restoreFiles(host, SavedFilesSchema.parse(notes))
     await host.units.reload()
   },
 }

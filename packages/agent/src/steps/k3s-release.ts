@@ -1,44 +1,49 @@
-import { DROVER, DroverError, K3S, type Role, unitFileOf, unitOf } from '@drover/protocol'
-import type { WantedFile } from '../core/k3s/files.ts'
-import { releasedConfig, releasedFiles } from '../core/k3s/released-files.ts'
-import { K3S_MARKS } from '../core/k3s/remains.ts'
-import { OURS } from '../core/k3s/unit.ts'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import type { DesiredFile } from '../core/k3s/files.ts'
+import { renderReleasedConfig, releasedK3sFiles } from '../core/k3s/released-files.ts'
+import { K3S_MARKER_FILES } from '../core/k3s/remains.ts'
+import { DROVER_FILE_HEADER } from '../core/k3s/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { AT, readClaim } from '../host/read/k3s-marks.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { dropUnpacked } from './pieces/unpack-ahead.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { HOST_PATHS, readClaimFile } from '../host/read/k3s-marks.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { removePreUnpacked } from './pieces/unpack-ahead.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'k3s.release'>
 
 /** Drover's files that k3s still needs after the release, with their new names. */
-const MOVED: readonly (readonly [from: string, to: string])[] = [
-  [K3S.serverToken, K3S.releasedServerToken],
-  [K3S.agentToken, K3S.releasedAgentToken],
-  [DROVER.sysctlFile, '/etc/sysctl.d/90-kubelet.conf'],
+const RENAMED_FILES: readonly (readonly [from: string, to: string])[] = [
+  [K3S_LAYOUT.serverToken, K3S_LAYOUT.releasedServerToken],
+  [K3S_LAYOUT.agentToken, K3S_LAYOUT.releasedAgentToken],
+  [DROVER_LAYOUT.sysctlFile, '/etc/sysctl.d/90-kubelet.conf'],
 ]
-/**
- * Drover's own records about k3s. Snapshots stay, and so does a default route, without which k3s can't start.
- */
-const REMOVED: readonly string[] = [K3S.dropIn, ...K3S_MARKS, DROVER.sysctlBefore, K3S.nextBinary]
+/** Drover's own records about k3s. Snapshots stay, and so does a default route, without which k3s can't start. */
+const REMOVED_FILES: readonly string[] = [
+  K3S_LAYOUT.dropIn,
+  ...K3S_MARKER_FILES,
+  DROVER_LAYOUT.sysctlBefore,
+  K3S_LAYOUT.nextBinary,
+]
 
-const envOf = (role: Role): AbsolutePath => absolutePath(`${unitFileOf(role)}.env`)
+const envOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
 
-const wanted = async (host: HostReader, role: Role): Promise<readonly WantedFile[]> => {
-  const dropIn = await host.files.text(AT.dropIn)
+const desiredFiles = async (host: HostReader, role: Role): Promise<readonly DesiredFile[]> => {
+  const dropIn = await host.files.text(HOST_PATHS.dropIn)
   const env = await host.files.text(envOf(role))
   return [
-    ...(dropIn === null ? [] : [{ path: K3S.released, text: releasedConfig(dropIn, role), mode: 0o600 }]),
-    ...(env?.includes(OURS) === true
-      ? [{ path: envOf(role), text: env.replace(`${OURS}\n`, ''), mode: 0o600 }]
+    ...(dropIn === null
+      ? []
+      : [{ path: K3S_LAYOUT.released, text: renderReleasedConfig(dropIn, role), mode: 0o600 }]),
+    ...(env?.includes(DROVER_FILE_HEADER) === true
+      ? [{ path: envOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
       : []),
-    ...releasedFiles(role),
+    ...releasedK3sFiles(role),
   ]
 }
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
-  const claim = await readClaim(host)
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
+  const claim = await readClaimFile(host)
   if (claim === 'damaged') return blocked('order.claim', 'claim.json is damaged')
   if (claim === null) return { is: 'satisfied', said: "no k3s here is Drover's" }
   return claim.cluster === params.cluster
@@ -48,9 +53,12 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
 
 const pathsOf = async (host: HostReader, role: Role): Promise<readonly AbsolutePath[]> => [
   ...new Set(
-    [...(await wanted(host, role)).map(({ path }) => path), ...MOVED.flat(), ...REMOVED, DROVER.claim].map(
-      (path) => absolutePath(path),
-    ),
+    [
+      ...(await desiredFiles(host, role)).map(({ path }) => path),
+      ...RENAMED_FILES.flat(),
+      ...REMOVED_FILES,
+      DROVER_LAYOUT.claim,
+    ].map((path) => absolutePath(path)),
   ),
 ]
 
@@ -60,20 +68,21 @@ const pathsOf = async (host: HostReader, role: Role): Promise<readonly AbsoluteP
  */
 const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: string[] }> => {
   const { role } = params
-  const files = await wanted(host, role)
-  for (const [from, to] of MOVED)
+  const files = await desiredFiles(host, role)
+  for (const [from, to] of RENAMED_FILES)
     if (await host.files.has(absolutePath(from))) await host.files.copy(absolutePath(from), absolutePath(to))
   for (const { path, text, mode } of files) await host.files.write(absolutePath(path), text, mode)
-  for (const path of [...MOVED.map(([from]) => from), ...REMOVED]) await host.files.remove(absolutePath(path))
-  await dropUnpacked(host)
+  for (const path of [...RENAMED_FILES.map(([from]) => from), ...REMOVED_FILES])
+    await host.files.remove(absolutePath(path))
+  await removePreUnpacked(host)
   await host.units.reload()
-  await host.files.remove(absolutePath(DROVER.claim))
+  await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   return { changed: files.map(({ path }) => path) }
 }
 
 const verify: StepModule<'k3s.release'>['verify'] = async (host, { params }, receipt) => {
-  const unit = await host.units.state(unitOf(params.role))
-  if ((await readClaim(host)) !== null || unit.stale)
+  const unit = await host.units.state(k3sUnitOf(params.role))
+  if ((await readClaimFile(host)) !== null || unit.stale)
     throw new DroverError('step.tool', `${unit.stale ? 'the service is stale' : 'the claim is still there'}`)
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
@@ -83,11 +92,11 @@ export const k3sRelease: StepModule<'k3s.release'> = {
   kind: 'k3s.release',
   check,
   note: async (host, { order, params }) =>
-    setAside(host, asideFolder(order), await pathsOf(host, params.role)),
+    saveFiles(host, undoDirOf(order), await pathsOf(host, params.role)),
   apply,
   verify,
   undo: async (host, _context, notes) => {
-    await putBack(host, AsideSchema.parse(notes))
+    await restoreFiles(host, SavedFilesSchema.parse(notes))
     await host.units.reload()
   },
 }

@@ -1,26 +1,26 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { K3S, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { expect, it } from 'vitest'
 import { readConfig } from '../facts/readers/config.ts'
 
 const KIND = 'k3s.repair-settings'
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 const hostWith = async (adopted: string, originals: Readonly<Record<string, string>>): Promise<string> => {
   const root = await fresh(KIND)
-  rmSync(`${root}${K3S.beforeDrover}`, { recursive: true })
-  mkdirSync(`${root}${K3S.beforeDrover}`)
+  rmSync(`${root}${K3S_LAYOUT.beforeDrover}`, { recursive: true })
+  mkdirSync(`${root}${K3S_LAYOUT.beforeDrover}`)
   for (const [name, text] of Object.entries(originals))
-    writeFileSync(`${root}${K3S.beforeDrover}/${name}`, text)
-  writeFileSync(`${root}${K3S.adopted}`, adopted)
+    writeFileSync(`${root}${K3S_LAYOUT.beforeDrover}/${name}`, text)
+  writeFileSync(`${root}${K3S_LAYOUT.adopted}`, adopted)
   return root
 }
 const order = (keys: readonly string[]): TypedOrder =>
-  ({ ...orderOf(KIND, 0), params: { ...PARAMS[KIND], keys } }) as TypedOrder
+  ({ ...orderForCase(KIND, 0), params: { ...CASE_PARAMS[KIND], keys } }) as TypedOrder
 
 it.each<[string, string, Readonly<Record<string, string>>, string]>([
   [
@@ -59,8 +59,8 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
 ])('repairs %s', async (...[, adopted, originals, repaired]) => {
   const root = await hostWith(adopted, originals)
   const { repairable = [] } = (await readConfig(createFakeHost({ root }))) ?? {}
-  expect(await carryOut({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
-  expect(readFileSync(`${root}${K3S.adopted}`, 'utf8')).toBe(repaired)
+  expect(await executeTestOrder({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
+  expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe(repaired)
   expect(await readConfig(createFakeHost({ root }))).not.toHaveProperty('repairable')
 })
 
@@ -74,13 +74,13 @@ it('reports damage that before-drover cannot repair', async () => {
 it('reads the config facts when a directory is named like a drop-in file', async () => {
   const root = await fresh(KIND)
   mkdirSync(`${root}/etc/systemd/system/k3s.service.d/old.conf`, { recursive: true })
-  mkdirSync(`${root}${K3S.dropIns}/70-old.yaml`)
+  mkdirSync(`${root}${K3S_LAYOUT.dropIns}/70-old.yaml`)
   expect(await readConfig(createFakeHost({ root }))).toMatchObject({ overridden: {} })
 })
 
 it('changes no key that the plan did not name', async () => {
   const root = await fresh(KIND)
-  const before = readFileSync(`${root}${K3S.adopted}`, 'utf8')
-  expect(await carryOut({ root, order: order(['kubelet-arg']) })).toMatchObject({ code: 'k3s.adopt' })
-  expect(readFileSync(`${root}${K3S.adopted}`, 'utf8')).toBe(before)
+  const before = readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')
+  expect(await executeTestOrder({ root, order: order(['kubelet-arg']) })).toMatchObject({ code: 'k3s.adopt' })
+  expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe(before)
 })

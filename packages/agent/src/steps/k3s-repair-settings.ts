@@ -1,34 +1,38 @@
-import { DroverError, K3S } from '@drover/protocol'
-import { applyFixes } from '../core/k3s/settings/damage.ts'
+import { DroverError, K3S_LAYOUT } from '@drover/protocol'
+import { applyAdoptedConfigFixes } from '../core/k3s/settings/damage.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { fileSourceOf, readDamage } from '../host/read/k3s-settings.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { fileSourceOf, readAdoptedConfigDamage } from '../host/read/k3s-settings.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'k3s.repair-settings'>
 
-const ADOPTED = absolutePath(K3S.adopted)
+const ADOPTED = absolutePath(K3S_LAYOUT.adopted)
 
 const damagedKeys = async (host: HostReader, { params }: Context): Promise<readonly string[]> =>
-  Object.keys((await readDamage(host, params.role)).fixes)
+  Object.keys((await readAdoptedConfigDamage(host, params.role)).fixes)
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster, keys } = context.params
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
     return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
   const damaged = await damagedKeys(host, context)
-  if (damaged.length === 0) return { is: 'satisfied', said: `${K3S.adopted} needs no repair` }
+  if (damaged.length === 0) return { is: 'satisfied', said: `${K3S_LAYOUT.adopted} needs no repair` }
   return damaged.every((key) => keys.includes(key))
     ? { is: 'needed', said: `damaged: ${damaged.join(', ')}` }
-    : blocked('k3s.adopt', `${K3S.adopted} has changed since the plan was made`)
+    : blocked('k3s.adopt', `${K3S_LAYOUT.adopted} has changed since the plan was made`)
 }
 
 const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
-  const { fixes } = await readDamage(host, params.role)
-  await host.files.write(ADOPTED, applyFixes(await fileSourceOf(host).text(ADOPTED), fixes), 0o600)
+  const { fixes } = await readAdoptedConfigDamage(host, params.role)
+  await host.files.write(
+    ADOPTED,
+    applyAdoptedConfigFixes(await fileSourceOf(host).text(ADOPTED), fixes),
+    0o600,
+  )
   return null
 }
 
@@ -39,13 +43,13 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 export const k3sRepairSettings: StepModule<'k3s.repair-settings'> = {
   kind: 'k3s.repair-settings',
   check,
-  note: async (host, { order }) => setAside(host, asideFolder(order), [ADOPTED]),
+  note: async (host, { order }) => saveFiles(host, undoDirOf(order), [ADOPTED]),
   apply,
   verify: async (host, context) => {
     const damaged = await damagedKeys(host, context)
     if (damaged.length > 0)
-      throw new DroverError('step.tool', `still damaged in ${K3S.adopted}: ${damaged.join(', ')}`)
+      throw new DroverError('step.tool', `still damaged in ${K3S_LAYOUT.adopted}: ${damaged.join(', ')}`)
     return {}
   },
-  undo: async (host, _context, notes) => putBack(host, AsideSchema.parse(notes)),
+  undo: async (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
 }

@@ -1,24 +1,24 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const P = PARAMS['k3s.restore']
+const fresh = createPreparedHostFactory()
+const P = CASE_PARAMS['k3s.restore']
 const OLDER = '/var/lib/drover/snapshots/older'
 const SERVER = '/var/lib/rancher/k3s/server'
 const order = (change: Partial<StepParams<'k3s.restore'>> = {}): TypedOrder =>
-  ({ ...orderOf('k3s.restore'), params: { ...P, ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.restore'), params: { ...P, ...change } }) as TypedOrder
 
 const edit = (root: string, path: string, change: (text: string) => string): void =>
   writeFileSync(`${root}${path}`, change(readFileSync(`${root}${path}`, 'utf8')))
 const enabled = async (root: string): Promise<string> => {
-  const { active, enabled: isEnabled } = await hostOf(root).units.state('k3s')
+  const { active, enabled: isEnabled } = await fakeHostAt(root).units.state('k3s')
   return `${active} ${String(isEnabled)}`
 }
 
@@ -26,7 +26,7 @@ describe('k3s.restore', () => {
   it('replaces the datastore with the snapshot, keeps the old data, and records the new incarnation', async () => {
     const root = await fresh('k3s.restore')
     const before = readFileSync(`${root}${SERVER}/db/state.db`)
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2, aside: `${SERVER}/db.before-2` } })
     expect(readFileSync(`${root}${SERVER}/db/state.db`, 'utf8')).toBe('an older snapshot')
     expect(readFileSync(`${root}${SERVER}/db.before-2/state.db`).equals(before)).toBe(true)
@@ -43,7 +43,7 @@ describe('k3s.restore', () => {
     mkdirSync(`${root}${SERVER}/tls`, { recursive: true })
     writeFileSync(`${root}${SERVER}/tls/server-ca.crt`, 'the CA')
     writeFileSync(`${root}${SERVER}/tls/root-ca.key`, 'the only copy')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(`${root}${SERVER}/tls`)).toEqual(['root-ca.key'])
     expect(readFileSync(`${root}${SERVER}/db.before-2/bootstrap/tls/server-ca.crt`, 'utf8')).toBe('the CA')
   })
@@ -105,26 +105,26 @@ describe('k3s.restore', () => {
       { seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
       'k3s.seed',
     ],
-  ])('refuses the snapshot and changes nothing when %s', async (...[, harm, change, code]) => {
+  ])('refuses the snapshot and changes nothing when %s', async (...[, damage, change, code]) => {
     const root = await fresh('k3s.restore')
-    harm(root)
-    const ledger = ledgerOf(root)
-    expect(await carryOut({ root, order: order(change) })).toMatchObject({
+    damage(root)
+    const ledger = k3sLedgerOf(root)
+    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
     })
-    expect(ledgerOf(root)).toEqual(ledger)
+    expect(k3sLedgerOf(root)).toEqual(ledger)
     expect(await enabled(root)).toBe('active true')
   })
 
   it('checks free space before stopping k3s', async () => {
     const root = await fresh('k3s.restore')
     expect(
-      await carryOut({
+      await executeTestOrder({
         root,
         order: order(),
-        host: standIn(hostOf(root), { files: { freeBytes: async () => 1_000_000 } }),
+        host: withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 1_000_000 } }),
       }),
     ).toMatchObject({ type: 'FAILED', code: 'step.space' })
     expect(await enabled(root)).toBe('active true')
@@ -132,41 +132,44 @@ describe('k3s.restore', () => {
 
   it('does not stop k3s when the disk fills up while the snapshot is being copied', async () => {
     const root = await fresh('k3s.restore')
-    const host = wrapChanges(hostOf(root), async (name, _what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name === 'files.copy') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
       return go()
     })
-    const ledger = ledgerOf(root)
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'FAILED', undone: 'undone' })
-    expect(ledgerOf(root)).toEqual(ledger)
+    const ledger = k3sLedgerOf(root)
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+      type: 'FAILED',
+      undone: 'undone',
+    })
+    expect(k3sLedgerOf(root)).toEqual(ledger)
     expect(existsSync(`${root}${SERVER}/db.restoring-2`)).toBe(false)
   })
 
   it("does not stop k3s when the staged copy does not match the snapshot's hash", async () => {
     const root = await fresh('k3s.restore')
-    const host = wrapChanges(hostOf(root), async (name, _what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       const result = await go()
       if (name === 'files.copy')
         edit(root, `${SERVER}/db.restoring-2/state.db`, (text) => text.replace('older', 'oldes'))
       return result
     })
-    const ledger = ledgerOf(root)
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const ledger = k3sLedgerOf(root)
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
     })
-    expect([ledgerOf(root), existsSync(`${root}${SERVER}/db.restoring-2`)]).toEqual([ledger, false])
+    expect([k3sLedgerOf(root), existsSync(`${root}${SERVER}/db.restoring-2`)]).toEqual([ledger, false])
   })
 
   it('keeps k3s from starting on a missing or partial datastore after a power cut', async () => {
     const root = await fresh('k3s.restore')
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       const result = await go()
       if (name === 'files.rename' && what.endsWith('/db')) throw new Error('the power is cut')
       return result
     })
-    const cut = carryOut({
+    const cut = executeTestOrder({
       root,
       order: order(),
       host,
@@ -176,8 +179,8 @@ describe('k3s.restore', () => {
     })
     await expect(cut).rejects.toThrow('the power is cut')
     powerCycle(root)
-    expect(ledgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
+    expect(k3sLedgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(k3sLedgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
   })
 })

@@ -3,83 +3,95 @@ import {
   type Datastore,
   DroverError,
   type Snapshot,
-  unitFileOf,
-  unitOf,
+  k3sUnitFileOf,
+  k3sUnitOf,
 } from '@drover/protocol'
-import { MIB, tooLittleSpace } from '../core/space.ts'
+import { MIB, describeSpaceShortage } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, readInstalled } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-marks.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { isStopped } from '../host/units.ts'
-import { DATASTORE, K3S_SERVER } from '../host/read/datastore.ts'
-import { dataAside } from '../host/read/asides.ts'
-import { readSnapshot, snapshotFile, presentPrint } from '../host/read/snapshots.ts'
-import { earlierClaim, heldClaim } from './pieces/against-claim.ts'
-import { takeDataBack } from './pieces/bootstrap-files.ts'
-import { endReset, hasReset, putEtcdBack } from './pieces/put-etcd-back.ts'
-import { isUntouched, putSqliteBack, stagingOf } from './pieces/put-sqlite-back.ts'
-import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
-import { readStood, standAgain, StoodSchema, stopServer, writeClaim } from './pieces/stop-server.ts'
+import { isUnitStopped } from '../host/units.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
+import { rollbackCopyPath } from '../host/read/asides.ts'
+import { readSnapshot, snapshotFile, currentTokenFingerprint } from '../host/read/snapshots.ts'
+import { matchClaimOrEarlier, matchClaim } from './pieces/against-claim.ts'
+import { restoreRollbackCopy } from './pieces/bootstrap-files.ts'
+import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './pieces/put-etcd-back.ts'
+import { isSqliteUntouched, restoreSqliteSnapshot, restoreStagingDir } from './pieces/put-sqlite-back.ts'
+import {
+  type BlockedCheck,
+  blocked,
+  type StepCheckResult,
+  type StepContext,
+  type StepModule,
+} from './step.ts'
+import {
+  captureServerState,
+  restoreServerState,
+  SavedServerStateSchema,
+  stopAndDisableServer,
+  writeClaim,
+} from './pieces/stop-server.ts'
 
 type Context = StepContext<'k3s.restore'>
 
 /** etcd preallocates its write-ahead log: two files of 64 MB. */
-const RESERVE: Readonly<Record<Datastore, number>> = { sqlite: 64 * MIB, etcd: 192 * MIB }
-const UNIT = unitOf('server')
+const RESERVE_BYTES: Readonly<Record<Datastore, number>> = { sqlite: 64 * MIB, etcd: 192 * MIB }
+const UNIT = k3sUnitOf('server')
 
 /** The directory that keeps the data from before the restore. */
-const asideOf = ({ params }: Context): AbsolutePath => dataAside(params.incarnation)
+const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
 
 /** The claim is written last, so if it already has the new incarnation, the snapshot is in place. */
-const againstClaim = async (host: HostReader, context: Context): Promise<Check | null> => {
+const checkClaim = async (host: HostReader, context: Context): Promise<StepCheckResult | null> => {
   const { params, order } = context
-  const claim = await earlierClaim(host, params)
+  const claim = await matchClaimOrEarlier(host, params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
   if (params.seed !== order.audience) return blocked('k3s.seed', `the first server is ${params.seed}`)
   if (claim.incarnation === params.incarnation)
     return {
-      is: (await hasReset(host, context)) ? 'partial' : 'satisfied',
+      is: (await hasClusterResetUnit(host, context)) ? 'partial' : 'satisfied',
       said: `this host is on incarnation ${String(claim.incarnation)}`,
     }
-  const isServer = await host.files.has(absolutePath(unitFileOf('server')))
+  const isServer = await host.files.has(absolutePath(k3sUnitFileOf('server')))
   return isServer ? null : blocked('snapshot.none', "this host isn't a server")
 }
 
 const orNone = (text: string): string => (text === '' ? 'none' : text)
 
 /** A snapshot of unknown version can't be compared, so any installed k3s may read it. */
-const isNewer = (taken: string, have: string): boolean =>
-  have === '' || (/^v\d/.test(taken) && compareVersions(taken, have) > 0)
+const isNewer = (taken: string, installed: string): boolean =>
+  installed === '' || (/^v\d/.test(taken) && compareVersions(taken, installed) > 0)
 
 /** Returns why the installed k3s can't start from the snapshot, or null. */
-const againstK3s = async (
+const checkK3sCompatibility = async (
   host: HostReader,
   { params }: Context,
   snapshot: Snapshot,
-): Promise<Blocked | null> => {
+): Promise<BlockedCheck | null> => {
   const { name } = snapshot
   if (snapshot.cluster !== params.cluster)
     return blocked('snapshot.cluster', `snapshot ${name} belongs to cluster ${snapshot.cluster}`)
-  const token = await presentPrint(host)
+  const token = await currentTokenFingerprint(host)
   if (snapshot.token !== token)
     return blocked(
       'snapshot.token',
       `snapshot ${name} needs token ${snapshot.token}, but this host has ${orNone(token)}`,
     )
-  const have = (await readInstalled(host))?.version ?? ''
-  return isNewer(snapshot.version, have)
+  const installed = (await readInstalledMarker(host))?.version ?? ''
+  return isNewer(snapshot.version, installed)
     ? blocked(
         'snapshot.version',
-        `snapshot ${name} was taken by k3s ${snapshot.version}, but this host has ${orNone(have)}`,
+        `snapshot ${name} was taken by k3s ${snapshot.version}, but this host has ${orNone(installed)}`,
       )
     : null
 }
 
-const againstFile = async (
+const checkSnapshotFile = async (
   host: HostReader,
   { params }: Context,
   snapshot: Snapshot,
-): Promise<Blocked | null> => {
+): Promise<BlockedCheck | null> => {
   const { name, sha256, datastore } = snapshot
   if (datastore !== params.datastore)
     return blocked(
@@ -97,24 +109,26 @@ const againstFile = async (
       )
 }
 
-const against = async (host: HostReader, context: Context): Promise<Blocked | null> => {
+const checkPreconditions = async (host: HostReader, context: Context): Promise<BlockedCheck | null> => {
   const { snapshot: name } = context.params
   const snapshot = await readSnapshot(host, name)
   if (snapshot === null) return blocked('snapshot.unknown', `this host has no complete snapshot ${name}`)
-  const fault = (await againstK3s(host, context, snapshot)) ?? (await againstFile(host, context, snapshot))
+  const fault =
+    (await checkK3sCompatibility(host, context, snapshot)) ??
+    (await checkSnapshotFile(host, context, snapshot))
   if (fault !== null || (await isBegun(host, context))) return fault
-  const space = tooLittleSpace(K3S_SERVER, {
-    free: await host.files.freeBytes(DATASTORE.folder),
-    need: snapshot.bytes + RESERVE[snapshot.datastore],
+  const space = describeSpaceShortage(K3S_SERVER_FOLDER, {
+    free: await host.files.freeBytes(DATASTORE_PATHS.folder),
+    need: snapshot.bytes + RESERVE_BYTES[snapshot.datastore],
   })
   return space === null ? null : blocked('step.space', space)
 }
 
 const isBegun = async (host: HostReader, context: Context): Promise<boolean> =>
-  (await host.files.has(asideOf(context))) || (await host.files.has(stagingOf(context)))
+  (await host.files.has(rollbackDirOf(context))) || (await host.files.has(restoreStagingDir(context)))
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
-  const found = (await againstClaim(host, context)) ?? (await against(host, context))
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const found = (await checkClaim(host, context)) ?? (await checkPreconditions(host, context))
   if (found !== null) return found
   return (await isBegun(host, context))
     ? { is: 'partial', said: 'it was started but not finished' }
@@ -122,42 +136,44 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 }
 
 /** A claim with the new incarnation means that the restored data is in place. */
-const isPromised = async (host: HostReader, { params }: Context): Promise<boolean> =>
-  typeof (await heldClaim(host, params)) !== 'string'
+const hasNewClaim = async (host: HostReader, { params }: Context): Promise<boolean> =>
+  typeof (await matchClaim(host, params)) !== 'string'
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { cluster, incarnation, seed, datastore } = context.params
-  if (!(await isPromised(host, context))) {
-    if (datastore === 'etcd') await putEtcdBack(host, context)
-    else await putSqliteBack(host, context)
+  if (!(await hasNewClaim(host, context))) {
+    if (datastore === 'etcd') await restoreEtcdSnapshot(host, context)
+    else await restoreSqliteSnapshot(host, context)
     // The restored data is from a cluster that has run, so it must not be mistaken for an interrupted first
     // start.
-    if (!(await host.files.has(AT.wasActive))) await host.files.write(AT.wasActive, '', 0o644)
+    if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
     await writeClaim(host, { cluster, incarnation, seed })
   }
-  await endReset(host, context)
+  await removeClusterResetUnit(host, context)
   return null
 }
 
 const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
   const { params } = context
-  if (!(await isPromised(host, context)))
+  if (!(await hasNewClaim(host, context)))
     throw new DroverError('order.claim', "this host isn't recorded for the new incarnation")
   const isUnused =
-    params.datastore === 'sqlite' && isStopped(await host.units.state(UNIT)) && (await isUntouched(host))
-  if (isUnused && (await host.files.sha256(DATASTORE.sqlite)) !== params.sha256)
-    throw new DroverError('snapshot.damaged', `${DATASTORE.sqlite} isn't the snapshot`)
-  return { objects: (await readSnapshot(host, params.snapshot))?.objects ?? 0, aside: asideOf(context) }
+    params.datastore === 'sqlite' &&
+    isUnitStopped(await host.units.state(UNIT)) &&
+    (await isSqliteUntouched(host))
+  if (isUnused && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
+    throw new DroverError('snapshot.damaged', `${DATASTORE_PATHS.sqlite} isn't the snapshot`)
+  return { objects: (await readSnapshot(host, params.snapshot))?.objects ?? 0, aside: rollbackDirOf(context) }
 }
 
-const putBackData = async (host: HostWriter, context: Context, hadData: boolean): Promise<void> => {
-  await endReset(host, context)
-  if (await host.files.has(asideOf(context))) {
-    await stopServer(host)
-    await host.files.removeTree(DATASTORE.folder)
-    await takeDataBack(host, asideOf(context))
-  } else if (!hadData) await host.files.removeTree(DATASTORE.folder)
-  await host.files.removeTree(stagingOf(context))
+const rollBackData = async (host: HostWriter, context: Context, hadData: boolean): Promise<void> => {
+  await removeClusterResetUnit(host, context)
+  if (await host.files.has(rollbackDirOf(context))) {
+    await stopAndDisableServer(host)
+    await host.files.removeTree(DATASTORE_PATHS.folder)
+    await restoreRollbackCopy(host, rollbackDirOf(context))
+  } else if (!hadData) await host.files.removeTree(DATASTORE_PATHS.folder)
+  await host.files.removeTree(restoreStagingDir(context))
 }
 
 /**
@@ -167,12 +183,12 @@ const putBackData = async (host: HostWriter, context: Context, hadData: boolean)
 export const k3sRestore: StepModule<'k3s.restore'> = {
   kind: 'k3s.restore',
   check,
-  note: async (host) => readStood(host, await host.files.has(DATASTORE.folder)),
+  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
   apply,
   verify,
   undo: async (host, context, notes) => {
-    const was = StoodSchema.parse(notes)
-    await putBackData(host, context, was.db)
-    await standAgain(host, was, context.say)
+    const before = SavedServerStateSchema.parse(notes)
+    await rollBackData(host, context, before.db)
+    await restoreServerState(host, before, context.reportProgress)
   },
 }

@@ -1,52 +1,55 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { K3S, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS, SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { newAuthority } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
 import { describe, expect, it } from 'vitest'
-import type { SharedChange } from '../host/kube.ts'
+import type { SupervisorCall } from '../host/kube.ts'
 import type { HostWriter } from '../host/host.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const order = orderOf('k3s.rotate')
+const fresh = createPreparedHostFactory()
+const order = orderForCase('k3s.rotate')
 const secrets = { 'server-token': 'the-new-one' }
-const OLD = SECRETS['server-token']
+const OLD = CASE_SECRETS['server-token']
 const textOf = (root: string, path: string): string => readFileSync(`${root}${path}`, 'utf8')
 const fatal = (text: string): string => `time="t" level=fatal msg="${text}"`
 
 /** Writes k3s's token list as its last start would have left it. */
-const putList = (root: string, server: string): void => {
-  mkdirSync(`${root}${K3S.data}/server/cred`, { recursive: true })
-  writeFileSync(`${root}${K3S.data}/server/cred/passwd`, `${server},server,server,k3s:server\n`)
+const writeTokenList = (root: string, server: string): void => {
+  mkdirSync(`${root}${K3S_LAYOUT.data}/server/cred`, { recursive: true })
+  writeFileSync(`${root}${K3S_LAYOUT.data}/server/cred/passwd`, `${server},server,server,k3s:server\n`)
 }
 
 /**
  * A host whose k3s responds with these statuses in order, and records each request with the token list at
  * that time.
  */
-const answering = (
+const hostResponding = (
   root: string,
   statuses: number[],
-  asked: (SharedChange & { list: string })[],
+  requests: (SupervisorCall & { list: string })[],
 ): HostWriter =>
-  standIn(hostOf(root), {
+  withHostOverrides(fakeHostAt(root), {
     kube: {
       changeShared: async (change) => {
-        asked.push({ ...change, list: textOf(root, `${K3S.data}/server/cred/passwd`).split(',')[0] ?? '' })
-        putList(root, 'the-new-one')
+        requests.push({
+          ...change,
+          list: textOf(root, `${K3S_LAYOUT.data}/server/cred/passwd`).split(',')[0] ?? '',
+        })
+        writeTokenList(root, 'the-new-one')
         return { status: statuses.shift() ?? 200, body: '' }
       },
     },
   })
 
 /** Writes k3s's five CAs in its own layout. */
-const putCas = async (root: string): Promise<void> => {
-  const tls = `${root}${K3S.data}/server/tls`
+const writeCas = async (root: string): Promise<void> => {
+  const tls = `${root}${K3S_LAYOUT.data}/server/tls`
   mkdirSync(`${tls}/etcd`, { recursive: true })
   for (const name of ['client', 'server', 'request-header', 'etcd/peer', 'etcd/server']) {
     const { certificate, key } = await newAuthority(name)
@@ -58,25 +61,25 @@ const putCas = async (root: string): Promise<void> => {
 
 describe('k3s.rotate for CAs', () => {
   const ca = { ...order, params: { ...order.params, what: 'ca' } } as typeof order
-  const next = `${K3S.data}/server/drover-next-ca`
+  const next = `${K3S_LAYOUT.data}/server/drover-next-ca`
 
   it('submits new CAs to k3s, reuses the same ones after a crash, and then deletes the staged keys', async () => {
     const root = await fresh('k3s.rotate')
-    await putCas(root)
-    const given: string[] = []
-    const dying = wrapChanges(hostOf(root), async (name, _what, go) => {
+    await writeCas(root)
+    const submitted: string[] = []
+    const dying = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name !== 'tools.change') return go()
-      given.push(textOf(root, `${next}/1/tls/server-ca.crt`), textOf(root, `${next}/1/tls/service.key`))
-      if (given.length === 2) throw new Error('killed')
+      submitted.push(textOf(root, `${next}/1/tls/server-ca.crt`), textOf(root, `${next}/1/tls/service.key`))
+      if (submitted.length === 2) throw new Error('killed')
       return go()
     })
-    await carryOut({ root, order: ca, host: dying })
-    expect(await carryOut({ root, order: { ...ca, attempt: 2 }, host: dying })).toMatchObject({
+    await executeTestOrder({ root, order: ca, host: dying })
+    expect(await executeTestOrder({ root, order: { ...ca, attempt: 2 }, host: dying })).toMatchObject({
       type: 'DONE',
     })
-    expect(given.slice(2)).toEqual(given.slice(0, 2))
-    expect(given[0]?.match(/BEGIN CERTIFICATE/g)).toHaveLength(4)
-    expect(given[1]).toMatch(
+    expect(submitted.slice(2)).toEqual(submitted.slice(0, 2))
+    expect(submitted[0]?.match(/BEGIN CERTIFICATE/g)).toHaveLength(4)
+    expect(submitted[1]).toMatch(
       /^-----BEGIN RSA PRIVATE KEY-----[^-]+-----END RSA PRIVATE KEY-----\nthe old key\n$/,
     )
     expect(existsSync(`${root}${next}`)).toBe(false)
@@ -87,13 +90,13 @@ describe('k3s.rotate for CAs', () => {
 describe('k3s.rotate', () => {
   it("rotates the datastore's token using the old one, updates the host, and remembers the old fingerprint for snapshots", async () => {
     const root = await fresh('k3s.rotate')
-    putList(root, OLD)
-    const asked: (SharedChange & { list: string })[] = []
-    const host = answering(root, [500, 200], asked)
-    expect(await carryOut({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
-    const ask = { path: '/v1-k3s/token', body: { newToken: 'the-new-one' }, token: OLD, list: OLD }
-    expect(asked).toEqual([ask, ask])
-    expect(textOf(root, K3S.serverToken)).toBe('the-new-one\n')
+    writeTokenList(root, OLD)
+    const requests: (SupervisorCall & { list: string })[] = []
+    const host = hostResponding(root, [500, 200], requests)
+    expect(await executeTestOrder({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
+    const request = { path: '/v1-k3s/token', body: { newToken: 'the-new-one' }, token: OLD, list: OLD }
+    expect(requests).toEqual([request, request])
+    expect(textOf(root, K3S_LAYOUT.serverToken)).toBe('the-new-one\n')
     const mark: unknown = JSON.parse(textOf(root, '/var/lib/drover/k3s-held.json'))
     expect(mark).toEqual({ held: { 'server-token': 1 }, earlier: [expect.stringMatching(/^[0-9a-f]{12}$/)] })
   })
@@ -106,41 +109,41 @@ describe('k3s.rotate', () => {
       { stage: 'reencrypt_active', hashmatch: true },
       { stage: 'reencrypt_finished' },
     ]
-    const asked: unknown[] = []
-    const host = standIn(hostOf(root), {
+    const requests: unknown[] = []
+    const host = withHostOverrides(fakeHostAt(root), {
       kube: {
         changeShared: async ({ path, body }) => {
           if (path === '/v1-k3s/encrypt/status')
             return { status: 200, body: JSON.stringify(states.shift() ?? {}) }
-          asked.push(body)
+          requests.push(body)
           return { status: 200, body: '' }
         },
       },
     })
-    const keys = { ...order, params: { ...PARAMS['k3s.rotate'], what: 'encryption-keys', to: 6 } }
-    expect(await carryOut({ root, order: keys as TypedOrder, host })).toMatchObject({ type: 'DONE' })
-    expect(asked).toEqual([{ stage: 'reencrypt_active' }])
+    const keys = { ...order, params: { ...CASE_PARAMS['k3s.rotate'], what: 'encryption-keys', to: 6 } }
+    expect(await executeTestOrder({ root, order: keys as TypedOrder, host })).toMatchObject({ type: 'DONE' })
+    expect(requests).toEqual([{ stage: 'reencrypt_active' }])
     expect(states).toEqual([])
     expect(textOf(root, '/var/lib/drover/k3s-held.json')).toContain('"encryption-keys":6')
   })
 
   it('recovers when a power cut left the datastore with the new token and k3s with the old one', async () => {
     const root = await fresh('k3s.rotate')
-    putList(root, 'the-new-one')
-    const newer = `${K3S.data}/server/cred/passwd newer than datastore and could cause a cluster outage.`
+    writeTokenList(root, 'the-new-one')
+    const newer = `${K3S_LAYOUT.data}/server/cred/passwd newer than datastore and could cause a cluster outage.`
     const faults = [fatal(newer), fatal('bootstrap data already found and encrypted with different token')]
-    await hostOf(root).units.stop('k3s')
+    await fakeHostAt(root).units.stop('k3s')
     setStartFault(root, faults[0] ?? null)
-    simUnitDo(root, 'start', 'k3s')
-    const host = wrapChanges(hostOf(root), async (name, _what, go) => {
+    simSystemctl(root, 'start', 'k3s')
+    const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name === 'units.stop') {
         faults.shift()
         setStartFault(root, faults[0] ?? null)
       }
       return go()
     })
-    expect(await carryOut({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root).slice(-4)).toEqual(['stop', 'start server', 'stop', 'start server'])
-    expect(textOf(root, K3S.serverToken)).toBe('the-new-one\n')
+    expect(await executeTestOrder({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
+    expect(k3sLedgerOf(root).slice(-4)).toEqual(['stop', 'start server', 'stop', 'start server'])
+    expect(textOf(root, K3S_LAYOUT.serverToken)).toBe('the-new-one\n')
   })
 })

@@ -1,74 +1,78 @@
-import { DroverError, unitFileOf, unitOf } from '@drover/protocol'
-import { renderHeld } from '../core/k3s/marks.ts'
-import { caOf, wholeToken } from '../core/k3s/token.ts'
+import { DroverError, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { renderCredentialsMarker } from '../core/k3s/marks.ts'
+import { tokenCaHash, toSecureToken } from '../core/k3s/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { AT, readHeld } from '../host/read/k3s-marks.ts'
-import { heldClaim } from './pieces/against-claim.ts'
-import { awaitActive } from './pieces/await-active.ts'
-import { changeKeys } from './pieces/change-keys.ts'
-import { earlierTokens } from './pieces/earlier-tokens.ts'
-import { startOnce } from './pieces/start-once.ts'
-import { forgetNextCa, rotateCa } from './pieces/rotate-ca.ts'
-import { followDatastore, mayFollow, saveToken } from './pieces/token-list.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-marks.ts'
+import { matchClaim } from './pieces/against-claim.ts'
+import { waitUntilK3sUp } from './pieces/await-active.ts'
+import { advanceEncryptionKeyRotation } from './pieces/change-keys.ts'
+import { earlierTokenFingerprints } from './pieces/earlier-tokens.ts'
+import { startK3sIfNeeded } from './pieces/start-once.ts'
+import { removeStagedCas, rotateCa } from './pieces/rotate-ca.ts'
+import { removeNewerCredentials, isNewerCredentialsError, saveServerToken } from './pieces/token-list.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'k3s.rotate'>
 
-const UNIT = unitOf('server')
+const UNIT = k3sUnitOf('server')
 
-const hasIt = async (host: HostReader, { params: { what, to } }: Context): Promise<boolean> =>
-  ((await readHeld(host)).held[what] ?? 0) === to
+const hasTargetGeneration = async (host: HostReader, { params: { what, to } }: Context): Promise<boolean> =>
+  ((await readCredentialsMarker(host)).held[what] ?? 0) === to
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
-  const claim = await heldClaim(host, context.params)
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const claim = await matchClaim(host, context.params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
-  if (!(await host.files.has(absolutePath(unitFileOf('server')))))
+  if (!(await host.files.has(absolutePath(k3sUnitFileOf('server')))))
     return blocked('k3s.start', "this host isn't a server")
-  return (await hasIt(host, context))
+  return (await hasTargetGeneration(host, context))
     ? { is: 'satisfied', said: 'it has the new one' }
     : { is: 'needed', said: 'it has the old one' }
 }
 
-const giveToken = async (host: HostWriter, { secrets }: Context): Promise<void> => {
-  const ca = caOf((await host.files.text(AT.serverToken)) ?? '')
+const writeTokenFile = async (host: HostWriter, { secrets }: Context): Promise<void> => {
+  const ca = tokenCaHash((await host.files.text(HOST_PATHS.serverToken)) ?? '')
   await host.files.write(
-    AT.serverToken,
-    `${wholeToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
+    HOST_PATHS.serverToken,
+    `${toSecureToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
     0o600,
   )
 }
 
 /** True if the datastore already has the new token, but k3s has since been started with the old one. */
-const isAhead = ({ params }: Context, error: unknown): boolean =>
+const isDatastoreTokenNewer = ({ params }: Context, error: unknown): boolean =>
   params.what === 'server-token' &&
   error instanceof DroverError &&
   error.code === 'k3s.token' &&
   /different token/.test(error.evidence)
 
 /** Only new log lines count, because k3s retries every few seconds. */
-const awaitUp = async (host: HostWriter, context: Context): Promise<void> => {
+const waitUntilUp = async (host: HostWriter, context: Context): Promise<void> => {
   const { cursor } = await host.units.log(UNIT, '')
   const { restarts } = await host.units.state(UNIT)
-  await awaitActive(host, context, { role: 'server', cursor, restarts })
+  await waitUntilK3sUp(host, context, { role: 'server', cursor, restarts })
 }
 
-const MOST_REMEDIES = 3
+const MAX_RECOVERY_ATTEMPTS = 3
 
 /**
  * After a power cut during an earlier attempt, k3s may reject several files on this disk in turn. Each
  * failure is repaired and the start retried.
  */
-const bringUp = async (host: HostWriter, context: Context, remedies = 0): Promise<void> => {
+const ensureRunning = async (host: HostWriter, context: Context, attempts = 0): Promise<void> => {
   try {
-    await awaitUp(host, context)
+    await waitUntilUp(host, context)
   } catch (error) {
-    if (remedies >= MOST_REMEDIES || (!isAhead(context, error) && !mayFollow(error))) throw error
+    if (
+      attempts >= MAX_RECOVERY_ATTEMPTS ||
+      (!isDatastoreTokenNewer(context, error) && !isNewerCredentialsError(error))
+    )
+      throw error
     await host.units.stop(UNIT)
-    if (isAhead(context, error)) await giveToken(host, context)
-    await followDatastore(host, error)
-    await startOnce(host, { role: 'server', order: context.order.id })
-    await bringUp(host, context, remedies + 1)
+    if (isDatastoreTokenNewer(context, error)) await writeTokenFile(host, context)
+    await removeNewerCredentials(host, error)
+    await startK3sIfNeeded(host, { role: 'server', order: context.order.id })
+    await ensureRunning(host, context, attempts + 1)
   }
 }
 
@@ -78,9 +82,9 @@ const bringUp = async (host: HostWriter, context: Context, remedies = 0): Promis
  */
 const replaceToken = async (host: HostWriter, context: Context): Promise<readonly string[]> => {
   const token = context.secrets['server-token'] ?? ''
-  const earlier = await earlierTokens(host, token)
-  await saveToken(host, token)
-  await giveToken(host, context)
+  const earlier = await earlierTokenFingerprints(host, token)
+  await saveServerToken(host, token)
+  await writeTokenFile(host, context)
   return earlier
 }
 
@@ -94,24 +98,26 @@ export const k3sRotate: StepModule<'k3s.rotate'> = {
   note: async () => null,
   apply: async (host, context) => {
     const { what, to } = context.params
-    await bringUp(host, context)
+    await ensureRunning(host, context)
     const earlier =
-      what === 'server-token' ? await replaceToken(host, context) : (await readHeld(host)).earlier
+      what === 'server-token'
+        ? await replaceToken(host, context)
+        : (await readCredentialsMarker(host)).earlier
     if (what === 'ca') await rotateCa(host, to)
-    if (what === 'encryption-keys') await changeKeys(host, context, to)
+    if (what === 'encryption-keys') await advanceEncryptionKeyRotation(host, context, to)
     // Written last, because it marks the rotation as complete.
-    const { held } = await readHeld(host)
+    const { held } = await readCredentialsMarker(host)
     await host.files.write(
-      AT.held,
-      renderHeld({ held: { ...held, [what]: to }, earlier: [...earlier] }),
+      HOST_PATHS.held,
+      renderCredentialsMarker({ held: { ...held, [what]: to }, earlier: [...earlier] }),
       0o600,
     )
-    await forgetNextCa(host)
+    await removeStagedCas(host)
     return null
   },
   verify: async (host, context) => {
-    if (await hasIt(host, context)) return {}
-    throw new DroverError('step.tool', `${AT.held} isn't what Drover wrote`)
+    if (await hasTargetGeneration(host, context)) return {}
+    throw new DroverError('step.tool', `${HOST_PATHS.held} isn't what Drover wrote`)
   },
   undo: 'irreversible',
 }

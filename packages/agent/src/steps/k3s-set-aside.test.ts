@@ -1,32 +1,32 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { describe, expect, it } from 'vitest'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const P = PARAMS['k3s.set-aside']
+const fresh = createPreparedHostFactory()
+const P = CASE_PARAMS['k3s.set-aside']
 const SERVER = '/var/lib/rancher/k3s/server'
 const CLAIM = '/var/lib/drover/claim.json'
 const MARK = '/var/lib/drover/k3s-was-active'
 const order = (change: Partial<StepParams<'k3s.set-aside'>> = {}): TypedOrder =>
-  ({ ...orderOf('k3s.set-aside'), params: { ...P, ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.set-aside'), params: { ...P, ...change } }) as TypedOrder
 
-const standing = async (root: string): Promise<string> => {
-  const { active, enabled } = await hostOf(root).units.state('k3s')
+const unitStatus = async (root: string): Promise<string> => {
+  const { active, enabled } = await fakeHostAt(root).units.state('k3s')
   return `${active} ${String(enabled)}`
 }
 
-const LATER = ['tls/etcd/peer-ca.key', 'tls/dynamic-cert.json', 'cred/encryption-config.json']
+const BOOTSTRAP_FILES = ['tls/etcd/peer-ca.key', 'tls/dynamic-cert.json', 'cred/encryption-config.json']
 
 /** A server whose CAs and keys may be newer than the snapshot's. */
 const withBootstrapFiles = async (): Promise<string> => {
   const root = await fresh('k3s.set-aside')
   for (const folder of ['tls/etcd', 'cred']) mkdirSync(`${root}${SERVER}/${folder}`, { recursive: true })
-  for (const file of LATER) writeFileSync(`${root}${SERVER}/${file}`, file)
+  for (const file of BOOTSTRAP_FILES) writeFileSync(`${root}${SERVER}/${file}`, file)
   return root
 }
 
@@ -34,7 +34,7 @@ describe('k3s.set-aside', () => {
   it('stops and disables k3s, keeps its data as a rollback copy, and records the new incarnation', async () => {
     const root = await fresh('k3s.set-aside')
     expect(existsSync(`${root}${SERVER}/db/etcd/member`)).toBe(true)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { aside: `${SERVER}/db.before-2` },
     })
@@ -48,11 +48,11 @@ describe('k3s.set-aside', () => {
       incarnation: 2,
       seed: P.seed,
     })
-    expect(await standing(root)).toBe('inactive false')
+    expect(await unitStatus(root)).toBe('inactive false')
   })
 
   it.each<[string, (root: string) => void, Partial<StepParams<'k3s.set-aside'>>, string]>([
-    ['the host is the seed', () => undefined, { seed: orderOf('k3s.set-aside').audience }, 'k3s.seed'],
+    ['the host is the seed', () => undefined, { seed: orderForCase('k3s.set-aside').audience }, 'k3s.seed'],
     [
       'the host is of a later incarnation',
       (root) =>
@@ -73,53 +73,58 @@ describe('k3s.set-aside', () => {
       {},
       'order.claim',
     ],
-  ])('refuses and changes nothing when %s', async (...[, harm, change, code]) => {
+  ])('refuses and changes nothing when %s', async (...[, damage, change, code]) => {
     const root = await fresh('k3s.set-aside')
-    harm(root)
-    const ledger = ledgerOf(root)
-    expect(await carryOut({ root, order: order(change) })).toMatchObject({
+    damage(root)
+    const ledger = k3sLedgerOf(root)
+    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
     })
-    expect([ledgerOf(root), await standing(root)]).toEqual([ledger, 'active true'])
+    expect([k3sLedgerOf(root), await unitStatus(root)]).toEqual([ledger, 'active true'])
   })
 
   it('moves the CAs and keys away with the data, so that k3s rejoins with none newer than the snapshot', async () => {
     const root = await withBootstrapFiles()
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(LATER.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(BOOTSTRAP_FILES.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
     expect(
-      LATER.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8')),
-    ).toEqual(LATER)
+      BOOTSTRAP_FILES.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8')),
+    ).toEqual(BOOTSTRAP_FILES)
   })
 
   it("restores the server's data and restarts it when the step fails", async () => {
     const root = await withBootstrapFiles()
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       if (name === 'files.write' && what.includes('claim') && !existsSync(`${root}${SERVER}/db`))
         throw new Error('no space left on device')
       return go()
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'FAILED', undone: 'undone' })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+      type: 'FAILED',
+      undone: 'undone',
+    })
     expect([
       existsSync(`${root}${SERVER}/db/etcd/member`),
       existsSync(`${root}${SERVER}/db.before-2`),
       existsSync(`${root}${MARK}`),
     ]).toEqual([true, false, true])
-    expect(LATER.map((file) => readFileSync(`${root}${SERVER}/${file}`, 'utf8'))).toEqual(LATER)
+    expect(BOOTSTRAP_FILES.map((file) => readFileSync(`${root}${SERVER}/${file}`, 'utf8'))).toEqual(
+      BOOTSTRAP_FILES,
+    )
     expect(JSON.parse(readFileSync(`${root}${CLAIM}`, 'utf8'))).toMatchObject({ incarnation: 1 })
-    expect(await standing(root)).toBe('active true')
+    expect(await unitStatus(root)).toBe('active true')
   })
 
   it('keeps k3s from starting after a power cut, and resumes the step', async () => {
     const root = await fresh('k3s.set-aside')
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       const result = await go()
       if (name === 'files.rename' && what.includes('/db')) throw new Error('the power is cut')
       return result
     })
-    const cut = carryOut({
+    const cut = executeTestOrder({
       root,
       order: order(),
       host,
@@ -128,10 +133,10 @@ describe('k3s.set-aside', () => {
       },
     })
     await expect(cut).rejects.toThrow('the power is cut')
-    const starts = ledgerOf(root).filter((line) => line === 'start server').length
+    const starts = k3sLedgerOf(root).filter((line) => line === 'start server').length
     powerCycle(root)
-    expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(starts)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(k3sLedgerOf(root).filter((line) => line === 'start server')).toHaveLength(starts)
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}${SERVER}/db.before-2/etcd/member`)).toBe(true)
   })
 })

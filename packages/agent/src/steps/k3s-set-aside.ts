@@ -1,63 +1,70 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT } from '../host/read/k3s-marks.ts'
-import { type AbsolutePath, below } from '../host/path.ts'
-import { DATASTORE, K3S_SERVER } from '../host/read/datastore.ts'
-import { dataAside } from '../host/read/asides.ts'
-import { earlierClaim, heldClaim } from './pieces/against-claim.ts'
-import { setBootstrapAside, takeDataBack } from './pieces/bootstrap-files.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
-import { readStood, standAgain, StoodSchema, stopServer, writeClaim } from './pieces/stop-server.ts'
+import { HOST_PATHS } from '../host/read/k3s-marks.ts'
+import { type AbsolutePath, joinPath } from '../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
+import { rollbackCopyPath } from '../host/read/asides.ts'
+import { matchClaimOrEarlier, matchClaim } from './pieces/against-claim.ts'
+import { stashBootstrapFiles, restoreRollbackCopy } from './pieces/bootstrap-files.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import {
+  captureServerState,
+  restoreServerState,
+  SavedServerStateSchema,
+  stopAndDisableServer,
+  writeClaim,
+} from './pieces/stop-server.ts'
 
 type Context = StepContext<'k3s.set-aside'>
 
-const asideOf = ({ params }: Context): AbsolutePath => dataAside(params.incarnation)
+const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { params, order } = context
-  const claim = await earlierClaim(host, params)
+  const claim = await matchClaimOrEarlier(host, params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
   if (params.seed === order.audience)
     return blocked('k3s.seed', 'this host is the first server: it starts from the snapshot')
   if (claim.incarnation === params.incarnation)
     return { is: 'satisfied', said: `this host is on incarnation ${String(claim.incarnation)}` }
-  return (await host.files.has(asideOf(context)))
+  return (await host.files.has(rollbackDirOf(context)))
     ? { is: 'partial', said: 'it was started but not finished' }
     : { is: 'needed', said: `this host is on incarnation ${String(claim.incarnation)}` }
 }
 
 /** If k3s created new data after the old data was moved away, the new data is kept next to it. */
 const moveData = async (host: HostWriter, context: Context): Promise<void> => {
-  if (!(await host.files.has(DATASTORE.folder))) return
-  const isTaken = await host.files.has(asideOf(context))
+  if (!(await host.files.has(DATASTORE_PATHS.folder))) return
+  const isTaken = await host.files.has(rollbackDirOf(context))
   await host.files.rename(
-    DATASTORE.folder,
-    isTaken ? below(K3S_SERVER, `db.aside-${context.order.id}`) : asideOf(context),
+    DATASTORE_PATHS.folder,
+    isTaken ? joinPath(K3S_SERVER_FOLDER, `db.aside-${context.order.id}`) : rollbackDirOf(context),
   )
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { cluster, incarnation, seed } = context.params
-  context.say('stopping k3s')
-  await stopServer(host)
+  context.reportProgress('stopping k3s')
+  await stopAndDisableServer(host)
   await moveData(host, context)
-  await setBootstrapAside(host, asideOf(context))
+  await stashBootstrapFiles(host, rollbackDirOf(context))
   // The server was never a member of the new incarnation, so it joins as a new one.
-  await host.files.remove(AT.wasActive)
+  await host.files.remove(HOST_PATHS.wasActive)
   await writeClaim(host, { cluster, incarnation, seed })
   return null
 }
 
 const verify: StepModule<'k3s.set-aside'>['verify'] = async (host, context) => {
-  if (typeof (await heldClaim(host, context.params)) === 'string')
+  if (typeof (await matchClaim(host, context.params)) === 'string')
     throw new DroverError('order.claim', "this host isn't recorded for the new incarnation")
-  return { aside: (await host.files.has(asideOf(context))) ? asideOf(context) : null }
+  return { aside: (await host.files.has(rollbackDirOf(context))) ? rollbackDirOf(context) : null }
 }
 
-const putBack = async (host: HostWriter, context: Context): Promise<void> => {
-  if (!(await host.files.has(asideOf(context))) || (await host.files.has(DATASTORE.folder))) return
-  await stopServer(host)
-  await takeDataBack(host, asideOf(context))
+const rollBackData = async (host: HostWriter, context: Context): Promise<void> => {
+  if (!(await host.files.has(rollbackDirOf(context))) || (await host.files.has(DATASTORE_PATHS.folder)))
+    return
+  await stopAndDisableServer(host)
+  await restoreRollbackCopy(host, rollbackDirOf(context))
 }
 
 /**
@@ -67,11 +74,11 @@ const putBack = async (host: HostWriter, context: Context): Promise<void> => {
 export const k3sSetAside: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',
   check,
-  note: async (host) => readStood(host, await host.files.has(DATASTORE.folder)),
+  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
   apply,
   verify,
   undo: async (host, context, notes) => {
-    await putBack(host, context)
-    await standAgain(host, StoodSchema.parse(notes), context.say)
+    await rollBackData(host, context)
+    await restoreServerState(host, SavedServerStateSchema.parse(notes), context.reportProgress)
   },
 }

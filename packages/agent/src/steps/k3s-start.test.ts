@@ -1,27 +1,27 @@
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { HostIdSchema, K3S, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { HOST, hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { HostIdSchema, K3S_LAYOUT, type StepParams, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { CASE_HOST_ID, fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 import { readEtcd } from '../facts/readers/etcd.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'k3s.start'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('k3s.start', place), params: { ...PARAMS['k3s.start'], ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.start', place), params: { ...CASE_PARAMS['k3s.start'], ...change } }) as TypedOrder
 const fatal = (text: string): string =>
   `time="t" level=fatal msg="Error: preparing server: failed to bootstrap cluster data: ${text}"`
-const CUT = fatal(
+const INTERRUPTED_BOOTSTRAP = fatal(
   'failed to reconcile with local datastore: no bootstrap data found in datastore - check server token value and verify datastore integrity',
 )
 const JOIN = 'server: "https://10.0.0.12:6443"\nnode-name: one\nnode-ip: 10.0.0.11\n'
-const drop = (root: string, text: string): void =>
+const writeDropIn = (root: string, text: string): void =>
   writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/50-drover.yaml`, text)
 
 describe('k3s.start', () => {
@@ -30,12 +30,12 @@ describe('k3s.start', () => {
     ['would initialise although the order says that it joins', { initialises: false }, 'k3s.seed'],
   ] as const)('refuses to start a k3s that %s', async (_name, change, code) => {
     const root = await fresh('k3s.start')
-    expect(await carryOut({ root, order: order(change) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
     })
-    expect(ledgerOf(root)).toEqual([])
+    expect(k3sLedgerOf(root)).toEqual([])
   })
 
   it('refuses to initialise a cluster on a host that is not the first server in its claim', async () => {
@@ -44,69 +44,79 @@ describe('k3s.start', () => {
       `${root}/var/lib/drover/claim.json`,
       JSON.stringify({ cluster: 'home', incarnation: 1, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') }),
     )
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.seed' })
-    expect(HOST).not.toBe('h-bbbbbbbbbbbbbbbb')
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.seed',
+    })
+    expect(CASE_HOST_ID).not.toBe('h-bbbbbbbbbbbbbbbb')
   })
 
   it('refuses an order to initialise when the settings name a server to join', async () => {
     const root = await fresh('k3s.start')
-    drop(root, 'server: "https://10.0.0.12:6443"\n')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.seed' })
-    expect(await carryOut({ root, order: order({ initialises: false }, 1) })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root)).toEqual(['start server'])
+    writeDropIn(root, 'server: "https://10.0.0.12:6443"\n')
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.seed',
+    })
+    expect(await executeTestOrder({ root, order: order({ initialises: false }, 1) })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(k3sLedgerOf(root)).toEqual(['start server'])
   })
 
   it('refuses to create a second cluster after the data was lost, but joins if a peer is configured', async () => {
     const root = await fresh('k3s.start')
     writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.data-gone',
       undone: 'nothing-to-undo',
     })
-    drop(root, JOIN)
-    expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root)).toEqual(['start server'])
+    writeDropIn(root, JOIN)
+    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({ type: 'DONE' })
+    expect(k3sLedgerOf(root)).toEqual(['start server'])
   })
 
   it('refuses to start a first server that has etcd data but no CAs, unless it can get them from another server', async () => {
     const root = await fresh('k3s.start')
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.tls-gone',
       undone: 'nothing-to-undo',
     })
-    expect(ledgerOf(root)).toEqual([])
+    expect(k3sLedgerOf(root)).toEqual([])
     mkdirSync(`${root}/var/lib/rancher/k3s/server/tls`)
-    expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({ type: 'DONE' })
   })
 
   it('starts a first server that has data, even if its settings name another server', async () => {
     const root = await fresh('k3s.start')
-    drop(root, JOIN)
+    writeDropIn(root, JOIN)
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root)).toEqual(['start server'])
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(k3sLedgerOf(root)).toEqual(['start server'])
   })
 
   it('restarts k3s for any settings change except the server URL', async () => {
     const root = await fresh('k3s.start')
-    drop(root, JOIN)
-    await carryOut({ root, order: order({ initialises: false }, 1) })
-    const begun = ledgerOf(root).length
-    drop(root, JOIN.replace('10.0.0.12', '10.0.0.13'))
-    expect(await carryOut({ root, order: order({ initialises: false }, 2) })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root)).toHaveLength(begun)
-    drop(root, JOIN.replace('one', 'other'))
-    await carryOut({ root, order: order({ initialises: false }, 3) })
-    expect(ledgerOf(root).length).toBeGreaterThan(begun)
+    writeDropIn(root, JOIN)
+    await executeTestOrder({ root, order: order({ initialises: false }, 1) })
+    const begun = k3sLedgerOf(root).length
+    writeDropIn(root, JOIN.replace('10.0.0.12', '10.0.0.13'))
+    expect(await executeTestOrder({ root, order: order({ initialises: false }, 2) })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(k3sLedgerOf(root)).toHaveLength(begun)
+    writeDropIn(root, JOIN.replace('one', 'other'))
+    await executeTestOrder({ root, order: order({ initialises: false }, 3) })
+    expect(k3sLedgerOf(root).length).toBeGreaterThan(begun)
   })
 
   it.each(['missing', 'damaged'])('refuses a host whose claim is %s', async (how) => {
     const root = await fresh('k3s.config')
     if (how === 'damaged') writeFileSync(`${root}/var/lib/drover/claim.json`, '{')
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       message: `claim.json is ${how}`,
@@ -118,7 +128,7 @@ describe('k3s.start', () => {
     const row =
       '   0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0 100 0 0 10 0'
     writeFileSync(`${root}/proc/net/tcp`, `  sl  local_address rem_address   st\n${row}\n`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.port',
       message: 'tcp/6443 is in use',
@@ -136,19 +146,24 @@ describe('k3s.start', () => {
   ])("fails with %s and k3s's log line, then stops and disables k3s", async (code, line) => {
     const root = await fresh('k3s.start')
     setStartFault(root, line)
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({ type: 'FAILED', code, undone: 'undone' })
     expect('evidence' in end ? end.evidence : '').toContain('level=fatal')
-    expect(readWorld(root).units['k3s']).toMatchObject({ active: 'inactive', enabled: false })
+    expect(readHostState(root).units['k3s']).toMatchObject({ active: 'inactive', enabled: false })
     expect(existsSync(`${root}/var/lib/drover/k3s-started.json`)).toBe(false)
   })
 
   it('recovers from an interrupted first start by moving the empty data away once and restarting', async () => {
     const root = await fresh('k3s.start')
-    setStartFault(root, CUT)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { cured: true } })
-    const aside = readdirSync(`${root}/var/lib/rancher/k3s/server`).filter((name) => name.includes('.aside-'))
-    expect(aside.toSorted()).toEqual([`db.aside-${order().id}`, `tls.aside-${order().id}`])
+    setStartFault(root, INTERRUPTED_BOOTSTRAP)
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'DONE',
+      result: { cured: true },
+    })
+    const movedDirs = readdirSync(`${root}/var/lib/rancher/k3s/server`).filter((name) =>
+      name.includes('.aside-'),
+    )
+    expect(movedDirs.toSorted()).toEqual([`db.aside-${order().id}`, `tls.aside-${order().id}`])
   })
 
   it('never resets the data of a host on which k3s was once active', async () => {
@@ -156,8 +171,8 @@ describe('k3s.start', () => {
     writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
     mkdirSync(`${root}/var/lib/rancher/k3s/server/tls`)
-    setStartFault(root, CUT)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    setStartFault(root, INTERRUPTED_BOOTSTRAP)
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.bootstrap-cut',
       undone: 'undone',
@@ -169,11 +184,11 @@ describe('k3s.start', () => {
 
   it('never resets the data of a joining server', async () => {
     const root = await fresh('k3s.start')
-    drop(root, JOIN)
-    setStartFault(root, CUT)
+    writeDropIn(root, JOIN)
+    setStartFault(root, INTERRUPTED_BOOTSTRAP)
     const server = `${root}/var/lib/rancher/k3s/server`
     mkdirSync(`${server}/db.aside-${order().id}`, { recursive: true })
-    expect(await carryOut({ root, order: order({ initialises: false }) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ initialises: false }) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.bootstrap-cut',
     })
@@ -183,38 +198,38 @@ describe('k3s.start', () => {
 
   it('leaves a server running after a failed start if it may be an etcd voter', async () => {
     const root = await fresh('k3s.start')
-    drop(root, JOIN)
+    writeDropIn(root, JOIN)
     setStartFault(root, fatal('something new'))
-    expect(await carryOut({ root, order: order({ initialises: false }) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ initialises: false }) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.start',
       undone: 'undo-failed',
     })
-    expect(readWorld(root).units['k3s']).toMatchObject({ active: 'activating', enabled: true })
+    expect(readHostState(root).units['k3s']).toMatchObject({ active: 'activating', enabled: true })
   })
 
   it('restarts a server once after its etcd member was removed, so that it rejoins', async () => {
     const root = await fresh('k3s.start')
-    drop(root, JOIN)
+    writeDropIn(root, JOIN)
     const removed =
       'time="t" level=info msg="This node has been removed from the cluster - please restart k3s to rejoin the cluster"'
     setStartFault(root, removed)
-    const host = wrapChanges(hostOf(root), async (name, _what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name === 'units.stop') setStartFault(root, null)
       return go()
     })
-    expect(await carryOut({ root, order: order({ initialises: false }), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ initialises: false }), host })).toMatchObject({
       type: 'DONE',
     })
-    expect(ledgerOf(root)).toEqual(['start server', 'stop', 'start server'])
+    expect(k3sLedgerOf(root)).toEqual(['start server', 'stop', 'start server'])
     const again = await fresh('k3s.start')
-    drop(again, JOIN)
+    writeDropIn(again, JOIN)
     setStartFault(again, removed)
-    expect(await carryOut({ root: again, order: order({ initialises: false }) })).toMatchObject({
+    expect(await executeTestOrder({ root: again, order: order({ initialises: false }) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.removed',
     })
-    expect(ledgerOf(again)).toEqual(['start server', 'stop', 'start server'])
+    expect(k3sLedgerOf(again)).toEqual(['start server', 'stop', 'start server'])
   })
 
   it.each([
@@ -222,29 +237,29 @@ describe('k3s.start', () => {
     ['server/tls/server-ca.crt', 'FAILED'],
   ])('when k3s rejects the local %s as newer than the datastore, the step ends as %s', async (name, type) => {
     const root = await fresh('k3s.start')
-    const file = `${K3S.data}/${name}`
+    const file = `${K3S_LAYOUT.data}/${name}`
     mkdirSync(`${root}${dirname(file)}`, { recursive: true })
     writeFileSync(`${root}${file}`, 'newer')
     const refused = `time="t" level=fatal msg="${file} newer than datastore and could cause a cluster outage."`
     setStartFault(root, refused)
-    const host = wrapChanges(hostOf(root), async (called, _what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (called, _what, go) => {
       if (called === 'units.stop') setStartFault(root, null)
       return go()
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({ type })
     expect(existsSync(`${root}${file}`)).toBe(type === 'FAILED')
   })
 
   it('saves the token list to the datastore when k3s changed it during a restart', async () => {
     const root = await fresh('k3s.rotate')
-    drop(root, 'node-name: one\nnode-ip: 10.0.0.12\n')
+    writeDropIn(root, 'node-name: one\nnode-ip: 10.0.0.12\n')
     const saved: string[] = []
-    const host = standIn(
-      wrapChanges(hostOf(root), async (name, _what, go) => {
+    const host = withHostOverrides(
+      interceptMutations(fakeHostAt(root), async (name, _what, go) => {
         const result = await go()
         if (name === 'units.restart') {
-          mkdirSync(`${root}${K3S.data}/server/cred`, { recursive: true })
-          const list = `${root}${K3S.data}/server/cred/passwd`
+          mkdirSync(`${root}${K3S_LAYOUT.data}/server/cred`, { recursive: true })
+          const list = `${root}${K3S_LAYOUT.data}/server/cred/passwd`
           writeFileSync(list, 'new,node,node,k3s:agent\n')
           const [begun, written] = [5, 3].map((seconds) => new Date(Date.now() - seconds * 1000))
           utimesSync(`${root}/var/lib/drover/k3s-started.json`, begun ?? 0, begun ?? 0)
@@ -261,39 +276,46 @@ describe('k3s.start', () => {
         },
       },
     )
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
-    expect(await carryOut({ root, order: order({}, 1), host })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({}, 1), host })).toMatchObject({ type: 'DONE' })
     expect(saved).toEqual(['/v1-k3s/token'])
   })
 
   it("succeeds on etcd only once this server's member is a healthy voter", async () => {
     const root = await fresh('k3s.start')
-    drop(root, 'cluster-init: true\nnode-name: one\nnode-ip: 10.0.0.11\n')
-    const learner = hostOf(root, ({ url }) =>
+    writeDropIn(root, 'cluster-init: true\nnode-name: one\nnode-ip: 10.0.0.11\n')
+    const learner = fakeHostAt(root, ({ url }) =>
       url.endsWith('/status')
         ? { status: 200, body: '{"header":{"member_id":"5"},"isLearner":true}' }
         : undefined,
     )
-    expect(await carryOut({ root, order: order({ datastore: 'etcd' }), host: learner })).toMatchObject({
+    expect(
+      await executeTestOrder({ root, order: order({ datastore: 'etcd' }), host: learner }),
+    ).toMatchObject({
       type: 'FAILED',
       code: 'k3s.start',
       message: expect.stringMatching(/^its etcd member is still a learner/) as string,
     })
-    expect(await carryOut({ root, order: order({ datastore: 'etcd' }, 1) })).toMatchObject({ type: 'DONE' })
-    expect((await readEtcd(hostOf(root)))?.member).toBe('voter')
-    changeWorld(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = false)))
-    expect(await carryOut({ root, order: order({ datastore: 'etcd' }, 2) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ datastore: 'etcd' }, 1) })).toMatchObject({
+      type: 'DONE',
+    })
+    expect((await readEtcd(fakeHostAt(root)))?.member).toBe('voter')
+    updateHostState(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = false)))
+    expect(await executeTestOrder({ root, order: order({ datastore: 'etcd' }, 2) })).toMatchObject({
       type: 'FAILED',
       message: expect.stringMatching(/^its etcd member reports that it's unhealthy/) as string,
     })
-    expect(await carryOut({ root, order: order({}, 3) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({}, 3) })).toMatchObject({ type: 'DONE' })
   })
 
   it('finishes a first-start recovery that was itself interrupted', async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { cured: true } })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'DONE',
+      result: { cured: true },
+    })
     expect(existsSync(`${server}/tls.aside-${order().id}`)).toBe(true)
   })
 
@@ -301,19 +323,19 @@ describe('k3s.start', () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })
-    setStartFault(root, CUT)
-    simUnitDo(root, 'start', 'k3s')
-    const running = (): boolean => readWorld(root).units['k3s']?.active !== 'inactive'
-    const host = wrapChanges(hostOf(root), (name, what, go) => {
+    setStartFault(root, INTERRUPTED_BOOTSTRAP)
+    simSystemctl(root, 'start', 'k3s')
+    const running = (): boolean => readHostState(root).units['k3s']?.active !== 'inactive'
+    const host = interceptMutations(fakeHostAt(root), (name, what, go) => {
       if (name === 'files.rename' && running()) throw new Error(`${what} is moved away from a k3s that runs`)
       return go()
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'DONE',
       result: { cured: true },
     })
-    const aside = readdirSync(server).filter((name) => name.includes('.aside-'))
-    expect(aside.toSorted()).toEqual([
+    const movedDirs = readdirSync(server).filter((name) => name.includes('.aside-'))
+    expect(movedDirs.toSorted()).toEqual([
       `db.aside-${order().id}`,
       `db.aside-${order().id}-2`,
       `tls.aside-${order().id}`,
@@ -325,44 +347,46 @@ describe('k3s.start', () => {
     const row =
       '   0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0 100 0 0 10 0'
     writeFileSync(`${root}/proc/net/tcp`, `  sl  local_address rem_address   st\n${row}\n`)
-    const real = hostOf(root)
-    let looks = 0
+    const real = fakeHostAt(root)
+    let calls = 0
     const state = async (name: string) => ({
       ...(await real.units.state(name)),
-      ...((looks += 1) === 1 ? { active: 'deactivating' } : {}),
+      ...((calls += 1) === 1 ? { active: 'deactivating' } : {}),
     })
-    const host = standIn(real, { units: { state } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
+    const host = withHostOverrides(real, { units: { state } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
   })
 
   it('restarts k3s once for changed settings, and not at all for unchanged ones', async () => {
     const root = await fresh('kubeconfig.read')
-    expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(1)
-    await carryOut({ root, order: order({}, 1) })
-    expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(1)
-    drop(root, 'debug: true\n')
-    await carryOut({ root, order: order({}, 2) })
-    await carryOut({ root, order: order({}, 3) })
-    expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(2)
+    expect(k3sLedgerOf(root).filter((line) => line === 'start server')).toHaveLength(1)
+    await executeTestOrder({ root, order: order({}, 1) })
+    expect(k3sLedgerOf(root).filter((line) => line === 'start server')).toHaveLength(1)
+    writeDropIn(root, 'debug: true\n')
+    await executeTestOrder({ root, order: order({}, 2) })
+    await executeTestOrder({ root, order: order({}, 3) })
+    expect(k3sLedgerOf(root).filter((line) => line === 'start server')).toHaveLength(2)
   })
 
   it("fails when the server's /readyz does not return ok", async () => {
     const root = await fresh('k3s.start')
-    const host = hostOf(root, () => ({ status: 503, body: 'etcd failed' }))
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = fakeHostAt(root, () => ({ status: 503, body: 'etcd failed' }))
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.start',
       message: expect.stringMatching(/^\/readyz returns 503 etcd failed(?:: |$)/) as string,
     })
     const ended =
       'time="t" level=error msg="Shutdown request received: \\"kubelet exited: failed to validate kubelet configuration, error: cgroup v1\\""'
-    const silent = hostOf(root, () => null)
-    const later = standIn(silent, { units: { log: async () => ({ lines: [ended], cursor: 'c' }) } })
-    expect(await carryOut({ root, order: order({}, 2), host: later })).toMatchObject({
+    const unresponsive = fakeHostAt(root, () => null)
+    const later = withHostOverrides(unresponsive, {
+      units: { log: async () => ({ lines: [ended], cursor: 'c' }) },
+    })
+    expect(await executeTestOrder({ root, order: order({}, 2), host: later })).toMatchObject({
       message:
         'k3s failed to start: Shutdown request received: "kubelet exited: failed to validate kubelet configuration, error: cgroup v1"',
     })
-    expect(await carryOut({ root, order: order({}, 1), host: silent })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({}, 1), host: unresponsive })).toMatchObject({
       message: expect.stringMatching(/^\/readyz isn't responding(?:: |$)/) as string,
     })
   })

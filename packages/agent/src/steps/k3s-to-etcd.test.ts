@@ -1,30 +1,30 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
-import { ClusterNameSchema, renderConfig, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { HOST, hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, powerCycle, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { type StandIns, standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { ClusterNameSchema, renderK3sConfig, type StepParams, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { CASE_HOST_ID, fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, powerCycle, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { type HostOverrides, withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
-import { verbsBy } from '../host/units.ts'
-import { type ChangeName, wrapChanges } from '../host/wrap.ts'
+import { createUnitActions } from '../host/units.ts'
+import { type HostMutationName, interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const P = PARAMS['k3s.to-etcd']
+const fresh = createPreparedHostFactory()
+const P = CASE_PARAMS['k3s.to-etcd']
 const SERVER = '/var/lib/rancher/k3s/server'
 const DROP_IN = '/etc/rancher/k3s/config.yaml.d/50-drover.yaml'
-const COPY = `${SERVER}/before-etcd-1`
-const HELD = '/run/systemd/system/k3s.service.d/90-drover-once.conf'
+const BACKUP_DIR = `${SERVER}/before-etcd-1`
+const NO_RESTART_DROP_IN = '/run/systemd/system/k3s.service.d/90-drover-once.conf'
 const order = (change: Partial<StepParams<'k3s.to-etcd'>> = {}): TypedOrder =>
-  ({ ...orderOf('k3s.to-etcd'), params: { ...P, ...change } }) as TypedOrder
+  ({ ...orderForCase('k3s.to-etcd'), params: { ...P, ...change } }) as TypedOrder
 
-const there = (root: string, path: string): boolean => existsSync(`${root}${path}`)
+const exists = (root: string, path: string): boolean => existsSync(`${root}${path}`)
 const text = (root: string, path: string): string => readFileSync(`${root}${path}`, 'utf8')
 const unitOf = async (root: string): Promise<string> => {
-  const { active, enabled } = await hostOf(root).units.state('k3s')
+  const { active, enabled } = await fakeHostAt(root).units.state('k3s')
   return `${active} ${String(enabled)}`
 }
 const keysIn = (root: string, path: string): readonly unknown[] => {
@@ -35,13 +35,13 @@ const keysIn = (root: string, path: string): readonly unknown[] => {
 }
 
 /** Cuts the power after the first change that matches `at`, then reboots and resumes the order. */
-const cutAt = async (
+const cutPowerAt = async (
   root: string,
-  at: (name: ChangeName, what: string) => boolean,
+  at: (name: HostMutationName, what: string) => boolean,
   meanwhile: () => void = () => undefined,
 ) => {
   let isCut = false
-  const host = wrapChanges(hostOf(root), async (name, what, go) => {
+  const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
     if (isCut) throw new Error('the power is cut')
     const result = await go()
     isCut = at(name, what)
@@ -51,11 +51,11 @@ const cutAt = async (
   const hook = (when: string, { type }: { type: string }): void => {
     if (when === 'before' && type === 'UNDOING') throw new Error('the power is cut')
   }
-  await expect(carryOut({ root, order: order(), host, hook })).rejects.toThrow('the power is cut')
+  await expect(executeTestOrder({ root, order: order(), host, hook })).rejects.toThrow('the power is cut')
   powerCycle(root)
   const atBoot = await unitOf(root)
   meanwhile()
-  return { atBoot, end: await carryOut({ root, order: order() }) }
+  return { atBoot, end: await executeTestOrder({ root, order: order() }) }
 }
 
 /** Asserts that the server runs on SQLite with no trace of the migration. */
@@ -67,32 +67,39 @@ const expectAsBefore = async (
   expect(text(root, DROP_IN)).toBe(before.dropIn)
   expect(await unitOf(root)).toBe('active true')
   expect(
-    [`${SERVER}/db/etcd`, `${SERVER}/db/state.db.migrated`, COPY, `${COPY}.copying`, HELD].filter((path) =>
-      there(root, path),
-    ),
+    [
+      `${SERVER}/db/etcd`,
+      `${SERVER}/db/state.db.migrated`,
+      BACKUP_DIR,
+      `${BACKUP_DIR}.copying`,
+      NO_RESTART_DROP_IN,
+    ].filter((path) => exists(root, path)),
   ).toEqual([])
-  expect(readWorld(root).ledger).not.toContain('empty etcd')
+  expect(readHostState(root).ledger).not.toContain('empty etcd')
 }
-const seen = (root: string) => ({ keys: keysIn(root, `${SERVER}/db/state.db`), dropIn: text(root, DROP_IN) })
+const captureState = (root: string) => ({
+  keys: keysIn(root, `${SERVER}/db/state.db`),
+  dropIn: text(root, DROP_IN),
+})
 
 describe('k3s.to-etcd', () => {
   it('migrates all objects, keeps a complete backup, and compares object counts', async () => {
     const root = await fresh('k3s.to-etcd')
-    const { keys } = seen(root)
-    const end = await carryOut({ root, order: order() })
-    expect(end).toMatchObject({ type: 'DONE', result: { objects: 2, resources: 2, copy: COPY } })
-    expect(there(root, `${SERVER}/db/state.db`)).toBe(false)
+    const { keys } = captureState(root)
+    const end = await executeTestOrder({ root, order: order() })
+    expect(end).toMatchObject({ type: 'DONE', result: { objects: 2, resources: 2, copy: BACKUP_DIR } })
+    expect(exists(root, `${SERVER}/db/state.db`)).toBe(false)
     expect([
-      keysIn(root, `${COPY}/db/state.db`),
-      text(root, `${COPY}/tls/server-ca.crt`),
-      statSync(`${root}${COPY}`).mode & 0o777,
+      keysIn(root, `${BACKUP_DIR}/db/state.db`),
+      text(root, `${BACKUP_DIR}/tls/server-ca.crt`),
+      statSync(`${root}${BACKUP_DIR}`).mode & 0o777,
     ]).toEqual([keys, 'ca', 0o700])
-    expect(text(root, DROP_IN)).toBe(renderConfig(P.config))
-    expect(ledgerOf(root)).toEqual(['start server', 'initialise', 'stop', 'start server', 'move to etcd'])
-    expect([await unitOf(root), there(root, HELD)]).toEqual(['active true', false])
+    expect(text(root, DROP_IN)).toBe(renderK3sConfig(P.config))
+    expect(k3sLedgerOf(root)).toEqual(['start server', 'initialise', 'stop', 'start server', 'move to etcd'])
+    expect([await unitOf(root), exists(root, NO_RESTART_DROP_IN)]).toEqual(['active true', false])
   })
 
-  it.each<[string, (root: string) => void, Partial<StepParams<'k3s.to-etcd'>>, StandIns, string]>([
+  it.each<[string, (root: string) => void, Partial<StepParams<'k3s.to-etcd'>>, HostOverrides, string]>([
     [
       'the host is of another cluster',
       () => undefined,
@@ -105,7 +112,7 @@ describe('k3s.to-etcd', () => {
       (root) =>
         writeFileSync(
           `${root}/var/lib/drover/claim.json`,
-          text(root, '/var/lib/drover/claim.json').replace(HOST, 'h-bbbbbbbbbbbbbbbb'),
+          text(root, '/var/lib/drover/claim.json').replace(CASE_HOST_ID, 'h-bbbbbbbbbbbbbbbb'),
         ),
       {},
       {},
@@ -148,17 +155,17 @@ describe('k3s.to-etcd', () => {
       'k3s.to-etcd',
     ],
     ['there is no datastore', (root) => rmSync(`${root}${SERVER}/db/state.db`), {}, {}, 'k3s.to-etcd'],
-  ])('refuses without stopping k3s when %s', async (...[, harm, change, calls, code]) => {
+  ])('refuses without stopping k3s when %s', async (...[, damage, change, calls, code]) => {
     const root = await fresh('k3s.to-etcd')
-    harm(root)
-    const ledger = ledgerOf(root)
-    const host = standIn(hostOf(root), calls)
-    expect(await carryOut({ root, order: order(change), host })).toMatchObject({
+    damage(root)
+    const ledger = k3sLedgerOf(root)
+    const host = withHostOverrides(fakeHostAt(root), calls)
+    expect(await executeTestOrder({ root, order: order(change), host })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
     })
-    expect([ledgerOf(root), await unitOf(root)]).toEqual([ledger, 'active true'])
+    expect([k3sLedgerOf(root), await unitOf(root)]).toEqual([ledger, 'active true'])
   })
 
   it.each([
@@ -171,15 +178,15 @@ describe('k3s.to-etcd', () => {
     ['has begun no member', 'level=fatal msg="etcd exited"', 'etcd exited'],
   ])('rolls back to SQLite when k3s exits before it is up and %s', async (how, line, message) => {
     const root = await fresh('k3s.to-etcd')
-    const before = seen(root)
-    const verbs = verbsBy(async (verb, unit) => {
-      simUnitDo(root, verb, unit)
-      setStartFault(root, verb === 'start' && there(root, `${SERVER}/db/etcd`) ? line : null)
+    const before = captureState(root)
+    const verbs = createUnitActions(async (verb, unit) => {
+      simSystemctl(root, verb, unit)
+      setStartFault(root, verb === 'start' && exists(root, `${SERVER}/db/etcd`) ? line : null)
       if (how === 'has begun no member')
         rmSync(`${root}${SERVER}/db/etcd/member`, { recursive: true, force: true })
     })
-    const host = standIn(hostOf(root), { units: verbs })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { units: verbs })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.to-etcd',
       message: expect.stringContaining(message) as string,
@@ -190,15 +197,15 @@ describe('k3s.to-etcd', () => {
 
   it('rolls back to SQLite when objects are missing, and reports the resource with both counts', async () => {
     const root = await fresh('k3s.to-etcd')
-    const before = seen(root)
+    const before = captureState(root)
     const reload = async (): Promise<void> =>
-      changeWorld(
+      updateHostState(
         root,
         ({ etcd }) =>
           void (etcd !== null && (etcd.keys = etcd.keys.filter((key) => !key.includes('secrets')))),
       )
-    const host = standIn(hostOf(root), { units: { reload } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { units: { reload } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.objects',
       message: expect.stringContaining('secrets: 1 before, 0 now') as string,
@@ -209,13 +216,13 @@ describe('k3s.to-etcd', () => {
 
   it('compares the objects as migrated, ignoring later deletions by controllers', async () => {
     const root = await fresh('k3s.to-etcd')
-    const host = hostOf(root, ({ url, body = '{}' }) => {
-      const asked = JSON.parse(body) as { revision?: string }
-      return url.endsWith('/range') && asked.revision === '0'
+    const host = fakeHostAt(root, ({ url, body = '{}' }) => {
+      const request = JSON.parse(body) as { revision?: string }
+      return url.endsWith('/range') && request.revision === '0'
         ? { status: 200, body: '{"header":{}}' }
         : undefined
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'DONE',
       result: { objects: 2 },
     })
@@ -223,14 +230,14 @@ describe('k3s.to-etcd', () => {
 
   it('never boots on a partly migrated etcd, but restores the backup and migrates again', async () => {
     const root = await fresh('k3s.to-etcd')
-    const { atBoot, end } = await cutAt(root, (name) => name === 'units.start')
+    const { atBoot, end } = await cutPowerAt(root, (name) => name === 'units.start')
     expect([atBoot, end.type]).toEqual(['inactive false', 'DONE'])
-    expect(ledgerOf(root).filter((line) => line === 'move to etcd' || line === 'empty etcd')).toEqual([
+    expect(k3sLedgerOf(root).filter((line) => line === 'move to etcd' || line === 'empty etcd')).toEqual([
       'move to etcd',
     ])
   })
 
-  it.each<[string, (name: ChangeName, what: string) => boolean]>([
+  it.each<[string, (name: HostMutationName, what: string) => boolean]>([
     ['before the copy is whole', (name, what) => name === 'sqlite.copy' && what.includes('.copying')],
     ['once the copy is whole', (name, what) => name === 'files.rename' && what.endsWith('.copying')],
     ['once the settings are written', (name, what) => name === 'files.write' && what === DROP_IN],
@@ -243,10 +250,10 @@ describe('k3s.to-etcd', () => {
     ['once it may start by itself again', (name) => name === 'units.enable'],
   ])('migrates exactly once after a power cut %s', async (_what, at) => {
     const root = await fresh('k3s.to-etcd')
-    const { end } = await cutAt(root, at)
+    const { end } = await cutPowerAt(root, at)
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2 } })
     expect(
-      ledgerOf(root).filter(
+      k3sLedgerOf(root).filter(
         (line) => line === 'move to etcd' || line === 'empty etcd' || line === 'initialise',
       ),
     ).toEqual(['initialise', 'move to etcd'])
@@ -254,7 +261,7 @@ describe('k3s.to-etcd', () => {
 
   it('takes a new backup if SQLite was changed while the migration was interrupted', async () => {
     const root = await fresh('k3s.to-etcd')
-    const { end } = await cutAt(
+    const { end } = await cutPowerAt(
       root,
       (name, what) => name === 'files.rename' && what.endsWith('.copying'),
       () => {
@@ -266,21 +273,30 @@ describe('k3s.to-etcd', () => {
       },
     )
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 3 } })
-    expect(JSON.stringify(keysIn(root, `${COPY}/db/state.db`))).toContain('/registry/secrets/default/late')
+    expect(JSON.stringify(keysIn(root, `${BACKUP_DIR}/db/state.db`))).toContain(
+      '/registry/secrets/default/late',
+    )
   })
 })
 
 describe('steps that would migrate to etcd without a backup', () => {
-  it.each(['k3s.config', 'k3s.start'] as const)('%s refuses to enable etcd on a SQLite server', async (kind) => {
-    const root = await fresh('k3s.to-etcd')
-    const ledger = ledgerOf(root)
-    if (kind === 'k3s.start') writeFileSync(`${root}${DROP_IN}`, renderConfig(P.config))
-    const params =
-      kind === 'k3s.start' ? { ...PARAMS[kind], datastore: 'etcd' } : { ...PARAMS[kind], config: P.config }
-    expect(await carryOut({ root, order: { ...orderOf(kind, 1), params } as TypedOrder })).toMatchObject({
-      type: 'FAILED',
-      code: 'k3s.uncopied',
-    })
-    expect(ledgerOf(root)).toEqual(ledger)
-  })
+  it.each(['k3s.config', 'k3s.start'] as const)(
+    '%s refuses to enable etcd on a SQLite server',
+    async (kind) => {
+      const root = await fresh('k3s.to-etcd')
+      const ledger = k3sLedgerOf(root)
+      if (kind === 'k3s.start') writeFileSync(`${root}${DROP_IN}`, renderK3sConfig(P.config))
+      const params =
+        kind === 'k3s.start'
+          ? { ...CASE_PARAMS[kind], datastore: 'etcd' }
+          : { ...CASE_PARAMS[kind], config: P.config }
+      expect(
+        await executeTestOrder({ root, order: { ...orderForCase(kind, 1), params } as TypedOrder }),
+      ).toMatchObject({
+        type: 'FAILED',
+        code: 'k3s.uncopied',
+      })
+      expect(k3sLedgerOf(root)).toEqual(ledger)
+    },
+  )
 })

@@ -9,19 +9,19 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
-const uninstall = (root: string) => carryOut({ root, order: orderOf('k3s.uninstall') })
+const fresh = createPreparedHostFactory()
+const uninstall = (root: string) => executeTestOrder({ root, order: orderForCase('k3s.uninstall') })
 const DATA = '/var/lib/rancher/k3s'
 
 /** Moves a k3s directory and leaves a symlink, as users do when a disk is too small. */
-const putElsewhere = (root: string, folder: string, to: string): void => {
+const moveAndLink = (root: string, folder: string, to: string): void => {
   mkdirSync(dirname(`${root}${to}`), { recursive: true })
   renameSync(`${root}${folder}`, `${root}${to}`)
   symlinkSync(`${root}${to}`, `${root}${folder}`)
@@ -50,7 +50,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
   ])("empties the link's target and keeps the link: %s", async (folder) => {
     const root = await fresh('k3s.uninstall')
     if (folder === '/var/lib') renameSync(`${root}/var/lib/drover`, `${root}/var/drover`)
-    putElsewhere(root, folder, '/disk/there')
+    moveAndLink(root, folder, '/disk/there')
     if (folder === '/var/lib') renameSync(`${root}/var/drover`, `${root}/var/lib/drover`)
     expect(await uninstall(root)).toMatchObject({ type: 'DONE' })
     expect(lstatSync(`${root}${folder}`).isSymbolicLink()).toBe(true)
@@ -60,11 +60,16 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
 
   it("removes k3s's files from the link's target, and keeps and reports other files", async () => {
     const root = await fresh('k3s.uninstall')
-    putElsewhere(root, DATA, '/disk')
-    const mine = ['/disk/data/photos/1.jpg', '/disk/server/notes.txt', '/disk/storage/nas/film', '/disk/todo']
-    for (const path of mine) put(root, path)
+    moveAndLink(root, DATA, '/disk')
+    const userFiles = [
+      '/disk/data/photos/1.jpg',
+      '/disk/server/notes.txt',
+      '/disk/storage/nas/film',
+      '/disk/todo',
+    ]
+    for (const path of userFiles) put(root, path)
     const end = await uninstall(root)
-    expect(filesBelow(root, '/disk')).toEqual(mine)
+    expect(filesBelow(root, '/disk')).toEqual(userFiles)
     expect(end).toMatchObject({
       type: 'DONE',
       result: {
@@ -100,7 +105,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
         code: 'k3s.mounts',
         message: `/var/lib/kubelet is a link to ${real}, which isn't a folder of k3s alone`,
       })
-      expect(readWorld(root).units['k3s']?.active).toBe('active')
+      expect(readHostState(root).units['k3s']?.active).toBe('active')
       expect(existsSync(`${root}${DATA}/server/tls/server-ca.crt`)).toBe(true)
     },
   )
@@ -136,7 +141,7 @@ describe('k3s.uninstall with a mount under the k3s data directory', () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/pvc-1_default_data/file`)
     mkdirSync(`${root}${DATA}/storage/lost+found`)
-    changeWorld(root, (world) => world.mounts.push(`${DATA}/storage`, `${DATA}/server/db`))
+    updateHostState(root, (state) => state.mounts.push(`${DATA}/storage`, `${DATA}/server/db`))
     expect(await uninstall(root)).toMatchObject({
       type: 'DONE',
       result: { kept: ['/etc/rancher/node/password', `${DATA}/server/db`, `${DATA}/storage`] },
@@ -149,7 +154,7 @@ describe('k3s.uninstall with a mount under the k3s data directory', () => {
   it('leaves a mount untouched if k3s did not create that directory, such as a NAS among its volumes', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/nas/film`)
-    changeWorld(root, (world) => world.mounts.push(`${DATA}/storage/nas`))
+    updateHostState(root, (state) => state.mounts.push(`${DATA}/storage/nas`))
     expect(await uninstall(root)).toMatchObject({ type: 'DONE' })
     expect(filesBelow(root, DATA)).toEqual([`${DATA}/storage/nas/film`])
   })
@@ -158,8 +163,8 @@ describe('k3s.uninstall with a mount under the k3s data directory', () => {
     const root = await fresh('k3s.uninstall')
     put(root, '/var/lib/kubelet/pods/a/volumes/nfs/film')
     const stuck = '/var/lib/kubelet/pods/a/volumes/nfs'
-    const host = standIn(hostOf(root), { kernel: { mounts: async () => ['/', stuck] } })
-    const end = await carryOut({ root, order: orderOf('k3s.uninstall'), host })
+    const host = withHostOverrides(fakeHostAt(root), { kernel: { mounts: async () => ['/', stuck] } })
+    const end = await executeTestOrder({ root, order: orderForCase('k3s.uninstall'), host })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.mounts', message: `can't be unmounted: ${stuck}` })
     expect(existsSync(`${root}${stuck}/film`)).toBe(true)
   })
@@ -172,17 +177,17 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
   it("removes the rules with k3s's bundled tools when the host has none", async () => {
     const root = await fresh('k3s.uninstall')
     for (const tool of ['iptables-save', 'iptables-restore', 'nft']) put(root, `${TOOLS}/${tool}`)
-    changeWorld(root, (world) => world.nftTables.push('ip kube-proxy', 'ip6 kube-proxy', 'inet mine'))
-    const real = hostOf(root)
+    updateHostState(root, (state) => state.nftTables.push('ip kube-proxy', 'ip6 kube-proxy', 'inet mine'))
+    const real = fakeHostAt(root)
     const has = async (tool: Parameters<typeof real.tools.has>[0]) =>
       !isPacketTool(tool) && real.tools.has(tool)
-    const end = await carryOut({
+    const end = await executeTestOrder({
       root,
-      order: orderOf('k3s.uninstall'),
-      host: standIn(real, { tools: { has } }),
+      order: orderForCase('k3s.uninstall'),
+      host: withHostOverrides(real, { tools: { has } }),
     })
     expect(end).toMatchObject({ type: 'DONE' })
-    expect(readWorld(root)).toMatchObject({
+    expect(readHostState(root)).toMatchObject({
       iptables: '*nat\n:OWN - [0:0]\n-A OWN -j ACCEPT\nCOMMIT\n',
       nftTables: ['inet mine'],
     })
@@ -190,16 +195,16 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
 
   it('keeps the data directory, with the bundled tools, when rules cannot be removed', async () => {
     const root = await fresh('k3s.uninstall')
-    changeWorld(root, (world) => world.nftTables.push('ip kube-proxy'))
-    const real = hostOf(root)
+    updateHostState(root, (state) => state.nftTables.push('ip kube-proxy'))
+    const real = fakeHostAt(root)
     const change: typeof real.tools.change = async (tool, args, stdin) =>
       tool === 'nft'
         ? { code: 1, stdout: '', stderr: 'busy', timedOut: false }
         : real.tools.change(tool, args, stdin)
-    const end = await carryOut({
+    const end = await executeTestOrder({
       root,
-      order: orderOf('k3s.uninstall'),
-      host: standIn(real, { tools: { change } }),
+      order: orderForCase('k3s.uninstall'),
+      host: withHostOverrides(real, { tools: { change } }),
     })
     expect(end).toMatchObject({ code: 'k3s.leftovers', message: 'still there: nftables table ip kube-proxy' })
     expect(existsSync(`${root}${DATA}/server`)).toBe(true)

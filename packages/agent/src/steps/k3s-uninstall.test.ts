@@ -1,21 +1,21 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
-const order = (place = 0): TypedOrder => orderOf('k3s.uninstall', place)
+const fresh = createPreparedHostFactory()
+const order = (place = 0): TypedOrder => orderForCase('k3s.uninstall', place)
 
 describe('k3s.uninstall', () => {
   it("keeps and reports the user's files next to k3s's own", async () => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/etc/rancher/k3s/registries.yaml`, 'mirrors: {}\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'debug: true\n')
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({
       type: 'DONE',
       result: {
@@ -27,13 +27,13 @@ describe('k3s.uninstall', () => {
       },
     })
     expect(readFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'utf8')).toBe('debug: true\n')
-    expect(readWorld(root).iptables).toBe('*nat\n:OWN - [0:0]\n-A OWN -j ACCEPT\nCOMMIT\n')
+    expect(readHostState(root).iptables).toBe('*nat\n:OWN - [0:0]\n-A OWN -j ACCEPT\nCOMMIT\n')
   })
 
   it('empties a data directory that is a mount point', async () => {
     const root = await fresh('k3s.uninstall')
-    changeWorld(root, (world) => world.mounts.push('/var/lib/rancher/k3s'))
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    updateHostState(root, (state) => state.mounts.push('/var/lib/rancher/k3s'))
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}/var/lib/rancher/k3s`)).toBe(true)
     expect(existsSync(`${root}/var/lib/rancher/k3s/server`)).toBe(false)
   })
@@ -44,39 +44,45 @@ describe('k3s.uninstall', () => {
   ])('refuses a host with a claim %s', async (_name, claim) => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/var/lib/drover/claim.json`, claim)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       undone: 'nothing-to-undo',
     })
-    expect(ClusterNameSchema.parse('home')).toBe(PARAMS['k3s.uninstall'].cluster)
+    expect(ClusterNameSchema.parse('home')).toBe(CASE_PARAMS['k3s.uninstall'].cluster)
   })
 
   it('refuses a k3s that Drover did not install', async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/k3s`, 'k3s of somebody')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.foreign',
+    })
     rmSync(`${root}/usr/local/bin/k3s`)
     writeFileSync(`${root}/etc/systemd/system/k3s.service`, '[Service]\n')
-    expect(await carryOut({ root, order: order(1) })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
+    expect(await executeTestOrder({ root, order: order(1) })).toMatchObject({
+      type: 'FAILED',
+      code: 'k3s.foreign',
+    })
   })
 
   it('succeeds when k3s is not installed, and removes a partial installation', async () => {
     const root = await fresh('binary.install')
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { removed: [], kept: [] },
     })
     const half = await fresh('k3s.config')
-    expect(await carryOut({ root: half, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root: half, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${half}/usr/local/bin/k3s`)).toBe(false)
     expect(existsSync(`${half}/usr/local/bin/kubectl`)).toBe(false)
   })
 
   it('fails and lists the leftovers when something cannot be removed', async () => {
     const root = await fresh('k3s.uninstall')
-    const host = standIn(hostOf(root), { kernel: { kill: async () => undefined } })
-    const end = await carryOut({ root, order: order(), host })
+    const host = withHostOverrides(fakeHostAt(root), { kernel: { kill: async () => undefined } })
+    const end = await executeTestOrder({ root, order: order(), host })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.leftovers', undone: 'irreversible' })
     expect('message' in end ? end.message : '').toContain('process 4000')
   })

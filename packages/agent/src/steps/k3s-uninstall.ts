@@ -1,66 +1,85 @@
-import { DROVER, DroverError, K3S, type Role, unitFileOf } from '@drover/protocol'
-import { K3S_FILES, K3S_LINKS, K3S_MARKS, SHARED_FOLDERS, type Whereabouts } from '../core/k3s/remains.ts'
-import { unitIsOurs } from '../core/k3s/unit.ts'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import {
+  K3S_FILES,
+  K3S_INTERFACES,
+  K3S_MARKER_FILES,
+  SHARED_FOLDERS,
+  type RealFolderPaths,
+} from '../core/k3s/remains.ts'
+import { hasDroverHeader } from '../core/k3s/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, readClaim, readInstalled } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readClaimFile, readInstalledMarker } from '../host/read/k3s-marks.ts'
 import { absolutePath } from '../host/path.ts'
-import { readPodsAddress } from '../host/read/vip.ts'
-import { findWritten, misledPlaces, readWhereabouts, removeWritten } from './pieces/k3s-files.ts'
-import { leftovers, linkNames, OWN_UNITS, ownProcessesAndMounts } from './pieces/k3s-leftovers.ts'
-import { removePacketRules } from './pieces/packet-rules.ts'
+import { readKubeVipAddress } from '../host/read/vip.ts'
+import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './pieces/k3s-files.ts'
+import {
+  findK3sLeftovers,
+  listNetworkLinks,
+  MANAGED_UNITS,
+  findK3sProcessesAndMounts,
+} from './pieces/k3s-leftovers.ts'
+import { removeK3sPacketRules } from './pieces/packet-rules.ts'
 import { removePodRoutes } from './pieces/pod-routes.ts'
-import { putBackSysctls } from './pieces/put-back-sysctls.ts'
-import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { restoreSysctls } from './pieces/put-back-sysctls.ts'
+import {
+  type BlockedCheck,
+  blocked,
+  type StepCheckResult,
+  type StepContext,
+  type StepModule,
+} from './step.ts'
 
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']
 
 const foreignUnits = async (host: HostReader): Promise<readonly string[]> => {
-  const texts = await Promise.all(ROLES.map((role) => host.files.text(absolutePath(unitFileOf(role)))))
-  return ROLES.map(unitFileOf).filter((_, index) => texts[index] !== null && !unitIsOurs(texts[index] ?? ''))
+  const texts = await Promise.all(ROLES.map((role) => host.files.text(absolutePath(k3sUnitFileOf(role)))))
+  return ROLES.map(k3sUnitFileOf).filter(
+    (_, index) => texts[index] !== null && !hasDroverHeader(texts[index] ?? ''),
+  )
 }
 
-const againstClaim = async (host: HostReader, { params }: Context): Promise<Blocked | null> => {
-  const claim = await readClaim(host)
+const checkOwnership = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
+  const claim = await readClaimFile(host)
   if (claim === 'damaged') return blocked('order.claim', 'claim.json is damaged')
   if (claim !== null && claim.cluster !== params.cluster) {
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
   }
   const isUnmarked =
-    claim === null && (await readInstalled(host)) === null && (await host.files.has(AT.binary))
-  const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [K3S.binary] : [])]
+    claim === null && (await readInstalledMarker(host)) === null && (await host.files.has(HOST_PATHS.binary))
+  const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [K3S_LAYOUT.binary] : [])]
   return foreign.length === 0
     ? null
     : blocked('k3s.foreign', `not installed by Drover: ${foreign.join(', ')}`)
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
-  const against = await againstClaim(host, context)
-  if (against !== null) return against
-  const misled = await misledPlaces(host)
-  if (misled.length > 0) return blocked('k3s.mounts', misled.join('; '))
-  const left = await leftovers(host)
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const blocker = await checkOwnership(host, context)
+  if (blocker !== null) return blocker
+  const unsafeLinks = await findUnsafeK3sLinks(host)
+  if (unsafeLinks.length > 0) return blocked('k3s.mounts', unsafeLinks.join('; '))
+  const left = await findK3sLeftovers(host)
   return left.length === 0
     ? { is: 'satisfied', said: 'there is no k3s here' }
     : { is: 'needed', said: `still here: ${left.slice(0, 8).join(', ')}` }
 }
 
 const stopUnits = async (host: HostWriter, context: Context): Promise<void> => {
-  for (const name of OWN_UNITS) {
+  for (const name of MANAGED_UNITS) {
     const unit = await host.units.state(name)
     if (unit.load !== 'loaded') continue
-    context.say(`stopping ${name}`)
+    context.reportProgress(`stopping ${name}`)
     await host.units.stop(name)
     if (unit.enabled) await host.units.disable(name)
   }
 }
 
-const killAll = async (host: HostWriter, context: Context, where: Whereabouts): Promise<number> => {
+const killAll = async (host: HostWriter, context: Context, locations: RealFolderPaths): Promise<number> => {
   let killed = 0
   for (let round = 0; round < 50; round += 1) {
-    const { pids } = await ownProcessesAndMounts(host, where)
+    const { pids } = await findK3sProcessesAndMounts(host, locations)
     if (pids.length === 0) return killed
-    if (round === 0) context.say(`stopping container processes (${String(pids.length)})`)
+    if (round === 0) context.reportProgress(`stopping container processes (${String(pids.length)})`)
     for (const pid of pids) await host.kernel.kill(pid)
     killed = Math.max(killed, pids.length)
     await host.pause(200)
@@ -76,16 +95,14 @@ const stopSlice = async (host: HostWriter): Promise<void> => {
   if (slice.active === 'active') await host.units.stop(PODS_SLICE)
 }
 
-/**
- * Throws if anything stays mounted, because such mounts hold pod volumes whose content must not be deleted.
- */
-const unmountAll = async (host: HostWriter, where: Whereabouts): Promise<readonly string[]> => {
-  const { points } = await ownProcessesAndMounts(host, where)
+/** Throws if anything stays mounted, because such mounts hold pod volumes whose content must not be deleted. */
+const unmountAll = async (host: HostWriter, locations: RealFolderPaths): Promise<readonly string[]> => {
+  const { points } = await findK3sProcessesAndMounts(host, locations)
   for (const point of points) {
     const plain = await host.tools.change('umount', ['--', point])
     if (plain.code !== 0) await host.tools.change('umount', ['-l', '--', point])
   }
-  const left = (await ownProcessesAndMounts(host, where)).points
+  const left = (await findK3sProcessesAndMounts(host, locations)).points
   if (left.length > 0) throw new DroverError('k3s.mounts', `can't be unmounted: ${left.join(', ')}`)
   return points
 }
@@ -94,64 +111,67 @@ const removeLinks = async (host: HostWriter): Promise<readonly string[]> => {
   const spaces = (await host.files.list(absolutePath('/run/netns'))) ?? []
   for (const name of spaces.filter((one) => one.startsWith('cni-')))
     await host.tools.change('ip', ['netns', 'delete', name])
-  const links = (await linkNames(host)).filter((name) => K3S_LINKS.some((one) => one === name))
+  const links = (await listNetworkLinks(host)).filter((name) => K3S_INTERFACES.some((one) => one === name))
   for (const name of links) await host.tools.change('ip', ['link', 'delete', name])
   return links.map((name) => `link ${name}`)
 }
 
 const removeFiles = async (host: HostWriter): Promise<readonly string[]> => {
-  const removed = [...(await removeWritten(host))]
-  const gone = async (path: string, remove: () => Promise<unknown>): Promise<void> => {
+  const removed = [...(await removeK3sFiles(host))]
+  const removeIfPresent = async (path: string, remove: () => Promise<unknown>): Promise<void> => {
     if (!(await host.files.has(absolutePath(path)))) return
     await remove()
     removed.push(path)
   }
-  const links = (await readInstalled(host))?.links ?? []
+  const links = (await readInstalledMarker(host))?.links ?? []
   for (const link of links)
     if ((await host.files.readLink(absolutePath(link))) === 'k3s')
-      await gone(link, () => host.files.remove(absolutePath(link)))
+      await removeIfPresent(link, () => host.files.remove(absolutePath(link)))
   for (const file of K3S_FILES) {
     const text = /\.(?:sh|service)$/.test(file) ? await host.files.text(absolutePath(file)) : null
-    if (text === null || unitIsOurs(text)) await gone(file, () => host.files.remove(absolutePath(file)))
+    if (text === null || hasDroverHeader(text))
+      await removeIfPresent(file, () => host.files.remove(absolutePath(file)))
   }
   return removed
 }
 
-const kept = async (host: HostReader): Promise<string[]> => {
-  const folders = ['/etc/rancher/k3s', K3S.dropIns]
-  const found: string[] = (await host.files.has(absolutePath(K3S.nodePassword))) ? [K3S.nodePassword] : []
+const listKeptFiles = async (host: HostReader): Promise<string[]> => {
+  const folders = ['/etc/rancher/k3s', K3S_LAYOUT.dropIns]
+  const found: string[] = (await host.files.has(absolutePath(K3S_LAYOUT.nodePassword)))
+    ? [K3S_LAYOUT.nodePassword]
+    : []
   for (const folder of folders) {
     for (const name of (await host.files.list(absolutePath(folder))) ?? []) {
       const path = `${folder}/${name}`
-      if (path !== K3S.dropIns) found.push(path)
+      if (path !== K3S_LAYOUT.dropIns) found.push(path)
     }
   }
-  return [...found, ...(await findWritten(host)).stays].slice(0, 64)
+  return [...found, ...(await scanK3sFiles(host)).toKeep].slice(0, 64)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ removed: string[] }> => {
   await stopUnits(host, context)
-  const where = await readWhereabouts(host)
-  const shared = await readPodsAddress(host)
-  const killed = await killAll(host, context, where)
+  const locations = await readK3sDirLocations(host)
+  const shared = await readKubeVipAddress(host)
+  const killed = await killAll(host, context, locations)
   // A killed pod leaves behind the virtual IP that it held.
   if (shared !== null) await host.tools.change('ip', ['-4', 'address', 'flush', 'to', `${shared}/32`])
   await stopSlice(host)
-  const points = await unmountAll(host, where)
+  const points = await unmountAll(host, locations)
   const network = [
     ...(await removeLinks(host)),
     ...(await removePodRoutes(host)),
-    ...(await removePacketRules(host)),
+    ...(await removeK3sPacketRules(host)),
   ]
-  context.say('removing files')
+  context.reportProgress('removing files')
   const files = await removeFiles(host)
-  const sysctls = await putBackSysctls(host)
+  const sysctls = await restoreSysctls(host)
   await host.units.reload()
-  for (const mark of K3S_MARKS) await host.files.remove(absolutePath(mark))
+  for (const mark of K3S_MARKER_FILES) await host.files.remove(absolutePath(mark))
   const mounted = await host.kernel.mounts()
   for (const folder of SHARED_FOLDERS.filter((one) => !mounted.includes(one)))
     await host.files.removeEmpty(absolutePath(folder))
-  await host.files.remove(absolutePath(DROVER.claim))
+  await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   const processes = killed === 0 ? [] : [`${String(killed)} processes`]
   return {
     removed: [...processes, ...points.map((point) => `mount ${point}`), ...network, ...files, ...sysctls],
@@ -159,13 +179,13 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
 }
 
 const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, _context, receipt) => {
-  const left = await leftovers(host)
+  const left = await findK3sLeftovers(host)
   if (left.length > 0)
     throw new DroverError('k3s.leftovers', `still there: ${left.slice(0, 20).join(', ')}`, {
       evidence: left.join('\n'),
     })
   const removed = (receipt as { removed?: string[] } | null)?.removed ?? []
-  return { removed: removed.slice(0, 256), kept: await kept(host) }
+  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host) }
 }
 
 /**

@@ -1,29 +1,29 @@
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { answerContextOf, RequestIdSchema, type TypedOrder } from '@drover/protocol'
-import { fromText, generateSealPair, openSealed, toText } from '@drover/protocol/node'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { responseSealContextOf, RequestIdSchema, type TypedOrder } from '@drover/protocol'
+import { fromBase64Url, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const pair = generateSealPair()
-const order = (answerTo: string | null = toText(pair.publicKey)): TypedOrder =>
-  ({ ...orderOf('kubeconfig.read'), answerTo }) as TypedOrder
+const order = (answerTo: string | null = toBase64Url(pair.publicKey)): TypedOrder =>
+  ({ ...orderForCase('kubeconfig.read'), answerTo }) as TypedOrder
 const FILE = '/etc/rancher/k3s/k3s.yaml'
 
 describe('kubeconfig.read', () => {
   it("seals the rewritten kubeconfig to the requester's key, bound to this request", async () => {
     const root = await fresh('kubeconfig.read')
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     const sealed =
-      fromText(end.type === 'DONE' ? (end.result as { sealed: string }).sealed : '') ?? new Uint8Array()
-    const { request } = PARAMS['kubeconfig.read']
-    const opened = await openSealed(sealed, answerContextOf(order().cluster, request), pair.secret)
+      fromBase64Url(end.type === 'DONE' ? (end.result as { sealed: string }).sealed : '') ?? new Uint8Array()
+    const { request } = CASE_PARAMS['kubeconfig.read']
+    const opened = await openSealed(sealed, responseSealContextOf(order().cluster, request), pair.secret)
     expect(opened.ok && new TextDecoder().decode(opened.secret)).toContain(
       '    server: https://10.0.0.11:6443\n',
     )
-    const other = answerContextOf(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
+    const other = responseSealContextOf(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
     expect(await openSealed(sealed, other, pair.secret)).toEqual({ ok: false, reason: 'context' })
     expect(readFileSync(`${root}${FILE}`, 'utf8')).toContain('https://127.0.0.1:6443')
   })
@@ -51,7 +51,7 @@ describe('kubeconfig.read', () => {
   ])('refuses when the kubeconfig file %s', async (_name, change) => {
     const root = await fresh('kubeconfig.read')
     change(`${root}${FILE}`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'kubeconfig.unsafe',
       undone: 'nothing-to-undo',
@@ -60,7 +60,7 @@ describe('kubeconfig.read', () => {
 
   it('refuses an order without a key to seal to', async () => {
     const root = await fresh('kubeconfig.read')
-    expect(await carryOut({ root, order: order(null) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(null) })).toMatchObject({
       type: 'FAILED',
       code: 'step.secret',
     })

@@ -1,27 +1,27 @@
-import { answerContextOf, DroverError } from '@drover/protocol'
-import { fromText, sealSecret, toText } from '@drover/protocol/node'
-import { type AdminKubeconfig, parseKubeconfig, renderKubeconfig } from '../core/k3s/kubeconfig.ts'
+import { responseSealContextOf, DroverError } from '@drover/protocol'
+import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
+import { type AdminKubeconfig, parseAdminKubeconfig, renderKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
-import { AT } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS } from '../host/read/k3s-marks.ts'
 import type { StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'kubeconfig.read'>
 
 const readAdmin = async (host: HostReader): Promise<AdminKubeconfig> => {
-  const stat = await host.files.stat(AT.kubeconfig)
+  const stat = await host.files.stat(HOST_PATHS.kubeconfig)
   if (stat?.kind !== 'file')
     throw new DroverError(
       'kubeconfig.unsafe',
-      `${AT.kubeconfig} is ${stat === null ? 'missing' : 'not a regular file'}`,
+      `${HOST_PATHS.kubeconfig} is ${stat === null ? 'missing' : 'not a regular file'}`,
     )
-  const admin = parseKubeconfig((await host.files.text(AT.kubeconfig)) ?? '')
+  const admin = parseAdminKubeconfig((await host.files.text(HOST_PATHS.kubeconfig)) ?? '')
   if (admin === null)
-    throw new DroverError('kubeconfig.unsafe', `${AT.kubeconfig} doesn't look the way k3s writes it`)
+    throw new DroverError('kubeconfig.unsafe', `${HOST_PATHS.kubeconfig} doesn't look the way k3s writes it`)
   return admin
 }
 
-const recipient = ({ order }: Context): Uint8Array => {
-  const key = order.answerTo === null ? null : fromText(order.answerTo)
+const recipientKey = ({ order }: Context): Uint8Array => {
+  const key = order.answerTo === null ? null : fromBase64Url(order.answerTo)
   if (key?.length !== 32)
     throw new DroverError('step.secret', 'the order has no key to encrypt the answer with')
   return key
@@ -35,15 +35,17 @@ export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
   kind: 'kubeconfig.read',
   check: async (host, context) => {
     await readAdmin(host)
-    recipient(context)
+    recipientKey(context)
     return { is: 'needed', said: 'someone asked for it' }
   },
   note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),
   verify: async (host, context) => {
     const text = renderKubeconfig(await readAdmin(host), context.params.server, context.params.context)
-    const answer = answerContextOf(context.order.cluster, context.params.request)
-    return { sealed: toText(await sealSecret(new TextEncoder().encode(text), answer, recipient(context))) }
+    const answer = responseSealContextOf(context.order.cluster, context.params.request)
+    return {
+      sealed: toBase64Url(await sealSecret(new TextEncoder().encode(text), answer, recipientKey(context))),
+    }
   },
   undo: 'nothing-to-undo',
 }

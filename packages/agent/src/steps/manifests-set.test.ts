@@ -1,26 +1,26 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { manifestPath, MANIFESTS, type StepParams, textDigest, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { manifestPath, MANIFESTS_DIR, type StepParams, textDigest, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
-const P = PARAMS['manifests.set']
+const fresh = createPreparedHostFactory()
+const P = CASE_PARAMS['manifests.set']
 const order = (change: Partial<StepParams<'manifests.set'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('manifests.set', place), params: { ...P, ...change } }) as TypedOrder
+  ({ ...orderForCase('manifests.set', place), params: { ...P, ...change } }) as TypedOrder
 const WEB = { name: 'web', sha256: P.files[0]?.sha256 ?? null }
 
 it('downloads a manifest by its digest and installs it as a root-only file', async () => {
   const root = await fresh('manifests.set')
-  expect(await carryOut({ root, order: order() })).toMatchObject({
+  expect(await executeTestOrder({ root, order: order() })).toMatchObject({
     type: 'DONE',
     result: { changed: ['web'] },
   })
   const path = `${root}${manifestPath('web')}`
   expect([textDigest(readFileSync(path, 'utf8')), statSync(path).mode & 0o777]).toEqual([WEB.sha256, 0o600])
-  expect([readdirSync(`${root}${MANIFESTS}`), statSync(`${root}${MANIFESTS}`).mode & 0o777]).toEqual([
+  expect([readdirSync(`${root}${MANIFESTS_DIR}`), statSync(`${root}${MANIFESTS_DIR}`).mode & 0o777]).toEqual([
     ['drover-web.yaml'],
     0o700,
   ])
@@ -29,7 +29,7 @@ it('downloads a manifest by its digest and installs it as a root-only file', asy
 it("changes nothing when the coordinator does not have a manifest's content", async () => {
   const root = await fresh('manifests.set')
   const files = [WEB, { name: 'other', sha256: 'a'.repeat(64) }]
-  expect(await carryOut({ root, order: order({ files }) })).toMatchObject({
+  expect(await executeTestOrder({ root, order: order({ files }) })).toMatchObject({
     type: 'FAILED',
     code: 'binary.origin',
   })
@@ -38,27 +38,31 @@ it("changes nothing when the coordinator does not have a manifest's content", as
 
 it('removes a manifest with its Addon object, and keeps the file for a retry if that deletion fails', async () => {
   const root = await fresh('manifests.set')
-  await carryOut({ root, order: order() })
+  await executeTestOrder({ root, order: order() })
   const gone = { files: [{ name: 'web', sha256: null }] }
-  const asked: string[] = []
+  const kubectlCalls: string[] = []
   const host = (code: number) => {
-    const real = hostOf(root)
+    const real = fakeHostAt(root)
     const kubectl = async (args: readonly string[]) => {
-      asked.push(args.join(' '))
+      kubectlCalls.push(args.join(' '))
       return { code, stdout: '', stderr: 'no', timedOut: false }
     }
-    return wrapChanges({ ...real, kube: { ...real.kube, kubectl } }, (_name, _what, go) => go())
+    return interceptMutations({ ...real, kube: { ...real.kube, kubectl } }, (_name, _what, go) => go())
   }
-  expect(await carryOut({ root, order: order(gone, 1), host: host(1) })).toMatchObject({ type: 'FAILED' })
+  expect(await executeTestOrder({ root, order: order(gone, 1), host: host(1) })).toMatchObject({
+    type: 'FAILED',
+  })
   expect(existsSync(`${root}${manifestPath('web')}`)).toBe(true)
-  expect(await carryOut({ root, order: order(gone, 2), host: host(0) })).toMatchObject({ type: 'DONE' })
+  expect(await executeTestOrder({ root, order: order(gone, 2), host: host(0) })).toMatchObject({
+    type: 'DONE',
+  })
   expect(existsSync(`${root}${manifestPath('web')}`)).toBe(false)
-  expect(asked.at(-1)).toBe('delete addons.k3s.cattle.io drover-web -n kube-system --ignore-not-found')
+  expect(kubectlCalls.at(-1)).toBe('delete addons.k3s.cattle.io drover-web -n kube-system --ignore-not-found')
 })
 
 it('refuses an order for another cluster', async () => {
   const root = await fresh('manifests.set')
-  expect(await carryOut({ root, order: order({ cluster: 'other' as never }) })).toMatchObject({
+  expect(await executeTestOrder({ root, order: order({ cluster: 'other' as never }) })).toMatchObject({
     type: 'FAILED',
     code: 'order.claim',
   })

@@ -1,48 +1,59 @@
-import { addonName, DroverError, K3S, MANIFESTS, manifestPath, unitOf } from '@drover/protocol'
+import {
+  k3sAddonName,
+  DroverError,
+  K3S_LAYOUT,
+  MANIFESTS_DIR,
+  manifestPath,
+  k3sUnitOf,
+} from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { type AbsolutePath, absolutePath, below } from '../host/path.ts'
-import { coordinatorSources, downloadFrom } from './pieces/download-from.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
+import { coordinatorSources, downloadVerified } from './pieces/download-from.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
 import { chartPath, olderCharts } from './pieces/static-charts.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'manifests.set'>
-type Wanted = Context['params']['files'][number]
+type ManifestFile = Context['params']['files'][number]
 
-const MOST_BYTES = 16_777_216
-const PATIENCE_MS = 30_000
+const MAX_FILE_BYTES = 16_777_216
+const KUBECTL_TIMEOUT_MS = 30_000
 
-const pathOf = ({ name }: Wanted): AbsolutePath => absolutePath(manifestPath(name))
+const pathOf = ({ name }: ManifestFile): AbsolutePath => absolutePath(manifestPath(name))
 
-const differing = async (host: HostReader, { params }: Context): Promise<readonly Wanted[]> => {
+const outdatedFiles = async (host: HostReader, { params }: Context): Promise<readonly ManifestFile[]> => {
   const there = await Promise.all(params.files.map((file) => host.files.sha256(pathOf(file))))
   return params.files.filter(({ sha256 }, index) => there[index] !== sha256)
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster } = context.params
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
     return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
-  const files = await differing(host, context)
+  const files = await outdatedFiles(host, context)
   return files.length === 0
     ? { is: 'satisfied', said: 'the manifests are up to date' }
     : { is: 'needed', said: `to be changed: ${files.map(({ name }) => name).join(', ')}` }
 }
 
 /** Downloads to another directory first and then writes atomically, so that k3s never sees a partial file. */
-const bring = async (
+const installFile = async (
   host: HostWriter,
   context: Context,
   file: { path: AbsolutePath; sha256: string },
 ): Promise<void> => {
   const { path, sha256 } = file
   const name = path.slice(path.lastIndexOf('/') + 1)
-  const to = below(asideFolder(context.order), `new-${name}`)
-  const wanted = { sha256, releaseName: name, maxBytes: MOST_BYTES }
-  await downloadFrom(host, coordinatorSources(context.settings, sha256), { wanted, to, say: context.say })
-  await host.files.write(path, (await host.files.read(to, MOST_BYTES)) ?? '', 0o600)
+  const to = joinPath(undoDirOf(context.order), `new-${name}`)
+  const wanted = { sha256, releaseName: name, maxBytes: MAX_FILE_BYTES }
+  await downloadVerified(host, coordinatorSources(context.settings, sha256), {
+    wanted,
+    to,
+    reportProgress: context.reportProgress,
+  })
+  await host.files.write(path, (await host.files.read(to, MAX_FILE_BYTES)) ?? '', 0o600)
   await host.files.remove(to)
 }
 
@@ -50,26 +61,27 @@ const bring = async (
  * The chart is installed before its manifest, because the manifest makes k3s request it and marks the work as
  * done.
  */
-const setChart = async (host: HostWriter, context: Context, file: Wanted): Promise<void> => {
+const setChart = async (host: HostWriter, context: Context, file: ManifestFile): Promise<void> => {
   const path = chartPath(file)
-  if (path !== null && file.chart !== undefined) await bring(host, context, { path, sha256: file.chart })
+  if (path !== null && file.chart !== undefined)
+    await installFile(host, context, { path, sha256: file.chart })
   for (const older of await olderCharts(host, file)) await host.files.remove(older)
 }
 
 const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: { files } }) => {
   const older = await Promise.all(files.map((file) => olderCharts(host, file)))
   const charts = files.flatMap((file) => chartPath(file) ?? [])
-  return setAside(host, asideFolder(order), [...files.map(pathOf), ...charts, ...older.flat()])
+  return saveFiles(host, undoDirOf(order), [...files.map(pathOf), ...charts, ...older.flat()])
 }
 
 /**
  * Deletes the Addon object, which k3s would keep. This runs before the file is removed, because the file
  * marks the work as pending. Skipped if k3s isn't running.
  */
-const forget = async (host: HostWriter, { name }: Wanted): Promise<void> => {
-  if ((await host.units.state(unitOf('server'))).active !== 'active') return
-  const what = ['addons.k3s.cattle.io', addonName(name), '-n', 'kube-system', '--ignore-not-found']
-  const ran = await host.kube.kubectl(['delete', ...what], PATIENCE_MS)
+const deleteAddonRecord = async (host: HostWriter, { name }: ManifestFile): Promise<void> => {
+  if ((await host.units.state(k3sUnitOf('server'))).active !== 'active') return
+  const what = ['addons.k3s.cattle.io', k3sAddonName(name), '-n', 'kube-system', '--ignore-not-found']
+  const ran = await host.kube.kubectl(['delete', ...what], KUBECTL_TIMEOUT_MS)
   if (ran.code !== 0)
     throw new DroverError(
       'step.tool',
@@ -78,17 +90,17 @@ const forget = async (host: HostWriter, { name }: Wanted): Promise<void> => {
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
-  const files = await differing(host, context)
+  const files = await outdatedFiles(host, context)
   // Create the directories as k3s would. A server that has never run doesn't have them.
-  for (const folder of [`${K3S.data}/server`, MANIFESTS])
+  for (const folder of [`${K3S_LAYOUT.data}/server`, MANIFESTS_DIR])
     if (!(await host.files.has(absolutePath(folder))))
       await host.files.makeFolder(absolutePath(folder), 0o700)
   for (const file of files) {
     const { sha256 } = file
     await setChart(host, context, file)
-    if (sha256 !== null) await bring(host, context, { path: pathOf(file), sha256 })
+    if (sha256 !== null) await installFile(host, context, { path: pathOf(file), sha256 })
     else {
-      await forget(host, file)
+      await deleteAddonRecord(host, file)
       await host.files.remove(pathOf(file))
     }
   }
@@ -102,10 +114,10 @@ export const manifestsSet: StepModule<'manifests.set'> = {
   note,
   apply,
   verify: async (host, context, receipt) => {
-    const [file] = await differing(host, context)
+    const [file] = await outdatedFiles(host, context)
     if (file !== undefined)
       throw new DroverError('step.tool', `manifest ${file.name} isn't what Drover wrote`)
     return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
   },
-  undo: (host, _context, notes) => putBack(host, AsideSchema.parse(notes)),
+  undo: (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
 }

@@ -1,27 +1,29 @@
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { HOST, hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { CASE_HOST_ID, fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
 import type { TypedOrder } from '@drover/protocol'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 describe('node.delete', () => {
   it('deletes the Node, its snapshot records and its node password Secret', async () => {
     const root = await fresh('node.delete')
-    const asked: string[] = []
-    const host = standIn(hostOf(root), {
-      kube: { kubectl: (args, ms) => (asked.push(args.join(' ')), hostOf(root).kube.kubectl(args, ms)) },
+    const kubectlCalls: string[] = []
+    const host = withHostOverrides(fakeHostAt(root), {
+      kube: {
+        kubectl: (args, ms) => (kubectlCalls.push(args.join(' ')), fakeHostAt(root).kube.kubectl(args, ms)),
+      },
     })
-    expect(await carryOut({ root, order: orderOf('node.delete'), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'DONE',
       result: { seconds: 0 },
     })
-    expect(readWorld(root).nodes).toEqual({})
-    expect(asked).toEqual([
+    expect(readHostState(root).nodes).toEqual({})
+    expect(kubectlCalls).toEqual([
       'delete node two --ignore-not-found --timeout=60s',
       'delete etcdsnapshotfiles.k3s.cattle.io -l etcd.k3s.cattle.io/snapshot-storage-node=two --ignore-not-found --wait=false',
       'delete secret two.node-password.k3s -n kube-system --ignore-not-found --timeout=60s',
@@ -30,13 +32,13 @@ describe('node.delete', () => {
 
   it('fails when the Node reappears because k3s is still running on its host', async () => {
     const root = await fresh('node.delete')
-    let looks = 0
-    const host = hostOf(root, () => {
-      looks += 1
-      if (looks === 4) changeWorld(root, (world) => void (world.nodes['two'] = false))
+    let requests = 0
+    const host = fakeHostAt(root, () => {
+      requests += 1
+      if (requests === 4) updateHostState(root, (state) => void (state.nodes['two'] = false))
       return undefined
     })
-    expect(await carryOut({ root, order: orderOf('node.delete'), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: 'Node two is back: k3s is still running on its host',
@@ -46,10 +48,10 @@ describe('node.delete', () => {
   it("fails with kubectl's error message", async () => {
     const root = await fresh('node.delete')
     const stderr = 'error: timed out waiting for the condition on nodes/two\n'
-    const host = standIn(hostOf(root), {
+    const host = withHostOverrides(fakeHostAt(root), {
       kube: { kubectl: async () => ({ code: 1, stdout: '', stderr, timedOut: false }) },
     })
-    expect(await carryOut({ root, order: orderOf('node.delete'), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       message: "couldn't delete node two: error: timed out waiting for the condition on nodes/two",
     })
@@ -62,11 +64,13 @@ describe('node.delete', () => {
       metadata: { name: 'two', deletionTimestamp: '2026-12-20T14:03:00Z', finalizers },
       spec: {},
     })
-    const seen = hostOf(root, ({ url }) => (url.endsWith('/nodes/two') ? { status: 200, body } : undefined))
-    const host = standIn(seen, {
+    const seen = fakeHostAt(root, ({ url }) =>
+      url.endsWith('/nodes/two') ? { status: 200, body } : undefined,
+    )
+    const host = withHostOverrides(seen, {
       kube: { kubectl: async () => ({ code: 1, stdout: '', stderr: 'error: timed out', timedOut: false }) },
     })
-    expect(await carryOut({ root, order: orderOf('node.delete'), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: `Node two is waiting for the controllers behind its finalizers: ${finalizers.join(', ')}`,
@@ -75,13 +79,13 @@ describe('node.delete', () => {
 
   it('never deletes the Node of its own host', async () => {
     const root = await fresh('node.delete')
-    const order = orderOf('node.delete') as TypedOrder<'node.delete'>
-    const own = { ...order, params: { ...order.params, member: HOST } }
-    expect(await carryOut({ root, order: own })).toMatchObject({
+    const order = orderForCase('node.delete') as TypedOrder<'node.delete'>
+    const own = { ...order, params: { ...order.params, member: CASE_HOST_ID } }
+    expect(await executeTestOrder({ root, order: own })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: "a host can't delete its own Node",
     })
-    expect(ledgerOf(root).filter((line) => line.startsWith('delete'))).toEqual([])
+    expect(k3sLedgerOf(root).filter((line) => line.startsWith('delete'))).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { jsonAs } from '../core/parse/json-as.ts'
+import { parseJsonAs } from '../core/parse/json-as.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { checkNode } from './pieces/check-node.ts'
 import { blocked, type StepContext, type StepModule } from './step.ts'
@@ -13,13 +13,13 @@ const check: StepModule<'node.delete'>['check'] = async (host, { order, params }
     : checkNode(host, params)
 
 /** k3s first removes a server's etcd member, and waits for its peers to do so. */
-const PATIENCE_S = 60
-const ROOM = 20_000
+const DELETE_TIMEOUT_SECONDS = 60
+const KUBECTL_GRACE_MS = 20_000
 
-const erase = async (host: HostWriter, what: readonly string[]): Promise<void> => {
+const kubectlDelete = async (host: HostWriter, what: readonly string[]): Promise<void> => {
   const ran = await host.kube.kubectl(
-    ['delete', ...what, '--ignore-not-found', `--timeout=${String(PATIENCE_S)}s`],
-    PATIENCE_S * 1000 + ROOM,
+    ['delete', ...what, '--ignore-not-found', `--timeout=${String(DELETE_TIMEOUT_SECONDS)}s`],
+    DELETE_TIMEOUT_SECONDS * 1000 + KUBECTL_GRACE_MS,
   )
   if (ran.code !== 0)
     throw new DroverError(
@@ -29,25 +29,25 @@ const erase = async (host: HostWriter, what: readonly string[]): Promise<void> =
     )
 }
 
-const HeldSchema = z.object({
+const TerminatingNodeSchema = z.object({
   metadata: z.object({ deletionTimestamp: z.string(), finalizers: z.array(z.string().max(300)).min(1) }),
 })
 
 /** The finalizers that block a Node's deletion. Empty if there are none or the API doesn't respond. */
 const finalizersOf = async (host: HostReader, node: string): Promise<readonly string[]> => {
-  const answer = await host.kube.ask(`/api/v1/nodes/${node}`)
-  return jsonAs(HeldSchema, answer?.body ?? '')?.metadata.finalizers ?? []
+  const answer = await host.kube.getAsAdmin(`/api/v1/nodes/${node}`)
+  return parseJsonAs(TerminatingNodeSchema, answer?.body ?? '')?.metadata.finalizers ?? []
 }
 
-const eraseNode = async (host: HostWriter, node: string): Promise<void> => {
+const deleteNode = async (host: HostWriter, node: string): Promise<void> => {
   try {
-    await erase(host, ['node', node])
+    await kubectlDelete(host, ['node', node])
   } catch (error) {
-    const held = await finalizersOf(host, node)
-    if (held.length === 0) throw error
+    const finalizers = await finalizersOf(host, node)
+    if (finalizers.length === 0) throw error
     throw new DroverError(
       'node.delete',
-      `Node ${node} is waiting for the controllers behind its finalizers: ${held.join(', ')}`,
+      `Node ${node} is waiting for the controllers behind its finalizers: ${finalizers.join(', ')}`,
     )
   }
 }
@@ -56,28 +56,28 @@ const eraseNode = async (host: HostWriter, node: string): Promise<void> => {
  * Deletes the records of snapshots that k3s took on this server. k3s only cleans them up when its own
  * snapshots are enabled, and Drover disables those. Leftover records are harmless.
  */
-const eraseRecords = async (host: HostWriter, node: string): Promise<void> => {
+const deleteSnapshotRecords = async (host: HostWriter, node: string): Promise<void> => {
   const label = `etcd.k3s.cattle.io/snapshot-storage-node=${node}`
   await host.kube.kubectl(
     ['delete', 'etcdsnapshotfiles.k3s.cattle.io', '-l', label, '--ignore-not-found', '--wait=false'],
-    ROOM,
+    KUBECTL_GRACE_MS,
   )
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ seconds: number }> => {
   const began = context.elapsed()
   const { node, role } = context.params
-  await eraseNode(host, node)
-  if (role === 'server') await eraseRecords(host, node)
-  await erase(host, ['secret', `${node.toLowerCase()}.node-password.k3s`, '-n', 'kube-system'])
+  await deleteNode(host, node)
+  if (role === 'server') await deleteSnapshotRecords(host, node)
+  await kubectlDelete(host, ['secret', `${node.toLowerCase()}.node-password.k3s`, '-n', 'kube-system'])
   return { seconds: Math.round((context.elapsed() - began) / 1000) }
 }
 
 /** A k3s that is still running on the host re-registers its Node within seconds. */
-const LOOKS = 5
+const VERIFY_POLLS = 5
 
 const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, receipt) => {
-  for (let looks = 0; looks < LOOKS; looks += 1) {
+  for (let polls = 0; polls < VERIFY_POLLS; polls += 1) {
     const node = await host.kube.node(params.node)
     if (node !== null && node.is !== 'absent')
       throw new DroverError('node.delete', `Node ${params.node} is back: k3s is still running on its host`)

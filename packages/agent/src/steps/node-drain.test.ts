@@ -1,31 +1,32 @@
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { simUnitDo } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { RELEASE_BASE } from '../core/agent-settings.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import { describe, expect, it } from 'vitest'
 import { nodeDrain } from './node-drain.ts'
 import type { StepContext } from './step.ts'
 
-const fresh = createModels()
-const HELD =
+const fresh = createPreparedHostFactory()
+const BLOCKED_BY_PDB =
   'error when evicting pods/"web-1" -n "default" (will retry after 5s): Cannot evict pod as it would violate the pod\'s disruption budget.\n'
-const ALONE =
+const POD_WITHOUT_CONTROLLER =
   'error: unable to drain node "two" due to error: cannot delete cannot delete Pods that declare no controller (use --force to override): default/bare, continuing command...\n'
-const cordons = (root: string): readonly string[] => ledgerOf(root).filter((line) => line.includes('cordon'))
+const cordons = (root: string): readonly string[] =>
+  k3sLedgerOf(root).filter((line) => line.includes('cordon'))
 
 /** A step context with a fake clock by which each kubectl attempt takes 15 s. */
-const contextOf = (said: string[], more: { readonly force?: true } = {}): StepContext<'node.drain'> => {
+const contextOf = (progress: string[], more: { readonly force?: true } = {}): StepContext<'node.drain'> => {
   let now = 0
-  const order = orderOf('node.drain') as StepContext<'node.drain'>['order']
+  const order = orderForCase('node.drain') as StepContext<'node.drain'>['order']
   return {
     order,
     params: { ...order.params, ...more },
     secrets: {},
-    settings: { releaseBase: RELEASE_BASE, coordinators: [], pin: '' },
-    say: (detail) => void said.push(detail),
+    settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: '' },
+    reportProgress: (detail) => void progress.push(detail),
     signal: new AbortController().signal,
     elapsed: () => (now += 7_500),
   }
@@ -34,19 +35,21 @@ const contextOf = (said: string[], more: { readonly force?: true } = {}): StepCo
 describe('node.drain', () => {
   it('cordons the Node', async () => {
     const root = await fresh('node.drain')
-    expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({
+    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'DONE',
       result: { seconds: 0 },
     })
-    expect(readWorld(root).nodes).toEqual({ two: true })
+    expect(readHostState(root).nodes).toEqual({ two: true })
   })
 
   it('retries while a PodDisruptionBudget blocks a pod, and reports both', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD))
-    const said: string[] = []
-    expect(await nodeDrain.apply(hostOf(root), contextOf(said), { cordoned: false })).toEqual({ seconds: 23 })
-    expect(said).toEqual(
+    updateHostState(root, ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB))
+    const progress: string[] = []
+    expect(await nodeDrain.apply(fakeHostAt(root), contextOf(progress), { cordoned: false })).toEqual({
+      seconds: 23,
+    })
+    expect(progress).toEqual(
       Array.from(
         { length: 2 },
         () =>
@@ -57,9 +60,12 @@ describe('node.drain', () => {
 
   it('fails after five minutes and names the blocking budget and pods', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, ({ drainWords }) => void drainWords.push(...Array.from({ length: 60 }, () => HELD)))
+    updateHostState(
+      root,
+      ({ drainWords }) => void drainWords.push(...Array.from({ length: 60 }, () => BLOCKED_BY_PDB)),
+    )
     const error = await nodeDrain
-      .apply(hostOf(root), contextOf([]), { cordoned: false })
+      .apply(fakeHostAt(root), contextOf([]), { cordoned: false })
       .catch((thrown: unknown) => thrown)
     expect(error).toMatchObject({
       code: 'node.drain',
@@ -70,16 +76,16 @@ describe('node.drain', () => {
 
   it('deletes the pods when the drain is forced', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD))
-    const said: string[] = []
-    await nodeDrain.apply(hostOf(root), contextOf(said, { force: true }), { cordoned: false })
-    expect(said).toEqual([])
+    updateHostState(root, ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB))
+    const progress: string[] = []
+    await nodeDrain.apply(fakeHostAt(root), contextOf(progress, { force: true }), { cordoned: false })
+    expect(progress).toEqual([])
   })
 
   it('fails and uncordons the Node rather than deleting a pod that has no controller', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, ({ drainWords }) => void drainWords.push(ALONE))
-    const end = await carryOut({ root, order: orderOf('node.drain') })
+    updateHostState(root, ({ drainWords }) => void drainWords.push(POD_WITHOUT_CONTROLLER))
+    const end = await executeTestOrder({ root, order: orderForCase('node.drain') })
     expect(end).toMatchObject({
       type: 'FAILED',
       code: 'node.drain',
@@ -92,34 +98,41 @@ describe('node.drain', () => {
 
   it('leaves an already cordoned Node cordoned, without the label that would uncordon it later', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, (world) => void ((world.nodes['two'] = true), world.drainWords.push(ALONE)))
-    expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({
+    updateHostState(
+      root,
+      (state) => void ((state.nodes['two'] = true), state.drainWords.push(POD_WITHOUT_CONTROLLER)),
+    )
+    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'FAILED',
       undone: 'undone',
     })
-    expect(readWorld(root)).toMatchObject({ nodes: { two: true }, marked: [] })
+    expect(readHostState(root)).toMatchObject({ nodes: { two: true }, marked: [] })
   })
 
   it('labels a Node that will return before cordoning it, and removes the label if the drain fails', async () => {
     const root = await fresh('node.drain')
-    expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({ type: 'DONE' })
-    expect(ledgerOf(root).slice(-2)).toEqual(['label two drover/drained=upgrade', 'cordon two'])
+    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(k3sLedgerOf(root).slice(-2)).toEqual(['label two drover/drained=upgrade', 'cordon two'])
     const other = await fresh('node.drain')
-    changeWorld(other, ({ drainWords }) => void drainWords.push(ALONE))
-    await carryOut({ root: other, order: orderOf('node.drain') })
-    expect(readWorld(other)).toMatchObject({ nodes: { two: false }, marked: [] })
+    updateHostState(other, ({ drainWords }) => void drainWords.push(POD_WITHOUT_CONTROLLER))
+    await executeTestOrder({ root: other, order: orderForCase('node.drain') })
+    expect(readHostState(other)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
   it('succeeds when the Node does not exist', async () => {
     const root = await fresh('node.drain')
-    changeWorld(root, (world) => void (world.nodes = {}))
-    expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({ type: 'DONE' })
+    updateHostState(root, (state) => void (state.nodes = {}))
+    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+      type: 'DONE',
+    })
   })
 
   it('fails when the API server does not respond', async () => {
     const root = await fresh('node.drain')
-    simUnitDo(root, 'stop', 'k3s')
-    expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({
+    simSystemctl(root, 'stop', 'k3s')
+    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'FAILED',
       code: 'step.tool',
       message: "the API server on this host isn't listing its Nodes",

@@ -1,39 +1,52 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { readDrain } from '../core/k3s/drain-words.ts'
-import { HELD_QUERIES, readFullBudgets, readPods, sayForced, sayHeld } from '../core/k3s/held-pods.ts'
+import { parseDrainOutput } from '../core/k3s/drain-words.ts'
+import {
+  DRAIN_QUERIES,
+  parseExhaustedBudgets,
+  parseEvictedPods,
+  describeForcedDrain,
+  describeBlockedPods,
+} from '../core/k3s/held-pods.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { checkNode } from './pieces/check-node.ts'
-import { endEviction, evictReplicas, readLastReplicas } from './pieces/evict-replicas.ts'
-import { markNode, openNode } from './pieces/node-mark.ts'
+import {
+  endLonghornEviction,
+  evictLonghornReplicas,
+  readLastReplicaVolumes,
+} from './pieces/evict-replicas.ts'
+import { addDrainLabel, uncordonAndUnlabel } from './pieces/node-mark.ts'
 import type { StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'node.drain'>
 
 /** The timeout of one `kubectl drain`. The blockers are reported after each attempt. */
-const TRY_S = 15
+const ATTEMPT_TIMEOUT_SECONDS = 15
 /** The time limit for all attempts together. */
-const GIVE_UP = 300_000
-const ROOM = 20_000
+const DRAIN_TIMEOUT_MS = 300_000
+const KUBECTL_GRACE_MS = 20_000
 
 /** Returns kubectl's output, or an empty string if it fails. The message is then less detailed. */
-const ask = async (host: HostWriter, args: readonly string[]): Promise<string> => {
-  const { code, stdout } = await host.kube.kubectl(args, ROOM)
+const queryKubectl = async (host: HostWriter, args: readonly string[]): Promise<string> => {
+  const { code, stdout } = await host.kube.kubectl(args, KUBECTL_GRACE_MS)
   return code === 0 ? stdout : ''
 }
 
-const podsOn = async (host: HostWriter, node: string): Promise<ReturnType<typeof readPods>> =>
-  readPods(await ask(host, HELD_QUERIES.pods(node)), await ask(host, HELD_QUERIES.volumes))
+const podsOn = async (host: HostWriter, node: string): Promise<ReturnType<typeof parseEvictedPods>> =>
+  parseEvictedPods(
+    await queryKubectl(host, DRAIN_QUERIES.pods(node)),
+    await queryKubectl(host, DRAIN_QUERIES.volumes),
+  )
 
 /** Two messages: what keeps pods on a Node, and what force-deleting them would do. */
-type Held = { readonly waits: string; readonly forced: string }
+type DrainBlockers = { readonly waits: string; readonly forced: string }
 
 /** Explains what keeps pods on the Node. Throws if retrying won't help. */
-const waitsFor = async (host: HostWriter, node: string, ran: RunResult): Promise<Held> => {
-  const { alone, held } = readDrain(ran.stderr)
+const explainBlockers = async (host: HostWriter, node: string, ran: RunResult): Promise<DrainBlockers> => {
+  const { withoutController: alone, blocked: held } = parseDrainOutput(ran.stderr)
   const pods = alone.length + held.length === 0 ? [] : await podsOn(host, node)
-  const forced = pods.length === 0 ? '' : sayForced(pods, await readLastReplicas(host, node))
+  const forced = pods.length === 0 ? '' : describeForcedDrain(pods, await readLastReplicaVolumes(host, node))
   if (alone.length > 0) {
     throw new DroverError(
       'node.drain',
@@ -42,8 +55,8 @@ const waitsFor = async (host: HostWriter, node: string, ran: RunResult): Promise
     )
   }
   if (held.length > 0) {
-    const budgets = readFullBudgets(await ask(host, HELD_QUERIES.budgets))
-    return { waits: sayHeld(held, { pods, budgets }), forced }
+    const budgets = parseExhaustedBudgets(await queryKubectl(host, DRAIN_QUERIES.budgets))
+    return { waits: describeBlockedPods(held, { pods, budgets }), forced }
   }
   const isSlow = /timeout|timed out/i.test(ran.stderr) || ran.timedOut
   const last = ran.stderr.trim().split('\n').at(-1)?.slice(0, 300) ?? ''
@@ -56,7 +69,7 @@ const NotesSchema = z.strictObject({ cordoned: z.boolean() })
  * When the operator forces the drain, pods are deleted regardless of their PodDisruptionBudgets. They still
  * get their grace period.
  */
-const FORCE = ['--force', '--disable-eviction']
+const FORCE_FLAGS = ['--force', '--disable-eviction']
 
 /** Evicts the pods, and returns the seconds since `began`. */
 const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
@@ -68,21 +81,21 @@ const evictPods = async (host: HostWriter, context: Context, began: number): Pro
         node,
         '--ignore-daemonsets',
         '--delete-emptydir-data',
-        `--timeout=${String(TRY_S)}s`,
-        ...(force === true ? FORCE : []),
+        `--timeout=${String(ATTEMPT_TIMEOUT_SECONDS)}s`,
+        ...(force === true ? FORCE_FLAGS : []),
       ],
-      TRY_S * 1000 + ROOM,
+      ATTEMPT_TIMEOUT_SECONDS * 1000 + KUBECTL_GRACE_MS,
     )
     const ms = context.elapsed() - began
     if (ran.code === 0) return Math.round(ms / 1000)
-    const { waits, forced } = await waitsFor(host, node, ran)
-    if (context.signal.aborted || ms >= GIVE_UP)
+    const { waits, forced } = await explainBlockers(host, node, ran)
+    if (context.signal.aborted || ms >= DRAIN_TIMEOUT_MS)
       throw new DroverError(
         'node.drain',
         `${node} hasn't been drained after ${String(Math.round(ms / 1000))} s: ${waits}${forced}`,
         { evidence: ran.stderr.slice(-4000) },
       )
-    context.say(`${waits}; Drover asks you after ${String(GIVE_UP / 60_000)} min`)
+    context.reportProgress(`${waits}; Drover asks you after ${String(DRAIN_TIMEOUT_MS / 60_000)} min`)
     await host.pause(1000)
   }
 }
@@ -91,14 +104,14 @@ const apply = async (host: HostWriter, context: Context, notes: unknown): Promis
   const began = context.elapsed()
   const { node, returns } = context.params
   if (returns === true) {
-    if (!NotesSchema.parse(notes).cordoned) await markNode(host, node)
+    if (!NotesSchema.parse(notes).cordoned) await addDrainLabel(host, node)
     return { seconds: await evictPods(host, context, began) }
   }
   // A forced drain deletes pods, but never the last replica of a volume.
-  await evictReplicas(host, context, began + GIVE_UP)
+  await evictLonghornReplicas(host, context, began + DRAIN_TIMEOUT_MS)
   const seconds = await evictPods(host, context, began)
   // Otherwise a host that joins under this name would get no replicas.
-  await endEviction(host, node)
+  await endLonghornEviction(host, node)
   return { seconds }
 }
 
@@ -111,14 +124,12 @@ const verify: StepModule<'node.drain'>['verify'] = async (host, { params }, rece
 
 /** Uncordons the Node after a failed drain, unless it was already cordoned before. */
 const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): Promise<void> => {
-  if (params.returns !== true) await endEviction(host, params.node)
+  if (params.returns !== true) await endLonghornEviction(host, params.node)
   if (NotesSchema.parse(notes).cordoned || (await host.kube.node(params.node))?.is === 'absent') return
-  await openNode(host, params.node)
+  await uncordonAndUnlabel(host, params.node)
 }
 
-/**
- * Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned.
- */
+/** Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned. */
 export const nodeDrain: StepModule<'node.drain'> = {
   kind: 'node.drain',
   check: (host, { params }) => checkNode(host, params),

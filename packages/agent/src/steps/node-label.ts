@@ -1,40 +1,45 @@
 import { DroverError } from '@drover/protocol'
-import { isAsGiven, type MarkedNode, MarkedNodeSchema, patchFor } from '../core/k3s/given-words.ts'
-import { jsonAs } from '../core/parse/json-as.ts'
+import {
+  hasDesiredLabels,
+  type LabelledNode,
+  LabelledNodeSchema,
+  buildLabelsPatch,
+} from '../core/k3s/given-words.ts'
+import { parseJsonAs } from '../core/parse/json-as.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { checkNode } from './pieces/check-node.ts'
-import type { Check, StepContext, StepModule } from './step.ts'
+import type { StepCheckResult, StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'node.label'>
 
-const ROOM = 20_000
+const KUBECTL_TIMEOUT_MS = 20_000
 /** The kubelet and controllers also write to the Node, so the patch is recomputed for each attempt. */
-const TRIES = 5
+const MAX_ATTEMPTS = 5
 
-const readNode = async (host: HostReader, node: string): Promise<MarkedNode | null> => {
-  const answer = await host.kube.ask(`/api/v1/nodes/${node}`)
-  return answer?.status === 200 ? jsonAs(MarkedNodeSchema, answer.body) : null
+const readNode = async (host: HostReader, node: string): Promise<LabelledNode | null> => {
+  const response = await host.kube.getAsAdmin(`/api/v1/nodes/${node}`)
+  return response?.status === 200 ? parseJsonAs(LabelledNodeSchema, response.body) : null
 }
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   const found = await checkNode(host, params)
   if (found.is !== 'needed') return found
   const node = await readNode(host, params.node)
-  return node !== null && isAsGiven(node, params)
+  return node !== null && hasDesiredLabels(node, params)
     ? { is: 'satisfied', said: `Node ${params.node} has the labels and taints of the spec` }
     : found
 }
 
 const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   let evidence = ''
-  for (let left = TRIES; left > 0; left -= 1) {
+  for (let left = MAX_ATTEMPTS; left > 0; left -= 1) {
     const node = await readNode(host, params.node)
-    if (node !== null && isAsGiven(node, params)) return null
+    if (node !== null && hasDesiredLabels(node, params)) return null
     if (node !== null) {
-      const patch = JSON.stringify(patchFor(node, params))
+      const patch = JSON.stringify(buildLabelsPatch(node, params))
       const ran = await host.kube.kubectl(
         ['patch', 'node', params.node, '--type=merge', `--patch=${patch}`],
-        ROOM,
+        KUBECTL_TIMEOUT_MS,
       )
       if (ran.code === 0) return null
       evidence = ran.stderr
@@ -49,7 +54,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 const verify: StepModule<'node.label'>['verify'] = async (host, { params }) => {
   if ((await host.kube.node(params.node))?.is === 'absent') return {}
   const node = await readNode(host, params.node)
-  if (node === null || !isAsGiven(node, params))
+  if (node === null || !hasDesiredLabels(node, params))
     throw new DroverError('step.tool', `Node ${params.node} doesn't have the labels and taints of the spec`)
   return {}
 }

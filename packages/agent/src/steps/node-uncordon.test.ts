@@ -1,30 +1,36 @@
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 describe('node.uncordon', () => {
   it('uncordons a Node that Drover drained', async () => {
     const root = await fresh('node.uncordon')
-    expect(readWorld(root)).toMatchObject({ nodes: { two: true }, marked: ['two'] })
-    expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })
-    expect(readWorld(root)).toMatchObject({ nodes: { two: false }, marked: [] })
+    expect(readHostState(root)).toMatchObject({ nodes: { two: true }, marked: ['two'] })
+    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(readHostState(root)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
   it('does not uncordon a Node that the operator cordoned', async () => {
     const root = await fresh('node.uncordon')
-    changeWorld(root, (world) => void (world.marked = []))
-    expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })
-    expect(readWorld(root).nodes).toEqual({ two: true })
+    updateHostState(root, (state) => void (state.marked = []))
+    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(readHostState(root).nodes).toEqual({ two: true })
   })
 
   it('removes a leftover drain label from a schedulable Node', async () => {
     const root = await fresh('node.uncordon')
-    changeWorld(root, (world) => void (world.nodes['two'] = false))
-    expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })
-    expect(readWorld(root)).toMatchObject({ nodes: { two: false }, marked: [] })
+    updateHostState(root, (state) => void (state.nodes['two'] = false))
+    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(readHostState(root)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 })

@@ -1,22 +1,22 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { checkNode } from './pieces/check-node.ts'
-import { openNode } from './pieces/node-mark.ts'
-import type { Check, StepContext, StepModule } from './step.ts'
+import { uncordonAndUnlabel } from './pieces/node-mark.ts'
+import type { StepCheckResult, StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'node.uncordon'>
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   const found = await checkNode(host, params)
   if (found.is !== 'needed') return found
-  return (await host.kube.node(params.node))?.isMarked === false
+  return (await host.kube.node(params.node))?.isDrained === false
     ? { is: 'satisfied', said: `Drover hasn't cordoned Node ${params.node}` }
     : found
 }
 
 const verify: StepModule<'node.uncordon'>['verify'] = async (host, { params }) => {
   const node = await host.kube.node(params.node)
-  if (node === null || node.isMarked)
+  if (node === null || node.isDrained)
     throw new DroverError('step.tool', `can't tell whether Node ${params.node} accepts pods again`)
   return {}
 }
@@ -27,7 +27,7 @@ export const nodeUncordon: StepModule<'node.uncordon'> = {
   check,
   note: () => Promise.resolve(null),
   apply: async (host, { params }) => {
-    await openNode(host, params.node)
+    await uncordonAndUnlabel(host, params.node)
     return null
   },
   verify,

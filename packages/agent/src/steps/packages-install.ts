@@ -1,11 +1,11 @@
-import { DroverError, PACKAGE_SETS, type PackageManager, packagesMark } from '@drover/protocol'
-import { OURS } from '../core/k3s/unit.ts'
+import { DroverError, PACKAGE_SETS, type PackageManager, packagesMarkerPath } from '@drover/protocol'
+import { DROVER_FILE_HEADER } from '../core/k3s/unit.ts'
 import { packageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { hasPrograms, isPreparedFor, readPackageManager } from '../host/read/packages.ts'
+import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
-import { isStopped } from '../host/units.ts'
+import { isUnitStopped } from '../host/units.ts'
 import type { StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'packages.install'>
@@ -13,10 +13,13 @@ type Context = StepContext<'packages.install'>
 /** The package manager runs in its own unit and outlives the step, because it must not be interrupted. */
 const UNIT = 'drover-packages'
 /** needrestart would restart other services, k3s among them. */
-const QUIET = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1'
+const NONINTERACTIVE_ENV = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1'
 
-const awaitEnd = async (host: HostWriter, { say, signal }: Context): Promise<void> => {
-  while (!isStopped(await host.units.state(UNIT))) {
+const waitForPackageManager = async (
+  host: HostWriter,
+  { reportProgress: say, signal }: Context,
+): Promise<void> => {
+  while (!isUnitStopped(await host.units.state(UNIT))) {
     signal.throwIfAborted()
     say((await host.units.log(UNIT, '')).lines.at(-1) ?? 'installing packages')
     await host.pause(1_000)
@@ -26,11 +29,15 @@ const awaitEnd = async (host: HostWriter, { say, signal }: Context): Promise<voi
 const install = async (host: HostWriter, context: Context, manager: PackageManager): Promise<void> => {
   const { before, install: command } = packageCommands(manager, context.params.addon)
   // The package manager of an earlier attempt may still be running.
-  await awaitEnd(host, context)
-  const properties = [QUIET, 'TimeoutStartSec=300', ...before.map((line) => `ExecStartPre=-${line}`)]
+  await waitForPackageManager(host, context)
+  const properties = [
+    NONINTERACTIVE_ENV,
+    'TimeoutStartSec=300',
+    ...before.map((line) => `ExecStartPre=-${line}`),
+  ]
   await runAsUnit(host.tools, { unit: UNIT, options: ['--no-block', '--collect'], properties, command })
   await host.pause(1_000)
-  await awaitEnd(host, context)
+  await waitForPackageManager(host, context)
 }
 
 /**
@@ -42,7 +49,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { programs, unit, module } = PACKAGE_SETS[addon]
   const manager = await readPackageManager(host)
   if (manager !== null) await install(host, context, manager)
-  if (!(await hasPrograms(host, addon))) {
+  if (!(await hasAddonPrograms(host, addon))) {
     const wanted = manager === null ? programs : PACKAGE_SETS[addon].packages[manager]
     const evidence = (await host.units.log(UNIT, '')).lines.slice(-20).join('\n')
     throw new DroverError('packages.failed', `couldn't install ${wanted.join(' and ')}`, { evidence })
@@ -55,7 +62,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   })
   await host.units.enable(unit)
   await host.units.start(unit)
-  await host.files.write(absolutePath(packagesMark(addon)), `${OURS}\n${module}\n`, 0o644)
+  await host.files.write(absolutePath(packagesMarkerPath(addon)), `${DROVER_FILE_HEADER}\n${module}\n`, 0o644)
   return null
 }
 
@@ -66,13 +73,13 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 export const packagesInstall: StepModule<'packages.install'> = {
   kind: 'packages.install',
   check: async (host, { params: { addon } }) =>
-    (await isPreparedFor(host, addon))
+    (await isPreparedForAddon(host, addon))
       ? { is: 'satisfied', said: `it has what ${addon} needs` }
       : { is: 'needed', said: `it isn't prepared for ${addon}` },
   note: () => Promise.resolve(null),
   apply,
   verify: async (host, { params: { addon } }) => {
-    if (await isPreparedFor(host, addon)) return { programs: [...PACKAGE_SETS[addon].programs] }
+    if (await isPreparedForAddon(host, addon)) return { programs: [...PACKAGE_SETS[addon].programs] }
     throw new DroverError('packages.failed', `it still lacks what ${addon} needs`)
   },
   undo: 'irreversible',

@@ -1,54 +1,56 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { K3S, type StepKind, type TypedOrder } from '@drover/protocol'
-import { carryOut, pictureOf } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld, readWorld } from '@drover/test/kit/fake-host/world.ts'
+import { K3S_LAYOUT, type StepKind, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
 import { expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
 const order = (kind: StepKind, more: object, place = 1): TypedOrder =>
-  ({ ...orderOf(kind, place), params: { ...PARAMS[kind], ...more } }) as TypedOrder
+  ({ ...orderForCase(kind, place), params: { ...CASE_PARAMS[kind], ...more } }) as TypedOrder
 const tokens = (root: string): readonly string[] =>
-  [K3S.serverToken, K3S.agentToken].map((path) => readFileSync(`${root}${path}`, 'utf8'))
-const WHOLE = (ca: string): readonly string[] => [
+  [K3S_LAYOUT.serverToken, K3S_LAYOUT.agentToken].map((path) => readFileSync(`${root}${path}`, 'utf8'))
+const pinnedTokens = (ca: string): readonly string[] => [
   `K10${ca}::server:server-token-of-the-case\n`,
   `K10${ca}::node:agent-token-of-the-case\n`,
 ]
 const factsOf = async (root: string) =>
-  (await readFacts({ host: hostOf(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
+  (await readFacts({ host: fakeHostAt(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
 
 it('k3s.start pins the CA hash in the token files before k3s reads them, and undo removes it', async () => {
   const root = await fresh('k3s.start')
-  const before = pictureOf(root)
-  changeWorld(root, (world) => void (world.startFault = 'level=fatal msg="no"'))
-  expect(await carryOut({ root, order: order('k3s.start', { ca: CA }, 1) })).toMatchObject({
+  const before = captureHostState(root)
+  updateHostState(root, (state) => void (state.startFault = 'level=fatal msg="no"'))
+  expect(await executeTestOrder({ root, order: order('k3s.start', { ca: CA }, 1) })).toMatchObject({
     type: 'FAILED',
     undone: 'undone',
   })
-  expect(pictureOf(root)).toEqual(before)
-  changeWorld(root, (world) => void (world.startFault = null))
-  expect(await carryOut({ root, order: order('k3s.start', { ca: CA }, 2) })).toMatchObject({ type: 'DONE' })
-  expect(tokens(root)).toEqual(WHOLE(CA))
+  expect(captureHostState(root)).toEqual(before)
+  updateHostState(root, (state) => void (state.startFault = null))
+  expect(await executeTestOrder({ root, order: order('k3s.start', { ca: CA }, 2) })).toMatchObject({
+    type: 'DONE',
+  })
+  expect(tokens(root)).toEqual(pinnedTokens(CA))
 })
 
 it('k3s.config pins another CA without a restart, and older snapshots stay restorable', async () => {
   const root = await fresh('snapshot.delete')
-  mkdirSync(`${root}${K3S.data}/server`, { recursive: true })
-  writeFileSync(`${root}${K3S.data}/server/token`, WHOLE(CA)[0] ?? '')
-  const [before, started] = [await factsOf(root), readWorld(root).ledger.length]
+  mkdirSync(`${root}${K3S_LAYOUT.data}/server`, { recursive: true })
+  writeFileSync(`${root}${K3S_LAYOUT.data}/server/token`, pinnedTokens(CA)[0] ?? '')
+  const [before, started] = [await factsOf(root), readHostState(root).ledger.length]
   expect(before).toMatchObject({ k3s: { current: true }, trust: { ca: CA, pinned: null } })
   expect(before.snapshots.map(({ opens }) => opens)).toContain(true)
   for (const ca of [CA, OTHER]) {
     const place = ca === CA ? 1 : 2
-    expect(await carryOut({ root, order: order('k3s.config', { ca }, place) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order('k3s.config', { ca }, place) })).toMatchObject({
       type: 'DONE',
     })
-    expect(tokens(root)).toEqual(WHOLE(ca))
+    expect(tokens(root)).toEqual(pinnedTokens(ca))
     expect(await factsOf(root)).toEqual({ ...before, trust: { ca: CA, pinned: ca } })
   }
-  expect(readWorld(root).ledger).toHaveLength(started)
-  expect(existsSync(`${root}${K3S.kubeconfig}`)).toBe(true)
+  expect(readHostState(root).ledger).toHaveLength(started)
+  expect(existsSync(`${root}${K3S_LAYOUT.kubeconfig}`)).toBe(true)
 })

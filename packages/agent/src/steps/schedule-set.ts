@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
-import { DroverError, type Schedule, schedulesText, wallClockOf } from '@drover/protocol'
+import { DroverError, type Schedule, serializeSchedules, wallClockOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { FIRED } from '../schedule/fired-file.ts'
-import { readSchedules, renderSchedules, SCHEDULES } from '../schedule/schedule-file.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { LAST_RUN_FILE } from '../schedule/fired-file.ts'
+import { readSchedules, renderSchedules, SCHEDULES_FILE } from '../schedule/schedule-file.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'schedule.set'>
 
@@ -13,7 +13,7 @@ type Context = StepContext<'schedule.set'>
  * Returns why this host can't run a schedule: node-cron rejects its expression, or the local Node.js doesn't
  * know its time zone.
  */
-const unknown = async (schedules: readonly Schedule[]): Promise<string | null> => {
+const findUnsupported = async (schedules: readonly Schedule[]): Promise<string | null> => {
   const { validate } = await import('node-cron')
   for (const { name, cron, timeZone } of schedules) {
     if (!validate(cron)) return `${name}: this host rejects the cron expression ${cron}`
@@ -24,21 +24,21 @@ const unknown = async (schedules: readonly Schedule[]): Promise<string | null> =
 
 const isSet = async (host: HostReader, { params }: Context): Promise<boolean> => {
   const file = await readSchedules(host)
-  if (params.schedules.length === 0) return file === null && !(await host.files.has(FIRED))
+  if (params.schedules.length === 0) return file === null && !(await host.files.has(LAST_RUN_FILE))
   return (
     file !== null &&
     file !== 'damaged' &&
     file.cluster === params.cluster &&
-    schedulesText(file.schedules) === schedulesText(params.schedules)
+    serializeSchedules(file.schedules) === serializeSchedules(params.schedules)
   )
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster, schedules } = context.params
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
     return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
-  const fault = await unknown(schedules)
+  const fault = await findUnsupported(schedules)
   if (fault !== null) return blocked('schedule.unknown', fault)
   return (await isSet(host, context))
     ? { is: 'satisfied', said: 'the schedules are up to date' }
@@ -51,11 +51,15 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
  */
 const apply = async (host: HostWriter, { params: { cluster, schedules }, order }: Context): Promise<null> => {
   if (schedules.length > 0) {
-    await host.files.write(SCHEDULES, renderSchedules({ cluster, since: order.createdAt, schedules }), 0o600)
+    await host.files.write(
+      SCHEDULES_FILE,
+      renderSchedules({ cluster, since: order.createdAt, schedules }),
+      0o600,
+    )
     return null
   }
-  await host.files.remove(SCHEDULES)
-  await host.files.remove(FIRED)
+  await host.files.remove(SCHEDULES_FILE)
+  await host.files.remove(LAST_RUN_FILE)
   return null
 }
 
@@ -63,13 +67,13 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
 export const scheduleSet: StepModule<'schedule.set'> = {
   kind: 'schedule.set',
   check,
-  note: (host, context) => setAside(host, asideFolder(context.order), [SCHEDULES, FIRED]),
+  note: (host, context) => saveFiles(host, undoDirOf(context.order), [SCHEDULES_FILE, LAST_RUN_FILE]),
   apply,
   verify: async (host, context) => {
     if (!(await isSet(host, context)))
       throw new DroverError('step.tool', "the schedules aren't what Drover wrote")
-    const text = schedulesText(context.params.schedules)
+    const text = serializeSchedules(context.params.schedules)
     return { digest: text === null ? null : createHash('sha256').update(text).digest('hex') }
   },
-  undo: (host, _context, notes) => putBack(host, AsideSchema.parse(notes)),
+  undo: (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
 }

@@ -1,23 +1,23 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { readWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const FOLDER = '/var/lib/drover/snapshots/older'
-const SNAPSHOT = PARAMS['snapshot.copy'].snapshot
+const SNAPSHOT = CASE_PARAMS['snapshot.copy'].snapshot
 const order = (change: Partial<StepParams<'snapshot.copy'>['snapshot']> = {}): TypedOrder =>
-  ({ ...orderOf('snapshot.copy'), params: { snapshot: { ...SNAPSHOT, ...change } } }) as TypedOrder
-const uploads = (root: string): unknown => Object.keys(readWorld(root).uploads)
+  ({ ...orderForCase('snapshot.copy'), params: { snapshot: { ...SNAPSHOT, ...change } } }) as TypedOrder
+const uploads = (root: string): unknown => Object.keys(readHostState(root).uploads)
 
 describe('snapshot.copy', () => {
   it('uploads the snapshot under its cluster and name, and changes nothing on the host', async () => {
     const root = await fresh('snapshot.copy')
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(uploads(root)).toEqual(['https://10.0.0.1:8443/snapshots/copies/home/older'])
   })
@@ -27,7 +27,7 @@ describe('snapshot.copy', () => {
     const bytes = readFileSync(`${root}${FOLDER}/state.db`)
     bytes[3] = (bytes[3] ?? 0) ^ 1
     writeFileSync(`${root}${FOLDER}/state.db`, bytes)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
     })
@@ -47,7 +47,7 @@ describe('snapshot.copy', () => {
   ])('refuses when the snapshot %s', async (...[, change, params, code]) => {
     const root = await fresh('snapshot.copy')
     change(root)
-    expect(await carryOut({ root, order: order(params) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -57,8 +57,8 @@ describe('snapshot.copy', () => {
   it('fails with copy.unreached when no coordinator address responds', async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.unreached', '10.0.0.1:8443: no answer'))
-    const host = standIn(hostOf(root), { net: { uploaded } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.unreached',
       message: '10.0.0.1:8443: no answer',
@@ -68,8 +68,8 @@ describe('snapshot.copy', () => {
   it("fails with the coordinator's error", async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.space', '3 MB are free'))
-    const host = standIn(hostOf(root), { net: { uploaded } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.space',
       message: '3 MB are free',
@@ -78,8 +78,8 @@ describe('snapshot.copy', () => {
 
   it('verifies with the coordinator that the upload is complete', async () => {
     const root = await fresh('snapshot.copy')
-    const host = standIn(hostOf(root), { net: { upload: async () => ({ sent: 1 }) } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { net: { upload: async () => ({ sent: 1 }) } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.range',
     })

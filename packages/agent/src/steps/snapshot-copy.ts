@@ -1,34 +1,35 @@
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
-import { copySealer, type CopySealer, fromText } from '@drover/protocol/node'
+import { createBackupEncryptor, type BackupEncryptor, fromBase64Url } from '@drover/protocol/node'
 import { MIB } from '../core/space.ts'
-import { nowAndThen } from './pieces/now-and-then.ts'
+import { throttleProgress } from './pieces/now-and-then.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { UploadTarget } from '../host/net.ts'
-import { metaFile, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
-import { atCoordinator } from './pieces/at-coordinator.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { snapshotMetaFile, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
+import { sendBackupRequest } from './pieces/at-coordinator.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'snapshot.copy'>
 
-const ask = <T>(
+const callCoordinator = <T>(
   { params: { snapshot }, secrets, settings }: Context,
-  about: (target: UploadTarget) => Promise<T>,
-): Promise<T> => atCoordinator({ snapshot, settings, ticket: secrets['ticket'] }, 'copy.unreached', about)
+  request: (target: UploadTarget) => Promise<T>,
+): Promise<T> =>
+  sendBackupRequest({ snapshot, settings, ticket: secrets['ticket'] }, 'copy.unreached', request)
 
-const sealerOf = ({ params, secrets }: Context): CopySealer => {
-  const key = fromText(secrets['snapshot-key'] ?? '')
+const sealerOf = ({ params, secrets }: Context): BackupEncryptor => {
+  const key = fromBase64Url(secrets['snapshot-key'] ?? '')
   if (key?.length !== 32)
     throw new DroverError('step.secret', 'the order has no 32-byte key to encrypt the copy with')
-  return copySealer(params.snapshot, key)
+  return createBackupEncryptor(params.snapshot, key)
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { snapshot } = context.params
-  const there = await readSnapshot(host, snapshot.name)
-  if (there === null) return blocked('snapshot.unknown', `${metaFile(snapshot.name)} doesn't exist`)
-  if (canonicalJson(there as Json) !== canonicalJson(snapshot as Json))
+  const local = await readSnapshot(host, snapshot.name)
+  if (local === null) return blocked('snapshot.unknown', `${snapshotMetaFile(snapshot.name)} doesn't exist`)
+  if (canonicalJson(local as Json) !== canonicalJson(snapshot as Json))
     return blocked('snapshot.exists', `snapshot ${snapshot.name} on this host is a different one`)
-  const { bytes, total, whole } = await ask(context, (target) => host.net.uploaded(target))
+  const { bytes, total, whole } = await callCoordinator(context, (target) => host.net.uploaded(target))
   if (whole) return { is: 'satisfied', said: 'the coordinator already has it' }
   return bytes === 0
     ? { is: 'needed', said: 'the coordinator has none of it yet' }
@@ -39,7 +40,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
  * Verifies the file before anything is uploaded. A corrupt file must not be sent, and would be encrypted with
  * the same nonces as the original bytes.
  */
-const requireGood = async (host: HostReader, { params, say }: Context): Promise<void> => {
+const verifyChecksum = async (host: HostReader, { params, reportProgress: say }: Context): Promise<void> => {
   say('reading the snapshot')
   const file = snapshotFile(params.snapshot)
   if ((await host.files.sha256(file)) !== params.snapshot.sha256)
@@ -47,19 +48,21 @@ const requireGood = async (host: HostReader, { params, say }: Context): Promise<
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number }> => {
-  await requireGood(host, context)
+  await verifyChecksum(host, context)
   const sealer = sealerOf(context)
-  const onBytes = nowAndThen((bytes, total) =>
-    context.say(`${String(Math.floor(bytes / MIB))} of ${String(Math.ceil((total ?? 0) / MIB))} MiB`),
+  const onBytes = throttleProgress((bytes, total) =>
+    context.reportProgress(
+      `${String(Math.floor(bytes / MIB))} of ${String(Math.ceil((total ?? 0) / MIB))} MiB`,
+    ),
   )
-  const { sent } = await ask(context, (target) =>
+  const { sent } = await callCoordinator(context, (target) =>
     host.net.upload({ ...target, from: snapshotFile(context.params.snapshot), sealer, onBytes }),
   )
   return { bytes: sent }
 }
 
 const verify: StepModule<'snapshot.copy'>['verify'] = async (host, context, receipt) => {
-  const { whole } = await ask(context, (target) => host.net.uploaded(target))
+  const { whole } = await callCoordinator(context, (target) => host.net.uploaded(target))
   if (!whole) throw new DroverError('copy.range', "the coordinator doesn't have all of it")
   return { bytes: (receipt as { bytes?: number } | null)?.bytes ?? 0 }
 }

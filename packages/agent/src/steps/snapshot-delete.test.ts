@@ -1,19 +1,25 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const AT = '/var/lib/drover/snapshots'
 const order = (change: Partial<StepParams<'snapshot.delete'>> = {}): TypedOrder =>
-  ({ ...orderOf('snapshot.delete'), params: { ...PARAMS['snapshot.delete'], ...change } }) as TypedOrder
+  ({
+    ...orderForCase('snapshot.delete'),
+    params: { ...CASE_PARAMS['snapshot.delete'], ...change },
+  }) as TypedOrder
 
 describe('snapshot.delete', () => {
   it('deletes the snapshot, reports the freed bytes and keeps the others', async () => {
     const root = await fresh('snapshot.delete')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { bytes: 17 } })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'DONE',
+      result: { bytes: 17 },
+    })
     expect([existsSync(`${root}${AT}/older`), existsSync(`${root}${AT}/first/meta.json`)]).toEqual([
       false,
       true,
@@ -23,7 +29,7 @@ describe('snapshot.delete', () => {
   it('never deletes the last good snapshot', async () => {
     const root = await fresh('snapshot.delete')
     rmSync(`${root}${AT}/first`, { recursive: true })
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.last',
       undone: 'nothing-to-undo',
@@ -35,8 +41,13 @@ describe('snapshot.delete', () => {
     const root = await fresh('snapshot.delete')
     const file = `${root}${AT}/first/meta.json`
     writeFileSync(file, readFileSync(file, 'utf8').replace('"consistent"', '"degraded"'))
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.last' })
-    expect(await carryOut({ root, order: order({ name: 'first' }) })).toMatchObject({ type: 'FAILED' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'snapshot.last',
+    })
+    expect(await executeTestOrder({ root, order: order({ name: 'first' }) })).toMatchObject({
+      type: 'FAILED',
+    })
   })
 
   it.each<[string, (file: string) => void]>([
@@ -46,16 +57,21 @@ describe('snapshot.delete', () => {
   ])("keeps the last good snapshot when the other one's data file is %s", async (_what, damage) => {
     const root = await fresh('snapshot.delete')
     damage(`${root}${AT}/first/state.db`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.last' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'snapshot.last',
+    })
     const again = await fresh('snapshot.delete')
     damage(`${again}${AT}/first/state.db`)
-    expect(await carryOut({ root: again, order: order({ name: 'first' }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root: again, order: order({ name: 'first' }) })).toMatchObject({
+      type: 'DONE',
+    })
   })
 
   it("refuses to delete another cluster's snapshot", async () => {
     const root = await fresh('snapshot.delete')
     expect(
-      await carryOut({ root, order: order({ cluster: ClusterNameSchema.parse('other') }) }),
+      await executeTestOrder({ root, order: order({ cluster: ClusterNameSchema.parse('other') }) }),
     ).toMatchObject({ type: 'FAILED', code: 'snapshot.cluster' })
   })
 })

@@ -1,21 +1,22 @@
 import { DroverError, type Snapshot } from '@drover/protocol'
-import { goodOnes } from '../core/snapshots/meta.ts'
+import { goodSnapshotsOf } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { isIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
+import { isSnapshotIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
 import { removeSnapshot } from './pieces/remove-snapshot.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'snapshot.delete'>
 
 /** True where this snapshot is good, and no other good one of its cluster has the right checksum. */
 const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {
-  const good = goodOnes(await readAllSnapshots(host), snapshot.cluster)
+  const good = goodSnapshotsOf(await readAllSnapshots(host), snapshot.cluster)
   if (!good.some(({ name }) => name === snapshot.name)) return false
-  for (const other of good) if (other.name !== snapshot.name && (await isIntact(host, other))) return false
-  return isIntact(host, snapshot)
+  for (const other of good)
+    if (other.name !== snapshot.name && (await isSnapshotIntact(host, other))) return false
+  return isSnapshotIntact(host, snapshot)
 }
 
-const check = async (host: HostReader, { params }: Context): Promise<Check> => {
+const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   const { name, cluster } = params
   if (!(await host.files.has(snapshotFolder(name)))) return { is: 'satisfied', said: "it doesn't exist" }
   const snapshot = await readSnapshot(host, name)

@@ -1,34 +1,34 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
-import type { Download } from '../host/net.ts'
+import type { DownloadRequest } from '../host/net.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const FOLDER = '/var/lib/drover/snapshots/older'
-const SNAPSHOT = PARAMS['snapshot.fetch'].snapshot
+const SNAPSHOT = CASE_PARAMS['snapshot.fetch'].snapshot
 const order = (change: Partial<StepParams<'snapshot.fetch'>['snapshot']> = {}): TypedOrder =>
   ({
-    ...orderOf('snapshot.fetch'),
-    params: { ...PARAMS['snapshot.fetch'], snapshot: { ...SNAPSHOT, ...change } },
+    ...orderForCase('snapshot.fetch'),
+    params: { ...CASE_PARAMS['snapshot.fetch'], snapshot: { ...SNAPSHOT, ...change } },
   }) as TypedOrder
 
 describe('snapshot.fetch', () => {
   it("downloads the snapshot with the order's ticket and stores it for root only", async () => {
     const root = await fresh('snapshot.fetch')
-    const asked: Download[] = []
-    const real = hostOf(root)
-    const host = standIn(real, {
-      net: { download: (wanted) => (asked.push(wanted), real.net.download(wanted)) },
+    const downloads: DownloadRequest[] = []
+    const real = fakeHostAt(root)
+    const host = withHostOverrides(real, {
+      net: { download: (wanted) => (downloads.push(wanted), real.net.download(wanted)) },
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'DONE',
       result: { bytes: SNAPSHOT.bytes },
     })
-    expect(asked).toMatchObject([
+    expect(downloads).toMatchObject([
       {
         url: 'https://10.0.0.1:8443/snapshots/copies/home/older/file',
         authorization: 'Ticket ticket-of-the-case',
@@ -45,7 +45,9 @@ describe('snapshot.fetch', () => {
 
   it('names the file after the datastore', async () => {
     const root = await fresh('snapshot.fetch')
-    expect(await carryOut({ root, order: order({ datastore: 'etcd' }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ datastore: 'etcd' }) })).toMatchObject({
+      type: 'DONE',
+    })
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['etcd.db', 'meta.json'])
   })
 
@@ -54,19 +56,19 @@ describe('snapshot.fetch', () => {
     mkdirSync(`${root}${FOLDER}`, { recursive: true })
     writeFileSync(`${root}${FOLDER}/state.db`, 'rotten')
     writeFileSync(`${root}${FOLDER}/meta.json`, JSON.stringify(SNAPSHOT))
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readFileSync(`${root}${FOLDER}/state.db`).length).toBe(SNAPSHOT.bytes)
   })
 
   it('leaves nothing behind when the download has the wrong hash', async () => {
     const root = await fresh('snapshot.fetch')
-    const real = hostOf(root)
-    const host = standIn(real, {
+    const real = fakeHostAt(root)
+    const host = withHostOverrides(real, {
       net: {
         download: async (wanted) => ({ ...(await real.net.download(wanted)), sha256: 'd'.repeat(64) }),
       },
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.damaged',
       undone: 'undone',
@@ -80,7 +82,7 @@ describe('snapshot.fetch', () => {
     ['that does not fit', { bytes: 10 ** 13 }, 'step.space'],
   ])('refuses to fetch a snapshot %s', async (_what, change, code) => {
     const root = await fresh('snapshot.fetch')
-    expect(await carryOut({ root, order: order(change) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -89,9 +91,12 @@ describe('snapshot.fetch', () => {
 
   it('does not overwrite a different snapshot with the same name', async () => {
     const root = await fresh('snapshot.fetch')
-    await carryOut({ root, order: order() })
+    await executeTestOrder({ root, order: order() })
     expect(
-      await carryOut({ root, order: { ...order({ sha256: 'e'.repeat(64) }), attempt: 2 } as TypedOrder }),
+      await executeTestOrder({
+        root,
+        order: { ...order({ sha256: 'e'.repeat(64) }), attempt: 2 } as TypedOrder,
+      }),
     ).toMatchObject({ type: 'FAILED', code: 'snapshot.exists' })
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['meta.json', 'state.db'])
   })
@@ -99,8 +104,8 @@ describe('snapshot.fetch', () => {
   it('fails with copy.unreached when the coordinator is unreachable', async () => {
     const root = await fresh('snapshot.fetch')
     const download = () => Promise.reject(new DroverError('binary.origin', 'no way'))
-    const host = standIn(hostOf(root), { net: { download } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { net: { download } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.unreached',
       message: 'no way',

@@ -1,55 +1,64 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { renderMeta } from '../core/snapshots/meta.ts'
-import { MIB, tooLittleSpace } from '../core/space.ts'
+import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
+import { MIB, describeSpaceShortage } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, readClaim } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readClaimFile } from '../host/read/k3s-marks.ts'
 import {
-  damageMark,
-  isIntact,
-  metaFile,
+  snapshotDamageMarker,
+  isSnapshotIntact,
+  snapshotMetaFile,
   readCompleteSnapshot,
   snapshotFile,
   snapshotFolder,
-  presentPrint,
+  currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
-import { atCoordinator } from './pieces/at-coordinator.ts'
-import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { sendBackupRequest } from './pieces/at-coordinator.ts'
+import {
+  type BlockedCheck,
+  blocked,
+  type StepCheckResult,
+  type StepContext,
+  type StepModule,
+} from './step.ts'
 
 type Context = StepContext<'snapshot.fetch'>
 
-const RESERVE = 64 * MIB
+const RESERVE_BYTES = 64 * MIB
 
-const isThere = async (host: HostReader, { params: { snapshot } }: Context): Promise<boolean> =>
+const hasIntactSnapshot = async (host: HostReader, { params: { snapshot } }: Context): Promise<boolean> =>
   (await readCompleteSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256 &&
-  (await isIntact(host, snapshot))
+  (await isSnapshotIntact(host, snapshot))
 
 /** Refuses a snapshot that couldn't be restored on this host. */
-const against = async (host: HostReader, { params: { snapshot } }: Context): Promise<Blocked | null> => {
-  const claim = await readClaim(host)
+const checkPreconditions = async (
+  host: HostReader,
+  { params: { snapshot } }: Context,
+): Promise<BlockedCheck | null> => {
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged')
     return blocked('order.claim', `claim.json is ${claim ?? 'missing'}`)
   if (claim.cluster !== snapshot.cluster)
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
-  if ((await presentPrint(host)) !== snapshot.token)
+  if ((await currentTokenFingerprint(host)) !== snapshot.token)
     return blocked(
       'snapshot.token',
       `snapshot ${snapshot.name} needs token ${snapshot.token}, but this host has another one`,
     )
-  const space = tooLittleSpace(AT.snapshots, {
-    free: await host.files.freeBytes(AT.snapshots),
-    need: snapshot.bytes + RESERVE,
+  const space = describeSpaceShortage(HOST_PATHS.snapshots, {
+    free: await host.files.freeBytes(HOST_PATHS.snapshots),
+    need: snapshot.bytes + RESERVE_BYTES,
   })
   return space === null ? null : blocked('step.space', space)
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { name, sha256 } = context.params.snapshot
-  if (await isThere(host, context)) return { is: 'satisfied', said: 'it already exists' }
+  if (await hasIntactSnapshot(host, context)) return { is: 'satisfied', said: 'it already exists' }
   const other = await readCompleteSnapshot(host, name)
   if (other !== null && other.sha256 !== sha256)
     return blocked('snapshot.exists', `this host has a different snapshot ${name}`)
-  const fault = await against(host, context)
+  const fault = await checkPreconditions(host, context)
   if (fault !== null) return fault
   return (await host.files.has(snapshotFolder(name)))
     ? { is: 'partial', said: 'it is incomplete' }
@@ -62,15 +71,15 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
     params: { snapshot },
     settings,
     secrets,
-    say,
+    reportProgress: say,
   } = context
   const file = snapshotFile(snapshot)
-  await host.files.remove(metaFile(snapshot.name))
-  await host.files.remove(damageMark(snapshot.name))
-  await host.files.makeFolder(AT.snapshots, 0o700)
+  await host.files.remove(snapshotMetaFile(snapshot.name))
+  await host.files.remove(snapshotDamageMarker(snapshot.name))
+  await host.files.makeFolder(HOST_PATHS.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(snapshot.name), 0o700)
   say('downloading the copy')
-  const got = await atCoordinator(
+  const got = await sendBackupRequest(
     { snapshot, settings, ticket: secrets['ticket'] },
     'binary.origin',
     ({ url, pin, authorization }) =>
@@ -88,7 +97,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
     throw new DroverError('copy.damaged', `the download isn't snapshot ${snapshot.name}`, {
       evidence: `wanted ${snapshot.sha256}\ngot    ${got.sha256}`,
     })
-  await host.files.write(metaFile(snapshot.name), renderMeta(snapshot), 0o600)
+  await host.files.write(snapshotMetaFile(snapshot.name), renderSnapshotMeta(snapshot), 0o600)
   return null
 }
 
@@ -101,10 +110,10 @@ const NotesSchema = z.strictObject({ root: z.boolean() })
 export const snapshotFetch: StepModule<'snapshot.fetch'> = {
   kind: 'snapshot.fetch',
   check,
-  note: async (host) => ({ root: await host.files.has(AT.snapshots) }),
+  note: async (host) => ({ root: await host.files.has(HOST_PATHS.snapshots) }),
   apply,
   verify: async (host, context) => {
-    if (await isThere(host, context)) return { bytes: context.params.snapshot.bytes }
+    if (await hasIntactSnapshot(host, context)) return { bytes: context.params.snapshot.bytes }
     throw new DroverError(
       'snapshot.damaged',
       `${snapshotFile(context.params.snapshot)} isn't the snapshot that was downloaded`,
@@ -113,8 +122,8 @@ export const snapshotFetch: StepModule<'snapshot.fetch'> = {
   // If an incomplete directory existed before, it held nothing usable and needn't be restored.
   undo: async (host, { params }, notes) => {
     const { root } = NotesSchema.parse(notes)
-    await host.files.remove(metaFile(params.snapshot.name))
+    await host.files.remove(snapshotMetaFile(params.snapshot.name))
     await host.files.removeTree(snapshotFolder(params.snapshot.name))
-    if (!root) await host.files.removeEmpty(AT.snapshots)
+    if (!root) await host.files.removeEmpty(HOST_PATHS.snapshots)
   },
 }

@@ -17,30 +17,33 @@ import {
   type StepParams,
   type TypedOrder,
 } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
-import { wrapChanges } from '../host/wrap.ts'
+import { interceptMutations } from '../host/wrap.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const SNAPSHOTS = '/var/lib/drover/snapshots'
 const STATE_DB = '/var/lib/rancher/k3s/server/db/state.db'
 const order = (change: Partial<StepParams<'snapshot.take'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderOf('snapshot.take', place), params: { ...PARAMS['snapshot.take'], ...change } }) as TypedOrder
+  ({
+    ...orderForCase('snapshot.take', place),
+    params: { ...CASE_PARAMS['snapshot.take'], ...change },
+  }) as TypedOrder
 const withApi = (root: string, body: (url: string) => string | null): HostWriter =>
-  hostOf(root, ({ url }) => {
-    const said = body(url)
-    return said === null ? null : { status: 200, body: said }
+  fakeHostAt(root, ({ url }) => {
+    const text = body(url)
+    return text === null ? null : { status: 200, body: text }
   })
 
 describe('snapshot.take', () => {
   it('stores a complete root-only snapshot with its metadata', async () => {
     const root = await fresh('snapshot.take')
     const host = withApi(root, (url) => (url.endsWith('/version') ? '{"gitVersion":"v1.36.1+k3s1"}' : 'ok'))
-    const end = await carryOut({ root, order: order(), host })
+    const end = await executeTestOrder({ root, order: order(), host })
     const meta = SnapshotSchema.parse(JSON.parse(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')))
     expect(end).toMatchObject({ type: 'DONE', result: meta })
     expect(meta).toMatchObject({
@@ -60,7 +63,7 @@ describe('snapshot.take', () => {
 
   it('marks the snapshot as degraded and uses the installed version when the API does not respond', async () => {
     const root = await fresh('snapshot.take')
-    expect(await carryOut({ root, order: order(), host: withApi(root, () => null) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host: withApi(root, () => null) })).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', version: 'v1.36.2+k3s1' },
     })
@@ -72,16 +75,16 @@ describe('snapshot.take', () => {
     writeFileSync(`${root}${SNAPSHOTS}/torn/state.db`, 'half')
     mkdirSync(`${root}${SNAPSHOTS}/first`)
     writeFileSync(`${root}${SNAPSHOTS}/first/state.db`, 'half')
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(`${root}${SNAPSHOTS}`)).toEqual(['first'])
   })
 
   it('reports missing disk space before writing anything', async () => {
     const root = await fresh('snapshot.take')
-    const end = await carryOut({
+    const end = await executeTestOrder({
       root,
       order: order(),
-      host: standIn(hostOf(root), { files: { freeBytes: async () => 3_145_728 } }),
+      host: withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 3_145_728 } }),
     })
     expect(end).toMatchObject({ type: 'FAILED', code: 'step.space', undone: 'nothing-to-undo' })
     expect('message' in end && end.message).toContain(
@@ -92,13 +95,15 @@ describe('snapshot.take', () => {
 
   it('removes the partial snapshot and keeps the others when the disk fills up', async () => {
     const root = await fresh('snapshot.take')
-    expect(await carryOut({ root, order: order({ name: 'before' }, 1) })).toMatchObject({ type: 'DONE' })
+    expect(await executeTestOrder({ root, order: order({ name: 'before' }, 1) })).toMatchObject({
+      type: 'DONE',
+    })
     const copy: HostWriter['sqlite']['copy'] = async ({ to }) => {
       writeFileSync(`${root}${to}`, 'the first half')
       throw new DroverError('step.space', 'the disk is full')
     }
-    const host = standIn(hostOf(root), { sqlite: { copy } })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    const host = withHostOverrides(fakeHostAt(root), { sqlite: { copy } })
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'step.space',
       undone: 'undone',
@@ -108,13 +113,13 @@ describe('snapshot.take', () => {
 
   it('discards a snapshot whose file changes before it is verified', async () => {
     const root = await fresh('snapshot.take')
-    const host = wrapChanges(hostOf(root), async (name, what, go) => {
+    const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       const result = await go()
       if (name === 'files.write' && what.endsWith('meta.json'))
         appendFileSync(`${root}${SNAPSHOTS}/first/state.db`, 'x')
       return result
     })
-    expect(await carryOut({ root, order: order(), host })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
@@ -127,7 +132,7 @@ describe('snapshot.take', () => {
     ['another incarnation', { incarnation: 2 }, 'order.claim'],
   ])('refuses an order for %s', async (_, change, code) => {
     const root = await fresh('snapshot.take')
-    expect(await carryOut({ root, order: order(change) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -137,7 +142,10 @@ describe('snapshot.take', () => {
   it('refuses when there is no datastore', async () => {
     const root = await fresh('snapshot.take')
     rmSync(`${root}${STATE_DB}`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.none' })
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+      type: 'FAILED',
+      code: 'snapshot.none',
+    })
   })
 
   it('keeps no snapshot of a corrupt datastore', async () => {
@@ -145,7 +153,7 @@ describe('snapshot.take', () => {
     const bytes = readFileSync(`${root}${STATE_DB}`)
     bytes.fill(0xff, 4096, 4200)
     writeFileSync(`${root}${STATE_DB}`, bytes)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
@@ -155,11 +163,11 @@ describe('snapshot.take', () => {
 
   it('does not overwrite a snapshot of the same name that was taken with another token', async () => {
     const root = await fresh('snapshot.take')
-    await carryOut({ root, order: order() })
+    await executeTestOrder({ root, order: order() })
     chmodSync(`${root}/etc/rancher/k3s/drover-server-token`, 0o600)
     writeFileSync(`${root}/etc/rancher/k3s/drover-server-token`, 'another token\n')
     const before = readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')
-    expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.exists',
     })
@@ -169,7 +177,7 @@ describe('snapshot.take', () => {
   it('leaves the datastore unchanged', async () => {
     const root = await fresh('snapshot.take')
     const before = readFileSync(`${root}${STATE_DB}`)
-    await carryOut({ root, order: order() })
+    await executeTestOrder({ root, order: order() })
     expect(readFileSync(`${root}${STATE_DB}`).equals(before)).toBe(true)
     const copy = new DatabaseSync(`${root}${SNAPSHOTS}/first/state.db`, { readOnly: true })
     expect(copy.prepare('SELECT count(*) AS rows FROM kine').get()).toEqual({ rows: 6 })

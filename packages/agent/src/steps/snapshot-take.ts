@@ -1,46 +1,55 @@
-import { type Datastore, DroverError, type Snapshot, unitFileOf } from '@drover/protocol'
+import { type Datastore, DroverError, type Snapshot, k3sUnitFileOf } from '@drover/protocol'
 import * as z from 'zod'
-import { renderMeta } from '../core/snapshots/meta.ts'
-import { MIB, tooLittleSpace } from '../core/space.ts'
+import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
+import { MIB, describeSpaceShortage } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, readInstalled } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-marks.ts'
 import { absolutePath } from '../host/path.ts'
 import {
-  metaFile,
+  snapshotMetaFile,
   readCompleteSnapshot,
   readSnapshot,
   snapshotBytes,
   snapshotFile,
   snapshotFolder,
   snapshotNames,
-  presentPrint,
+  currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
-import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
-import { heldClaim } from './pieces/against-claim.ts'
-import { takeEtcd } from './pieces/take-etcd.ts'
-import { takeSqlite } from './pieces/take-sqlite.ts'
-import type { Taken, Taker } from './pieces/taker.ts'
+import {
+  type BlockedCheck,
+  blocked,
+  type StepCheckResult,
+  type StepContext,
+  type StepModule,
+} from './step.ts'
+import { matchClaim } from './pieces/against-claim.ts'
+import { etcdSnapshotter } from './pieces/take-etcd.ts'
+import { sqliteSnapshotter } from './pieces/take-sqlite.ts'
+import type { SnapshotDetails, Snapshotter } from './pieces/taker.ts'
 
 type Context = StepContext<'snapshot.take'>
 
-const TAKERS: Readonly<Record<Datastore, Taker>> = { sqlite: takeSqlite, etcd: takeEtcd }
+const SNAPSHOTTERS: Readonly<Record<Datastore, Snapshotter>> = {
+  sqlite: sqliteSnapshotter,
+  etcd: etcdSnapshotter,
+}
 /** Disk space that must stay free after the snapshot. */
-const RESERVE = 64 * MIB
+const RESERVE_BYTES = 64 * MIB
 
-const againstHost = async (host: HostReader, { params }: Context): Promise<Blocked | null> => {
-  const claim = await heldClaim(host, params)
+const checkHost = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
+  const claim = await matchClaim(host, params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
-  if (!(await host.files.has(absolutePath(unitFileOf('server')))))
+  if (!(await host.files.has(absolutePath(k3sUnitFileOf('server')))))
     return blocked('snapshot.none', "this host isn't a server")
-  const lacking = await TAKERS[params.datastore].lacks(host)
+  const lacking = await SNAPSHOTTERS[params.datastore].unavailableReason(host)
   return lacking === null ? null : blocked('snapshot.none', lacking)
 }
 
 /** The space of an incomplete snapshot of this name counts as free, because it is removed first. */
-const againstSpace = async (host: HostReader, { params }: Context): Promise<Blocked | null> => {
-  const need = (await TAKERS[params.datastore].bytes(host)) + RESERVE
-  const free = (await host.files.freeBytes(AT.snapshots)) + (await snapshotBytes(host, params.name))
-  const fault = tooLittleSpace(AT.snapshots, { free, need })
+const checkSpace = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
+  const need = (await SNAPSHOTTERS[params.datastore].bytes(host)) + RESERVE_BYTES
+  const free = (await host.files.freeBytes(HOST_PATHS.snapshots)) + (await snapshotBytes(host, params.name))
+  const fault = describeSpaceShortage(HOST_PATHS.snapshots, { free, need })
   return fault === null
     ? null
     : blocked('step.space', `${fault}: free some space, or delete snapshots (drover get snapshots)`)
@@ -51,26 +60,26 @@ const isOurs = (snapshot: Snapshot, { params }: Context, token: string): boolean
   snapshot.incarnation === params.incarnation &&
   snapshot.token === token
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { name } = context.params
-  const there = await readCompleteSnapshot(host, name)
-  if (there !== null) {
-    const of = `snapshot ${name} of cluster ${there.cluster}, incarnation ${String(there.incarnation)}, already exists`
-    return isOurs(there, context, await presentPrint(host))
-      ? { is: 'satisfied', said: of }
-      : blocked('snapshot.exists', of)
+  const existing = await readCompleteSnapshot(host, name)
+  if (existing !== null) {
+    const existsMessage = `snapshot ${name} of cluster ${existing.cluster}, incarnation ${String(existing.incarnation)}, already exists`
+    return isOurs(existing, context, await currentTokenFingerprint(host))
+      ? { is: 'satisfied', said: existsMessage }
+      : blocked('snapshot.exists', existsMessage)
   }
-  const against = (await againstHost(host, context)) ?? (await againstSpace(host, context))
-  if (against !== null) return against
+  const blocker = (await checkHost(host, context)) ?? (await checkSpace(host, context))
+  if (blocker !== null) return blocker
   return (await host.files.has(snapshotFolder(name)))
     ? { is: 'partial', said: 'it is incomplete' }
     : { is: 'needed', said: "it hasn't been taken yet" }
 }
 
 /** Removes directories without a meta.json, which a crash or power cut left behind. */
-const removeTorn = async (host: HostWriter): Promise<void> => {
+const removeIncomplete = async (host: HostWriter): Promise<void> => {
   for (const name of await snapshotNames(host)) {
-    if (!(await host.files.has(metaFile(name)))) await host.files.removeTree(snapshotFolder(name))
+    if (!(await host.files.has(snapshotMetaFile(name)))) await host.files.removeTree(snapshotFolder(name))
   }
 }
 
@@ -86,16 +95,18 @@ const versionIn = (body: string): string | null => {
 
 /** The version of the k3s that is writing the datastore: from its API, or else the installed one. */
 const runningVersion = async (host: HostReader): Promise<string> => {
-  const answer = await host.kube.ask('/version')
+  const answer = await host.kube.getAsAdmin('/version')
   return (
-    (answer?.status === 200 ? versionIn(answer.body) : null) ?? (await readInstalled(host))?.version ?? ''
+    (answer?.status === 200 ? versionIn(answer.body) : null) ??
+    (await readInstalledMarker(host))?.version ??
+    ''
   )
 }
 
 const metaOf = async (
   host: HostReader,
   { params }: Context,
-  { objects, grade, etcd }: Taken,
+  { objects, grade, etcd }: SnapshotDetails,
 ): Promise<Snapshot> => {
   const { name, cluster, incarnation, datastore } = params
   const file = snapshotFile(params)
@@ -110,27 +121,27 @@ const metaOf = async (
     grade,
     objects,
     version: await runningVersion(host),
-    token: await presentPrint(host),
+    token: await currentTokenFingerprint(host),
     ...(etcd === undefined ? {} : { etcd }),
   }
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { name, datastore } = context.params
-  await host.files.remove(metaFile(name)) // An earlier snapshot of this name may have lost its data file.
-  await removeTorn(host)
-  await host.files.makeFolder(AT.snapshots, 0o700)
+  await host.files.remove(snapshotMetaFile(name)) // An earlier snapshot of this name may have lost its data file.
+  await removeIncomplete(host)
+  await host.files.makeFolder(HOST_PATHS.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(name), 0o700)
-  const taken = await TAKERS[datastore].copy(host, snapshotFile(context.params), context.say)
+  const taken = await SNAPSHOTTERS[datastore].copy(host, snapshotFile(context.params), context.reportProgress)
   const meta = await metaOf(host, context, taken)
-  await host.files.write(metaFile(name), renderMeta(meta), 0o600)
+  await host.files.write(snapshotMetaFile(name), renderSnapshotMeta(meta), 0o600)
   return null
 }
 
 const verify: StepModule<'snapshot.take'>['verify'] = async (host, { params }) => {
   const snapshot = await readSnapshot(host, params.name)
   if (snapshot === null)
-    throw new DroverError('snapshot.unknown', `${metaFile(params.name)} can't be read back`)
+    throw new DroverError('snapshot.unknown', `${snapshotMetaFile(params.name)} can't be read back`)
   if ((await host.files.sha256(snapshotFile(params))) === snapshot.sha256) return snapshot
   throw new DroverError('snapshot.damaged', `${snapshotFile(params)} isn't the file that was taken`)
 }
@@ -144,12 +155,12 @@ const NotesSchema = z.strictObject({ folder: z.boolean() })
 export const snapshotTake: StepModule<'snapshot.take'> = {
   kind: 'snapshot.take',
   check,
-  note: async (host) => ({ folder: await host.files.has(AT.snapshots) }),
+  note: async (host) => ({ folder: await host.files.has(HOST_PATHS.snapshots) }),
   apply,
   verify,
   undo: async (host, { params }, notes) => {
-    await host.files.remove(metaFile(params.name))
+    await host.files.remove(snapshotMetaFile(params.name))
     await host.files.removeTree(snapshotFolder(params.name))
-    if (!NotesSchema.parse(notes).folder) await host.files.removeEmpty(AT.snapshots)
+    if (!NotesSchema.parse(notes).folder) await host.files.removeEmpty(HOST_PATHS.snapshots)
   },
 }

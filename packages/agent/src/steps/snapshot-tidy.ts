@@ -1,16 +1,16 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { isBelow } from '../core/k3s/remains.ts'
-import { type ToTidy, toTidy } from '../core/snapshots/to-tidy.ts'
+import { isInsideFolder } from '../core/k3s/remains.ts'
+import { type CleanupSelection, selectCleanup } from '../core/snapshots/to-tidy.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { type AbsolutePath, below } from '../host/path.ts'
-import { DATASTORE, K3S_SERVER } from '../host/read/datastore.ts'
-import { readAsides } from '../host/read/asides.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { type AbsolutePath, joinPath } from '../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
+import { readRollbackCopies } from '../host/read/asides.ts'
 import { readAllSnapshots, snapshotBytes, snapshotFolder } from '../host/read/snapshots.ts'
-import { removeWritten } from './pieces/k3s-files.ts'
+import { removeK3sFiles } from './pieces/k3s-files.ts'
 import { removeSnapshot } from './pieces/remove-snapshot.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'snapshot.tidy'>
 
@@ -22,21 +22,24 @@ const NotesSchema = z.strictObject({
 type Notes = z.infer<typeof NotesSchema>
 
 /** Lists the snapshots and rollback copies that the order's retention rule allows to be removed now. */
-const found = async (
+const findExpired = async (
   host: HostReader,
   { params }: Pick<Context, 'params'>,
   incarnation: number,
-): Promise<ToTidy> => {
-  const [snapshots, asides] = await Promise.all([readAllSnapshots(host), readAsides(host, incarnation)])
-  return toTidy({ ...params, snapshots, asides, now: Date.now() })
+): Promise<CleanupSelection> => {
+  const [snapshots, asides] = await Promise.all([
+    readAllSnapshots(host),
+    readRollbackCopies(host, incarnation),
+  ])
+  return selectCleanup({ ...params, snapshots, rollbackCopies: asides, now: Date.now() })
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster } = context.params
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
     return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
-  const { snapshots, folders } = await found(host, context, claim.incarnation)
+  const { snapshots, folders } = await findExpired(host, context, claim.incarnation)
   const all = [...snapshots, ...folders]
   return all.length === 0
     ? { is: 'satisfied', said: 'nothing is old enough' }
@@ -45,11 +48,11 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 
 const bytesOf = async (
   host: HostReader,
-  { snapshots, folders }: ToTidy,
+  { snapshots, folders }: CleanupSelection,
   incarnation: number,
 ): Promise<number> => {
   const files = await Promise.all(snapshots.map(async (name) => ({ bytes: await snapshotBytes(host, name) })))
-  const asides = (await readAsides(host, incarnation)).filter(({ name }) => folders.includes(name))
+  const asides = (await readRollbackCopies(host, incarnation)).filter(({ name }) => folders.includes(name))
   return [...files, ...asides].reduce((sum, one) => sum + one.bytes, 0)
 }
 
@@ -58,9 +61,9 @@ const bytesOf = async (
  * reports all of them.
  */
 const note = async (host: HostReader, context: Context): Promise<Notes> => {
-  const claim = await readClaim(host)
+  const claim = await readClaimFile(host)
   const incarnation = claim === null || claim === 'damaged' ? 0 : claim.incarnation
-  const { snapshots, folders } = await found(host, context, incarnation)
+  const { snapshots, folders } = await findExpired(host, context, incarnation)
   return {
     snapshots: [...snapshots],
     folders: [...folders],
@@ -72,17 +75,20 @@ const note = async (host: HostReader, context: Context): Promise<Notes> => {
  * If the datastore was on another disk, its rollback copy is a symlink. The user may have pointed the new
  * datastore at the same place, and then only the link is removed.
  */
-const removeAside = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
-  const [live, aside] = [await host.files.realPath(DATASTORE.folder), await host.files.realPath(folder)]
-  const isInUse = live !== null && aside !== null && (live === aside || isBelow(live, aside))
-  await (isInUse ? host.files.remove(folder) : removeWritten(host, [folder]))
+const removeRollbackCopy = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
+  const [live, target] = [
+    await host.files.realPath(DATASTORE_PATHS.folder),
+    await host.files.realPath(folder),
+  ]
+  const isInUse = live !== null && target !== null && (live === target || isInsideFolder(live, target))
+  await (isInUse ? host.files.remove(folder) : removeK3sFiles(host, [folder]))
 }
 
 const apply = async (host: HostWriter, _context: Context, notes: unknown): Promise<Notes> => {
-  const going = NotesSchema.parse(notes)
-  for (const name of going.snapshots) await removeSnapshot(host, name)
-  for (const name of going.folders) await removeAside(host, below(K3S_SERVER, name))
-  return going
+  const toRemove = NotesSchema.parse(notes)
+  for (const name of toRemove.snapshots) await removeSnapshot(host, name)
+  for (const name of toRemove.folders) await removeRollbackCopy(host, joinPath(K3S_SERVER_FOLDER, name))
+  return toRemove
 }
 
 /**
@@ -95,14 +101,14 @@ export const snapshotTidy: StepModule<'snapshot.tidy'> = {
   note,
   apply,
   verify: async (host, _context, receipt) => {
-    const gone = NotesSchema.catch({ snapshots: [], folders: [], bytes: 0 }).parse(receipt)
+    const removed = NotesSchema.catch({ snapshots: [], folders: [], bytes: 0 }).parse(receipt)
     for (const path of [
-      ...gone.snapshots.map((name) => snapshotFolder(name)),
-      ...gone.folders.map((name) => below(K3S_SERVER, name)),
+      ...removed.snapshots.map((name) => snapshotFolder(name)),
+      ...removed.folders.map((name) => joinPath(K3S_SERVER_FOLDER, name)),
     ]) {
       if (await host.files.has(path)) throw new DroverError('step.tool', `${path} still exists`)
     }
-    return gone
+    return removed
   },
   undo: 'irreversible',
 }

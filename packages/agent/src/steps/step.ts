@@ -3,15 +3,19 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import type { AgentSettings } from '../core/agent-settings.ts'
 
 /** The result of a step's check phase. `partial` means that the work was started but not finished. */
-export type Check =
+export type StepCheckResult =
   | { readonly is: 'satisfied' | 'needed' | 'partial'; readonly said: string }
   | { readonly is: 'blocked'; readonly code: ErrorCode; readonly said: string; readonly evidence?: string }
 
 /** A check result that prevents the step from starting. */
-export type Blocked = Extract<Check, { is: 'blocked' }>
+export type BlockedCheck = Extract<StepCheckResult, { is: 'blocked' }>
 
 /** Creates a blocked check result with an error code and a message. */
-export const blocked = (code: ErrorCode, said: string): Blocked => ({ is: 'blocked', code, said })
+export const blocked = (code: ErrorCode, message: string): BlockedCheck => ({
+  is: 'blocked',
+  code,
+  said: message,
+})
 
 /** Everything a step phase receives besides the host. */
 export type StepContext<K extends StepKind> = {
@@ -21,7 +25,7 @@ export type StepContext<K extends StepKind> = {
   readonly secrets: Readonly<Record<string, string>>
   readonly settings: AgentSettings
   /** Reports what the step is doing or waiting for. */
-  readonly say: (detail: string) => void
+  readonly reportProgress: (detail: string) => void
   /** Aborts when the step times out. */
   readonly signal: AbortSignal
   /** Milliseconds since the step started, by a monotonic clock. */
@@ -32,7 +36,7 @@ export type StepContext<K extends StepKind> = {
 export type StepModule<K extends StepKind> = {
   readonly kind: K
   /** Determines whether there is anything to do, without changing the host. */
-  readonly check: (host: HostReader, context: StepContext<K>) => Promise<Check>
+  readonly check: (host: HostReader, context: StepContext<K>) => Promise<StepCheckResult>
   /** Records the state before the first change, and makes rollback copies. Called once per attempt. */
   readonly note: (host: HostWriter, context: StepContext<K>) => Promise<Json>
   /** Changes the host and returns a receipt without secrets. */

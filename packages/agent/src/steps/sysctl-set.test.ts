@@ -1,24 +1,25 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { DROVER, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { DROVER_LAYOUT, type TypedOrder } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 
-const fresh = createModels()
-const order = (place = 0): TypedOrder => orderOf('sysctl.set', place)
+const fresh = createPreparedHostFactory()
+const order = (place = 0): TypedOrder => orderForCase('sysctl.set', place)
 const valueOf = (root: string, name: string): string =>
   readFileSync(`${root}/proc/sys/${name}`, 'utf8').trim()
-const give = (root: string, name: string, value: number): void =>
+const setValue = (root: string, name: string, value: number): void =>
   writeFileSync(`${root}/proc/sys/${name}`, `${String(value)}\n`)
-const before = (root: string): unknown => JSON.parse(readFileSync(`${root}${DROVER.sysctlBefore}`, 'utf8'))
+const before = (root: string): unknown =>
+  JSON.parse(readFileSync(`${root}${DROVER_LAYOUT.sysctlBefore}`, 'utf8'))
 
 describe('sysctl.set', () => {
   it('sets the values that differ, persists them across boots, and records the originals', async () => {
     const root = await fresh('sysctl.set')
-    give(root, 'kernel/panic', 60)
-    const end = await carryOut({ root, order: order() })
+    setValue(root, 'kernel/panic', 60)
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({
       type: 'DONE',
       result: { changed: ['vm.overcommit_memory', 'kernel.panic', 'kernel.panic_on_oops'] },
@@ -28,7 +29,7 @@ describe('sysctl.set', () => {
         valueOf(root, name),
       ),
     ).toEqual(['1', '0', '10', '1'])
-    expect(readFileSync(`${root}${DROVER.sysctlFile}`, 'utf8')).toContain('\nkernel.panic = 10\n')
+    expect(readFileSync(`${root}${DROVER_LAYOUT.sysctlFile}`, 'utf8')).toContain('\nkernel.panic = 10\n')
     expect(before(root)).toEqual({
       'vm.overcommit_memory': 0,
       'vm.panic_on_oom': 0,
@@ -39,10 +40,10 @@ describe('sysctl.set', () => {
 
   it('keeps the first recorded originals when it runs again after a manual change', async () => {
     const root = await fresh('sysctl.set')
-    give(root, 'kernel/panic', 60)
-    await carryOut({ root, order: order() })
-    give(root, 'kernel/panic', 5)
-    expect(await carryOut({ root, order: order(1) })).toMatchObject({
+    setValue(root, 'kernel/panic', 60)
+    await executeTestOrder({ root, order: order() })
+    setValue(root, 'kernel/panic', 5)
+    expect(await executeTestOrder({ root, order: order(1) })).toMatchObject({
       type: 'DONE',
       result: { changed: ['kernel.panic'] },
     })
@@ -52,33 +53,33 @@ describe('sysctl.set', () => {
   it('changes nothing when the kernel lacks one of the sysctls', async () => {
     const root = await fresh('sysctl.set')
     rmSync(`${root}/proc/sys/vm/panic_on_oom`)
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'sysctl.refused',
       message: 'the kernel has no vm.panic_on_oom',
     })
-    expect(existsSync(`${root}${DROVER.sysctlBefore}`)).toBe(false)
+    expect(existsSync(`${root}${DROVER_LAYOUT.sysctlBefore}`)).toBe(false)
   })
 
   it('rolls back when a value does not take effect', async () => {
     const root = await fresh('sysctl.set')
-    const host = hostOf(root)
-    const refusing = standIn(host, {
+    const host = fakeHostAt(root)
+    const refusing = withHostOverrides(host, {
       kernel: {
         setSysctl: (name, value) =>
           name === 'kernel.panic_on_oops' ? Promise.resolve() : host.kernel.setSysctl(name, value),
       },
     })
-    const end = await carryOut({ root, order: order(), host: refusing })
+    const end = await executeTestOrder({ root, order: order(), host: refusing })
     expect(end).toMatchObject({
       type: 'FAILED',
       code: 'sysctl.refused',
       message: 'after setting them: kernel.panic_on_oops has another value',
     })
     expect(valueOf(root, 'kernel/panic')).toBe('0')
-    expect([DROVER.sysctlFile, DROVER.sysctlBefore].filter((path) => existsSync(`${root}${path}`))).toEqual(
-      [],
-    )
+    expect(
+      [DROVER_LAYOUT.sysctlFile, DROVER_LAYOUT.sysctlBefore].filter((path) => existsSync(`${root}${path}`)),
+    ).toEqual([])
   })
 
   it('names the value that the kernel rejects', async () => {
@@ -86,7 +87,7 @@ describe('sysctl.set', () => {
     const path = `${root}/proc/sys/kernel/panic`
     rmSync(path)
     mkdirSync(path)
-    await expect(hostOf(root).kernel.setSysctl('kernel.panic', 10)).rejects.toMatchObject({
+    await expect(fakeHostAt(root).kernel.setSysctl('kernel.panic', 10)).rejects.toMatchObject({
       code: 'sysctl.refused',
       message: 'the kernel rejects kernel.panic = 10',
     })
@@ -96,27 +97,29 @@ describe('sysctl.set', () => {
 describe('sysctls on k3s.uninstall', () => {
   it('restores the original sysctls, except those changed manually since', async () => {
     const root = await fresh('k3s.uninstall')
-    give(root, 'kernel/panic', 60)
-    expect(await carryOut({ root, order: orderOf('k3s.uninstall') })).toMatchObject({ type: 'DONE' })
+    setValue(root, 'kernel/panic', 60)
+    expect(await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })).toMatchObject({
+      type: 'DONE',
+    })
     expect(
       ['vm/overcommit_memory', 'kernel/panic', 'kernel/panic_on_oops'].map((name) => valueOf(root, name)),
     ).toEqual(['0', '60', '0'])
-    expect([DROVER.sysctlFile, DROVER.sysctlBefore].filter((path) => existsSync(`${root}${path}`))).toEqual(
-      [],
-    )
+    expect(
+      [DROVER_LAYOUT.sysctlFile, DROVER_LAYOUT.sysctlBefore].filter((path) => existsSync(`${root}${path}`)),
+    ).toEqual([])
   })
 
   it('restores the original sysctls even if k3s itself was never installed', async () => {
     const root = await fresh('sysctl.set')
-    await carryOut({ root, order: order() })
-    const end = await carryOut({ root, order: orderOf('k3s.uninstall') })
+    await executeTestOrder({ root, order: order() })
+    const end = await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })
     expect(end).toMatchObject({
       type: 'DONE',
       result: {
         removed: expect.arrayContaining([
           'sysctl kernel.panic',
-          DROVER.sysctlFile,
-          DROVER.sysctlBefore,
+          DROVER_LAYOUT.sysctlFile,
+          DROVER_LAYOUT.sysctlBefore,
         ]) as unknown,
       },
     })

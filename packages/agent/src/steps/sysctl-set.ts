@@ -1,38 +1,39 @@
 import {
-  DROVER,
+  DROVER_LAYOUT,
   DroverError,
   sysctlEntries,
-  sysctlsBefore,
-  sysctlsUnlike,
+  originalSysctls,
+  differingSysctls,
   SysctlValuesSchema,
 } from '@drover/protocol'
 import * as z from 'zod'
 import { renderSysctlFile } from '../core/sysctl/sysctl-file.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { readSysctls, readSysctlsNow } from '../host/read/sysctls.ts'
+import { readSysctls, readCurrentSysctls } from '../host/read/sysctls.ts'
 import { setSysctls } from './pieces/set-sysctls.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'sysctl.set'>
 
-const NotesSchema = z.strictObject({ files: AsideSchema, now: SysctlValuesSchema })
-const FILE = absolutePath(DROVER.sysctlFile)
-const MARK = absolutePath(DROVER.sysctlBefore)
+const NotesSchema = z.strictObject({ files: SavedFilesSchema, now: SysctlValuesSchema })
+const SYSCTL_FILE = absolutePath(DROVER_LAYOUT.sysctlFile)
+const ORIGINAL_VALUES_FILE = absolutePath(DROVER_LAYOUT.sysctlBefore)
 
-const lacking = async (host: HostReader, { params }: Context): Promise<string | null> => {
-  const [first] = sysctlsUnlike(params.values, await readSysctlsNow(host))
+const findMismatch = async (host: HostReader, { params }: Context): Promise<string | null> => {
+  const [first] = differingSysctls(params.values, await readCurrentSysctls(host))
   if (first !== undefined) return `${first} has another value`
-  if ((await host.files.text(FILE)) !== renderSysctlFile(params.values)) return `${FILE} doesn't have them`
-  return (await host.files.has(MARK)) ? null : "the old values haven't been saved"
+  if ((await host.files.text(SYSCTL_FILE)) !== renderSysctlFile(params.values))
+    return `${SYSCTL_FILE} doesn't have them`
+  return (await host.files.has(ORIGINAL_VALUES_FILE)) ? null : "the old values haven't been saved"
 }
 
-const check = async (host: HostReader, context: Context): Promise<Check> => {
-  const now = await readSysctlsNow(host)
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const now = await readCurrentSysctls(host)
   const absent = sysctlEntries(context.params.values).find(([name]) => now[name] === undefined)
   if (absent !== undefined) return blocked('sysctl.refused', `the kernel has no ${absent[0]}`)
-  const reason = await lacking(host, context)
+  const reason = await findMismatch(host, context)
   return reason === null
     ? { is: 'satisfied', said: 'all kernel values are up to date' }
     : { is: 'needed', said: reason }
@@ -40,14 +41,14 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 
 /** The original values are saved first, or a changed value couldn't be restored when k3s is uninstalled. */
 const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: readonly string[] }> => {
-  const before = sysctlsBefore(await readSysctls(host), params.values)
-  await host.files.write(MARK, `${JSON.stringify(before)}\n`, 0o644)
-  await host.files.write(FILE, renderSysctlFile(params.values), 0o644)
+  const before = originalSysctls(await readSysctls(host), params.values)
+  await host.files.write(ORIGINAL_VALUES_FILE, `${JSON.stringify(before)}\n`, 0o644)
+  await host.files.write(SYSCTL_FILE, renderSysctlFile(params.values), 0o644)
   return { changed: await setSysctls(host, params.values) }
 }
 
 const verify: StepModule<'sysctl.set'>['verify'] = async (host, context, receipt) => {
-  const reason = await lacking(host, context)
+  const reason = await findMismatch(host, context)
   if (reason !== null) throw new DroverError('sysctl.refused', `after setting them: ${reason}`)
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
@@ -57,8 +58,8 @@ export const sysctlSet: StepModule<'sysctl.set'> = {
   kind: 'sysctl.set',
   check,
   note: async (host, context) => ({
-    files: await setAside(host, asideFolder(context.order), [MARK, FILE]),
-    now: await readSysctlsNow(host),
+    files: await saveFiles(host, undoDirOf(context.order), [ORIGINAL_VALUES_FILE, SYSCTL_FILE]),
+    now: await readCurrentSysctls(host),
   }),
   apply,
   verify,
@@ -68,6 +69,6 @@ export const sysctlSet: StepModule<'sysctl.set'> = {
       sysctlEntries(now).filter(([name]) => params.values[name] !== undefined),
     )
     await setSysctls(host, values)
-    await putBack(host, files)
+    await restoreFiles(host, files)
   },
 }

@@ -1,34 +1,37 @@
-import { DroverError, VIP, type VipPart, vipText } from '@drover/protocol'
+import { DroverError, VIP_SETTINGS, type VipConfig, serializeVipConfig } from '@drover/protocol'
 import * as z from 'zod'
-import { unitIsOurs } from '../core/k3s/unit.ts'
-import { renderKeepalived, renderVipUnit } from '../core/vip/keepalived.ts'
+import { hasDroverHeader } from '../core/k3s/unit.ts'
+import { renderKeepalivedConfig, renderVipUnit } from '../core/vip/keepalived.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaim } from '../host/read/k3s-marks.ts'
-import { isVipKept, missingVipTools, readVipPart, VIP_AT } from '../host/read/vip.ts'
-import { isStopped } from '../host/units.ts'
-import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
-import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { isVipConfigured, missingVipTools, readVipMarker, VIP_PATHS } from '../host/read/vip.ts'
+import { isUnitStopped } from '../host/units.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'vip.set'>
 
 /** A keepalived that can't read its config exits within this time. */
-const SETTLES = 1_000
+const STARTUP_WAIT_MS = 1_000
 
-const isSet = async (host: HostReader, part: VipPart | null): Promise<boolean> => {
+const isSet = async (host: HostReader, part: VipConfig | null): Promise<boolean> => {
   if (part !== null)
-    return vipText(await readVipPart(host)) === vipText(part) && (await isVipKept(host, part))
-  const left = await Promise.all(Object.values(VIP_AT).map((path) => host.files.has(path)))
-  const unit = await host.units.state(VIP.unit)
-  return !left.includes(true) && isStopped(unit) && unit.load !== 'loaded'
+    return (
+      serializeVipConfig(await readVipMarker(host)) === serializeVipConfig(part) &&
+      (await isVipConfigured(host, part))
+    )
+  const left = await Promise.all(Object.values(VIP_PATHS).map((path) => host.files.has(path)))
+  const unit = await host.units.state(VIP_SETTINGS.unit)
+  return !left.includes(true) && isUnitStopped(unit) && unit.load !== 'loaded'
 }
 
-const check = async (host: HostReader, { params: { cluster, vip } }: Context): Promise<Check> => {
-  const claim = await readClaim(host)
+const check = async (host: HostReader, { params: { cluster, vip } }: Context): Promise<StepCheckResult> => {
+  const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
     return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
-  const unit = await host.files.text(VIP_AT.unitFile)
-  if (unit !== null && !unitIsOurs(unit))
-    return blocked('vip.taken', `${VIP.unitFile} wasn't written by Drover`)
+  const unit = await host.files.text(VIP_PATHS.unitFile)
+  if (unit !== null && !hasDroverHeader(unit))
+    return blocked('vip.taken', `${VIP_SETTINGS.unitFile} wasn't written by Drover`)
   const missing = vip === null ? null : await missingVipTools(host)
   if (missing !== null) return blocked('vip.tools', `not installed on this host: ${missing}`)
   return (await isSet(host, vip))
@@ -36,70 +39,68 @@ const check = async (host: HostReader, { params: { cluster, vip } }: Context): P
     : { is: 'needed', said: 'its part in the shared address is another one' }
 }
 
-const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), aside: AsideSchema })
+const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), aside: SavedFilesSchema })
 
 const note: StepModule<'vip.set'>['note'] = async (host, { order }) => {
-  const unit = await host.units.state(VIP.unit)
+  const unit = await host.units.state(VIP_SETTINGS.unit)
   return {
-    active: !isStopped(unit),
+    active: !isUnitStopped(unit),
     enabled: unit.enabled,
-    aside: await setAside(host, asideFolder(order), Object.values(VIP_AT)),
+    aside: await saveFiles(host, undoDirOf(order), Object.values(VIP_PATHS)),
   }
 }
 
 /** Stops and disables keepalived, which removes the virtual IP from the interface. */
-const end = async (host: HostWriter): Promise<void> => {
-  const unit = await host.units.state(VIP.unit)
+const stopKeepalived = async (host: HostWriter): Promise<void> => {
+  const unit = await host.units.state(VIP_SETTINGS.unit)
   if (unit.load !== 'loaded') return
-  await host.units.stop(VIP.unit)
-  if (unit.enabled) await host.units.disable(VIP.unit)
+  await host.units.stop(VIP_SETTINGS.unit)
+  if (unit.enabled) await host.units.disable(VIP_SETTINGS.unit)
 }
 
 /** If only the peers changed, a running keepalived is just reloaded, so the virtual IP doesn't move. */
-const begin = async (host: HostWriter, part: VipPart): Promise<void> => {
-  const unit = await host.units.state(VIP.unit)
-  const isSame = !isStopped(unit) && (await host.files.text(VIP_AT.unitFile)) === renderVipUnit(part)
-  if (!isSame) await end(host)
-  await host.files.write(VIP_AT.config, renderKeepalived(part), 0o644)
-  await host.files.write(VIP_AT.unitFile, renderVipUnit(part), 0o644)
+const startKeepalived = async (host: HostWriter, part: VipConfig): Promise<void> => {
+  const unit = await host.units.state(VIP_SETTINGS.unit)
+  const isSame = !isUnitStopped(unit) && (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(part)
+  if (!isSame) await stopKeepalived(host)
+  await host.files.write(VIP_PATHS.config, renderKeepalivedConfig(part), 0o644)
+  await host.files.write(VIP_PATHS.unitFile, renderVipUnit(part), 0o644)
   await host.units.reload()
-  await host.units.enable(VIP.unit)
-  if (isSame) await host.tools.change('systemctl', ['reload', VIP.unit])
-  else await host.units.start(VIP.unit)
-  await host.pause(SETTLES)
+  await host.units.enable(VIP_SETTINGS.unit)
+  if (isSame) await host.tools.change('systemctl', ['reload', VIP_SETTINGS.unit])
+  else await host.units.start(VIP_SETTINGS.unit)
+  await host.pause(STARTUP_WAIT_MS)
 }
 
 /** The marker file is written last. Until it exists, keepalived may not have loaded the config. */
 const apply = async (host: HostWriter, { params: { vip } }: Context): Promise<null> => {
   if (vip !== null) {
-    await begin(host, vip)
-    await host.files.write(VIP_AT.mark, `${vipText(vip) ?? ''}\n`, 0o644)
+    await startKeepalived(host, vip)
+    await host.files.write(VIP_PATHS.mark, `${serializeVipConfig(vip) ?? ''}\n`, 0o644)
     return null
   }
-  await end(host)
-  for (const path of Object.values(VIP_AT)) await host.files.remove(path)
+  await stopKeepalived(host)
+  for (const path of Object.values(VIP_PATHS)) await host.files.remove(path)
   await host.units.reload()
   return null
 }
 
 const verify: StepModule<'vip.set'>['verify'] = async (host, { params: { vip } }) => {
   if (await isSet(host, vip)) return { address: vip?.address ?? null }
-  const { lines } = await host.units.log(VIP.unit, '')
-  throw new DroverError('step.tool', `${VIP.unit} isn't as Drover left it`, {
+  const { lines } = await host.units.log(VIP_SETTINGS.unit, '')
+  throw new DroverError('step.tool', `${VIP_SETTINGS.unit} isn't as Drover left it`, {
     evidence: lines.slice(-20).join('\n'),
   })
 }
 
 const undo = async (host: HostWriter, _context: Context, notes: unknown): Promise<void> => {
   const { active, enabled, aside } = NotesSchema.parse(notes)
-  await end(host)
-  await putBack(host, aside)
+  await stopKeepalived(host)
+  await restoreFiles(host, aside)
   await host.units.reload()
-  if (enabled) await host.units.enable(VIP.unit)
-  if (active) await host.units.start(VIP.unit)
+  if (enabled) await host.units.enable(VIP_SETTINGS.unit)
+  if (active) await host.units.start(VIP_SETTINGS.unit)
 }
 
-/**
- * Configures keepalived to share the virtual IP with the other servers, or removes this host from the group.
- */
+/** Configures keepalived to share the virtual IP with the other servers, or removes this host from the group. */
 export const vipSet: StepModule<'vip.set'> = { kind: 'vip.set', check, note, apply, verify, undo }

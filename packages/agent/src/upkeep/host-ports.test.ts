@@ -1,16 +1,16 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { dropRoot, hostOf, newRoot } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { expect, it, onTestFinished } from 'vitest'
-import { mapAgain, readUnmapped } from './host-ports.ts'
+import { restoreHostPorts, findMissingHostPorts } from './host-ports.ts'
 
 const NETWORK = { name: 'cbr0', cniVersion: '1.0.0', plugins: [{ type: 'flannel' }, { type: 'portmap' }] }
 const WEB = { HostPort: 80, ContainerPort: 8080, Protocol: 'tcp', HostIP: '' }
 const RESULT = { ips: [{ address: '10.42.1.2/24' }] }
 
 it('restores hostPort rules only for running pods that are missing from the chain', async () => {
-  const root = newRoot()
-  onTestFinished(() => dropRoot(root))
+  const root = createHostRoot()
+  onTestFinished(() => removeHostRoot(root))
   for (const folder of ['var/lib/cni/results', 'run/netns'])
     mkdirSync(`${root}/${folder}`, { recursive: true })
   const pods = {
@@ -40,13 +40,13 @@ it('restores hostPort rules only for running pods that are missing from the chai
     stderr: '',
     timedOut: false,
   }
-  const host = standIn(hostOf(root), {
+  const host = withHostOverrides(fakeHostAt(root), {
     tools: {
       read: async () => ok,
       change: async (_, args, stdin = '') => (ran.push([args, JSON.parse(stdin)]), ok),
     },
   })
-  await mapAgain(host, await readUnmapped(host))
+  await restoreHostPorts(host, await findMissingHostPorts(host))
   expect(ran).toEqual([
     [
       expect.arrayContaining([

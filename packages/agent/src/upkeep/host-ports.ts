@@ -1,29 +1,29 @@
-import { K3S } from '@drover/protocol'
-import { type PortMapping, portMappingOf } from '../core/k3s/port-mappings.ts'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { type PortMapping, parsePortMapping } from '../core/k3s/port-mappings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath, below } from '../host/path.ts'
+import { absolutePath, joinPath } from '../host/path.ts'
 import { runUnconfined } from '../host/run-unconfined.ts'
-import { K3S_TOOLS, TOOL_FOLDERS } from '../host/tools.ts'
+import { K3S_TOOLS_FOLDER, TOOL_FOLDERS } from '../host/tools.ts'
 
-const RESULTS = absolutePath('/var/lib/cni/results')
-const PLUGINS = `${K3S.data}/data/current/bin`
+const CNI_RESULTS_DIR = absolutePath('/var/lib/cni/results')
+const CNI_PLUGINS_DIR = `${K3S_LAYOUT.data}/data/current/bin`
 
 /** Cached because a pod's CNI result file never changes, and is checked every few seconds. */
-const KNOWN = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
+const MAPPING_CACHE = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
 
 const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> => {
-  const [before, now] = [KNOWN.get(host), new Map<string, PortMapping | null>()]
-  for (const name of (await host.files.list(RESULTS)) ?? []) {
-    const known = before?.get(name)
-    const text = known === undefined ? await host.files.text(below(RESULTS, name)) : null
-    if (known !== undefined) now.set(name, known)
+  const [before, now] = [MAPPING_CACHE.get(host), new Map<string, PortMapping | null>()]
+  for (const name of (await host.files.list(CNI_RESULTS_DIR)) ?? []) {
+    const cached = before?.get(name)
+    const text = cached === undefined ? await host.files.text(joinPath(CNI_RESULTS_DIR, name)) : null
+    if (cached !== undefined) now.set(name, cached)
     else if (text?.trimEnd().endsWith('}') === true)
       now.set(
         name,
-        portMappingOf(text, (coded) => Buffer.from(coded, 'base64').toString()),
+        parsePortMapping(text, (coded) => Buffer.from(coded, 'base64').toString()),
       )
   }
-  KNOWN.set(host, now)
+  MAPPING_CACHE.set(host, now)
   return [...now.values()].filter((one) => one !== null)
 }
 
@@ -43,7 +43,7 @@ const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null
  * Finds running pods whose hostPort rules are missing. Nothing else recreates those rules after iptables is
  * flushed.
  */
-export const readUnmapped = async (host: HostReader): Promise<readonly PortMapping[]> => {
+export const findMissingHostPorts = async (host: HostReader): Promise<readonly PortMapping[]> => {
   const [all, unmapped] = [await readMappings(host), [] as PortMapping[]]
   for (const [family, pods] of Map.groupBy(all, (one) => one.family)) {
     const chain = await readChain(host, family)
@@ -55,8 +55,8 @@ export const readUnmapped = async (host: HostReader): Promise<readonly PortMappi
 }
 
 /** Runs the portmap CNI plugin again to recreate the pods' hostPort rules, without restarting the pods. */
-export const mapAgain = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
-  const found = { CNI_PATH: PLUGINS, PATH: [...TOOL_FOLDERS, K3S_TOOLS].join(':') }
+export const restoreHostPorts = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
+  const found = { CNI_PATH: CNI_PLUGINS_DIR, PATH: [...TOOL_FOLDERS, K3S_TOOLS_FOLDER].join(':') }
   for (const { env, stdin } of pods)
-    await runUnconfined(host.tools, [`${PLUGINS}/portmap`], { env: { ...env, ...found }, stdin })
+    await runUnconfined(host.tools, [`${CNI_PLUGINS_DIR}/portmap`], { env: { ...env, ...found }, stdin })
 }

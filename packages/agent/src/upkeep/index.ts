@@ -1,22 +1,22 @@
 import type { FactReaders } from '../facts/readers/index.ts'
-import { firewall } from './firewall.ts'
-import { type LookedAfter, lookAfter, type UpkeepTools } from './look-after.ts'
-import { route } from './route.ts'
-import { vip } from './vip.ts'
+import { firewallDriftRepair } from './firewall.ts'
+import { type DriftWatcher, watchDrift, type DriftWatchOptions } from './look-after.ts'
+import { routeDriftRepair } from './route.ts'
+import { vipDriftRepair } from './vip.ts'
 
 /** Everything that the resident agent keeps in the state that orders left it in. */
-const UPKEEP: readonly ((tools: UpkeepTools) => LookedAfter)[] = [
-  lookAfter(firewall),
-  lookAfter(route),
-  lookAfter(vip),
+const DRIFT_REPAIRS: readonly ((tools: DriftWatchOptions) => DriftWatcher)[] = [
+  watchDrift(firewallDriftRepair),
+  watchDrift(routeDriftRepair),
+  watchDrift(vipDriftRepair),
 ]
 
 /** The readers of the facts covered by drift repair. Reading such a fact also repairs any drift. */
-export type KeptUp = { readonly readers: Partial<FactReaders>; readonly stop: () => void }
+export type RunningDriftRepairs = { readonly readers: Partial<FactReaders>; readonly stop: () => void }
 
 /** Sets up all drift repairs. Each becomes active when its fact is first read. */
-export const keepUp = (tools: UpkeepTools): KeptUp => {
-  const all = UPKEEP.map((begin) => begin(tools))
+export const startDriftRepairs = (tools: DriftWatchOptions): RunningDriftRepairs => {
+  const all = DRIFT_REPAIRS.map((start) => start(tools))
   return {
     readers: Object.fromEntries(all.map(({ fact, read }) => [fact, read])),
     stop: () => {

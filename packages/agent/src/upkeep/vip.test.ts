@@ -1,12 +1,12 @@
-import { manifestPath, VIP } from '@drover/protocol'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf } from '@drover/test/contracts/step/step-case.ts'
+import { manifestPath, VIP_SETTINGS } from '@drover/protocol'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { vip } from './vip.ts'
+import { vipDriftRepair } from './vip.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const HEAD =
   '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n'
 const LISTENS =
@@ -16,18 +16,21 @@ it.each([
   ['kube-vip is gone', 'vip.set', '', 'left'],
   ['kube-vip runs', 'vip.set', LISTENS, null],
   ['keepalived has taken its place', 'vip.set for none', '', null],
-] as const)('detects whether a held virtual IP is orphaned when %s', async (...[, before, sockets, fault]) => {
-  const bare = hostOf(await fresh(before))
-  const stdout = '2: eth0    inet 10.0.0.50/32 scope global eth0'
-  const host: HostWriter = {
-    ...bare,
-    tools: { ...bare.tools, read: async () => ({ code: 0, stdout, stderr: '', timedOut: false }) },
-  }
-  await host.files.write(
-    absolutePath(manifestPath(VIP.manifest)),
-    '- { name: address, value: "10.0.0.50" }',
-    0o600,
-  )
-  await host.files.write(absolutePath('/proc/net/tcp'), `${HEAD}${sockets}`, 0o644)
-  expect(vip.judge(await vip.look(host))).toBe(fault)
-})
+] as const)(
+  'detects whether a held virtual IP is orphaned when %s',
+  async (...[, before, sockets, fault]) => {
+    const bare = fakeHostAt(await fresh(before))
+    const stdout = '2: eth0    inet 10.0.0.50/32 scope global eth0'
+    const host: HostWriter = {
+      ...bare,
+      tools: { ...bare.tools, read: async () => ({ code: 0, stdout, stderr: '', timedOut: false }) },
+    }
+    await host.files.write(
+      absolutePath(manifestPath(VIP_SETTINGS.manifest)),
+      '- { name: address, value: "10.0.0.50" }',
+      0o600,
+    )
+    await host.files.write(absolutePath('/proc/net/tcp'), `${HEAD}${sockets}`, 0o644)
+    expect(vipDriftRepair.detect(await vipDriftRepair.observe(host))).toBe(fault)
+  },
+)

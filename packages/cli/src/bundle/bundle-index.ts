@@ -23,20 +23,20 @@ const BundleSchema = z.strictObject({
 export type Bundle = z.infer<typeof BundleSchema>
 
 /** The file that lists all other files in a bundle. */
-export const INDEX = 'bundle.json'
+export const BUNDLE_INDEX_FILE = 'bundle.json'
 
 /** Returns the name of the bundle's spec file, which refers to the bundled artifacts. */
-export const specOf = (cluster: string): string => `${cluster}.yaml`
+export const bundleSpecFileName = (cluster: string): string => `${cluster}.yaml`
 
 /** Reads a bundle's index. Throws if the folder isn't a bundle. */
 export const readBundle = (folder: string): Bundle => {
   try {
-    return BundleSchema.parse(JSON.parse(readFileSync(join(folder, INDEX), 'utf8')))
+    return BundleSchema.parse(JSON.parse(readFileSync(join(folder, BUNDLE_INDEX_FILE), 'utf8')))
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
     throw new CliError(
       2,
-      `${folder} isn't a bundle: ${isMissing ? `it has no ${INDEX}` : `its ${INDEX} is damaged, or of a newer drover`}`,
+      `${folder} isn't a bundle: ${isMissing ? `it has no ${BUNDLE_INDEX_FILE}` : `its ${BUNDLE_INDEX_FILE} is damaged, or of a newer drover`}`,
       {
         remedy: 'Make one with drover bundle -f SPEC -o FOLDER, on a machine with access to the Internet.',
       },

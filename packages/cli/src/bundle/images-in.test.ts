@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fullName, imagesIn } from './images-in.ts'
+import { normalizeImageName, findImages } from './images-in.ts'
 
 const DIGEST = `@sha256:${'a'.repeat(64)}`
 
@@ -10,7 +10,7 @@ it.each([
   ['registry:5000/web', 'registry:5000/web:latest'],
   [`a.example/web:1${DIGEST}`, `a.example/web${DIGEST}`],
 ])('normalises %s to %s', (image, full) => {
-  expect(fullName(image)).toBe(full)
+  expect(normalizeImageName(image)).toBe(full)
 })
 
 it('finds pod images, and in a chart also the images passed to operators', () => {
@@ -26,8 +26,8 @@ kind: ConfigMap
 data: { image: logo.png }
 `
   const own = ['a.example/init:1', 'a.example/operator:1']
-  expect(imagesIn(objects, 'manifest')).toEqual(own)
-  expect(imagesIn(objects, 'chart')).toEqual([
+  expect(findImages(objects, 'manifest')).toEqual(own)
+  expect(findImages(objects, 'chart')).toEqual([
     ...own,
     'a.example/solver:v1',
     'docker.io/b/csi:v2',

@@ -1,39 +1,37 @@
 import { parseAllDocuments } from 'yaml'
 
 /** Matches an image such as `quay.io/jetstack/solver:v1.2`, alone or as the value of a flag. */
-const HANDED_ON =
+const IMAGE_REFERENCE =
   /^(?:--[\w-]+=)?([a-z0-9][\w.:-]*(?:\/[a-z0-9][\w.-]*)+:v?\d[\w.-]*(?:@sha256:[0-9a-f]{64})?)$/
 
-const textsIn = (value: unknown, key = ''): readonly (readonly [key: string, text: string])[] => {
+const stringsIn = (value: unknown, key = ''): readonly (readonly [key: string, text: string])[] => {
   if (typeof value === 'string') return [[key, value]]
-  if (Array.isArray(value)) return value.flatMap((item) => textsIn(item, key))
+  if (Array.isArray(value)) return value.flatMap((item) => stringsIn(item, key))
   if (typeof value !== 'object' || value === null) return []
   // Skip the `data` of ConfigMaps and Secrets, which doesn't define containers.
-  return Object.entries(value).flatMap(([name, inner]) => (name === 'data' ? [] : textsIn(inner, name)))
+  return Object.entries(value).flatMap(([name, inner]) => (name === 'data' ? [] : stringsIn(inner, name)))
 }
 
-/**
- * Normalises an image name the way containerd does: with its registry, and with its digest or else its tag.
- */
-export const fullName = (image: string): string => {
+/** Normalises an image name the way containerd does: with its registry, and with its digest or else its tag. */
+export const normalizeImageName = (image: string): string => {
   const [, name = '', tag = ':latest', digest] = /^(.*?)(:[\w.-]+)?(@.*)?$/.exec(image) ?? []
-  const placed = /^(?:[^/]*[.:][^/]*|localhost)\//.test(name) ? name : `docker.io/${name}`
-  return `${placed.replace(/^docker\.io\/(?=[^/]+$)/, 'docker.io/library/')}${digest ?? tag}`
+  const withRegistry = /^(?:[^/]*[.:][^/]*|localhost)\//.test(name) ? name : `docker.io/${name}`
+  return `${withRegistry.replace(/^docker\.io\/(?=[^/]+$)/, 'docker.io/library/')}${digest ?? tag}`
 }
 
 /**
  * Finds the images used by Kubernetes objects. For charts, also searches flags and environment variables,
  * where operators are given the images they start later.
  */
-export const imagesIn = (objects: string, of: 'chart' | 'manifest'): readonly string[] => {
+export const findImages = (objects: string, of: 'chart' | 'manifest'): readonly string[] => {
   const texts = parseAllDocuments(objects, { logLevel: 'silent', uniqueKeys: false }).flatMap((one) =>
-    textsIn(one.toJS()),
+    stringsIn(one.toJS()),
   )
   const images = texts.flatMap(([key, text]) => {
     if (key === 'image' && text !== '') return [text]
     return of === 'chart' && ['args', 'command', 'value'].includes(key)
-      ? (HANDED_ON.exec(text)?.[1] ?? [])
+      ? (IMAGE_REFERENCE.exec(text)?.[1] ?? [])
       : []
   })
-  return [...new Set(images.map(fullName))].toSorted()
+  return [...new Set(images.map(normalizeImageName))].toSorted()
 }

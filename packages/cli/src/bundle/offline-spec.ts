@@ -1,4 +1,4 @@
-import { type AddonSpec, AddonSpecSchema, K3sVersionSchema, plainText } from '@drover/protocol'
+import { type AddonSpec, AddonSpecSchema, K3sVersionSchema, normalizePastedYaml } from '@drover/protocol'
 import { type Document, isMap, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
@@ -17,7 +17,7 @@ const duplicateKeyIn = (document: Document): { readonly message: string } | unde
 }
 
 const documentOf = (text: string): Document => {
-  const document = parseDocument(plainText(text), { prettyErrors: false, uniqueKeys: false })
+  const document = parseDocument(normalizePastedYaml(text), { prettyErrors: false, uniqueKeys: false })
   const fault = document.errors[0] ?? duplicateKeyIn(document)
   if (fault !== undefined || !isMap(document.contents))
     throw new CliError(2, `the spec can't be read: ${fault?.message ?? 'it has no fields'}`, {
@@ -30,12 +30,12 @@ const documentOf = (text: string): Document => {
  * Returns the spec's k3s version. It must be an exact release, because a bundle holds the files of one
  * release.
  */
-export const versionIn = (text: string): string => {
+export const k3sVersionInSpec = (text: string): string => {
   const given: unknown = documentOf(text).getIn(['k3s', 'version'])
-  const said = typeof given === 'string' || typeof given === 'number' ? String(given) : 'missing'
+  const versionText = typeof given === 'string' || typeof given === 'number' ? String(given) : 'missing'
   const version = K3sVersionSchema.safeParse(given)
   if (version.success) return version.data
-  throw new CliError(2, `k3s.version is ${said}, and a bundle has the files of one release`, {
+  throw new CliError(2, `k3s.version is ${versionText}, and a bundle has the files of one release`, {
     remedy: 'Put a complete release tag there, such as v1.36.2+k3s1: drover get versions lists them.',
   })
 }
@@ -50,13 +50,13 @@ const addonMaps = (document: Document): readonly YAMLMap[] => {
   return addons.items.filter((item) => isMap(item))
 }
 
-const PackedSchema = z.object(AddonSpecSchema.omit({ pool: true, email: true }).shape)
+const BundledAddonSchema = z.object(AddonSpecSchema.omit({ pool: true, email: true }).shape)
 
 /** Returns the spec's add-ons, with only the fields that determine their charts and images. */
-export const addonsIn = (text: string): readonly AddonSpec[] => {
+export const addonsInSpec = (text: string): readonly AddonSpec[] => {
   const document = documentOf(text)
   return addonMaps(document).map((item, at) => {
-    const addon = PackedSchema.safeParse(item.toJS(document))
+    const addon = BundledAddonSchema.safeParse(item.toJS(document))
     if (addon.success) return addon.data
     const faults = addon.error.issues.map(
       ({ path, message }) => `addons[${String(at)}].${path.join('.')} ${message}`,
@@ -72,21 +72,19 @@ export const hasKubeVip = (text: string): boolean => {
 }
 
 /** Returns the name of an add-on's chart file in a bundle. */
-export const chartName = (addon: string): string => `chart-${addon}.tgz`
+export const chartFileName = (addon: string): string => `chart-${addon}.tgz`
 
-/**
- * The files that an offline spec refers to: release files, and the contents of the add-ons' manifest files.
- */
-export type Brought = {
+/** The files that an offline spec refers to: release files, and the contents of the add-ons' manifest files. */
+export type BundledFiles = {
   readonly files: readonly ReleaseFile[]
-  readonly beside: Readonly<Record<string, string>>
+  readonly manifests: Readonly<Record<string, string>>
 }
 
 /**
  * Rewrites a spec for air-gapped use: points it at the bundled artifacts and inlines its manifests.
  * Everything else is preserved, including comments.
  */
-export const offlineSpec = (text: string, { files, beside }: Brought): string => {
+export const toOfflineSpec = (text: string, { files, manifests: beside }: BundledFiles): string => {
   const document = documentOf(text)
   document.setIn(['k3s', 'origin'], 'cache')
   for (const { arch, name, sha256 } of files.filter(({ kind }) => kind === 'images')) {
@@ -99,7 +97,7 @@ export const offlineSpec = (text: string, { files, beside }: Brought): string =>
   for (const item of addonMaps(document)) {
     const content = beside[String(item.get('manifest'))]
     if (content !== undefined) item.set('manifest', content)
-    const chart = files.find(({ name }) => name === chartName(String(item.get('name'))))
+    const chart = files.find(({ name }) => name === chartFileName(String(item.get('name'))))
     if (chart !== undefined) item.set('chart', `sha256:${chart.sha256}`)
   }
   return document.toString({ lineWidth: 0 })

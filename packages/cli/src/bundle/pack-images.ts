@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { textDigest } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { hashOf } from './download-file.ts'
+import { sha256OfFile } from './download-file.ts'
 import type { Arch, ReleaseFile } from './release-files.ts'
 import { runTool } from './run-tool.ts'
 
 /** Makes the archive reproducible, so that unchanged images aren't sent to hosts again. */
-const SAME_BYTES = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
+const REPRODUCIBLE_TAR_FLAGS = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
 
 const pull = async (image: string, arch: Arch, layout: string): Promise<void> => {
   const to = `oci:${layout}:${image}`
@@ -22,9 +22,9 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
     to,
   ])
   // skopeo copies a single-architecture image regardless of the requested architecture.
-  const has = (await runTool('skopeo', ['inspect', '--format={{.Architecture}}', to])).trim()
-  if (has !== arch)
-    throw new CliError(1, `${image} is for ${has} alone, and wouldn't start on ${arch}`, {
+  const actualArch = (await runTool('skopeo', ['inspect', '--format={{.Architecture}}', to])).trim()
+  if (actualArch !== arch)
+    throw new CliError(1, `${image} is for ${actualArch} alone, and wouldn't start on ${arch}`, {
       remedy: `Use an image that is built for ${arch} too, or leave that out of --arch.`,
     })
 }
@@ -51,7 +51,7 @@ export const packImages = async (
     }
     await runTool('tar', [
       '--create',
-      ...SAME_BYTES,
+      ...REPRODUCIBLE_TAR_FLAGS,
       '-f',
       `${path}.part`,
       '-C',
@@ -63,5 +63,5 @@ export const packImages = async (
     await rename(`${path}.part`, path)
     await rm(layout, { recursive: true })
   }
-  return { name, kind: 'images', arch, sha256: await hashOf(path) }
+  return { name, kind: 'images', arch, sha256: await sha256OfFile(path) }
 }

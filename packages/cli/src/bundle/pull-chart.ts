@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { addonName, type AddonSpec, type Chart } from '@drover/protocol'
-import { imagesIn } from './images-in.ts'
+import { k3sAddonName, type AddonSpec, type Chart } from '@drover/protocol'
+import { findImages } from './images-in.ts'
 import { runTool } from './run-tool.ts'
 
 const sourceOf = ({ chart, version }: AddonSpec, known: Chart): readonly string[] => {
@@ -19,14 +19,14 @@ export const pullChart = async (
   known: Chart,
   to: { readonly path: string; readonly k3s: string },
 ): Promise<readonly string[]> => {
-  const work = await mkdtemp(`${to.path}.part-`)
+  const tempDir = await mkdtemp(`${to.path}.part-`)
   try {
-    await runTool('helm', ['pull', ...sourceOf(addon, known), '--destination', work])
-    for (const file of await readdir(work)) await rename(join(work, file), to.path)
-    const [own, asked] = [join(work, 'own.json'), join(work, 'asked.json')]
-    await writeFile(own, JSON.stringify(known.values))
-    await writeFile(asked, JSON.stringify(addon.values ?? {}))
-    const where = [
+    await runTool('helm', ['pull', ...sourceOf(addon, known), '--destination', tempDir])
+    for (const file of await readdir(tempDir)) await rename(join(tempDir, file), to.path)
+    const [defaultValues, specValues] = [join(tempDir, 'own.json'), join(tempDir, 'asked.json')]
+    await writeFile(defaultValues, JSON.stringify(known.values))
+    await writeFile(specValues, JSON.stringify(addon.values ?? {}))
+    const clusterFlags = [
       '--namespace',
       known.space,
       '--kube-version',
@@ -34,9 +34,18 @@ export const pullChart = async (
       '--api-versions',
       'monitoring.coreos.com/v1',
     ]
-    const args = [addonName(addon.name), to.path, ...where, '--skip-tests', '-f', own, '-f', asked]
-    return imagesIn(await runTool('helm', ['template', ...args]), 'chart')
+    const args = [
+      k3sAddonName(addon.name),
+      to.path,
+      ...clusterFlags,
+      '--skip-tests',
+      '-f',
+      defaultValues,
+      '-f',
+      specValues,
+    ]
+    return findImages(await runTool('helm', ['template', ...args]), 'chart')
   } finally {
-    await rm(work, { recursive: true, force: true })
+    await rm(tempDir, { recursive: true, force: true })
   }
 }

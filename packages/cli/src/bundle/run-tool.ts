@@ -10,7 +10,7 @@ const TOOLS = {
 } as const
 
 /** Thrown when an external tool isn't installed. The message says how to install it. */
-export class MissingTool extends Error {}
+export class MissingToolError extends Error {}
 
 /**
  * Runs an external tool and returns its output. Throws {@link MissingToolError}, or a CliError with the last
@@ -21,7 +21,7 @@ export const runTool = async (tool: keyof typeof TOOLS, args: readonly string[])
     return (await promisify(execFile)(tool, args, { maxBuffer: 268_435_456 })).stdout
   } catch (error) {
     const { code, stderr = '' } = error as { code?: unknown; stderr?: string }
-    if (code === 'ENOENT') throw new MissingTool(`${tool} (${TOOLS[tool]})`)
+    if (code === 'ENOENT') throw new MissingToolError(`${tool} (${TOOLS[tool]})`)
     throw new CliError(
       1,
       `${tool} ${args[0] ?? ''} failed: ${stderr.trim().split('\n').slice(-5).join(' ')}`,

@@ -1,64 +1,72 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DONE, FORECAST, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
-const world = {} as { folder: string }
-beforeEach(() => void (world.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))))
-afterEach(() => rmSync(world.folder, { recursive: true, force: true }))
+const fixture = {} as { folder: string }
+beforeEach(() => void (fixture.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))))
+afterEach(() => rmSync(fixture.folder, { recursive: true, force: true }))
 
 const READ = 'POST /api/v1/clusters/home/adoption'
 const PLAN = 'POST /api/v1/clusters/home/forecast?adopt=yes'
-const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
+const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const SPEC = 'cluster: home\n# found\n'
 
 describe('adopt', () => {
   it("saves the running cluster's spec, prints the plan and waits for approval", async () => {
-    const file = join(world.folder, 'home.yaml')
-    const { code, sent, bodies, said } = await run(['adopt', 'home', '--from', 'one,two', '-f', file], {
-      answers: { [READ]: { spec: SPEC }, [PLAN]: FORECAST },
+    const file = join(fixture.folder, 'home.yaml')
+    const {
+      code,
+      sent,
+      bodies,
+      said: message,
+    } = await runCliCommand(['adopt', 'home', '--from', 'one,two', '-f', file], {
+      answers: { [READ]: { spec: SPEC }, [PLAN]: SAMPLE_PLAN },
     })
     expect([code, sent]).toEqual([3, [READ, PLAN]])
     expect(bodies).toEqual([{ from: ['one', 'two'] }, { spec: SPEC }])
     expect(readFileSync(file, 'utf8')).toBe(SPEC)
-    expect(said.out).toContain(`The spec of the cluster is now in ${file}.`)
+    expect(message.out).toContain(`The spec of the cluster is now in ${file}.`)
   })
 
   it("plans the existing spec file, keeping the user's edits", async () => {
-    const file = join(world.folder, 'mine.yaml')
+    const file = join(fixture.folder, 'mine.yaml')
     writeFileSync(file, 'cluster: home\n# mine\n')
-    const { bodies, said } = await run(['adopt', 'home', '--from', 'one', '-f', file, '--yes'], {
-      answers: {
-        [READ]: { spec: SPEC },
-        [PLAN]: FORECAST,
-        [APPROVE]: RUN,
-        [`GET /api/v1/runs/${IDS.run}`]: DONE,
+    const { bodies, said: message } = await runCliCommand(
+      ['adopt', 'home', '--from', 'one', '-f', file, '--yes'],
+      {
+        answers: {
+          [READ]: { spec: SPEC },
+          [PLAN]: SAMPLE_PLAN,
+          [APPROVE]: SAMPLE_RUN,
+          [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: FINISHED_RUN,
+        },
       },
-    })
+    )
     expect(bodies[1]).toEqual({ spec: 'cluster: home\n# mine\n' })
-    expect(said.out).toContain('exists already, so this plans the spec in it')
+    expect(message.out).toContain('exists already, so this plans the spec in it')
   })
 
   it('requires --from', async () => {
-    expect((await run(['adopt', 'home'])).code).toBe(2)
+    expect((await runCliCommand(['adopt', 'home'])).code).toBe(2)
   })
 })
 
 describe('release', () => {
   it('prints the plan and waits for approval', async () => {
     const line = 'POST /api/v1/clusters/home/deletion'
-    const { code, sent, bodies } = await run(['release', 'cluster', 'home'], {
-      answers: { [line]: FORECAST },
+    const { code, sent, bodies } = await runCliCommand(['release', 'cluster', 'home'], {
+      answers: { [line]: SAMPLE_PLAN },
     })
     expect([code, sent]).toEqual([3, [line]])
     expect(bodies).toEqual([{ confirm: 'home', release: true }])
   })
 
   it('skips permanently lost hosts given with --without', async () => {
-    const { bodies } = await run(['release', 'cluster', 'home', '--without', 'node-3'], {
-      answers: { 'POST /api/v1/clusters/home/deletion': FORECAST },
+    const { bodies } = await runCliCommand(['release', 'cluster', 'home', '--without', 'node-3'], {
+      answers: { 'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN },
     })
     expect(bodies).toEqual([{ confirm: 'home', release: true, without: ['node-3'] }])
   })

@@ -1,12 +1,12 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { type Approving, carryOut, WAIT, YES } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../read-spec.ts'
 import { STEPS_OPTION } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
 
-type Options = Approving & { readonly from: readonly string[]; readonly file?: string }
+type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
 
 const collect = (text: string, before: readonly string[] = []): readonly string[] => [
   ...before,
@@ -20,7 +20,7 @@ const collect = (text: string, before: readonly string[] = []): readonly string[
  * Writes the spec to a new file. If the file exists, returns its content instead, because the user may have
  * edited it.
  */
-const specIn = async (io: Io, file: string, spec: string): Promise<string> => {
+const writeOrReadSpec = async (io: Io, file: string, spec: string): Promise<string> => {
   if (existsSync(file)) {
     io.out(
       `${file} exists already, so this plans the spec in it. To have it written again, delete it first.\n\n`,
@@ -47,21 +47,21 @@ export const adopt: CliCommand = (program, io) => {
     )
     .option('-f, --file <file>', 'where to write the spec (default: NAME.yaml)')
     .option(...STEPS_OPTION)
-    .option(...YES)
-    .option(...WAIT)
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
     .action(async (name: string, options: Options) => {
       const file = options.file ?? `${name}.yaml`
       const client = io.client()
-      const found = await client.call('cluster.adopt', {
+      const adoption = await client.call('cluster.adopt', {
         params: { name },
         body: { from: [...options.from] },
       })
-      const spec = await specIn(io, file, found.spec)
-      const forecast = await client.call('cluster.forecast', {
+      const spec = await writeOrReadSpec(io, file, adoption.spec)
+      const plan = await client.call('cluster.forecast', {
         params: { name },
         query: { adopt: 'yes' },
         body: { spec },
       })
-      await carryOut(io, forecast, options)
+      await executePlan(io, plan, options)
     })
 }

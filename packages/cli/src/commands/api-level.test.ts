@@ -1,4 +1,4 @@
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const ID = 'abcdefghij'
@@ -10,10 +10,10 @@ const answers = {
 }
 
 it('drover api-level prints the default level and per-token levels', async () => {
-  expect((await run(['api-level'], { answers })).said.out).toBe(
+  expect((await runCliCommand(['api-level'], { answers })).said.out).toBe(
     `Clients that name no API level get level 2; the newest is 3.\nWith token ${ID} (anna) they get level 1.\n`,
   )
-  expect(JSON.parse((await run(['api-level', '-o', 'json'], { answers })).said.out)).toEqual(LEVELS)
+  expect(JSON.parse((await runCliCommand(['api-level', '-o', 'json'], { answers })).said.out)).toEqual(LEVELS)
 })
 
 it.each([
@@ -21,14 +21,14 @@ it.each([
   [['1', '--for-token', ID], 1],
   [['default', '--for-token', ID], null],
 ])('drover api-level %j sets the level %s', async (words, level) => {
-  const { code, bodies } = await run(['api-level', ...words], { answers })
+  const { code, bodies } = await runCliCommand(['api-level', ...words], { answers })
   expect([code, bodies]).toEqual([0, [{ level }]])
 })
 
 it.each([[['0']], [['4']], [['default']], [['--for-token', ID]], [['1', '--for-token', 'anna']]])(
   'drover api-level %j is rejected without sending a request',
   async (words) => {
-    const { code, bodies } = await run(['api-level', ...words], { answers })
+    const { code, bodies } = await runCliCommand(['api-level', ...words], { answers })
     expect([code, bodies]).toEqual([2, []])
   },
 )

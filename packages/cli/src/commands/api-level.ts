@@ -1,6 +1,6 @@
 import { Option } from 'commander'
 import { API_LEVEL, type ApiLevels } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { sanitizeText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -23,11 +23,13 @@ export const apiLevel: CliCommand = (program, io) => {
     .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', HELP)
     .action((level: string | undefined, { forToken, output }: Options) =>
-      forToken === undefined ? ofInstallation(io, level, output) : ofToken(io, level, { forToken, output }),
+      forToken === undefined
+        ? handleDefaultLevel(io, level, output)
+        : setTokenLevel(io, level, { forToken, output }),
     )
 }
 
-const levelOf = (text: string): number => {
+const parseLevel = (text: string): number => {
   if (/^[1-9]\d?$/.test(text) && Number(text) <= API_LEVEL) return Number(text)
   throw new CliError(2, `${JSON.stringify(text.slice(0, 20))} isn't an API level`, {
     remedy: `Give a number from 1 to ${String(API_LEVEL)}, or default together with --for-token ID.`,
@@ -42,19 +44,19 @@ const levelsText = ({ default: level, newest, tokens }: ApiLevels): string =>
     ),
   ].join('')
 
-const ofInstallation = async (
+const handleDefaultLevel = async (
   io: Io,
   given: string | undefined,
   output: Options['output'],
 ): Promise<void> => {
-  const body = given === undefined ? null : { level: levelOf(given) }
+  const body = given === undefined ? null : { level: parseLevel(given) }
   const levels = await (body === null
     ? io.client().call('level.read')
     : io.client().call('level.set', { body }))
-  io.out(output === 'json' ? jsonText(levels) : cleanText(levelsText(levels)))
+  io.out(output === 'json' ? jsonText(levels) : sanitizeText(levelsText(levels)))
 }
 
-const ofToken = async (
+const setTokenLevel = async (
   io: Io,
   given: string | undefined,
   { forToken: id, output }: Required<Options>,
@@ -67,12 +69,12 @@ const ofToken = async (
     throw new CliError(2, '--for-token needs a level', {
       remedy: `For example: drover api-level 2 --for-token ${id}`,
     })
-  const level = given === 'default' ? null : levelOf(given)
+  const level = given === 'default' ? null : parseLevel(given)
   const token = await io.client().call('level.token', { params: { id }, body: { level } })
   const gets = level === null ? "the installation's default" : `level ${String(level)}`
   io.out(
     output === 'json'
       ? jsonText(token)
-      : cleanText(`With token ${id} (${token.name}), clients that name no API level get ${gets}.\n`),
+      : sanitizeText(`With token ${id} (${token.name}), clients that name no API level get ${gets}.\n`),
   )
 }

@@ -1,31 +1,41 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type FakeIoOptions, inTurn } from '@drover/test/kit/cli/fake-io.ts'
-import { ASKING, DONE, FORECAST, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { type FakeIoOptions, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import {
+  RUN_NEEDING_ATTENTION,
+  FINISHED_RUN,
+  SAMPLE_PLAN,
+  SAMPLE_IDS,
+  SAMPLE_RUN,
+} from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 const SPEC = 'cluster: home\n'
-const world = {} as { folder: string }
+const fixture = {} as { folder: string }
 beforeAll(() => {
-  world.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))
-  writeFileSync(join(world.folder, 'spec.yaml'), SPEC)
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-cli-'))
+  writeFileSync(join(fixture.folder, 'spec.yaml'), SPEC)
 })
-afterAll(() => rmSync(world.folder, { recursive: true, force: true }))
-const file = (name: string): string => join(world.folder, name)
+afterAll(() => rmSync(fixture.folder, { recursive: true, force: true }))
+const file = (name: string): string => join(fixture.folder, name)
 const PLAN = 'POST /api/v1/clusters/home/forecast'
-const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
-const READ = `GET /api/v1/runs/${IDS.run}`
+const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
+const READ = `GET /api/v1/runs/${SAMPLE_IDS.run}`
 
 describe('plan and apply', () => {
   it("prints each host's role and the steps of the plan", async () => {
-    const { code, said, bodies } = await run(['plan', '-f', file('spec.yaml')], {
-      answers: { [PLAN]: FORECAST },
+    const {
+      code,
+      said: message,
+      bodies,
+    } = await runCliCommand(['plan', '-f', file('spec.yaml')], {
+      answers: { [PLAN]: SAMPLE_PLAN },
     })
     expect([code, bodies]).toEqual([0, [{ spec: SPEC }]])
-    expect(said.out).toMatchInlineSnapshot(`
+    expect(message.out).toMatchInlineSnapshot(`
       "Plan for cluster home (steps: 1, hosts: 1)
       server  node-1  10.0.0.11 on eth0
 
@@ -40,10 +50,10 @@ describe('plan and apply', () => {
   })
 
   it('prints every reason, file, unit and wait per host with --steps', async () => {
-    const { said } = await run(['plan', '-f', file('spec.yaml'), '--steps'], {
-      answers: { [PLAN]: FORECAST },
+    const { said: message } = await runCliCommand(['plan', '-f', file('spec.yaml'), '--steps'], {
+      answers: { [PLAN]: SAMPLE_PLAN },
     })
-    expect(said.out).toMatchInlineSnapshot(`
+    expect(message.out).toMatchInlineSnapshot(`
       "Plan for cluster home
 
       HOST    ROLE    ADDRESS    INTERFACE
@@ -62,37 +72,51 @@ describe('plan and apply', () => {
   })
 
   it('requests a newer k3s release only with --upgrade', async () => {
-    const options = { answers: { [`${PLAN}?upgrade=yes`]: FORECAST, [PLAN]: FORECAST } }
-    expect((await run(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([
+    const options = { answers: { [`${PLAN}?upgrade=yes`]: SAMPLE_PLAN, [PLAN]: SAMPLE_PLAN } }
+    expect((await runCliCommand(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([
       `${PLAN}?upgrade=yes`,
     ])
-    expect((await run(['apply', '-f', file('spec.yaml')], options)).sent).toEqual([PLAN])
+    expect((await runCliCommand(['apply', '-f', file('spec.yaml')], options)).sent).toEqual([PLAN])
   })
 
   it('prompts for approval and exits with 3 unless the user says yes', async () => {
     for (const typed of [null, '', 'n', 'yesterday']) {
-      const { code, sent, said } = await run(['apply', '-f', file('spec.yaml')], {
-        answers: { [PLAN]: FORECAST },
+      const {
+        code,
+        sent,
+        said: message,
+      } = await runCliCommand(['apply', '-f', file('spec.yaml')], {
+        answers: { [PLAN]: SAMPLE_PLAN },
         typed,
       })
       expect([code, sent]).toEqual([3, [PLAN]])
-      expect(said.err).toContain(`drover approve ${IDS.forecast}`)
+      expect(message.err).toContain(`drover approve ${SAMPLE_IDS.forecast}`)
     }
   })
 
   it("approves the hash of the printed plan, and doesn't wait for the run in a pipe", async () => {
-    const { code, sent, bodies } = await run(['apply', '-f', file('spec.yaml'), '--yes'], {
-      answers: { [PLAN]: FORECAST, [APPROVE]: RUN },
+    const { code, sent, bodies } = await runCliCommand(['apply', '-f', file('spec.yaml'), '--yes'], {
+      answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN },
     })
-    expect([code, sent, bodies.at(-1)]).toEqual([0, [PLAN, APPROVE], { hash: FORECAST.hash }])
+    expect([code, sent, bodies.at(-1)]).toEqual([0, [PLAN, APPROVE], { hash: SAMPLE_PLAN.hash }])
   })
 
   it('refuses to approve a plan twice and names its run', async () => {
-    const { code, sent, said } = await run(['approve', IDS.forecast], {
-      answers: { [`GET /api/v1/forecasts/${IDS.forecast}`]: { ...FORECAST, approvedAt: 1, run: IDS.run } },
+    const {
+      code,
+      sent,
+      said: message,
+    } = await runCliCommand(['approve', SAMPLE_IDS.forecast], {
+      answers: {
+        [`GET /api/v1/forecasts/${SAMPLE_IDS.forecast}`]: {
+          ...SAMPLE_PLAN,
+          approvedAt: 1,
+          run: SAMPLE_IDS.run,
+        },
+      },
     })
-    expect([code, sent]).toEqual([3, [`GET /api/v1/forecasts/${IDS.forecast}`]])
-    expect(said.err).toContain(IDS.run)
+    expect([code, sent]).toEqual([3, [`GET /api/v1/forecasts/${SAMPLE_IDS.forecast}`]])
+    expect(message.err).toContain(SAMPLE_IDS.run)
   })
 
   it('leaves validation to the coordinator when the spec has no valid cluster name', async () => {
@@ -101,65 +125,69 @@ describe('plan and apply', () => {
     ]
     const refused = new CliError(1, 'the spec has 1 error', { faults })
     for (const input of ['cluster: Home!\n', 'agents: {}\n', '[', 'home']) {
-      const { code, said } = await run(['plan', '-f', '-'], {
+      const { code, said: message } = await runCliCommand(['plan', '-f', '-'], {
         input,
         answers: { 'POST /api/v1/clusters/unnamed/forecast': refused },
       })
-      expect([code, said.err]).toEqual([1, expect.stringContaining('line 1:1 cluster')])
+      expect([code, message.err]).toEqual([1, expect.stringContaining('line 1:1 cluster')])
     }
   })
 
   it('prompts for approval when a plan has no steps but replaces an earlier approval', async () => {
-    const back = { ...FORECAST, quiet: false, phases: [] }
-    const asked = await run(['apply', '-f', file('spec.yaml')], { answers: { [PLAN]: back } })
+    const back = { ...SAMPLE_PLAN, quiet: false, phases: [] }
+    const asked = await runCliCommand(['apply', '-f', file('spec.yaml')], { answers: { [PLAN]: back } })
     expect([asked.code, asked.said.out]).toEqual([
       3,
       expect.stringContaining('replaces what was approved before'),
     ])
     expect(
-      await run(['apply', '-f', file('spec.yaml'), '--yes'], { answers: { [PLAN]: back, [APPROVE]: RUN } }),
+      await runCliCommand(['apply', '-f', file('spec.yaml'), '--yes'], {
+        answers: { [PLAN]: back, [APPROVE]: SAMPLE_RUN },
+      }),
     ).toMatchObject({ code: 0, sent: [PLAN, APPROVE] })
   })
 
-  it("doesn't print \"Nothing to do\" when errors prevented planning", async () => {
+  it('doesn\'t print "Nothing to do" when errors prevented planning', async () => {
     const fatal = {
-      ...FORECAST,
+      ...SAMPLE_PLAN,
       quiet: true,
       phases: [],
       findings: [{ level: 'fatal', said: { code: 'host.offline', args: { host: 'node-1' } }, on: [] }],
     }
-    const { said } = await run(['plan', '-f', file('spec.yaml')], { answers: { [PLAN]: fatal } })
-    expect(said.out).not.toContain('Nothing to do')
-    expect(said.out).toContain('There are no steps')
+    const { said: message } = await runCliCommand(['plan', '-f', file('spec.yaml')], {
+      answers: { [PLAN]: fatal },
+    })
+    expect(message.out).not.toContain('Nothing to do')
+    expect(message.out).toContain('There are no steps')
   })
 
   it('approves nothing when the plan has errors or no changes', async () => {
     const fatal = {
-      ...FORECAST,
+      ...SAMPLE_PLAN,
       findings: [{ level: 'fatal', said: { code: 'host.offline', args: { host: 'node-1' } }, on: [] }],
     }
     expect(
-      await run(['apply', '-f', file('spec.yaml'), '--yes'], { answers: { [PLAN]: fatal } }),
+      await runCliCommand(['apply', '-f', file('spec.yaml'), '--yes'], { answers: { [PLAN]: fatal } }),
     ).toMatchObject({ code: 3, sent: [PLAN] })
     expect(
-      await run(['apply', '-f', file('spec.yaml'), '--yes'], {
-        answers: { [PLAN]: { ...FORECAST, quiet: true, phases: [] } },
+      await runCliCommand(['apply', '-f', file('spec.yaml'), '--yes'], {
+        answers: { [PLAN]: { ...SAMPLE_PLAN, quiet: true, phases: [] } },
       }),
     ).toMatchObject({ code: 0, sent: [PLAN] })
   })
 })
 
 describe('following a run', () => {
-  const follow = (runs: readonly unknown[], options: FakeIoOptions = {}): ReturnType<typeof run> =>
-    run(['apply', '-f', file('spec.yaml'), '--yes', '--wait'], {
-      answers: { [PLAN]: FORECAST, [APPROVE]: RUN, [READ]: inTurn(...runs) },
+  const follow = (runs: readonly unknown[], options: FakeIoOptions = {}): ReturnType<typeof runCliCommand> =>
+    runCliCommand(['apply', '-f', file('spec.yaml'), '--yes', '--wait'], {
+      answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN, [READ]: inSequence(...runs) },
       ...options,
     })
 
   it('prints one line per change in a pipe and exits with 0', async () => {
-    const { code, said } = await follow([RUN, RUN, DONE])
+    const { code, said: message } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN])
     expect(code).toBe(0)
-    expect(said.out.slice(said.out.indexOf('Approved'))).toMatchInlineSnapshot(`
+    expect(message.out.slice(message.out.indexOf('Approved'))).toMatchInlineSnapshot(`
       "Approved. Run run-aaaaaaaaaaaaaaaa has started; follow it with: drover status home
       node-1  install k3s v1.36.2+k3s1 (origin: release)  done
       node-2  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 12 MB
@@ -173,21 +201,25 @@ describe('following a run', () => {
 
   it('prints one line for all hosts with the same progress', async () => {
     const orders = ['node-7', 'node-8', 'node-9'].map((host, at) => ({
-      ...RUN.orders[1],
+      ...SAMPLE_RUN.orders[1],
       id: host,
       host,
       detail: `fetched ${String(at)} MB`,
     }))
     const later = orders.map((order) => ({ ...order, detail: 'fetched 9 MB' }))
-    const { said } = await follow([{ ...RUN, orders }, { ...RUN, orders: later }, DONE])
-    expect(said.out.match(/^.* applying.*$/gm)).toEqual([
+    const { said: message } = await follow([
+      { ...SAMPLE_RUN, orders },
+      { ...SAMPLE_RUN, orders: later },
+      FINISHED_RUN,
+    ])
+    expect(message.out.match(/^.* applying.*$/gm)).toEqual([
       'node-7, node-8, node-9  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 0 to 2 MB',
     ])
   })
 
   it('redraws in place on a terminal, within its width', async () => {
-    const { said } = await follow([RUN, DONE], { isTerminal: true, columns: 40 })
-    const picture = said.out.slice(said.out.indexOf('Approved'))
+    const { said: message } = await follow([SAMPLE_RUN, FINISHED_RUN], { isTerminal: true, columns: 40 })
+    const picture = message.out.slice(message.out.indexOf('Approved'))
     expect(picture.match(/\u001b\[\d+A/g)).toHaveLength(1)
     expect(
       Math.max(
@@ -197,23 +229,23 @@ describe('following a run', () => {
           .map((line) => line.length),
       ),
     ).toBeLessThan(50)
-    expect((await follow([RUN, DONE], { isTerminal: true, columns: 1 })).code).toBe(0)
+    expect((await follow([SAMPLE_RUN, FINISHED_RUN], { isTerminal: true, columns: 1 })).code).toBe(0)
   })
 
   it('exits with 3 when the run needs attention, and with 1 when it failed', async () => {
-    const asks = await follow([RUN, ASKING])
-    expect([asks.code, asks.said.err]).toEqual([3, expect.stringContaining(`drover retry ${IDS.run}`)])
-    expect((await follow([{ ...ASKING, state: 'failed' }])).code).toBe(1)
-    expect((await follow([{ ...RUN, state: 'cancelled' }])).code).toBe(1)
+    const asks = await follow([SAMPLE_RUN, RUN_NEEDING_ATTENTION])
+    expect([asks.code, asks.said.err]).toEqual([3, expect.stringContaining(`drover retry ${SAMPLE_IDS.run}`)])
+    expect((await follow([{ ...RUN_NEEDING_ATTENTION, state: 'failed' }])).code).toBe(1)
+    expect((await follow([{ ...SAMPLE_RUN, state: 'cancelled' }])).code).toBe(1)
   })
 
   it('keeps following through a short coordinator outage, and gives up after two minutes', async () => {
-    const away = new CliError(1, "can't reach the coordinator")
-    const back = await follow([RUN, away, away, DONE])
+    const unreachable = new CliError(1, "can't reach the coordinator")
+    const back = await follow([SAMPLE_RUN, unreachable, unreachable, FINISHED_RUN])
     expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts carry on')])
     expect(back.said.err.match(/the hosts carry on/g)).toHaveLength(1)
-    expect((await follow([RUN, away])).code).toBe(1)
-    const drawn = await follow([RUN, away, DONE], { isTerminal: true, columns: 60 })
+    expect((await follow([SAMPLE_RUN, unreachable])).code).toBe(1)
+    const drawn = await follow([SAMPLE_RUN, unreachable, FINISHED_RUN], { isTerminal: true, columns: 60 })
     expect([drawn.code, drawn.said.err, drawn.said.out]).toEqual([
       0,
       '',

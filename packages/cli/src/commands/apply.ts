@@ -1,24 +1,30 @@
 import { Option } from 'commander'
-import type { ForecastShown } from '@drover/protocol'
-import { type Approving, carryOut, refuseFatal, WAIT, YES } from '../carry-out.ts'
+import type { PlanResponse } from '@drover/protocol'
+import {
+  type ApprovalOptions,
+  executePlan,
+  throwOnPlanErrors,
+  WAIT_OPTION,
+  YES_OPTION,
+} from '../carry-out.ts'
 import type { CliCommand } from '../command.ts'
-import { filesBeside } from '../files-beside.ts'
+import { readManifestFiles } from '../files-beside.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../read-spec.ts'
 import { jsonText } from '../render/machine.ts'
-import { type PlanDetail, showPlan, STEPS_OPTION } from '../show-plan.ts'
+import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../show-plan.ts'
 
 /** The spec file to plan. `upgrade` resolves a version such as `stable` or `1.36` to its newest release. */
-type Planned = { readonly file: string; readonly upgrade?: true }
+type SpecOptions = { readonly file: string; readonly upgrade?: true }
 
-const UPGRADE = [
+const UPGRADE_OPTION = [
   '--upgrade',
   'if k3s.version is a word such as stable or 1.36, take the newest release of it',
 ] as const
 
-const forecastOf = async (io: Io, { file, upgrade }: Planned): Promise<ForecastShown> => {
+const requestPlan = async (io: Io, { file, upgrade }: SpecOptions): Promise<PlanResponse> => {
   const { text, cluster, folder } = await readSpec(io, file)
-  const files = filesBeside(text, folder)
+  const files = readManifestFiles(text, folder)
   return io.client().call('cluster.forecast', {
     params: { name: cluster },
     query: upgrade === undefined ? {} : { upgrade: 'yes' },
@@ -32,16 +38,16 @@ export const plan: CliCommand = (program, io) => {
     .command('plan')
     .description('show what a spec would change, without changing anything')
     .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
-    .option(...UPGRADE)
+    .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
     .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
-    .action(async (options: PlanDetail & Planned & { output: string }) => {
-      const forecast = await forecastOf(io, options)
-      if (options.output === 'json') io.out(jsonText(forecast))
-      else showPlan(io, forecast, options)
-      refuseFatal(forecast)
-      if (!forecast.quiet && options.output !== 'json')
-        io.out(`\nApprove it with: drover approve ${forecast.id}\n`)
+    .action(async (options: PlanDetailOptions & SpecOptions & { output: string }) => {
+      const response = await requestPlan(io, options)
+      if (options.output === 'json') io.out(jsonText(response))
+      else printPlan(io, response, options)
+      throwOnPlanErrors(response)
+      if (!response.quiet && options.output !== 'json')
+        io.out(`\nApprove it with: drover approve ${response.id}\n`)
     })
 }
 
@@ -51,9 +57,11 @@ export const apply: CliCommand = (program, io) => {
     .command('apply')
     .description('show what a spec would change, ask for approval, and carry it out')
     .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
-    .option(...YES)
-    .option(...WAIT)
-    .option(...UPGRADE)
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
+    .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
-    .action(async (options: Approving & Planned) => carryOut(io, await forecastOf(io, options), options))
+    .action(async (options: ApprovalOptions & SpecOptions) =>
+      executePlan(io, await requestPlan(io, options), options),
+    )
 }

@@ -1,8 +1,8 @@
-import { approveForecast } from '../approve-forecast.ts'
+import { approvePlan } from '../approve-forecast.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { follow } from '../follow.ts'
-import { showPlan } from '../show-plan.ts'
+import { followRun } from '../follow.ts'
+import { printPlan } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
 
 /** `drover approve PLAN` and `drover approve host NAME` */
@@ -15,8 +15,8 @@ export const approve: CliCommand = (program, io) => {
     .argument('<plan>', 'ID of the plan, or the word host')
     .argument('[name]', 'name of the host')
     .option('--wait', 'follow the run until it ends')
-    .action(async (what: string, name: string | undefined, options: { wait?: boolean }) => {
-      if (what === 'host') {
+    .action(async (target: string, name: string | undefined, options: { wait?: boolean }) => {
+      if (target === 'host') {
         if (options.wait === true)
           throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
         if (name === undefined) throw new CliError(2, 'which host? drover approve host NAME')
@@ -24,17 +24,20 @@ export const approve: CliCommand = (program, io) => {
         io.out(`${host.name} is now ${host.state}\n`)
         return
       }
-      if (!/^fc-[a-z2-7]{16}$/.test(what))
-        throw new CliError(2, `${JSON.stringify(what)} isn't the ID of a plan (fc-…); drover plan prints it`)
+      if (!/^fc-[a-z2-7]{16}$/.test(target))
+        throw new CliError(
+          2,
+          `${JSON.stringify(target)} isn't the ID of a plan (fc-…); drover plan prints it`,
+        )
       if (name !== undefined)
-        throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${what}`)
-      const forecast = await io.client().call('forecast.read', { params: { id: what } })
-      if (forecast.run !== null)
-        throw new CliError(3, `${what} has already been approved, as run ${forecast.run}`, {
-          remedy: `Follow it with: drover status ${forecast.cluster}`,
+        throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${target}`)
+      const plan = await io.client().call('forecast.read', { params: { id: target } })
+      if (plan.run !== null)
+        throw new CliError(3, `${target} has already been approved, as run ${plan.run}`, {
+          remedy: `Follow it with: drover status ${plan.cluster}`,
         })
-      showPlan(io, forecast)
-      const run = await approveForecast(io, forecast)
-      if (options.wait === true) await follow(io, run.id, forecast)
+      printPlan(io, plan)
+      const run = await approvePlan(io, plan)
+      if (options.wait === true) await followRun(io, run.id, plan)
     })
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { Argument, Option } from 'commander'
 import { K3sVersionSchema } from '@drover/protocol'
 import type { ArtifactFile } from '../artifact-fault.ts'
-import { readBundle, specOf } from '../bundle/bundle-index.ts'
+import { readBundle, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../import-artifact.ts'
@@ -26,7 +26,7 @@ export const artifacts: CliCommand = (program, io) => {
         .default('k3s'),
     )
     .action(async (_verb: string, file: string, { version, arch, kind }: Options) => {
-      if (aboutOf(file).isDirectory()) return importBundle(io, file)
+      if (statOrThrow(file).isDirectory()) return importBundle(io, file)
       if (version === undefined)
         throw new CliError(
           2,
@@ -38,7 +38,7 @@ export const artifacts: CliCommand = (program, io) => {
     })
 }
 
-const aboutOf = (file: string): Stats => {
+const statOrThrow = (file: string): Stats => {
   try {
     return statSync(file)
   } catch (error) {
@@ -49,9 +49,9 @@ const aboutOf = (file: string): Stats => {
 /** Imports the files of a bundle, skipping those that are already in the cache. */
 const importBundle = async (io: Io, folder: string): Promise<void> => {
   const { files, version, cluster } = readBundle(folder)
-  const known = new Set((await io.client().call('artifact.list')).map(({ sha256 }) => sha256))
+  const cached = new Set((await io.client().call('artifact.list')).map(({ sha256 }) => sha256))
   for (const { name, kind, arch, sha256 } of files)
-    if (known.has(sha256)) io.out(`${name} is in the cache already\n`)
+    if (cached.has(sha256)) io.out(`${name} is in the cache already\n`)
     else await importArtifact(io, join(folder, name), { kind, arch, sha256, version })
-  io.out(`Now plan the cluster: drover plan -f ${join(folder, specOf(cluster))}\n`)
+  io.out(`Now plan the cluster: drover plan -f ${join(folder, bundleSpecFileName(cluster))}\n`)
 }

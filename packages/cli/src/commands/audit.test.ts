@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { auditDigest, type AuditEntry, type AuditWitness } from '@drover/protocol'
+import { auditDigest, type AuditEntry, type HostAuditHeads } from '@drover/protocol'
 import { createFakeIo, NOW } from '@drover/test/kit/cli/fake-io.ts'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { runCli } from '../program.ts'
@@ -28,7 +28,7 @@ const chain = (who = 'ben'): AuditEntry[] =>
   }, [])
 const HEAD = ['--head', `4:${String(chain()[3]?.digest)}`]
 
-const site = { witnesses: [] as AuditWitness[] }
+const site = { witnesses: [] as HostAuditHeads[] }
 beforeEach(() => void (site.witnesses = []))
 
 const run = async (lines: readonly AuditEntry[], ...args: readonly string[]): Promise<string> => {
@@ -53,7 +53,9 @@ it.each<[AuditEntry[], RegExp]>([
   [chain().slice(2), /^3 .*the lines before 3 are missing/],
   [chain().slice(0, 3), /^3 .*doesn't have the line of --head/],
   [chain('anna'), /^3 .*doesn't have the line of --head/],
-])('audit verify accepts an intact log and detects tampering (case %#)', async (lines, words) => expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words))
+])('audit verify accepts an intact log and detects tampering (case %#)', async (lines, words) =>
+  expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words),
+)
 
 it('compares the log with the heads that hosts recorded, as far back as --since', async () => {
   const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: NOW - 2 * 86_400_000 }))

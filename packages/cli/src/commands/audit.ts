@@ -1,21 +1,27 @@
 import { open } from 'node:fs/promises'
 import { Argument } from 'commander'
-import { AUDIT_DAYS, type AuditEntry, AuditEntrySchema, type AuditHead, findBreak } from '@drover/protocol'
+import {
+  AUDIT_RETENTION_DAYS,
+  type AuditEntry,
+  AuditEntrySchema,
+  type AuditHead,
+  findAuditChainBreak,
+} from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readAudit } from '../read-audit.ts'
 import { jsonLine } from '../render/machine.ts'
-import { minutesOf } from './install-line.ts'
+import { parseDurationMinutes } from './install-line.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
-const broken = (what: string, more = ''): CliError =>
+const brokenLogError = (what: string, more = ''): CliError =>
   new CliError(3, `the audit log is broken: ${what}`, {
     remedy: `Somebody has changed it, or the coordinator's database was restored from a backup: compare it with an export.${more}`,
   })
 
-const parsed = (line: string): unknown => {
+const tryParse = (line: string): unknown => {
   try {
     return JSON.parse(line)
   } catch {
@@ -29,32 +35,28 @@ async function* readExport(path: string): AsyncGenerator<AuditEntry> {
   })
   for await (const line of file.readLines()) {
     if (line.trim() === '') continue
-    const { data } = AuditEntrySchema.safeParse(parsed(line))
-    if (data === undefined) throw broken(`${path} has a line that isn't one of an audit log`)
+    const { data } = AuditEntrySchema.safeParse(tryParse(line))
+    if (data === undefined) throw brokenLogError(`${path} has a line that isn't one of an audit log`)
     yield data
   }
 }
 
-const headOf = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
+const formatHead = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
 
-/**
- * Verifies the hash chain. Returns its first and last entries, and those of `heads` that it doesn't contain.
- */
-const walk = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
-  const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, lacks: new Set(heads) }
+/** Verifies the hash chain. Returns its first and last entries, and those of `heads` that it doesn't contain. */
+const verifyChain = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
+  const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, missing: new Set(heads) }
   for await (const entry of entries) {
-    const fault = findBreak(seen.last, entry)
-    if (fault !== null) throw broken(fault)
+    const fault = findAuditChainBreak(seen.last, entry)
+    if (fault !== null) throw brokenLogError(fault)
     Object.assign(seen, { first: seen.first ?? entry, last: entry })
-    seen.lacks.delete(headOf(entry))
+    seen.missing.delete(formatHead(entry))
   }
   return seen
 }
 
-/**
- * Fetches the audit log heads that hosts have recorded since `from`, with a note on which hosts responded.
- */
-const askWitnesses = async (io: Io, from: number) => {
+/** Fetches the audit log heads that hosts have recorded since `from`, with a note on which hosts responded. */
+const fetchHostRecordedHeads = async (io: Io, from: number) => {
   const all = await io.client().call('audit.witnesses', { query: {} })
   const told = all.flatMap(({ host, heads }) =>
     (heads ?? []).filter(({ at }) => at >= from).map((head) => ({ ...head, host })),
@@ -66,48 +68,57 @@ const askWitnesses = async (io: Io, from: number) => {
       : `It has the lines recorded by ${agree}.`,
     ...all.flatMap(({ host, heads }) => (heads === null ? [`${host} didn't answer.`] : [])),
   ]
-  return { told, words: ` ${lines.join(' ')}` }
+  return { recorded: told, note: ` ${lines.join(' ')}` }
 }
 
-const NO_WITNESSES = { told: [], words: '' }
+const NO_RECORDED_HEADS = { recorded: [], note: '' }
 
 /**
  * Throws if a head that a host recorded is missing from the log. Heads before the first entry are ignored,
  * because old entries are pruned.
  */
-const refuseLost = (
-  lacking: readonly (AuditHead & { readonly host: string })[],
+const throwIfHeadMissing = (
+  missingHeads: readonly (AuditHead & { readonly host: string })[],
   first: AuditEntry | null,
 ): void => {
-  const lost = lacking.findLast(({ seq }) => seq >= (first?.seq ?? 0))
+  const lost = missingHeads.findLast(({ seq }) => seq >= (first?.seq ?? 0))
   if (lost === undefined) return
   const when = `${new Date(lost.at).toISOString().slice(0, 19)}Z`
-  throw broken(
+  throw brokenLogError(
     `it doesn't have the line ${String(lost.seq)} that ${lost.host} recorded at ${when}`,
     ' Once you know why, --since leaves out what hosts recorded earlier.',
   )
 }
 
-const beginsTooLate = ({ seq, at }: AuditEntry, now: number): boolean =>
-  seq > 1 && now - at < AUDIT_DAYS * 86_400_000
+const isStartMissing = ({ seq, at }: AuditEntry, now: number): boolean =>
+  seq > 1 && now - at < AUDIT_RETENTION_DAYS * 86_400_000
 
-type Check = { readonly file: string | undefined; readonly head: string | undefined; readonly from: number }
+type VerifyOptions = {
+  readonly file: string | undefined
+  readonly head: string | undefined
+  readonly from: number
+}
 
 /** Verifies the hash chain locally, so that the result doesn't depend on trusting the coordinator. */
-const verify = async (io: Io, { file, head, from }: Check): Promise<void> => {
-  const { told, words } = file === undefined ? await askWitnesses(io, from) : NO_WITNESSES
-  const heads = [...told.map(headOf), ...(head === undefined ? [] : [head])]
-  const { first, last, lacks } = await walk(file === undefined ? readAudit(io) : readExport(file), heads)
-  if (lacks.has(head ?? '')) throw broken("it doesn't have the line of --head")
-  refuseLost(
-    told.filter((one) => lacks.has(headOf(one))),
+const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void> => {
+  const { recorded: told, note: words } =
+    file === undefined ? await fetchHostRecordedHeads(io, from) : NO_RECORDED_HEADS
+  const heads = [...told.map(formatHead), ...(head === undefined ? [] : [head])]
+  const {
+    first,
+    last,
+    missing: lacks,
+  } = await verifyChain(file === undefined ? readAudit(io) : readExport(file), heads)
+  if (lacks.has(head ?? '')) throw brokenLogError("it doesn't have the line of --head")
+  throwIfHeadMissing(
+    told.filter((one) => lacks.has(formatHead(one))),
     first,
   )
   if (first === null || last === null) return io.out('The audit log is empty.\n')
-  if (file === undefined && beginsTooLate(first, io.now()))
-    throw broken(`the lines before ${String(first.seq)} are missing`)
+  if (file === undefined && isStartMissing(first, io.now()))
+    throw brokenLogError(`the lines before ${String(first.seq)} are missing`)
   io.out(
-    `Lines ${String(first.seq)} to ${String(last.seq)} are whole.${words}\nKeep this elsewhere, to see later whether the end was cut off or all was written anew:\ndrover audit verify --head ${headOf(last)}\n`,
+    `Lines ${String(first.seq)} to ${String(last.seq)} are whole.${words}\nKeep this elsewhere, to see later whether the end was cut off or all was written anew:\ndrover audit verify --head ${formatHead(last)}\n`,
   )
 }
 
@@ -121,7 +132,7 @@ export const audit: CliCommand = (program, io) => {
     .option('--since <time>', 'export, or compare with what hosts recorded, only so far back, such as 30d')
     .option('--head <line>', 'verify that it still has this line, as an earlier verify printed it')
     .action(async (what: string, file: string | undefined, { since, head }: Options) => {
-      const from = since === undefined ? 0 : io.now() - minutesOf(since) * 60_000
+      const from = since === undefined ? 0 : io.now() - parseDurationMinutes(since) * 60_000
       if (what === 'verify') {
         if (since !== undefined && file !== undefined)
           throw new CliError(2, 'an export is verified whole: leave out --since')

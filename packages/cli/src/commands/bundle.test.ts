@@ -23,7 +23,7 @@ const FILES: Readonly<Record<string, Buffer>> = {
 const sumOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 const sums = Object.entries(FILES).map(([name, bytes]) => `${sumOf(bytes)}  ${name}\n`)
 
-type Held = {
+type Fixture = {
   folder: string
   server: Server
   base: string
@@ -31,7 +31,7 @@ type Held = {
   cutAt: number
   files: typeof FILES
 }
-const held = {} as Held
+const fixture = {} as Fixture
 
 /**
  * Serves a file from the requested offset. With `cutAt`, drops the connection once part of the file is on
@@ -39,12 +39,12 @@ const held = {} as Held
  */
 const serveFile = async (request: IncomingMessage, response: ServerResponse, name: string): Promise<void> => {
   const { range = '' } = request.headers
-  const bytes = held.files[name] ?? Buffer.alloc(0)
+  const bytes = fixture.files[name] ?? Buffer.alloc(0)
   const from = Number(/^bytes=(\d+)-$/.exec(range)?.[1] ?? 0)
-  held.ranges.push(`${name} ${range}`)
+  fixture.ranges.push(`${name} ${range}`)
   response.writeHead(from === 0 ? 200 : 206, { 'content-length': bytes.length - from })
-  if (held.cutAt > bytes.length) return void response.end(bytes.subarray(from))
-  response.write(bytes.subarray(from, held.cutAt))
+  if (fixture.cutAt > bytes.length) return void response.end(bytes.subarray(from))
+  response.write(bytes.subarray(from, fixture.cutAt))
   await vi.waitUntil(() => (statSync(at('usb', `${name}.part`), { throwIfNoEntry: false })?.size ?? 0) > 0)
   request.socket.destroy()
 }
@@ -52,34 +52,34 @@ const serveFile = async (request: IncomingMessage, response: ServerResponse, nam
 const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
   const name = /^\/v1\.36\.2%2Bk3s1\/(.*)$/.exec(request.url ?? '')?.[1] ?? ''
   if (name === 'sha256sum-amd64.txt') return void response.end(sums.join(''))
-  if (held.files[name] === undefined) return void response.writeHead(404).end()
+  if (fixture.files[name] === undefined) return void response.writeHead(404).end()
   return serveFile(request, response, name)
 }
 
 beforeEach(async () => {
   // Hide helm and skopeo. The lab tests cover bundling with them.
   vi.stubEnv('PATH', '/nonexistent')
-  Object.assign(held, {
+  Object.assign(fixture, {
     folder: mkdtempSync(join(tmpdir(), 'drover-bundle-')),
     ranges: [],
     cutAt: Infinity,
     files: FILES,
   })
-  writeFileSync(join(held.folder, 'small.yaml'), SPEC)
-  held.server = createServer((request, response) => void serve(request, response))
-  await new Promise<void>((resolve) => void held.server.listen(0, '127.0.0.1', resolve))
-  held.base = `http://127.0.0.1:${String((held.server.address() as AddressInfo).port)}`
+  writeFileSync(join(fixture.folder, 'small.yaml'), SPEC)
+  fixture.server = createServer((request, response) => void serve(request, response))
+  await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
+  fixture.base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}`
 })
 afterEach(async () => {
   vi.unstubAllEnvs()
-  held.server.closeAllConnections()
-  await new Promise((resolve) => void held.server.close(resolve))
-  rmSync(held.folder, { recursive: true })
+  fixture.server.closeAllConnections()
+  await new Promise((resolve) => void fixture.server.close(resolve))
+  rmSync(fixture.folder, { recursive: true })
 })
 
-const at = (...path: readonly string[]): string => join(held.folder, ...path)
+const at = (...path: readonly string[]): string => join(fixture.folder, ...path)
 const bundle = async (io = createFakeIo()): Promise<{ readonly code: number; readonly io: FakeIo }> => {
-  const args = ['bundle', '-f', at('small.yaml'), '-o', at('usb'), '--from', held.base]
+  const args = ['bundle', '-f', at('small.yaml'), '-o', at('usb'), '--from', fixture.base]
   return { code: await runCli(args, io), io }
 }
 
@@ -93,9 +93,9 @@ it('bundles a release, its images and the spec, and import uploads only uncached
   expect(parse(text)).toMatchObject({
     k3s: { version: VERSION, origin: 'cache', images: { amd64: [{ name: IMAGES, sha256: sumOf(images) }] } },
   })
-  const about = { version: VERSION, arch: 'amd64', addedAt: 1 }
+  const options = { version: VERSION, arch: 'amd64', addedAt: 1 }
   const [k3s, archive] = Object.entries(FILES).map(([name, bytes], index) => ({
-    ...about,
+    ...options,
     name,
     kind: index === 0 ? 'k3s' : 'images',
     sha256: sumOf(bytes),
@@ -109,18 +109,18 @@ it('bundles a release, its images and the spec, and import uploads only uncached
 })
 
 it('resumes an interrupted download and fetches nothing twice', async () => {
-  held.cutAt = 100_000
+  fixture.cutAt = 100_000
   const cut = await bundle()
   expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it goes on where it stopped')])
-  held.cutAt = Infinity
+  fixture.cutAt = Infinity
   expect((await bundle()).code).toBe(0)
-  expect(held.ranges).toEqual(['k3s ', expect.stringMatching(/^k3s bytes=[1-9]\d*-$/), `${IMAGES} `])
+  expect(fixture.ranges).toEqual(['k3s ', expect.stringMatching(/^k3s bytes=[1-9]\d*-$/), `${IMAGES} `])
   expect((await bundle()).io.said.err).toContain('k3s is there already')
-  expect(held.ranges).toHaveLength(3)
+  expect(fixture.ranges).toHaveLength(3)
 })
 
 it("discards a file whose checksum doesn't match the release's", async () => {
-  held.files = { ...FILES, k3s: Buffer.from('#!/bin/sh\nsomething else') }
+  fixture.files = { ...FILES, k3s: Buffer.from('#!/bin/sh\nsomething else') }
   const { code, io } = await bundle()
   expect([code, io.said.err]).toEqual([1, expect.stringContaining('and its release says')])
   expect(readdirSync(at('usb'))).toEqual([])
@@ -147,7 +147,7 @@ it("reports what it couldn't bundle, and requires an exact k3s version", async (
 
 it("import rejects a folder that isn't a bundle, and a file modified after bundling", async () => {
   const io = createFakeIo({ answers: { 'GET /api/v1/artifacts': [] } })
-  expect(await runCli(['artifacts', 'import', held.folder], io)).toBe(2)
+  expect(await runCli(['artifacts', 'import', fixture.folder], io)).toBe(2)
   expect(io.said.err).toContain('it has no bundle.json')
   await bundle()
   writeFileSync(at('usb', 'k3s'), '#!/bin/sh\nchanged')

@@ -1,14 +1,19 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Option } from 'commander'
-import { NameSchema, proxiesIn, RELEASES, releaseUrl } from '@drover/protocol'
-import { type Bundle, INDEX, specOf } from '../bundle/bundle-index.ts'
-import { downloadFile, hashOf } from '../bundle/download-file.ts'
-import { offlineSpec, versionIn } from '../bundle/offline-spec.ts'
+import { NameSchema, proxySettingsFromEnv, K3S_RELEASES_URL, releaseUrl } from '@drover/protocol'
+import { type Bundle, BUNDLE_INDEX_FILE, bundleSpecFileName } from '../bundle/bundle-index.ts'
+import { downloadFile, sha256OfFile } from '../bundle/download-file.ts'
+import { toOfflineSpec, k3sVersionInSpec } from '../bundle/offline-spec.ts'
 import { packAddons } from '../bundle/pack-addons.ts'
-import { type Arch, filesOf, type Release, type ReleaseFile } from '../bundle/release-files.ts'
+import {
+  type Arch,
+  fetchReleaseFileList,
+  type ReleaseSource,
+  type ReleaseFile,
+} from '../bundle/release-files.ts'
 import type { CliCommand } from '../command.ts'
-import { filesBeside } from '../files-beside.ts'
+import { readManifestFiles } from '../files-beside.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../read-spec.ts'
 
@@ -22,31 +27,31 @@ type Options = {
 const MB = 1_000_000
 
 /** Prints download progress after each tenth of a file. */
-const teller = (io: Io, name: string): ((bytes: number, total: number | null) => void) => {
-  let told = 0
+const createProgressPrinter = (io: Io, name: string): ((bytes: number, total: number | null) => void) => {
+  let lastTenth = 0
   return (bytes, total) => {
     const tenth = total === null ? Math.floor(bytes / (50 * MB)) : Math.floor((10 * bytes) / total)
-    if (tenth <= told) return
-    told = tenth
+    if (tenth <= lastTenth) return
+    lastTenth = tenth
     const of = total === null ? '' : ` of ${(total / MB).toFixed(0)}`
     io.err(`${name}: ${(bytes / MB).toFixed(0)}${of} MB\n`)
   }
 }
 
-const fetchInto = async (
+const downloadReleaseFile = async (
   io: Io,
   folder: string,
-  of: { release: Release; file: ReleaseFile },
+  of: { release: ReleaseSource; file: ReleaseFile },
 ): Promise<void> => {
   const { release, file } = of
   const path = join(folder, file.name)
-  if (existsSync(path) && (await hashOf(path)) === file.sha256) {
+  if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
     io.err(`${file.name} is there already\n`)
     return
   }
   const url = releaseUrl(release.base, release.version, file.name)
-  const about = { proxies: release.proxies, onBytes: teller(io, file.name) }
-  await downloadFile({ url, path, sha256: file.sha256 }, about)
+  const options = { proxies: release.proxies, onBytes: createProgressPrinter(io, file.name) }
+  await downloadFile({ url, path, sha256: file.sha256 }, options)
 }
 
 /** `drover bundle -f SPEC`: downloads everything that air-gapped hosts need into one folder. */
@@ -63,30 +68,34 @@ export const bundle: CliCommand = (program, io) => {
         .choices(['amd64', 'arm64'])
         .default(['amd64']),
     )
-    .option('--from <url>', 'where releases of k3s are', RELEASES)
+    .option('--from <url>', 'where releases of k3s are', K3S_RELEASES_URL)
     .action(async ({ file, output, arch, from }: Options) => {
-      const { text, cluster, folder: home } = await readSpec(io, file)
-      const release: Release = { version: versionIn(text), base: from, proxies: proxiesIn(process.env) }
+      const { text, cluster, folder: specFolder } = await readSpec(io, file)
+      const release: ReleaseSource = {
+        version: k3sVersionInSpec(text),
+        base: from,
+        proxies: proxySettingsFromEnv(process.env),
+      }
       const archs = [...new Set(arch)]
-      const ofK3s = (await Promise.all(archs.map((one) => filesOf(release, one)))).flat()
+      const k3sFiles = (await Promise.all(archs.map((one) => fetchReleaseFileList(release, one)))).flat()
       const folder = output ?? `${cluster}-bundle`
       mkdirSync(folder, { recursive: true })
-      for (const one of ofK3s) await fetchInto(io, folder, { release, file: one })
-      const spec = specOf(cluster)
-      const beside = filesBeside(text, home)
-      const packed = await packAddons(io, text, { folder, archs, beside, k3s: release.version })
-      const files = [...ofK3s, ...packed.files]
-      writeFileSync(join(folder, spec), offlineSpec(text, { files, beside }))
+      for (const one of k3sFiles) await downloadReleaseFile(io, folder, { release, file: one })
+      const spec = bundleSpecFileName(cluster)
+      const manifests = readManifestFiles(text, specFolder)
+      const packed = await packAddons(io, text, { folder, archs, manifests, k3s: release.version })
+      const files = [...k3sFiles, ...packed.files]
+      writeFileSync(join(folder, spec), toOfflineSpec(text, { files, manifests }))
       const index: Bundle = {
         format: 1,
         cluster: NameSchema.parse(cluster),
         version: release.version,
         files,
       }
-      writeFileSync(join(folder, INDEX), `${JSON.stringify(index, null, 2)}\n`)
+      writeFileSync(join(folder, BUNDLE_INDEX_FILE), `${JSON.stringify(index, null, 2)}\n`)
       io.out(
         `${folder} has k3s ${release.version} with its images${packed.files.length === 0 ? '' : `, and ${packed.files.map(({ name }) => name).join(', ')}`}. Take it to where you use drover, and run there:\n  drover artifacts import ${folder}\n  drover apply -f ${folder}/${spec}\n`,
       )
-      for (const what of packed.left) io.err(`not in it: ${what}\n`)
+      for (const what of packed.skipped) io.err(`not in it: ${what}\n`)
     })
 }

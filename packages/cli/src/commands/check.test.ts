@@ -1,7 +1,7 @@
 import type { HostChecks } from '@drover/protocol'
-import { HOST } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { NOW } from '@drover/test/kit/cli/fake-io.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const fine = { is: null, why: null, fix: null, step: null }
@@ -28,13 +28,13 @@ const CHECKED: HostChecks = {
 }
 const READY = { ...CHECKED, checks: CHECKED.checks.slice(1) }
 const path = 'GET /api/v1/hosts/node-1/checks'
-const check = (answer: unknown, ...more: readonly string[]): ReturnType<typeof run> =>
-  run(['check', 'host', 'node-1', ...more], { answers: { [`${path}?look=again`]: answer } })
+const check = (answer: unknown, ...more: readonly string[]): ReturnType<typeof runCliCommand> =>
+  runCliCommand(['check', 'host', 'node-1', ...more], { answers: { [`${path}?look=again`]: answer } })
 
 it('prints each failed check with its cause and fix, and exits with 3', async () => {
-  const { said, code } = await check(CHECKED)
+  const { said: message, code } = await check(CHECKED)
   expect(code).toBe(3)
-  expect(said.out).toMatchInlineSnapshot(`
+  expect(message.out).toMatchInlineSnapshot(`
     "node-1 isn't ready for k3s   role server, by k3s's defaults, measured 2 s ago
     ok       memory, free disk space
     unknown  disk latency (not reported by its Drover agent)
@@ -58,8 +58,8 @@ it('suggests a next step when the host has sent no inventory yet', async () => {
 })
 
 it('describe host includes the check results', async () => {
-  const answers = { 'GET /api/v1/hosts/node-1': HOST, [path]: CHECKED }
-  expect((await run(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
+  const answers = { 'GET /api/v1/hosts/node-1': SAMPLE_HOST, [path]: CHECKED }
+  expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
     '\nChecks for k3s\n  ERROR  node-1 runs without',
   )
 })

@@ -2,23 +2,25 @@ import { Argument, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { readChecks } from '../read-checks.ts'
-import { checksText, isUnfit } from '../render/host-checks.ts'
+import { fetchHostChecks } from '../read-checks.ts'
+import { renderHostChecks, hasFatalCheck } from '../render/host-checks.ts'
 import { jsonText } from '../render/machine.ts'
-import { networkCheckText } from '../render/network-check.ts'
+import { renderNetworkCheck } from '../render/network-check.ts'
 import { nameArgument } from './describe.ts'
 
 type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | 'wide' | 'json' }
 
 const checkHost = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
-  const found = await readChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
-  if (found === null) throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
-  if (found.seenAt === null)
+  const result = await fetchHostChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
+  if (result === null) throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
+  if (result.seenAt === null)
     throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
       remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,
     })
-  io.out(output === 'json' ? jsonText(found) : checksText(found, { now: io.now(), columns: io.columns }))
-  if (isUnfit(found) && !found.started)
+  io.out(
+    output === 'json' ? jsonText(result) : renderHostChecks(result, { now: io.now(), columns: io.columns }),
+  )
+  if (hasFatalCheck(result) && !result.started)
     throw new CliError(3, `${name} isn't ready for k3s`, {
       remedy: `Fix what is marked ERROR, then run drover check host ${name} again.`,
     })
@@ -27,9 +29,9 @@ const checkHost = async (io: Io, name: string, { role, output }: Options): Promi
 const checkNetwork = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
   if (role !== undefined) throw new CliError(2, `--role is only for a host: drover check network ${name}`)
   if (output !== 'json') io.err(`The hosts of ${name} are probing each other, for 25 s at most.\n`)
-  const found = await io.client().call('cluster.check-network', { params: { name } })
-  io.out(output === 'json' ? jsonText(found) : networkCheckText(found, output === 'wide'))
-  if (found.findings.some(({ level }) => level !== 'note'))
+  const result = await io.client().call('cluster.check-network', { params: { name } })
+  io.out(output === 'json' ? jsonText(result) : renderNetworkCheck(result, output === 'wide'))
+  if (result.findings.some(({ level }) => level !== 'note'))
     throw new CliError(3, `something is in the way between the hosts of ${name}`, {
       remedy: `Fix what is marked ERROR or WARNING, then run drover check network ${name} again.`,
     })

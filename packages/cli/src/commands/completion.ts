@@ -1,8 +1,8 @@
 import { Argument } from 'commander'
-import { cleanLine } from '../clean-text.ts'
+import { sanitizeLine } from '../clean-text.ts'
 import type { Client } from '../client.ts'
 import type { CliCommand } from '../command.ts'
-import { complete, type NameSource } from '../completion/complete.ts'
+import { completeCommandLine, type NameSource } from '../completion/complete.ts'
 import { COMPLETION_SCRIPTS } from '../completion/scripts.ts'
 import type { Io } from '../io.ts'
 
@@ -25,18 +25,18 @@ export const completeWords: CliCommand = (program, io) => {
     .command('__complete', { hidden: true })
     .argument('[words...]')
     .action(async (words: readonly string[]) => {
-      const found = await complete(program, words, nameSource(io))
-      io.out(found.map(({ word, about }) => `${word}\t${cleanLine(about)}\n`).join(''))
+      const found = await completeCommandLine(program, words, nameSource(io))
+      io.out(found.map(({ word, description: options }) => `${word}\t${sanitizeLine(options)}\n`).join(''))
     })
 }
 
-const LISTS = {
+const NAME_FETCHERS = {
   hosts: async (client: Client) => (await client.call('host.list')).map(({ name }) => name),
   clusters: async (client: Client) => (await client.call('cluster.list')).map(({ name }) => name),
   runs: async (client: Client) => (await client.call('run.list')).map(({ id }) => id),
 } as const
 
-const FIRST: Readonly<Record<string, keyof typeof LISTS>> = {
+const FIRST_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>> = {
   status: 'clusters',
   kubeconfig: 'clusters',
   restore: 'clusters',
@@ -44,7 +44,7 @@ const FIRST: Readonly<Record<string, keyof typeof LISTS>> = {
   cancel: 'runs',
   retry: 'runs',
 }
-const SECOND: Readonly<Record<string, keyof typeof LISTS>> = {
+const SECOND_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>> = {
   host: 'hosts',
   cluster: 'clusters',
   run: 'runs',
@@ -60,10 +60,10 @@ const SECOND: Readonly<Record<string, keyof typeof LISTS>> = {
 const nameSource =
   (io: Io): NameSource =>
   async (command, position, before) => {
-    const what = position === 0 ? FIRST[command] : SECOND[before[0] ?? '']
-    if (what === undefined) return []
+    const kind = position === 0 ? FIRST_ARGUMENT_KINDS[command] : SECOND_ARGUMENT_KINDS[before[0] ?? '']
+    if (kind === undefined) return []
     try {
-      return await LISTS[what](io.client())
+      return await NAME_FETCHERS[kind](io.client())
     } catch {
       return []
     }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type ComponentLogs, say } from '@drover/protocol'
-import { createFakeIo, inTurn, NOW } from '@drover/test/kit/cli/fake-io.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { type ComponentLogs, createMessage } from '@drover/protocol'
+import { createFakeIo, inSequence, NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { CliError } from '../cli-error.ts'
 import { runCli } from '../program.ts'
 
@@ -11,7 +11,7 @@ const line = (ago: number, host = 'one', text = `at ${String(ago)}`) => ({
   text,
   sure: true,
 })
-const found = (lines: ComponentLogs['lines'], more: Partial<ComponentLogs> = {}): ComponentLogs => ({
+const logsResponse = (lines: ComponentLogs['lines'], more: Partial<ComponentLogs> = {}): ComponentLogs => ({
   component: 'etcd',
   lines,
   gaps: [],
@@ -21,49 +21,56 @@ const found = (lines: ComponentLogs['lines'], more: Partial<ComponentLogs> = {})
 })
 const PATH = 'GET /api/v1/clusters/home/logs/etcd'
 const unknown = new CliError(1, 'there is no cluster called home (resource.unknown)')
-const silent = { host: 'two', said: say('log.silent') }
+const unreachableHost = { host: 'two', said: createMessage('log.silent') }
 
 describe('logs --component', () => {
   it('prints the lines of all hosts in time order and marks gaps', async () => {
-    const gap = { at: NOW - 7000, host: 'server-2', said: say('log.begins.boot', { host: 'server-2' }) }
+    const gap = {
+      at: NOW - 7000,
+      host: 'server-2',
+      said: createMessage('log.begins.boot', { host: 'server-2' }),
+    }
     const lines = [line(9), { ...line(5, 'server-2'), sure: false }]
-    const { code, said } = await run(['logs', 'home', '--component', 'etcd'], {
-      answers: { [`${PATH}?lines=200`]: found(lines, { gaps: [gap], missing: [silent] }) },
+    const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], {
+      answers: { [`${PATH}?lines=200`]: logsResponse(lines, { gaps: [gap], missing: [unreachableHost] }) },
     })
-    expect(said.out).toBe(
+    expect(message.out).toBe(
       `2026-05-28T20:26:31.000Z one        at 9
 2026-05-28T20:26:33.000Z server-2   -- the journal on server-2 begins here: it is lost at each reboot --
 2026-05-28T20:26:35.000Z server-2 ? at 5
 `,
     )
-    expect([code, said.err]).toEqual([0, 'no lines from two: its Drover agent is silent\n'])
+    expect([code, message.err]).toEqual([0, 'no lines from two: its Drover agent is silent\n'])
   })
 
   it('requests all lines for --since, and warns when the result is truncated', async () => {
-    const { said } = await run(['logs', 'home', '--component', 'etcd', '--since', '1h'], {
-      answers: { [`${PATH}?lines=9999&since=3600`]: found([line(1)], { more: true }) },
+    const { said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd', '--since', '1h'], {
+      answers: { [`${PATH}?lines=9999&since=3600`]: logsResponse([line(1)], { more: true }) },
     })
-    expect(said.err).toContain('there are more')
+    expect(message.err).toContain('there are more')
   })
 
   it('falls back to a host when no cluster has that name', async () => {
     const answers = {
       [`${PATH}?lines=5`]: unknown,
-      'GET /api/v1/hosts/home/logs/etcd?lines=5': found([line(1, 'home')]),
+      'GET /api/v1/hosts/home/logs/etcd?lines=5': logsResponse([line(1, 'home')]),
     }
-    const { said } = await run(['logs', 'home', '--component', 'etcd', '-n', '5', '-o', 'json'], { answers })
-    expect(JSON.parse(said.out)).toMatchObject({ lines: [{ host: 'home' }] })
+    const { said: message } = await runCliCommand(
+      ['logs', 'home', '--component', 'etcd', '-n', '5', '-o', 'json'],
+      { answers },
+    )
+    expect(JSON.parse(message.out)).toMatchObject({ lines: [{ host: 'home' }] })
   })
 
   it.each([
     ['neither', [unknown, unknown], [1, 'no cluster or host called home']],
     ['an old coordinator', [new CliError(1, 'there is no such route (resource.unknown)')], [1, 'too old']],
-    ['no lines', [found([])], [0, 'no lines from etcd']],
-    ['no host', [found([], { missing: [silent] })], [1, 'no host has sent']],
+    ['no lines', [logsResponse([])], [0, 'no lines from etcd']],
+    ['no host', [logsResponse([], { missing: [unreachableHost] })], [1, 'no host has sent']],
   ])('explains why there is no output: %s', async (_what, [cluster, host], [exitCode, words]) => {
     const answers = { [`${PATH}?lines=200`]: cluster, 'GET /api/v1/hosts/home/logs/etcd?lines=200': host }
-    const { code, said } = await run(['logs', 'home', '--component', 'etcd'], { answers })
-    expect([code, said.err]).toEqual([exitCode, expect.stringContaining(String(words))])
+    const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], { answers })
+    expect([code, message.err]).toEqual([exitCode, expect.stringContaining(String(words))])
   })
 
   it.each([
@@ -75,7 +82,7 @@ describe('logs --component', () => {
     [['--component', 'etcd', '--since', 'yesterday']],
     [['--component', 'nothing']],
   ])('rejects %j', async (flags) => {
-    const { code, sent } = await run(['logs', 'home', ...flags])
+    const { code, sent } = await runCliCommand(['logs', 'home', ...flags])
     expect([code, sent]).toEqual([2, []])
   })
 })
@@ -93,54 +100,54 @@ describe('logs --follow', () => {
 
   it('prints each line only once', async () => {
     const twice = [line(3), line(3)]
-    const said = await follow(
+    const message = await follow(
       {
-        [`${PATH}?since=10&lines=9999`]: found([line(5), line(4)]),
-        [`${PATH}?lines=1`]: found([line(4)]),
-        [`${PATH}?since=12&lines=9999`]: inTurn(
-          found([line(5), line(4), ...twice]),
-          found([line(4), ...twice, line(3)]),
-          found([...twice, line(3), line(2)]),
+        [`${PATH}?since=10&lines=9999`]: logsResponse([line(5), line(4)]),
+        [`${PATH}?lines=1`]: logsResponse([line(4)]),
+        [`${PATH}?since=12&lines=9999`]: inSequence(
+          logsResponse([line(5), line(4), ...twice]),
+          logsResponse([line(4), ...twice, line(3)]),
+          logsResponse([...twice, line(3), line(2)]),
           END,
         ),
       },
       '-n',
       '1',
     )
-    expect(said.out.match(/at \d/g)).toEqual(['at 4', 'at 3', 'at 3', 'at 3', 'at 2'])
+    expect(message.out.match(/at \d/g)).toEqual(['at 4', 'at 3', 'at 3', 'at 3', 'at 2'])
   })
 
   it('reports an unreachable host once, and prints its missed lines when it is back', async () => {
-    const said = await follow({
-      [`${PATH}?since=10&lines=9999`]: found([]),
-      [`${PATH}?lines=200`]: found([]),
-      [`${PATH}?since=12&lines=9999`]: inTurn(
-        found([line(9)], { missing: [silent] }),
-        found([line(9), line(8)], { missing: [silent] }),
-        found([line(9), line(8), line(1, 'two')]),
+    const message = await follow({
+      [`${PATH}?since=10&lines=9999`]: logsResponse([]),
+      [`${PATH}?lines=200`]: logsResponse([]),
+      [`${PATH}?since=12&lines=9999`]: inSequence(
+        logsResponse([line(9)], { missing: [unreachableHost] }),
+        logsResponse([line(9), line(8)], { missing: [unreachableHost] }),
+        logsResponse([line(9), line(8), line(1, 'two')]),
         END,
       ),
-      'GET /api/v1/hosts/two/logs/etcd?since=16&lines=9999': found([line(7, 'two'), line(1, 'two')]),
+      'GET /api/v1/hosts/two/logs/etcd?since=16&lines=9999': logsResponse([line(7, 'two'), line(1, 'two')]),
     })
-    expect(said.out.match(/\w+ +at \d/g)).toEqual(['one   at 9', 'one   at 8', 'two   at 7', 'two   at 1'])
-    expect(said.err).toBe('no lines from two: its Drover agent is silent\n')
+    expect(message.out.match(/\w+ +at \d/g)).toEqual(['one   at 9', 'one   at 8', 'two   at 7', 'two   at 1'])
+    expect(message.err).toBe('no lines from two: its Drover agent is silent\n')
   })
 
   it('survives a coordinator outage and prints a JSON document per batch of new lines', async () => {
-    const away = new CliError(1, "can't reach the coordinator")
-    const said = await follow(
+    const unreachable = new CliError(1, "can't reach the coordinator")
+    const message = await follow(
       {
-        [`${PATH}?since=10&lines=9999`]: found([]),
-        [`${PATH}?lines=200`]: found([]),
-        [`${PATH}?since=12&lines=9999`]: inTurn(away, END),
-        [`${PATH}?since=14&lines=9999`]: away,
-        [`${PATH}?since=16&lines=9999`]: found([line(1)]),
+        [`${PATH}?since=10&lines=9999`]: logsResponse([]),
+        [`${PATH}?lines=200`]: logsResponse([]),
+        [`${PATH}?since=12&lines=9999`]: inSequence(unreachable, END),
+        [`${PATH}?since=14&lines=9999`]: unreachable,
+        [`${PATH}?since=16&lines=9999`]: logsResponse([line(1)]),
       },
       '-o',
       'json',
     )
-    expect(said.err).toBe("can't reach the coordinator; retrying every 2 s\n")
-    const documents = said.out.trimEnd().split('\n')
+    expect(message.err).toBe("can't reach the coordinator; retrying every 2 s\n")
+    const documents = message.out.trimEnd().split('\n')
     expect(documents.map((text) => JSON.parse(text) as unknown)).toMatchObject([
       { lines: [{ text: 'at 1' }] },
     ])

@@ -1,15 +1,22 @@
-import { CLUSTER, FORECAST, HOST, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import {
+  SAMPLE_CLUSTER,
+  SAMPLE_PLAN,
+  SAMPLE_HOST,
+  SAMPLE_IDS,
+  SAMPLE_RUN,
+} from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { CliError } from '../cli-error.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('drover describe and drover status', () => {
   it('describe host prints the age of each fact', async () => {
     const answers = {
-      'GET /api/v1/hosts/node-1': HOST,
+      'GET /api/v1/hosts/node-1': SAMPLE_HOST,
       'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)'),
     }
-    expect((await run(['describe', 'host', 'node-1'], { answers })).said.out).toMatchInlineSnapshot(`
+    expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out)
+      .toMatchInlineSnapshot(`
       "Host node-1   active   connected   from 10.0.0.11
         id h-aaaaaaaaaaaaaaaa   key SHA256:abc   Drover agent 0.1.0   enrolled 2 h ago
         cluster home   role server   node ready   clock 3 ms
@@ -39,11 +46,11 @@ describe('drover describe and drover status', () => {
 
   it('status explains every wait', async () => {
     const answers = {
-      'GET /api/v1/clusters/home': CLUSTER,
-      'GET /api/v1/clusters': [CLUSTER],
-      [`GET /api/v1/runs/${IDS.run}`]: RUN,
+      'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
+      'GET /api/v1/clusters': [SAMPLE_CLUSTER],
+      [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,
     }
-    expect((await run(['status', 'home'], { answers })).said.out).toMatchInlineSnapshot(`
+    expect((await runCliCommand(['status', 'home'], { answers })).said.out).toMatchInlineSnapshot(`
       "Cluster home   API up   https://10.0.0.11:6443   revision 1
 
       HOST    ROLE    ADDRESS    DROVER AGENT  K3S     NODE   FIREWALL  VERSION       SEEN
@@ -54,20 +61,22 @@ describe('drover describe and drover status', () => {
         WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
       "
     `)
-    expect(JSON.parse((await run(['status', '-o', 'json'], { answers })).said.out)).toHaveLength(1)
+    expect(JSON.parse((await runCliCommand(['status', '-o', 'json'], { answers })).said.out)).toHaveLength(1)
   })
 
   it("describes a plan or run by ID, and lists each host's steps with --steps", async () => {
     const answers = {
-      [`GET /api/v1/forecasts/${IDS.forecast}`]: FORECAST,
-      [`GET /api/v1/runs/${IDS.run}`]: RUN,
+      [`GET /api/v1/forecasts/${SAMPLE_IDS.forecast}`]: SAMPLE_PLAN,
+      [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,
     }
-    const said = async (...argv: readonly string[]): Promise<string> =>
-      (await run(['describe', ...argv], { answers })).said.out
-    expect(await said('plan', IDS.forecast)).toContain('node-1  start the k3s server of cluster home\n')
-    expect(await said('plan', IDS.forecast, '--steps')).toContain('changes unit k3s.service')
-    expect(JSON.parse(await said('run', IDS.run, '-o', 'json'))).toEqual(RUN)
-    expect(await said('run', IDS.run)).toMatchInlineSnapshot(`
+    const message = async (...argv: readonly string[]): Promise<string> =>
+      (await runCliCommand(['describe', ...argv], { answers })).said.out
+    expect(await message('plan', SAMPLE_IDS.forecast)).toContain(
+      'node-1  start the k3s server of cluster home\n',
+    )
+    expect(await message('plan', SAMPLE_IDS.forecast, '--steps')).toContain('changes unit k3s.service')
+    expect(JSON.parse(await message('run', SAMPLE_IDS.run, '-o', 'json'))).toEqual(SAMPLE_RUN)
+    expect(await message('run', SAMPLE_IDS.run)).toMatchInlineSnapshot(`
       "Run run-aaaaaaaaaaaaaaaa   running   1 of 6 steps   60 s
         next      node-1  start the k3s server of cluster home
         applying  node-2  install k3s v1.36.2+k3s1 (origin: release)  40 s
@@ -75,7 +84,7 @@ describe('drover describe and drover status', () => {
       Details: drover describe run run-aaaaaaaaaaaaaaaa --steps
       "
     `)
-    expect(await said('run', IDS.run, '--steps')).toMatchInlineSnapshot(`
+    expect(await message('run', SAMPLE_IDS.run, '--steps')).toMatchInlineSnapshot(`
       "Run run-aaaaaaaaaaaaaaaa   running   1 of 6 steps   60 s
         20 s  node-1  install k3s v1.36.2+k3s1 (origin: release)  done, 10 s, attempt 1
         20 s  node-2  install k3s v1.36.2+k3s1 (origin: release)  applying, 40 s, attempt 1: fetched 12 MB

@@ -1,20 +1,20 @@
 import { Argument, Option } from 'commander'
 import { stringify } from 'yaml'
-import { type Cluster, groupAlike, NameSchema, renderAlike } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { type ClusterResponse, groupSimilar, NameSchema, formatMessageGroup } from '@drover/protocol'
+import { sanitizeText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { describeHost } from '../render/describe-host.ts'
-import { etcdText } from '../render/etcd.ts'
+import { renderEtcdSection } from '../render/etcd.ts'
 import { jsonText, yamlText } from '../render/machine.ts'
-import { readChecks } from '../read-checks.ts'
-import { readRun, readRunOf } from '../read-run.ts'
+import { fetchHostChecks } from '../read-checks.ts'
+import { fetchRun, fetchClusterRun } from '../read-run.ts'
 import { describeRun } from '../render/describe-run.ts'
-import { schedulesText } from '../render/schedules.ts'
-import { statusText } from '../render/status.ts'
-import { whatIfText } from '../render/what-if.ts'
-import { type PlanDetail, planText, STEPS_OPTION } from '../show-plan.ts'
+import { renderSchedules } from '../render/schedules.ts'
+import { renderClusterStatus } from '../render/status.ts'
+import { renderFailureImpact } from '../render/what-if.ts'
+import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../show-plan.ts'
 
 /** Validates a name argument. An invalid name is a usage error, raised before any request is sent. */
 export const nameArgument = (text: string): string => {
@@ -27,44 +27,45 @@ export const nameArgument = (text: string): string => {
   return parsed.data
 }
 
-/**
- * The kinds of resource that `drover describe` supports, each with a function that fetches and renders it.
- */
+/** The kinds of resource that `drover describe` supports, each with a function that fetches and renders it. */
 const KINDS = {
   host: async (io: Io, name: string) => {
     const host = await io.client().call('host.read', { params: { name } })
     const text = async (): Promise<string> =>
-      describeHost(host, { now: io.now(), checks: await readChecks(io, name, {}) })
-    return { found: host, text }
+      describeHost(host, { now: io.now(), checks: await fetchHostChecks(io, name, {}) })
+    return { resource: host, text }
   },
   cluster: async (io: Io, name: string) => {
     const cluster = await io.client().call('cluster.read', { params: { name } })
-    return { found: cluster, text: () => clusterText(io, cluster) }
+    return { resource: cluster, text: () => clusterText(io, cluster) }
   },
-  plan: async (io: Io, id: string, { steps }: PlanDetail) => {
-    const forecast = await io.client().call('forecast.read', { params: { id } })
-    return { found: forecast, text: () => planText(forecast, { columns: io.columns, steps }) }
+  plan: async (io: Io, id: string, { steps }: PlanDetailOptions) => {
+    const plan = await io.client().call('forecast.read', { params: { id } })
+    return { resource: plan, text: () => renderPlan(plan, { columns: io.columns, steps }) }
   },
-  run: async (io: Io, id: string, { steps }: PlanDetail) => {
-    const run = await readRun(io.client(), id)
+  run: async (io: Io, id: string, { steps }: PlanDetailOptions) => {
+    const run = await fetchRun(io.client(), id)
     const text = async (): Promise<string> => {
-      const forecast = await io.client().call('forecast.read', { params: { id: run.forecast } })
-      return describeRun(run, forecast, { now: io.now(), columns: io.columns, steps: steps === true })
+      const plan = await io.client().call('forecast.read', { params: { id: run.forecast } })
+      return describeRun(run, plan, { now: io.now(), columns: io.columns, steps: steps === true })
     }
-    return { found: run, text }
+    return { resource: run, text }
   },
 } as const
 
-const clusterText = async (io: Io, cluster: Cluster): Promise<string> => {
+const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> => {
   const view = { now: io.now(), columns: io.columns }
-  const why = groupAlike(cluster.why, (said) => ({ said, on: [String(said.args['host'] ?? '')] }))
+  const why = groupSimilar(cluster.why, (message) => ({
+    said: message,
+    on: [String(message.args['host'] ?? '')],
+  }))
   return [
-    statusText(cluster, await readRunOf(io.client(), cluster), view),
-    etcdText(cluster, io.now()),
-    whatIfText(cluster, io.columns),
-    schedulesText(cluster.schedules, io.now()),
-    cleanText(`\nWhy\n${why.map((group) => `  ${renderAlike(group)}\n`).join('')}`),
-    cleanText(`\nSpec\n${stringify(cluster.spec).replaceAll(/^(?=.)/gm, '  ')}`),
+    renderClusterStatus(cluster, await fetchClusterRun(io.client(), cluster), view),
+    renderEtcdSection(cluster, io.now()),
+    renderFailureImpact(cluster, io.columns),
+    renderSchedules(cluster.schedules, io.now()),
+    sanitizeText(`\nWhy\n${why.map((group) => `  ${formatMessageGroup(group)}\n`).join('')}`),
+    sanitizeText(`\nSpec\n${stringify(cluster.spec).replaceAll(/^(?=.)/gm, '  ')}`),
   ].join('')
 }
 
@@ -79,10 +80,12 @@ export const describe: CliCommand = (program, io) => {
     .addOption(
       new Option('-o, --output <form>', 'output format').choices(['text', 'json', 'yaml']).default('text'),
     )
-    .action(async (what: keyof typeof KINDS, name: string, options: PlanDetail & { output: string }) => {
-      const { found, text } = await KINDS[what](io, name, options)
-      if (options.output === 'json') io.out(jsonText(found))
-      else if (options.output === 'yaml') io.out(yamlText(found))
-      else io.out(await text())
-    })
+    .action(
+      async (what: keyof typeof KINDS, name: string, options: PlanDetailOptions & { output: string }) => {
+        const { resource: found, text } = await KINDS[what](io, name, options)
+        if (options.output === 'json') io.out(jsonText(found))
+        else if (options.output === 'yaml') io.out(yamlText(found))
+        else io.out(await text())
+      },
+    )
 }

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { IncomingMessage } from 'node:http'
-import type { SnapshotShown } from '@drover/protocol'
+import type { SnapshotResponse } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { sizeText } from '../render/listings.ts'
+import { formatSize } from '../render/listings.ts'
 
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
@@ -17,9 +17,9 @@ export type SnapshotDownload = { readonly cluster: string; readonly name: string
 export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDownload): Promise<void> => {
   if ((await stat(to).catch(() => null)) !== null)
     throw new CliError(2, `${to} already exists`, { remedy: 'Choose another file: nothing is overwritten.' })
-  const snapshot = await copyOf(io, cluster, name)
-  const half = `${to}.part`
-  const file = await openNew(half)
+  const snapshot = await findBackedUpSnapshot(io, cluster, name)
+  const partPath = `${to}.part`
+  const file = await openNew(partPath)
   try {
     await receive(
       await io.client().open('copy.download', { params: { name: cluster, snapshot: name } }),
@@ -27,10 +27,10 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
       snapshot,
     )
     await file.sync()
-    await rename(half, to)
+    await rename(partPath, to)
     await syncFolder(dirname(to))
   } catch (error) {
-    await rm(half, { force: true })
+    await rm(partPath, { force: true })
     throw error instanceof CliError
       ? error
       : new CliError(
@@ -41,11 +41,11 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
     await file.close()
   }
   io.out(
-    `Saved to ${to}: snapshot ${name} of ${cluster}, ${sizeText(snapshot.bytes)}, ${String(snapshot.objects)} objects, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
+    `Saved to ${to}: snapshot ${name} of ${cluster}, ${formatSize(snapshot.bytes)}, ${String(snapshot.objects)} objects, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
   )
 }
 
-const copyOf = async (io: Io, cluster: string, name: string): Promise<SnapshotShown> => {
+const findBackedUpSnapshot = async (io: Io, cluster: string, name: string): Promise<SnapshotResponse> => {
   const all = await io.client().call('snapshot.list')
   const found = all.find((one) => one.cluster === cluster && one.name === name && one.copied !== null)
   if (found === undefined)
@@ -70,21 +70,21 @@ const openNew = (path: string): Promise<FileHandle> =>
   })
 
 const receive = async (
-  answer: IncomingMessage,
+  response: IncomingMessage,
   file: FileHandle,
-  { bytes, sha256, name }: SnapshotShown,
+  { bytes, sha256, name }: SnapshotResponse,
 ): Promise<void> => {
   const hash = createHash('sha256')
-  let had = 0
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    had += chunk.length
+  let receivedBytes = 0
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    receivedBytes += chunk.length
     hash.update(chunk)
     await file.writeFile(chunk)
   }
-  if (had !== bytes || hash.digest('hex') !== sha256)
+  if (receivedBytes !== bytes || hash.digest('hex') !== sha256)
     throw new CliError(
       1,
-      `the download isn't snapshot ${name}: got ${String(had)} of ${String(bytes)} bytes`,
+      `the download isn't snapshot ${name}: got ${String(receivedBytes)} of ${String(bytes)} bytes`,
       {
         remedy: "Try again; if this keeps happening, the copy is damaged: see the coordinator's log.",
       },

@@ -1,30 +1,30 @@
-import { CLUSTER, HOST, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { SAMPLE_CLUSTER, SAMPLE_HOST, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 describe('drover get', () => {
   const answers = {
-    'GET /api/v1/hosts': [HOST],
-    'GET /api/v1/clusters': [CLUSTER],
-    'GET /api/v1/runs': [RUN],
+    'GET /api/v1/hosts': [SAMPLE_HOST],
+    'GET /api/v1/clusters': [SAMPLE_CLUSTER],
+    'GET /api/v1/runs': [SAMPLE_RUN],
     'GET /api/v1/tokens': [],
     'GET /api/v1/access': [],
     'GET /api/v1/artifacts': [],
   }
 
   it('prints hosts, clusters and runs as tables', async () => {
-    expect((await run(['get', 'hosts'], { answers })).said.out).toMatchInlineSnapshot(`
+    expect((await runCliCommand(['get', 'hosts'], { answers })).said.out).toMatchInlineSnapshot(`
       "NAME    STATE   DROVER AGENT  CLUSTER  ROLE    NODE   ADDRESS    CPUS  MEMORY
       node-1  active  connected     home     server  ready  10.0.0.11  4     8192 MB
       "
     `)
-    expect((await run(['get', 'clusters'], { answers })).said.out).toMatchInlineSnapshot(`
+    expect((await runCliCommand(['get', 'clusters'], { answers })).said.out).toMatchInlineSnapshot(`
       "NAME  API  SERVERS  AGENTS  READY  VERSION       RUN                   AGE
       home  up   1        0       1/1    v1.36.2+k3s1  run-aaaaaaaaaaaaaaaa  24 h
       "
     `)
-    expect((await run(['get', 'runs'], { answers })).said.out).toMatchInlineSnapshot(`
+    expect((await runCliCommand(['get', 'runs'], { answers })).said.out).toMatchInlineSnapshot(`
       "ID                    CLUSTER  STATE    STEPS  STARTED   TOOK
       run-aaaaaaaaaaaaaaaa  home     running  1/6    60 s ago  60 s
       "
@@ -32,47 +32,55 @@ describe('drover get', () => {
   })
 
   it('filters runs by cluster', async () => {
-    const only = { 'GET /api/v1/runs?cluster=home': [RUN] }
-    expect((await run(['get', 'runs', 'home', '-o', 'name'], { answers: only })).said.out).toBe(`${RUN.id}\n`)
+    const only = { 'GET /api/v1/runs?cluster=home': [SAMPLE_RUN] }
+    expect((await runCliCommand(['get', 'runs', 'home', '-o', 'name'], { answers: only })).said.out).toBe(
+      `${SAMPLE_RUN.id}\n`,
+    )
   })
 
   it('prints a hint when a list is empty', async () => {
     for (const what of ['tokens', 'artifacts'])
-      expect((await run(['get', what], { answers })).said.out).toMatch(/^No |^The cache is empty/)
+      expect((await runCliCommand(['get', what], { answers })).said.out).toMatch(/^No |^The cache is empty/)
   })
 
   it('supports the json, yaml, name and wide output formats', async () => {
     for (const what of ['hosts', 'clusters', 'runs', 'tokens', 'artifacts'])
-      expect(JSON.parse((await run(['get', what, '-o', 'json'], { answers })).said.out)).toHaveProperty(
-        'length',
-      )
-    expect((await run(['get', 'hosts', '-o', 'name'], { answers })).said.out).toBe('node-1\n')
-    expect((await run(['get', 'hosts', '-o', 'yaml'], { answers })).said.out).toContain('name: node-1')
-    expect((await run(['get', 'hosts', '-o', 'wide'], { answers })).said.out).toContain('10.0.0.254 on eth0')
+      expect(
+        JSON.parse((await runCliCommand(['get', what, '-o', 'json'], { answers })).said.out),
+      ).toHaveProperty('length')
+    expect((await runCliCommand(['get', 'hosts', '-o', 'name'], { answers })).said.out).toBe('node-1\n')
+    expect((await runCliCommand(['get', 'hosts', '-o', 'yaml'], { answers })).said.out).toContain(
+      'name: node-1',
+    )
+    expect((await runCliCommand(['get', 'hosts', '-o', 'wide'], { answers })).said.out).toContain(
+      '10.0.0.254 on eth0',
+    )
   })
 
   it('strips terminal control sequences from text that a host sent', async () => {
     const nasty = 'x\u001b]52;c;ZXZpbA==\u0007\u001b[31m\u202e\u200b\u009b31m'
     const bad = {
-      ...HOST,
+      ...SAMPLE_HOST,
       address: nasty,
       labels: { role: 'server' },
       findings: [{ code: 'host.offline', args: { host: nasty } }],
-      inventory: { ...HOST.inventory, network: undefined },
+      inventory: { ...SAMPLE_HOST.inventory, network: undefined },
     }
     const clean = /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u200b-\u200f\u202a-\u202e]/
     for (const form of ['table', 'wide', 'json', 'yaml', 'name']) {
       expect(
-        (await run(['get', 'hosts', '-o', form], { answers: { 'GET /api/v1/hosts': [bad] } })).said.out,
+        (await runCliCommand(['get', 'hosts', '-o', form], { answers: { 'GET /api/v1/hosts': [bad] } })).said
+          .out,
       ).not.toMatch(clean)
     }
     expect(
-      (await run(['describe', 'host', 'node-1'], { answers: { 'GET /api/v1/hosts/node-1': bad } })).said.out,
+      (await runCliCommand(['describe', 'host', 'node-1'], { answers: { 'GET /api/v1/hosts/node-1': bad } }))
+        .said.out,
     ).not.toMatch(clean)
     const lines = { host: 'node-1', unit: 'k3s', lines: [nasty, 'second'] }
     expect(
       (
-        await run(['logs', 'node-1'], {
+        await runCliCommand(['logs', 'node-1'], {
           answers: { 'GET /api/v1/hosts/node-1/logs?unit=drover-agent&lines=200': lines },
         })
       ).said.out,
@@ -81,8 +89,8 @@ describe('drover get', () => {
       remedy: nasty,
       faults: [{ path: nasty, line: 1, column: 2, value: nasty, reason: nasty, nearest: nasty }],
     })
-    expect((await run(['get', 'hosts'], { answers: { 'GET /api/v1/hosts': error } })).said.err).not.toMatch(
-      clean,
-    )
+    expect(
+      (await runCliCommand(['get', 'hosts'], { answers: { 'GET /api/v1/hosts': error } })).said.err,
+    ).not.toMatch(clean)
   })
 })

@@ -12,7 +12,7 @@ import { describe } from './describe.ts'
 import { discard } from './discard.ts'
 import { get } from './get.ts'
 import { init, login } from './init.ts'
-import { installLine } from './install-line.ts'
+import { joinCommand } from './install-line.ts'
 import { kubeconfig } from './kubeconfig.ts'
 import { logs } from './logs.ts'
 import { deleteCluster, remove } from './remove.ts'
@@ -34,7 +34,7 @@ export const COMMANDS: readonly CliCommand[] = [
   login,
   token,
   rotate,
-  installLine,
+  joinCommand,
   get,
   describe,
   check,

@@ -1,19 +1,19 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { type Access, hasRight } from '@drover/protocol'
+import { type ApiTokenResponse, hasPermission } from '@drover/protocol'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import { createClient } from '../client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { readJson } from '../read-json.ts'
-import { readOwn, whoText } from '../own-access.ts'
+import { parsePastedJson } from '../read-json.ts'
+import { fetchCurrentAccess, formatWhoAmI } from '../own-access.ts'
 import { type Profile, profilePath, writeProfile } from '../profile.ts'
 
-const COORDINATOR = '/usr/local/bin/drover-coordinator'
-const SERVICE = '/etc/systemd/system/drover-coordinator.service'
-const PATIENCE = 30_000
-const AnswerSchema = z.object({
+const COORDINATOR_BINARY = '/usr/local/bin/drover-coordinator'
+const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
+const STARTUP_TIMEOUT_MS = 30_000
+const CredentialsSchema = z.object({
   url: z.string(),
   pin: z.string(),
   key: z.string(),
@@ -59,7 +59,7 @@ export const init: CliCommand = (program, io) => {
           2,
           'at which address can hosts reach this machine? Add --advertise https://ADDRESS:8443',
         )
-      if (!existsSync(COORDINATOR) || !existsSync(SERVICE))
+      if (!existsSync(COORDINATOR_BINARY) || !existsSync(COORDINATOR_UNIT_FILE))
         throw new CliError(1, "the coordinator isn't installed on this machine", {
           remedy:
             'Run `sudo drover-coordinator install`, or ./install-coordinator.sh in the unpacked archive. On any other machine, use drover login.',
@@ -68,14 +68,14 @@ export const init: CliCommand = (program, io) => {
         throw new CliError(1, 'this command needs root', {
           remedy: `Run it with sudo: sudo drover init --advertise ${options.advertise[0] ?? 'https://ADDRESS:8443'}`,
         })
-      const made = run(COORDINATOR, [
+      const output = run(COORDINATOR_BINARY, [
         'init',
         ...options.advertise.flatMap((url) => ['--advertise', url]),
         ...(options.listen === undefined ? [] : ['--listen', options.listen]),
       ])
       run('systemctl', ['restart', 'drover-coordinator'])
-      const answer = AnswerSchema.parse(JSON.parse(made))
-      await keep(io, answer)
+      const credentials = CredentialsSchema.parse(JSON.parse(output))
+      await saveProfile(io, credentials)
     })
 }
 
@@ -91,26 +91,28 @@ export const login: CliCommand = (program, io) => {
     )
     .addHelpText('after', '\nExample: ssh root@coordinator drover-coordinator recover | drover login')
     .action(async () => {
-      const isKnown = io.isTerminal && (await tellWho(io))
-      const input = io.isTerminal ? ((await io.ask(PASTE)) ?? '') : await io.readInput()
-      if (isKnown && input.trim() === '') return
-      const answer = AnswerSchema.safeParse(jsonOf(input))
-      if (!answer.success)
+      const isLoggedIn = io.isTerminal && (await printWhoAmI(io))
+      const input = io.isTerminal ? ((await io.ask(PASTE_PROMPT)) ?? '') : await io.readInput()
+      if (isLoggedIn && input.trim() === '') return
+      const credentials = CredentialsSchema.safeParse(extractJson(input))
+      if (!credentials.success)
         throw new CliError(
           2,
           "standard input isn't what drover token create, or drover-coordinator init or recover, prints",
         )
-      await keep(io, answer.data)
+      await saveProfile(io, credentials.data)
     })
 }
 
-const PASTE = 'To log in as someone else, paste the line that you were given; to stay, press Enter: '
+const PASTE_PROMPT = 'To log in as someone else, paste the line that you were given; to stay, press Enter: '
 
 /** Prints the identity of the existing profile. Returns false if that profile doesn't work. */
-const tellWho = async (io: Io): Promise<boolean> => {
+const printWhoAmI = async (io: Io): Promise<boolean> => {
   try {
-    const own = await readOwn(io.client())
-    io.out(`${own === null ? 'You are logged in' : whoText(own, io.now())} at ${io.profile().url}.\n`)
+    const access = await fetchCurrentAccess(io.client())
+    io.out(
+      `${access === null ? 'You are logged in' : formatWhoAmI(access, io.now())} at ${io.profile().url}.\n`,
+    )
     return true
   } catch (error) {
     if (!(error instanceof CliError)) throw error
@@ -119,19 +121,19 @@ const tellWho = async (io: Io): Promise<boolean> => {
   }
 }
 
-const keep = async (io: Io, answer: z.infer<typeof AnswerSchema>): Promise<void> => {
+const saveProfile = async (io: Io, credentials: z.infer<typeof CredentialsSchema>): Promise<void> => {
   const given: Profile = {
     version: 1,
-    url: answer.url,
-    pin: answer.pin,
-    key: answer.key,
-    token: answer.token,
+    url: credentials.url,
+    pin: credentials.pin,
+    key: credentials.key,
+    token: credentials.token,
   }
   const profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
-  const own = await readOwn(createClient(profile, io))
+  const access = await fetchCurrentAccess(createClient(profile, io))
   writeProfile(profile)
   io.out(
-    `The coordinator at ${answer.url} is up; its key is ${answer.fingerprint}.\n${own === null ? '' : `${whoText(own, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n${nextFor(own)}\n`,
+    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n${nextStepHint(access)}\n`,
   )
 }
 
@@ -139,8 +141,8 @@ const keep = async (io: Io, answer: z.infer<typeof AnswerSchema>): Promise<void>
  * Suggests adding hosts only if the token allows it. A new host belongs to no cluster, so viewers and
  * cluster-scoped tokens can't add one.
  */
-const nextFor = (own: Access | null): string =>
-  own === null || (hasRight(own.role, 'operate') && own.cluster === null)
+const nextStepHint = (access: ApiTokenResponse | null): string =>
+  access === null || (hasPermission(access.role, 'operate') && access.cluster === null)
     ? 'Next, create an install line and run it on each new machine:\n  drover install-line --count 2'
     : 'Next, see how things are:\n  drover status'
 
@@ -151,7 +153,7 @@ const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
     try {
       return (await createClient(profile, io).call('health.read')).epoch
     } catch (error) {
-      if (io.now() - began > PATIENCE) throw error
+      if (io.now() - began > STARTUP_TIMEOUT_MS) throw error
       await io.sleep(250)
     }
   }
@@ -164,4 +166,5 @@ const run = (command: string, args: readonly string[]): string => {
 }
 
 /** Extracts the JSON object from the input, because users may paste the entire command around it. */
-const jsonOf = (text: string): unknown => readJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1))
+const extractJson = (text: string): unknown =>
+  parsePastedJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1))

@@ -1,4 +1,4 @@
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('install-line', () => {
@@ -8,7 +8,7 @@ describe('install-line', () => {
     [['--label', 'a b=c'], '--label a b: '],
     [['--count', '0'], '--count "0"'],
   ])('names the invalid flag in the error for %j', async (flags, words) => {
-    expect((await run(['install-line', ...flags])).said.err).toContain(words)
+    expect((await runCliCommand(['install-line', ...flags])).said.err).toContain(words)
   })
 
   it('prints only the join command on standard output', async () => {
@@ -24,12 +24,12 @@ describe('install-line', () => {
       revokedAt: null,
     }
     const made = { token, line: 'curl …', expiresAt: 1_780_001_800_000, uses: 2 }
-    const { said, bodies } = await run(
+    const { said: message, bodies } = await runCliCommand(
       ['install-line', '--count', '2', '--for', '2h', '--label', 'site=a', '--label', 'role=worker'],
       { answers: { 'POST /api/v1/tokens': made } },
     )
-    expect(said.out).toBe('curl …\n')
-    expect(said.err).toContain('2 hosts for the next 30 min')
+    expect(message.out).toBe('curl …\n')
+    expect(message.err).toContain('2 hosts for the next 30 min')
     expect(bodies).toMatchObject([{ count: 2, forMinutes: 120, labels: { site: 'a', role: 'worker' } }])
   })
 })

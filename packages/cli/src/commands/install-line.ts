@@ -1,13 +1,13 @@
 import { Option } from 'commander'
 import { JoinTokenBodySchema } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
+import { formatDuration } from '@drover/protocol/say'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
 
 /** Converts `30m`, `2h` or `1d` to minutes. Anything else is a usage error. */
-export const minutesOf = (text: string): number => {
+export const parseDurationMinutes = (text: string): number => {
   const [, digits = '', unit = ''] = /^([1-9][0-9]{0,4})([mhd])$/.exec(text) ?? []
   const factor = { m: 1, h: 60, d: 1440 }[unit]
   if (factor === undefined)
@@ -16,7 +16,7 @@ export const minutesOf = (text: string): number => {
 }
 
 /** Parses an integer from 1 to 1000. Anything else is a usage error. */
-const countOf = (text: string): number => {
+const parseCount = (text: string): number => {
   const count = /^[0-9]{1,4}$/.test(text) ? Number(text) : 0
   if (count < 1 || count > 1000)
     throw new CliError(2, `--count ${JSON.stringify(text)} isn't a number from 1 to 1000`)
@@ -24,12 +24,12 @@ const countOf = (text: string): number => {
 }
 
 /** Turns a schema validation issue into a message about the corresponding flag. */
-const faultOf = (
+const flagErrorText = (
   issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined,
   options: Options,
 ): string => {
   const [flag = '', at] = issue?.path ?? []
-  const words: Readonly<Record<string, string>> = {
+  const messages: Readonly<Record<string, string>> = {
     forMinutes: `--for ${options.for}: an install line works for one day at most`,
     cidr:
       typeof at === 'number'
@@ -37,10 +37,10 @@ const faultOf = (
         : '--cidr can be repeated 16 times at most',
     labels: `--label ${String(at)}: keys and values can have letters, digits, dots, dashes and underscores, 63 characters at most`,
   }
-  return words[String(flag)] ?? `--${String(flag)}: ${String(issue?.message)}`
+  return messages[String(flag)] ?? `--${String(flag)}: ${String(issue?.message)}`
 }
 
-const labelsOf = (pairs: readonly string[]): Record<string, string> =>
+const parseLabels = (pairs: readonly string[]): Record<string, string> =>
   Object.fromEntries(
     pairs.map((pair) => {
       const at = pair.indexOf('=')
@@ -49,7 +49,7 @@ const labelsOf = (pairs: readonly string[]): Record<string, string> =>
     }),
   )
 
-type Hosts = {
+type HostOptions = {
   role: string
   cidr: readonly string[]
   label: readonly string[]
@@ -57,10 +57,10 @@ type Hosts = {
   replace?: string
   cluster?: string
 }
-type Options = Hosts & { count: string; for: string; quiet?: boolean }
+type Options = HostOptions & { count: string; for: string; quiet?: boolean }
 
 /** `drover install-line`: prints a join command, which enrols the host that it is run on. */
-export const installLine: CliCommand = (program, io) => {
+export const joinCommand: CliCommand = (program, io) => {
   program
     .command('install-line')
     .description('print an install line: run it on a new machine to add that machine as a host')
@@ -88,21 +88,21 @@ export const installLine: CliCommand = (program, io) => {
     .option('-q, --quiet', 'print only the line')
     .action(async (options: Options) => {
       const body = JoinTokenBodySchema.safeParse({
-        count: countOf(options.count),
-        forMinutes: minutesOf(options.for),
+        count: parseCount(options.count),
+        forMinutes: parseDurationMinutes(options.for),
         role: options.role,
         cidr: [...options.cidr],
-        labels: labelsOf(options.label),
+        labels: parseLabels(options.label),
         approve: options.approve,
         ...(options.replace === undefined ? {} : { replace: options.replace }),
         ...(options.cluster === undefined ? {} : { cluster: options.cluster }),
       })
-      if (!body.success) throw new CliError(2, faultOf(body.error.issues[0], options))
-      const made = await io.client().call('token.make', { body: body.data })
-      io.out(`${made.line}\n`)
+      if (!body.success) throw new CliError(2, flagErrorText(body.error.issues[0], options))
+      const created = await io.client().call('token.make', { body: body.data })
+      io.out(`${created.line}\n`)
       if (options.quiet !== true)
         io.err(
-          `\nWorks for ${String(made.uses)} ${made.uses === 1 ? 'host' : 'hosts'} for the next ${span(made.expiresAt - io.now())}. To see them afterwards: drover get hosts\n`,
+          `\nWorks for ${String(created.uses)} ${created.uses === 1 ? 'host' : 'hosts'} for the next ${formatDuration(created.expiresAt - io.now())}. To see them afterwards: drover get hosts\n`,
         )
     })
 }

@@ -1,16 +1,21 @@
-import { answerContextOf, type Cluster, type ClusterName, type RequestId } from '@drover/protocol'
-import { fromText, sealSecret, toText } from '@drover/protocol/node'
+import {
+  responseSealContextOf,
+  type ClusterResponse,
+  type ClusterName,
+  type RequestId,
+} from '@drover/protocol'
+import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { createFakeIo, type FakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
 const REQUEST = `req-${'a'.repeat(16)}`
-const [member] = CLUSTER.members
+const [member] = SAMPLE_CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
-const TWO: Cluster = {
-  ...CLUSTER,
+const TWO: ClusterResponse = {
+  ...SAMPLE_CLUSTER,
   members: [
     { ...member, online: false },
     { ...member, host: 'node-2', ip: '10.0.0.12' },
@@ -18,8 +23,8 @@ const TWO: Cluster = {
 }
 
 /** Fakes a coordinator that returns a kubeconfig, encrypted to the key in the request. */
-const answering = (cluster: Cluster, text: string | null): FakeIo => {
-  const shown = {
+const fakeCoordinator = (cluster: ClusterResponse, text: string | null): FakeIo => {
+  const request = {
     id: REQUEST,
     kind: 'kubeconfig',
     cluster: 'home',
@@ -30,12 +35,12 @@ const answering = (cluster: Cluster, text: string | null): FakeIo => {
     answer: null,
   }
   const sealed = async (): Promise<string | null> => {
-    const key = fromText((io.bodies[0] as { sealTo: string }).sealTo)
+    const key = fromBase64Url((io.bodies[0] as { sealTo: string }).sealTo)
     if (text === null || key === null) return null
-    return toText(
+    return toBase64Url(
       await sealSecret(
         new TextEncoder().encode(text),
-        answerContextOf('home' as ClusterName, REQUEST as RequestId),
+        responseSealContextOf('home' as ClusterName, REQUEST as RequestId),
         key,
       ),
     )
@@ -43,15 +48,15 @@ const answering = (cluster: Cluster, text: string | null): FakeIo => {
   const io = createFakeIo({
     answers: {
       'GET /api/v1/clusters/home': cluster,
-      'POST /api/v1/clusters/home/kubeconfig': shown,
-      [`GET /api/v1/requests/${REQUEST}`]: async () => ({ ...shown, answer: await sealed() }),
+      'POST /api/v1/clusters/home/kubeconfig': request,
+      [`GET /api/v1/requests/${REQUEST}`]: async () => ({ ...request, answer: await sealed() }),
     },
   })
   return io
 }
 
 it('prints the decrypted kubeconfig and no warning when its server is online', async () => {
-  const io = answering(CLUSTER, 'kind: Config\n')
+  const io = fakeCoordinator(SAMPLE_CLUSTER, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({ out: 'kind: Config\n', err: '' })
   expect(io.bodies[0]).toEqual({ sealTo: expect.any(String) as unknown })
@@ -59,7 +64,10 @@ it('prints the decrypted kubeconfig and no warning when its server is online', a
 
 it('prints the date on which the kubeconfig expires', async () => {
   const { cert } = await certificatePair()
-  const io = answering(CLUSTER, `    client-certificate-data: ${Buffer.from(cert).toString('base64')}\n`)
+  const io = fakeCoordinator(
+    SAMPLE_CLUSTER,
+    `    client-certificate-data: ${Buffer.from(cert).toString('base64')}\n`,
+  )
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said.err).toMatch(
     /^valid until 20\d\d-\d\d-\d\d; before that, get a new one with drover kubeconfig home\n$/,
@@ -67,7 +75,7 @@ it('prints the date on which the kubeconfig expires', async () => {
 })
 
 it('prints the kubeconfig and suggests another server when its server is offline', async () => {
-  const io = answering(TWO, 'kind: Config\n')
+  const io = fakeCoordinator(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({
     out: 'kind: Config\n',
@@ -76,7 +84,7 @@ it('prints the kubeconfig and suggests another server when its server is offline
 })
 
 it('uses the server given with --server', async () => {
-  const io = answering(TWO, 'kind: Config\n')
+  const io = fakeCoordinator(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-2'], io)).toBe(0)
   expect([io.bodies[0], io.said.err]).toEqual([
     { sealTo: expect.any(String) as unknown, server: 'node-2' },
@@ -85,7 +93,7 @@ it('uses the server given with --server', async () => {
 })
 
 it("times out after a minute with a remedy when the server doesn't respond", async () => {
-  const io = answering(TWO, null)
+  const io = fakeCoordinator(TWO, null)
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-1'], io)).toBe(1)
   expect(io.said.err).toContain("node-1 hasn't answered within 60 s")
   expect(io.said.err).toContain('choose another server, or leave out --server')

@@ -1,16 +1,16 @@
-import { answerContextOf, type ClusterName, type RequestId } from '@drover/protocol'
-import { isEndpoint } from '@drover/protocol/say'
-import { fromText, fromUtf8, generateSealPair, openSealed, toText } from '@drover/protocol/node'
-import { cleanText } from '../clean-text.ts'
+import { responseSealContextOf, type ClusterName, type RequestId } from '@drover/protocol'
+import { isApiEndpoint } from '@drover/protocol/say'
+import { fromBase64Url, fromUtf8, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { sanitizeText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { kubeconfigEnd } from '../kubeconfig-end.ts'
-import { dayOf } from '../render/certificates.ts'
+import { kubeconfigExpiresAt } from '../kubeconfig-end.ts'
+import { formatUtcDate } from '../render/certificates.ts'
 import { nameArgument } from './describe.ts'
 
-const EVERY = 250
-const PATIENCE = 60_000
+const POLL_INTERVAL_MS = 250
+const TIMEOUT_MS = 60_000
 
 type Options = { readonly server?: string }
 
@@ -18,28 +18,32 @@ type Options = { readonly server?: string }
  * Prints when the kubeconfig's certificate expires. k3s renews its own certificate, but not the copy in an
  * exported file.
  */
-const sayEnd = (io: Io, name: string, text: string): void => {
-  const end = kubeconfigEnd(text)
-  if (end !== null)
-    io.err(`valid until ${dayOf(end)}; before that, get a new one with drover kubeconfig ${name}\n`)
+const printExpiry = (io: Io, name: string, text: string): void => {
+  const expiresAt = kubeconfigExpiresAt(text)
+  if (expiresAt !== null)
+    io.err(
+      `valid until ${formatUtcDate(expiresAt)}; before that, get a new one with drover kubeconfig ${name}\n`,
+    )
 }
 
 /**
  * Warns if the kubeconfig's only address is that of an offline server. A failed lookup is ignored, because
  * the kubeconfig is still valid.
  */
-const warnOfAway = async (io: Io, name: string): Promise<void> => {
+const warnIfServerOffline = async (io: Io, name: string): Promise<void> => {
   const cluster = await io
     .client()
     .call('cluster.read', { params: { name } })
     .catch(() => null)
   const servers = cluster?.members.filter((member) => member.role === 'server') ?? []
-  const away = servers.find((server) => !server.online && cluster !== null && isEndpoint(cluster, server))
+  const offline = servers.find(
+    (server) => !server.online && cluster !== null && isApiEndpoint(cluster, server),
+  )
   const other = servers.find((server) => server.online)
-  if (away === undefined || other === undefined) return
+  if (offline === undefined || other === undefined) return
   io.err(
-    cleanText(
-      `this kubeconfig points to ${away.ip}, but ${away.host} is silent; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}\n`,
+    sanitizeText(
+      `this kubeconfig points to ${offline.ip}, but ${offline.host} is silent; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}\n`,
     ),
   )
 }
@@ -65,35 +69,35 @@ export const kubeconfig: CliCommand = (program, io) => {
     .action(async (name: string, options: Options) => {
       const client = io.client()
       const pair = generateSealPair()
-      const asked = await client.call('cluster.kubeconfig', {
+      const created = await client.call('cluster.kubeconfig', {
         params: { name },
-        body: { sealTo: toText(pair.publicKey), ...options },
+        body: { sealTo: toBase64Url(pair.publicKey), ...options },
       })
       const began = io.now()
       for (;;) {
-        const request = await client.call('request.read', { params: { id: asked.id } })
+        const request = await client.call('request.read', { params: { id: created.id } })
         if (request.state === 'refused')
           throw new CliError(1, `the server refused: ${request.message ?? ''}`, {
             remedy: `See the cluster with drover status ${name}`,
           })
         if (request.answer !== null) {
-          const text = await open(request.answer, name as ClusterName, {
-            id: asked.id as RequestId,
+          const text = await decryptKubeconfig(request.answer, name as ClusterName, {
+            id: created.id as RequestId,
             secret: pair.secret,
           })
           io.out(text)
-          sayEnd(io, name, text)
-          return options.server === undefined ? warnOfAway(io, name) : undefined
+          printExpiry(io, name, text)
+          return options.server === undefined ? warnIfServerOffline(io, name) : undefined
         }
-        if (io.now() - began > PATIENCE) throw unanswered(name, options)
-        if (io.now() - began > 5000 && io.now() - began < 5000 + EVERY)
+        if (io.now() - began > TIMEOUT_MS) throw timeoutError(name, options)
+        if (io.now() - began > 5000 && io.now() - began < 5000 + POLL_INTERVAL_MS)
           io.err(`waiting for ${options.server ?? `a server of ${name}`} to answer\n`)
-        await io.sleep(EVERY)
+        await io.sleep(POLL_INTERVAL_MS)
       }
     })
 }
 
-const unanswered = (name: string, { server }: Options): CliError =>
+const timeoutError = (name: string, { server }: Options): CliError =>
   server === undefined
     ? new CliError(1, `no server of ${name} has answered within 60 s`, {
         remedy: `See the cluster with drover status ${name}`,
@@ -102,14 +106,16 @@ const unanswered = (name: string, { server }: Options): CliError =>
         remedy: `See the cluster with drover status ${name}, then choose another server, or leave out --server`,
       })
 
-const open = async (
+const decryptKubeconfig = async (
   answer: string,
   cluster: ClusterName,
-  about: { id: RequestId; secret: Uint8Array },
+  options: { id: RequestId; secret: Uint8Array },
 ): Promise<string> => {
-  const sealed = fromText(answer)
+  const sealed = fromBase64Url(answer)
   const opened =
-    sealed === null ? null : await openSealed(sealed, answerContextOf(cluster, about.id), about.secret)
+    sealed === null
+      ? null
+      : await openSealed(sealed, responseSealContextOf(cluster, options.id), options.secret)
   const text = opened?.ok === true ? fromUtf8(opened.secret) : null
   if (text === null)
     throw new CliError(1, "the answer can't be decrypted with the key that this request used", {

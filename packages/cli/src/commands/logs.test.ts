@@ -1,11 +1,11 @@
-import { run } from '@drover/test/kit/cli/run-command.ts'
-import { CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 describe('logs', () => {
   it('prints a notice when the unit has no log lines', async () => {
-    const { code, said } = await run(['logs', 'node-1', '--unit', 'k3s-agent'], {
+    const { code, said: message } = await runCliCommand(['logs', 'node-1', '--unit', 'k3s-agent'], {
       answers: {
         'GET /api/v1/hosts/node-1/logs?unit=k3s-agent&lines=200': {
           host: 'node-1',
@@ -14,14 +14,18 @@ describe('logs', () => {
         },
       },
     })
-    expect([code, said.out, said.err]).toEqual([0, '', expect.stringContaining('no lines from k3s-agent')])
+    expect([code, message.out, message.err]).toEqual([
+      0,
+      '',
+      expect.stringContaining('no lines from k3s-agent'),
+    ])
   })
 
   it.each([
-    ['a cluster', CLUSTER, 'drover logs home --component k3s'],
+    ['a cluster', SAMPLE_CLUSTER, 'drover logs home --component k3s'],
     ['nothing', new CliError(1, 'there is no cluster called home (resource.unknown)'), 'no host called home'],
   ])('explains the error when the name refers to %s', async (_what, cluster, next) => {
-    const { code, said } = await run(['logs', 'home'], {
+    const { code, said: message } = await runCliCommand(['logs', 'home'], {
       answers: {
         'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(
           1,
@@ -30,6 +34,6 @@ describe('logs', () => {
         'GET /api/v1/clusters/home': cluster,
       },
     })
-    expect([code, said.err]).toEqual([1, expect.stringContaining(next)])
+    expect([code, message.err]).toEqual([1, expect.stringContaining(next)])
   })
 })

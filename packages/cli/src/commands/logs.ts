@@ -1,11 +1,11 @@
 import { Option } from 'commander'
-import { type ComponentLogs, LOG_COMPONENTS, type RouteAsk } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/protocol'
+import { sanitizeText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { isUnknown, unlessUnknown } from '../read-component-logs.ts'
-import { type LogOptions, showComponentLogs } from '../show-component-logs.ts'
+import { isNotFoundError, nullIfNotFound } from '../read-component-logs.ts'
+import { type LogOptions, printComponentLogs } from '../show-component-logs.ts'
 import { nameArgument } from './describe.ts'
 
 const linesArgument = (text: string): string => {
@@ -14,7 +14,7 @@ const linesArgument = (text: string): string => {
   return text
 }
 
-type Unit = RouteAsk<'host.logs'>['query']
+type Unit = RouteInput<'host.logs'>['query']
 type Options = LogOptions & {
   unit: NonNullable<Unit['unit']>
   component?: ComponentLogs['component']
@@ -55,8 +55,8 @@ export const logs: CliCommand = (program, io) => {
     .addHelpText('after', '\nExample: drover logs home --component etcd --since 1h')
     .action(async (name: string, { component, ...options }: Options) =>
       component === undefined
-        ? showUnit(io, name, options)
-        : showComponentLogs(io, { name, component }, options),
+        ? printUnitLogs(io, name, options)
+        : printComponentLogs(io, { name, component }, options),
     )
 }
 
@@ -64,31 +64,31 @@ export const logs: CliCommand = (program, io) => {
  * Adds a hint if the user gave a cluster name instead of a host name, because cluster logs need
  * `--component`.
  */
-const withHint = async (io: Io, name: string, error: unknown): Promise<unknown> => {
-  if (!isUnknown(error)) return error
-  const cluster = await unlessUnknown(() => io.client().call('cluster.read', { params: { name } }))
+const withClusterHint = async (io: Io, name: string, error: unknown): Promise<unknown> => {
+  if (!isNotFoundError(error)) return error
+  const cluster = await nullIfNotFound(() => io.client().call('cluster.read', { params: { name } }))
   if (cluster === null) return error
   return new CliError(1, error.message, {
     remedy: `${name} is a cluster. For the log of k3s on all its hosts: drover logs ${name} --component k3s`,
   })
 }
 
-const showUnit = async (io: Io, name: string, options: Options): Promise<void> => {
+const printUnitLogs = async (io: Io, name: string, options: Options): Promise<void> => {
   const { unit, lines = '200', since, follow, output } = options
   if (since !== undefined || follow === true || output === 'json')
     throw new CliError(2, '--since, --follow and -o json need --component', {
       remedy: `For example: drover logs ${name} --component k3s --since 1h`,
     })
   if (lines.length > 3) throw new CliError(2, `${JSON.stringify(lines)} isn't a number from 1 to 999`)
-  const answer = await io
+  const response = await io
     .client()
     .call('host.logs', { params: { name }, query: { unit, lines } })
     .catch(async (error: unknown) => {
-      throw await withHint(io, name, error)
+      throw await withClusterHint(io, name, error)
     })
-  if (answer.lines.length === 0)
+  if (response.lines.length === 0)
     io.err(
       `the journal on ${name} has no lines from ${unit}${unit === 'drover-agent' ? '' : `; drover describe host ${name} shows what runs there`}\n`,
     )
-  io.out(cleanText(answer.lines.map((line) => `${line}\n`).join('')))
+  io.out(sanitizeText(response.lines.map((line) => `${line}\n`).join('')))
 }

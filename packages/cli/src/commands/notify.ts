@@ -1,17 +1,21 @@
 import { Argument, Option } from 'commander'
-import { RECEIVER_FORMS, type ReceiverBody, ReceiverBodySchema } from '@drover/protocol'
-import { cleanLine } from '../clean-text.ts'
+import {
+  NOTIFICATION_FORMATS,
+  type NotificationChannelBody,
+  NotificationChannelBodySchema,
+} from '@drover/protocol'
+import { sanitizeLine } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from './describe.ts'
 
-type Options = Partial<Omit<ReceiverBody, 'name'>>
+type Options = Partial<Omit<NotificationChannelBody, 'name'>>
 
-const add = async (io: Io, name: string, options: Options): Promise<void> => {
+const addChannel = async (io: Io, name: string, options: Options): Promise<void> => {
   if (options.to === undefined) throw new CliError(2, `where to? drover notify add ${name} --to URL`)
   const to = options.to === '-' ? (await io.readInput()).trim() : options.to
-  const { data: body, error } = ReceiverBodySchema.safeParse({ ...options, name, to })
+  const { data: body, error } = NotificationChannelBodySchema.safeParse({ ...options, name, to })
   if (body === undefined) {
     const [issue] = error.issues
     throw new CliError(
@@ -20,16 +24,16 @@ const add = async (io: Io, name: string, options: Options): Promise<void> => {
     )
   }
   const { receiver, secret } = await io.client().call('receiver.add', { body })
-  const signs =
+  const secretNote =
     receiver.form === 'webhook'
       ? `Messages are signed with this secret, which isn't shown again:\n${secret}\n`
       : ''
   io.out(
-    `Drover now sends word to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${signs}`,
+    `Drover now sends word to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${secretNote}`,
   )
 }
 
-const test = async (io: Io, only: string | undefined): Promise<void> => {
+const testChannels = async (io: Io, only: string | undefined): Promise<void> => {
   const names =
     only === undefined ? (await io.client().call('receiver.list')).map(({ name }) => name) : [only]
   if (names.length === 0)
@@ -37,7 +41,7 @@ const test = async (io: Io, only: string | undefined): Promise<void> => {
   const failed: string[] = []
   for (const name of names) {
     const { at, failure } = await io.client().call('receiver.test', { params: { name } })
-    io.out(`${cleanLine(`${name} (${at}): ${failure ?? 'arrived'}`)}\n`)
+    io.out(`${sanitizeLine(`${name} (${at}): ${failure ?? 'arrived'}`)}\n`)
     if (failure !== null) failed.push(name)
   }
   if (failed.length > 0)
@@ -56,7 +60,9 @@ export const notify: CliCommand = (program, io) => {
     .addArgument(new Argument('<what>', 'add, test or remove').choices(['add', 'test', 'remove']))
     .argument('[name]', 'name of the receiver; test without one tries all', nameArgument)
     .option('--to <address>', 'its URL or e-mail address; - reads it from standard input')
-    .addOption(new Option('--form <form>', 'what it understands (default: webhook)').choices(RECEIVER_FORMS))
+    .addOption(
+      new Option('--form <form>', 'what it understands (default: webhook)').choices(NOTIFICATION_FORMATS),
+    )
     .option('--cluster <name>', 'only what concerns this cluster', nameArgument)
     .option('--quiet <hours>', 'when only what is lost is told, such as 22:00-07:00')
     .option('--time-zone <zone>', 'of those hours (default: UTC)')
@@ -67,9 +73,9 @@ export const notify: CliCommand = (program, io) => {
     .action(async (what: string, name: string | undefined, options: Options) => {
       if (what !== 'add' && Object.keys(options).length > 0)
         throw new CliError(2, 'these options only work with drover notify add')
-      if (what === 'test') return test(io, name)
+      if (what === 'test') return testChannels(io, name)
       if (name === undefined) throw new CliError(2, `which receiver? drover notify ${what} NAME`)
-      if (what === 'add') return add(io, name, options)
+      if (what === 'add') return addChannel(io, name, options)
       await io.client().call('receiver.remove', { params: { name } })
       io.out(`Drover no longer sends word to ${name}.\n`)
     })

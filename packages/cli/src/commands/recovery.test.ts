@@ -1,9 +1,9 @@
 import type { Recovery } from '@drover/protocol'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const [READ, CONFIRM] = ['GET /api/v1/recovery', 'POST /api/v1/recovery/confirmation']
-const HELD: Recovery = {
+const UNCONFIRMED: Recovery = {
   held: true,
   since: 0,
   detectedBy: null,
@@ -16,30 +16,38 @@ const HELD: Recovery = {
   digest: 'a'.repeat(64),
 }
 const CONFIRMED: Recovery = {
-  ...HELD,
+  ...UNCONFIRMED,
   held: false,
   confirmed: { by: 'anna', at: 1 },
   differences: [],
   unreported: [],
 }
-const answers = { [READ]: HELD, [CONFIRM]: CONFIRMED }
+const answers = { [READ]: UNCONFIRMED, [CONFIRM]: CONFIRMED }
 
 it('prints the differences from the backup, the paused runs and the confirm command', async () => {
-  const { code, said, sent } = await run(['recovery'], { answers })
+  const { code, said: message, sent } = await runCliCommand(['recovery'], { answers })
   expect([code, sent]).toEqual([0, [READ]])
-  expect(said.out).toMatch(/node-1 +k3s version +v1\.35\.1\+k3s1 +v1\.36\.2\+k3s1/)
+  expect(message.out).toMatch(/node-1 +k3s version +v1\.35\.1\+k3s1 +v1\.36\.2\+k3s1/)
   for (const text of ['yet: node-2', 'drover cancel run-aaaaaaaaaaaaaaaa', 'drover recovery confirm'])
-    expect(said.out).toContain(text)
+    expect(message.out).toContain(text)
 })
 
 it('confirms the digest of the printed report, and prints a single document with -o json', async () => {
-  const { code, said, bodies } = await run(['recovery', 'confirm', '-o', 'json'], { answers, typed: 'y' })
-  expect([code, bodies.at(-1), JSON.parse(said.out)]).toEqual([0, { digest: HELD.digest }, CONFIRMED])
-  expect(said.err).toContain('v1.35.1+k3s1')
+  const {
+    code,
+    said: message,
+    bodies,
+  } = await runCliCommand(['recovery', 'confirm', '-o', 'json'], { answers, typed: 'y' })
+  expect([code, bodies.at(-1), JSON.parse(message.out)]).toEqual([
+    0,
+    { digest: UNCONFIRMED.digest },
+    CONFIRMED,
+  ])
+  expect(message.err).toContain('v1.35.1+k3s1')
 })
 
 it.each([
-  { when: 'without an answer', argv: ['recovery', 'confirm'], report: HELD, exit: 3 },
+  { when: 'without an answer', argv: ['recovery', 'confirm'], report: UNCONFIRMED, exit: 3 },
   {
     when: 'when it is confirmed already',
     argv: ['recovery', 'confirm', '--yes'],
@@ -47,6 +55,6 @@ it.each([
     exit: 0,
   },
 ])('sends no confirmation $when', async ({ argv, report, exit }) => {
-  const { code, sent } = await run(argv, { answers: { [READ]: report } })
+  const { code, sent } = await runCliCommand(argv, { answers: { [READ]: report } })
   expect([code, sent]).toEqual([exit, [READ]])
 })

@@ -4,14 +4,14 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/machine.ts'
-import { recoveryText } from '../render/recovery.ts'
+import { renderRecoveryReport } from '../render/recovery.ts'
 
 type Options = { readonly yes?: boolean; readonly output: string }
 
 const confirm = async (io: Io, report: Recovery, { yes, output }: Options): Promise<Recovery> => {
   // With -o json, standard output must contain only the result document.
   const print = output === 'json' ? io.err : io.out
-  print(`${recoveryText(report)}\n`)
+  print(`${renderRecoveryReport(report)}\n`)
   const answer = yes === true ? 'yes' : await io.ask('Turn them on? Paused runs stay paused. [y/N] ')
   if (!/^y(?:es)?$/i.test(answer?.trim() ?? ''))
     throw new CliError(3, "the restore isn't confirmed; nothing was changed", {
@@ -39,6 +39,6 @@ export const recovery: CliCommand = (program, io) => {
       const report = await io.client().call('recovery.read')
       const result = action === 'confirm' && report.held ? await confirm(io, report, options) : report
       const next = result.held ? '\nWhen you have checked this: drover recovery confirm\n' : ''
-      io.out(options.output === 'json' ? jsonText(result) : `${recoveryText(result)}${next}`)
+      io.out(options.output === 'json' ? jsonText(result) : `${renderRecoveryReport(result)}${next}`)
     })
 }

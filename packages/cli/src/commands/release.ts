@@ -1,5 +1,5 @@
 import { Argument } from 'commander'
-import { type Approving, carryOut, WAIT, YES } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
@@ -15,10 +15,10 @@ export const release: CliCommand = (program, io) => {
     .argument('<name>', 'name of the cluster', nameArgument)
     .option('--without <host...>', 'hosts that are permanently lost: nothing is changed on them')
     .option(...STEPS_OPTION)
-    .option(...YES)
-    .option(...WAIT)
-    .action(async (_what: string, name: string, options: Approving & { readonly without?: string[] }) =>
-      carryOut(
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
+    .action(async (_what: string, name: string, options: ApprovalOptions & { readonly without?: string[] }) =>
+      executePlan(
         io,
         await io.client().call('cluster.delete', {
           params: { name },

@@ -1,14 +1,14 @@
-import { FORECAST, HOST, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { SAMPLE_PLAN, SAMPLE_HOST, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 
-const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
+const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
 describe('irreversible commands', () => {
   const answers = {
-    'DELETE /api/v1/hosts/node-1': HOST,
-    'POST /api/v1/clusters/home/deletion': FORECAST,
-    [APPROVE]: RUN,
+    'DELETE /api/v1/hosts/node-1': SAMPLE_HOST,
+    'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN,
+    [APPROVE]: SAMPLE_RUN,
   }
 
   it.each([
@@ -16,18 +16,27 @@ describe('irreversible commands', () => {
     ['delete', 'cluster', 'home'],
   ])('%s %s requires the name as confirmation', async (...argv) => {
     const name = String(argv.at(-1))
-    expect(await run(argv, { answers, typed: name })).toMatchObject({ code: 3, sent: [] })
-    expect(await run([...argv, '--confirm', 'another'], { answers })).toMatchObject({ code: 3, sent: [] })
-    expect(await run(argv, { answers, typed: 'y', isTerminal: true })).toMatchObject({ code: 3, sent: [] })
-    expect(await run(argv, { answers, typed: null, isTerminal: true })).toMatchObject({ code: 3, sent: [] })
-    expect(await run([...argv, '--confirm', name], { answers })).toMatchObject({ code: 0 })
+    expect(await runCliCommand(argv, { answers, typed: name })).toMatchObject({ code: 3, sent: [] })
+    expect(await runCliCommand([...argv, '--confirm', 'another'], { answers })).toMatchObject({
+      code: 3,
+      sent: [],
+    })
+    expect(await runCliCommand(argv, { answers, typed: 'y', isTerminal: true })).toMatchObject({
+      code: 3,
+      sent: [],
+    })
+    expect(await runCliCommand(argv, { answers, typed: null, isTerminal: true })).toMatchObject({
+      code: 3,
+      sent: [],
+    })
+    expect(await runCliCommand([...argv, '--confirm', name], { answers })).toMatchObject({ code: 0 })
   })
 })
 
 describe('delete cluster --without', () => {
   it('sends the names of the permanently lost hosts', async () => {
-    const answers = { 'POST /api/v1/clusters/home/deletion': FORECAST, [APPROVE]: RUN }
-    const { bodies } = await run(
+    const answers = { 'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN }
+    const { bodies } = await runCliCommand(
       ['delete', 'cluster', 'home', '--confirm', 'home', '--without', 'node-2', 'node-3'],
       { answers },
     )
@@ -39,8 +48,8 @@ describe('remove token', () => {
   const answers = { 'DELETE /api/v1/tokens/abcdefghij': { revoked: 'abcdefghij' } }
 
   it('revokes the token without a prompt and says that enrolled hosts stay', async () => {
-    const { code, said, sent } = await run(['remove', 'token', 'abcdefghij'], { answers })
-    expect([code, said.out, sent.length]).toEqual([
+    const { code, said: message, sent } = await runCliCommand(['remove', 'token', 'abcdefghij'], { answers })
+    expect([code, message.out, sent.length]).toEqual([
       0,
       'token abcdefghij has been revoked; hosts that an install line let in stay\n',
       1,
@@ -66,15 +75,15 @@ describe('remove artifact', () => {
       [`DELETE /api/v1/artifacts/${one.sha256}`]: { removed: one.sha256, usedBy: ['home'] },
     }
     for (const name of ['k3s', 'AAAAAAAA1', one.sha256]) {
-      const { code, said } = await run(['remove', 'artifact', name], { answers })
-      expect([code, said.out]).toEqual([0, expect.stringMatching(/has been removed[^]*The hosts of home/)])
+      const { code, said: message } = await runCliCommand(['remove', 'artifact', name], { answers })
+      expect([code, message.out]).toEqual([0, expect.stringMatching(/has been removed[^]*The hosts of home/)])
     }
   })
 
   it('removes nothing and asks for a longer hash when the name is ambiguous', async () => {
     const answers = { 'GET /api/v1/artifacts': [one, other] }
     for (const name of ['k3s', 'aaaaaaaa', 'k3s-arm64'])
-      expect(await run(['remove', 'artifact', name], { answers })).toMatchObject({
+      expect(await runCliCommand(['remove', 'artifact', name], { answers })).toMatchObject({
         code: 2,
         sent: ['GET /api/v1/artifacts'],
       })

@@ -1,12 +1,12 @@
 import { Argument } from 'commander'
-import { approveForecast } from '../approve-forecast.ts'
-import { cleanLine } from '../clean-text.ts'
+import { approvePlan } from '../approve-forecast.ts'
+import { sanitizeLine } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { follow } from '../follow.ts'
+import { followRun } from '../follow.ts'
 import type { Io } from '../io.ts'
-import { typedName } from '../typed-name.ts'
-import { showPlan } from '../show-plan.ts'
+import { confirmByTypingName } from '../typed-name.ts'
+import { printPlan } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
 
 const WARNING = "This can't be undone."
@@ -24,11 +24,11 @@ export const remove: CliCommand = (program, io) => {
       'name of the host, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
     )
     .option('--confirm <name>', "the host's name again, instead of typing it when asked")
-    .action(async (what: 'host' | 'token' | 'artifact', given: string, options: { confirm?: string }) => {
-      if (what === 'artifact') return removeArtifact(io, given)
-      const name = nameArgument(given)
-      if (what === 'token') return revoke(io, name)
-      await typedName(io, { name, warning: WARNING, given: options.confirm })
+    .action(async (what: 'host' | 'token' | 'artifact', argument: string, options: { confirm?: string }) => {
+      if (what === 'artifact') return removeArtifact(io, argument)
+      const name = nameArgument(argument)
+      if (what === 'token') return revokeToken(io, name)
+      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
       await io.client().call('host.remove', { params: { name } })
       io.out(
         `${name} has been removed. To remove the Drover agent as well, run this on the host: sudo sh /opt/drover/current/install.sh --uninstall\n`,
@@ -37,32 +37,33 @@ export const remove: CliCommand = (program, io) => {
 }
 
 /** Revokes a token. Hosts that already enrolled with it are unaffected. */
-const revoke = async (io: Io, id: string): Promise<void> => {
+const revokeToken = async (io: Io, id: string): Promise<void> => {
   if (!/^[a-z2-7]{10}$/.test(id))
     throw new CliError(2, `${id} isn't the ID of a token`, { remedy: 'List them with drover get tokens' })
   const { twins, related } = await io.client().call('token.revoke', { params: { id } })
   io.out(`token ${id} has been revoked; hosts that an install line let in stay\n`)
   if (twins !== undefined)
-    io.out(`Also revoked, as made from it by rotation: ${cleanLine(twins.join(', '))}\n`)
+    io.out(`Also revoked, as made from it by rotation: ${sanitizeLine(twins.join(', '))}\n`)
   if (related !== undefined)
     io.out(
-      `Still valid, and possibly in the same hands: ${cleanLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
+      `Still valid, and possibly in the same hands: ${sanitizeLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
     )
 }
 
 /** Removes a cached file by name, or by a prefix of its hash if the name is ambiguous. */
-const removeArtifact = async (io: Io, given: string): Promise<void> => {
+const removeArtifact = async (io: Io, argument: string): Promise<void> => {
   const client = io.client()
   const found = (await client.call('artifact.list')).filter(
-    ({ name, sha256 }) => name === given || (given.length >= 8 && sha256.startsWith(given.toLowerCase())),
+    ({ name, sha256 }) =>
+      name === argument || (argument.length >= 8 && sha256.startsWith(argument.toLowerCase())),
   )
   const [artifact] = found
   if (artifact === undefined || found.length > 1)
     throw new CliError(
       2,
       artifact === undefined
-        ? `there is no ${given} in the cache`
-        : `${String(found.length)} files are called ${given}`,
+        ? `there is no ${argument} in the cache`
+        : `${String(found.length)} files are called ${argument}`,
       { remedy: 'Use the first 8 or more digits of its SHA-256: drover get artifacts -o wide' },
     )
   const { usedBy } = await client.call('artifact.remove', { params: { sha256: artifact.sha256 } })
@@ -90,14 +91,14 @@ export const deleteCluster: CliCommand = (program, io) => {
         options: { confirm?: string; without: string[]; wait?: boolean },
       ) => {
         const client = io.client()
-        const confirm = await typedName(io, { name, warning: WARNING, given: options.confirm })
-        const forecast = await client.call('cluster.delete', {
+        const confirm = await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
+        const plan = await client.call('cluster.delete', {
           params: { name },
           body: { confirm, without: options.without },
         })
-        showPlan(io, forecast)
-        const run = await approveForecast(io, forecast)
-        if (options.wait === true || io.isTerminal) await follow(io, run.id, forecast)
+        printPlan(io, plan)
+        const run = await approvePlan(io, plan)
+        if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
       },
     )
 }

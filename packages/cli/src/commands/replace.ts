@@ -1,5 +1,5 @@
 import { Argument } from 'commander'
-import { type Approving, carryOut, WAIT, YES } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
@@ -15,13 +15,13 @@ export const replace: CliCommand = (program, io) => {
     .argument('<name>', 'name of the host that is gone', nameArgument)
     .option('--with <host>', 'the host that takes its place, if the spec names its hosts', nameArgument)
     .option(...STEPS_OPTION)
-    .option(...YES)
-    .option(...WAIT)
-    .action(async (_what: string, name: string, options: Approving & { readonly with?: string }) => {
-      const forecast = await io.client().call('host.replace', {
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
+    .action(async (_what: string, name: string, options: ApprovalOptions & { readonly with?: string }) => {
+      const plan = await io.client().call('host.replace', {
         params: { name },
         body: options.with === undefined ? {} : { with: options.with },
       })
-      await carryOut(io, forecast, options)
+      await executePlan(io, plan, options)
     })
 }

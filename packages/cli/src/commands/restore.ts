@@ -1,9 +1,9 @@
-import { approveForecast } from '../approve-forecast.ts'
+import { approvePlan } from '../approve-forecast.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { follow } from '../follow.ts'
-import { typedName } from '../typed-name.ts'
-import { showPlan } from '../show-plan.ts'
+import { followRun } from '../follow.ts'
+import { confirmByTypingName } from '../typed-name.ts'
+import { printPlan } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
 import { snapshotArgument } from './snapshot.ts'
 
@@ -42,7 +42,7 @@ export const restore: CliCommand = (program, io) => {
           throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
             remedy: `List them with drover get snapshots ${name}`,
           })
-        const forecast = await io.client().call('snapshot.restore', {
+        const plan = await io.client().call('snapshot.restore', {
           params: { name },
           body: {
             snapshot,
@@ -51,10 +51,10 @@ export const restore: CliCommand = (program, io) => {
             ...(options.withK3s === true ? { withK3s: true } : {}),
           },
         })
-        showPlan(io, forecast)
-        await typedName(io, { name, warning: WARNING, given: options.confirm })
-        const run = await approveForecast(io, forecast)
-        if (options.wait === true || io.isTerminal) await follow(io, run.id, forecast)
+        printPlan(io, plan)
+        await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
+        const run = await approvePlan(io, plan)
+        if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
       },
     )
 }

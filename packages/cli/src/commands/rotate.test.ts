@@ -1,44 +1,51 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { OWN } from '@drover/test/kit/cli/fake-io.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { OWN_ACCESS } from '@drover/test/kit/cli/fake-io.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
-const held = { folder: '' }
+const fixture = { folder: '' }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'rotate-'))
-  vi.stubEnv('DROVER_PROFILE', join(held.folder, 'profile.json'))
+  fixture.folder = mkdtempSync(join(tmpdir(), 'rotate-'))
+  vi.stubEnv('DROVER_PROFILE', join(fixture.folder, 'profile.json'))
 })
 afterEach(() => {
   vi.unstubAllEnvs()
-  rmSync(held.folder, { recursive: true, force: true })
+  rmSync(fixture.folder, { recursive: true, force: true })
 })
 
-const LOGIN = { url: 'https://c:8443', pin: 'p', key: 'k', fingerprint: 'f', token: 'drvp1_new', access: OWN }
-const [ROTATE, END] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
-const written = (): unknown => JSON.parse(readFileSync(join(held.folder, 'profile.json'), 'utf8'))
+const LOGIN = {
+  url: 'https://c:8443',
+  pin: 'p',
+  key: 'k',
+  fingerprint: 'f',
+  token: 'drvp1_new',
+  access: OWN_ACCESS,
+}
+const [ROTATE, REVOKE] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
+const written = (): unknown => JSON.parse(readFileSync(join(fixture.folder, 'profile.json'), 'utf8'))
 
 it('saves the new token before revoking the old one', async () => {
-  const answers = { [ROTATE]: LOGIN, [END]: OWN }
-  const { code, said, sent } = await run(['rotate', 'token'], { answers })
-  expect([code, sent]).toEqual([0, [ROTATE, END]])
-  expect(said.out).toContain('role admin, for the next 365 d')
+  const answers = { [ROTATE]: LOGIN, [REVOKE]: OWN_ACCESS }
+  const { code, said: message, sent } = await runCliCommand(['rotate', 'token'], { answers })
+  expect([code, sent]).toEqual([0, [ROTATE, REVOKE]])
+  expect(message.out).toContain('role admin, for the next 365 d')
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
 it('keeps the new token when revoking the old one fails', async () => {
-  const answers = { [ROTATE]: LOGIN, [END]: new CliError(1, "can't reach the coordinator") }
-  expect((await run(['rotate', 'token'], { answers })).code).toBe(1)
+  const answers = { [ROTATE]: LOGIN, [REVOKE]: new CliError(1, "can't reach the coordinator") }
+  expect((await runCliCommand(['rotate', 'token'], { answers })).code).toBe(1)
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
 it('requires a cluster for certificate rotation and rejects one for token rotation', async () => {
-  const without = await run(['rotate', 'certificates'])
+  const without = await runCliCommand(['rotate', 'certificates'])
   expect([without.code, without.said.err]).toEqual([
     2,
     expect.stringContaining('drover rotate certificates CLUSTER'),
   ])
-  expect((await run(['rotate', 'token', 'home'])).code).toBe(2)
+  expect((await runCliCommand(['rotate', 'token', 'home'])).code).toBe(2)
 })

@@ -1,6 +1,6 @@
 import { Argument } from 'commander'
 import { type Rotation, ROTATIONS } from '@drover/protocol'
-import { type Approving, carryOut, WAIT, YES } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -21,30 +21,34 @@ export const rotate: CliCommand = (program, io) => {
     )
     .argument('[cluster]', 'name of the cluster; not for token', nameArgument)
     .option(...STEPS_OPTION)
-    .option(...YES)
-    .option(...WAIT)
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
     .addHelpText(
       'after',
       '\nExample: drover rotate certificates home\nYour new token allows the same as the old one, until the same day.',
     )
-    .action((what: Rotation | 'token', cluster: string | undefined, options: Approving) =>
+    .action((what: Rotation | 'token', cluster: string | undefined, options: ApprovalOptions) =>
       what === 'token'
-        ? rotateOwn(io, cluster)
-        : rotateOf(io, what, { ...options, ...(cluster !== undefined && { name: cluster }) }),
+        ? rotateOwnToken(io, cluster)
+        : rotateClusterCredentials(io, what, { ...options, ...(cluster !== undefined && { name: cluster }) }),
     )
 }
 
-const rotateOwn = async (io: Io, cluster: string | undefined): Promise<void> => {
+const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void> => {
   if (cluster !== undefined)
     throw new CliError(2, 'drover rotate token takes no cluster: it replaces your own API token')
   await rotateToken(io)
 }
 
-const rotateOf = async (
+const rotateClusterCredentials = async (
   io: Io,
   what: Rotation,
-  { name, ...options }: Approving & { name?: string },
+  { name, ...options }: ApprovalOptions & { name?: string },
 ): Promise<void> => {
   if (name === undefined) throw new CliError(2, `name the cluster: drover rotate ${what} CLUSTER`)
-  await carryOut(io, await io.client().call('cluster.rotate', { params: { name }, body: { what } }), options)
+  await executePlan(
+    io,
+    await io.client().call('cluster.rotate', { params: { name }, body: { what } }),
+    options,
+  )
 }

@@ -2,8 +2,14 @@ import { createHash } from 'node:crypto'
 import { mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createFakeIo, type FakeIo, type FakeIoOptions, inTurn, NOW } from '@drover/test/kit/cli/fake-io.ts'
-import { DONE, FORECAST, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
+import {
+  createFakeIo,
+  type FakeIo,
+  type FakeIoOptions,
+  inSequence,
+  NOW,
+} from '@drover/test/kit/cli/fake-io.ts'
+import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
@@ -33,7 +39,7 @@ const SNAPSHOT = {
   host: 'node-1',
   copied: NOW,
 }
-const asked = (state: string, message: string | null = null): unknown => ({
+const snapshotRequest = (state: string, message: string | null = null): unknown => ({
   id: REQUEST,
   kind: 'snapshot',
   cluster: 'home',
@@ -43,17 +49,17 @@ const asked = (state: string, message: string | null = null): unknown => ({
   message,
   answer: null,
 })
-const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
+const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
 describe('snapshot now', () => {
   it('waits for the snapshot and prints its size and object count', async () => {
     const answers = {
-      'POST /api/v1/clusters/home/snapshots': asked('open'),
-      [`GET /api/v1/requests/${REQUEST}`]: inTurn(asked('open'), asked('done')),
-      'GET /api/v1/snapshots': inTurn([], [SNAPSHOT]),
+      'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
+      [`GET /api/v1/requests/${REQUEST}`]: inSequence(snapshotRequest('open'), snapshotRequest('done')),
+      'GET /api/v1/snapshots': inSequence([], [SNAPSHOT]),
     }
-    const { code, said } = await run(['snapshot', 'now', 'home'], { answers })
-    expect([code, said.out]).toEqual([
+    const { code, said: message } = await run(['snapshot', 'now', 'home'], { answers })
+    expect([code, message.out]).toEqual([
       0,
       `took snapshot ${NAME} of home: 5.1 MB, 357 objects, consistent, on node-1\n`,
     ])
@@ -61,19 +67,19 @@ describe('snapshot now', () => {
 
   it("exits with 1 and prints the server's reason when the snapshot is refused", async () => {
     const answers = {
-      'POST /api/v1/clusters/home/snapshots': asked('open'),
-      [`GET /api/v1/requests/${REQUEST}`]: asked('refused', '3 MB are free'),
+      'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
+      [`GET /api/v1/requests/${REQUEST}`]: snapshotRequest('refused', '3 MB are free'),
     }
-    const { code, said } = await run(['snapshot', 'now', 'home'], { answers })
-    expect([code, said.out, said.err]).toEqual([1, '', expect.stringContaining('3 MB are free')])
+    const { code, said: message } = await run(['snapshot', 'now', 'home'], { answers })
+    expect([code, message.out, message.err]).toEqual([1, '', expect.stringContaining('3 MB are free')])
   })
 })
 
 describe('snapshot delete', () => {
   const answers = {
     'GET /api/v1/snapshots': [SNAPSHOT],
-    [`POST /api/v1/clusters/home/snapshots/${NAME}/deletion`]: FORECAST,
-    [APPROVE]: RUN,
+    [`POST /api/v1/clusters/home/snapshots/${NAME}/deletion`]: SAMPLE_PLAN,
+    [APPROVE]: SAMPLE_RUN,
   }
 
   it("requires the snapshot's name as confirmation", async () => {
@@ -101,14 +107,20 @@ describe("snapshot delete when only the coordinator's backup exists", () => {
       code: 3,
       sent: [],
     })
-    const { code, said } = await run(['snapshot', 'delete', 'home', NAME, '--confirm', NAME], { answers })
-    expect([code, said.out]).toEqual([0, `deleted the copy of snapshot ${NAME} of home\n`])
+    const { code, said: message } = await run(['snapshot', 'delete', 'home', NAME, '--confirm', NAME], {
+      answers,
+    })
+    expect([code, message.out]).toEqual([0, `deleted the copy of snapshot ${NAME} of home\n`])
   })
 })
 
 describe('snapshot download', () => {
   const BYTES = Buffer.from('SQLite format 3')
-  const there = { ...SNAPSHOT, bytes: BYTES.length, sha256: createHash('sha256').update(BYTES).digest('hex') }
+  const listed = {
+    ...SNAPSHOT,
+    bytes: BYTES.length,
+    sha256: createHash('sha256').update(BYTES).digest('hex'),
+  }
   const path = `/api/v1/clusters/home/snapshots/${NAME}/copy`
   const folder = (): string => mkdtempSync(join(tmpdir(), 'drover-download-'))
   const download = (to: string, options: FakeIoOptions) =>
@@ -116,20 +128,20 @@ describe('snapshot download', () => {
 
   it('writes the snapshot to a new file with mode 0600', async () => {
     const to = join(folder(), 'home.db')
-    const { code, said } = await download(to, {
-      answers: { 'GET /api/v1/snapshots': [there] },
+    const { code, said: message } = await download(to, {
+      answers: { 'GET /api/v1/snapshots': [listed] },
       streams: { [path]: BYTES },
     })
     expect([code, readFileSync(to), statSync(to).mode & 0o777]).toEqual([0, BYTES, 0o600])
-    expect(said.out).toContain('all secrets')
+    expect(message.out).toContain('all secrets')
     expect(
-      await download(to, { answers: { 'GET /api/v1/snapshots': [there] }, streams: { [path]: BYTES } }),
+      await download(to, { answers: { 'GET /api/v1/snapshots': [listed] }, streams: { [path]: BYTES } }),
     ).toMatchObject({ code: 2, sent: [] })
   })
 
-  it.each<[string, Uint8Array, typeof there]>([
-    ['is cut off', BYTES.subarray(0, 5), there],
-    ['is another file', Buffer.from('SQLite format 4'), there],
+  it.each<[string, Uint8Array, typeof listed]>([
+    ['is cut off', BYTES.subarray(0, 5), listed],
+    ['is another file', Buffer.from('SQLite format 4'), listed],
   ])('leaves no file behind when the download %s', async (_what, bytes, shown) => {
     const where = folder()
     expect(
@@ -142,10 +154,10 @@ describe('snapshot download', () => {
   })
 
   it('fails when the backup, the target folder or an argument is missing', async () => {
-    const answers = { 'GET /api/v1/snapshots': [{ ...there, copied: null }] }
+    const answers = { 'GET /api/v1/snapshots': [{ ...listed, copied: null }] }
     expect((await download(join(folder(), 'x'), { answers })).said.err).toContain('has no copy')
     expect(
-      await download(join(folder(), 'none', 'x'), { answers: { 'GET /api/v1/snapshots': [there] } }),
+      await download(join(folder(), 'none', 'x'), { answers: { 'GET /api/v1/snapshots': [listed] } }),
     ).toMatchObject({ code: 2 })
     expect(await run(['snapshot', 'download', 'home', NAME], { answers })).toMatchObject({
       code: 2,
@@ -157,9 +169,9 @@ describe('snapshot download', () => {
 
 describe('restore', () => {
   const answers = {
-    'POST /api/v1/clusters/home/restoration': FORECAST,
-    [APPROVE]: RUN,
-    [`GET /api/v1/runs/${IDS.run}`]: DONE,
+    'POST /api/v1/clusters/home/restoration': SAMPLE_PLAN,
+    [APPROVE]: SAMPLE_RUN,
+    [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: FINISHED_RUN,
   }
 
   it('prints the plan before prompting, and approves that plan', async () => {
@@ -175,7 +187,7 @@ describe('restore', () => {
     expect([sure.code, sure.bodies[0]]).toEqual([0, { snapshot: NAME }])
     expect(
       await run(['restore', 'home', '--latest'], { answers, typed: 'home', isTerminal: true }),
-    ).toMatchObject({ code: 0, bodies: [{ snapshot: null }, { hash: FORECAST.hash }, undefined] })
+    ).toMatchObject({ code: 0, bodies: [{ snapshot: null }, { hash: SAMPLE_PLAN.hash }, undefined] })
   })
 })
 

@@ -1,12 +1,12 @@
-import { createFakeIo, inTurn } from '@drover/test/kit/cli/fake-io.ts'
+import { createFakeIo, inSequence } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 import { CliError } from '../cli-error.ts'
 
 describe('status --watch', () => {
   it('keeps running while the coordinator is unreachable', async () => {
-    const away = new CliError(1, "can't reach the coordinator")
-    const answers = { 'GET /api/v1/clusters': inTurn([], away, new Error('the end of this test')) }
+    const unreachable = new CliError(1, "can't reach the coordinator")
+    const answers = { 'GET /api/v1/clusters': inSequence([], unreachable, new Error('the end of this test')) }
     const io = createFakeIo({ answers })
     await expect(runCli(['status', '--watch'], io)).rejects.toThrow('the end of this test')
     expect(io.said.out).toMatch(/can't reach the coordinator[^]*Retrying/)

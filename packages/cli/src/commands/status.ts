@@ -1,60 +1,65 @@
 import { Option } from 'commander'
-import type { Cluster, RouteAnswer } from '@drover/protocol'
-import { cleanLine, cleanText } from '../clean-text.ts'
+import type { ClusterResponse, RouteResponse } from '@drover/protocol'
+import { sanitizeLine, sanitizeText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { warnOfEnd } from '../own-access.ts'
-import { answerOf, readLive } from '../read-live.ts'
-import { readRunOf } from '../read-run.ts'
-import { inColumns } from '../render/columns.ts'
+import { warnIfTokenExpiresSoon } from '../own-access.ts'
+import { summaryOf, fetchOverview } from '../read-live.ts'
+import { fetchClusterRun } from '../read-run.ts'
+import { alignColumns } from '../render/columns.ts'
 import { findingRows } from '../render/finding.ts'
 import { jsonText } from '../render/machine.ts'
-import type { Sight } from '../render/picture.ts'
-import { statusText } from '../render/status.ts'
+import type { ClusterStatus } from '../render/picture.ts'
+import { renderClusterStatus } from '../render/status.ts'
 import { wrapLines } from '../render/wrap-line.ts'
-import { watch } from '../watch.ts'
+import { watchStatus } from '../watch.ts'
 import { nameArgument } from './describe.ts'
 
-const clustersOf = async (io: Io, name: string | undefined): Promise<Cluster[]> =>
+const fetchClusters = async (io: Io, name: string | undefined): Promise<ClusterResponse[]> =>
   name === undefined
     ? io.client().call('cluster.list')
     : [await io.client().call('cluster.read', { params: { name } })]
 
-const look = async (io: Io, name: string | undefined): Promise<readonly Sight[]> =>
+const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> =>
   Promise.all(
-    (await clustersOf(io, name)).map(async (cluster) => ({
+    (await fetchClusters(io, name)).map(async (cluster) => ({
       cluster,
-      run: await readRunOf(io.client(), cluster),
+      run: await fetchClusterRun(io.client(), cluster),
     })),
   )
 
-const textOf = async (io: Io, name: string | undefined): Promise<string> => {
-  const sights = await look(io, name)
-  if (sights.length === 0)
+const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
+  const statuses = await fetchStatuses(io, name)
+  if (statuses.length === 0)
     return 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml\n'
-  const live = await readLive(io)
+  const overview = await fetchOverview(io)
   return [
-    ...(live === null
+    ...(overview === null
       ? []
-      : [`${wrapLines([cleanLine(answerOf(live, name).sentence)], io.columns).join('\n')}\n`]),
-    ...sights.map(({ cluster, run }) => statusText(cluster, run, { now: io.now(), columns: io.columns })),
+      : [`${wrapLines([sanitizeLine(summaryOf(overview, name).sentence)], io.columns).join('\n')}\n`]),
+    ...statuses.map(({ cluster, run }) =>
+      renderClusterStatus(cluster, run, { now: io.now(), columns: io.columns }),
+    ),
   ].join('\n')
 }
 
 /** Fetches the clusters and adds the health summary to each. */
-const answered = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
-  const [clusters, live] = [await clustersOf(io, name), await readLive(io)]
-  return clusters.map((cluster) => ({ ...cluster, ...(live && { answer: answerOf(live, cluster.name) }) }))
+const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
+  const [clusters, overview] = [await fetchClusters(io, name), await fetchOverview(io)]
+  return clusters.map((cluster) => ({
+    ...cluster,
+    ...(overview && { answer: summaryOf(overview, cluster.name) }),
+  }))
 }
 
-type Findings = RouteAnswer<'finding.list'>
+type Findings = RouteResponse<'finding.list'>
 
 /**
  * Fetches the findings that belong to no cluster. Returns none if the coordinator is too old or the token is
  * scoped to one cluster.
  */
-const findHere = async (io: Io): Promise<Findings> =>
+const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
   io
     .client()
     .call('finding.list')
@@ -63,8 +68,8 @@ const findHere = async (io: Io): Promise<Findings> =>
       throw error
     })
 
-const hereText = (findings: Findings, columns: number): string =>
-  findings.length === 0 ? '' : `\n${cleanText(inColumns(findingRows(findings), columns).join('\n'))}\n`
+const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
+  findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
 
 /** `drover status [CLUSTER] [--watch]` */
 export const status: CliCommand = (program, io) => {
@@ -90,16 +95,20 @@ export const status: CliCommand = (program, io) => {
     )
     .action(async (name: string | undefined, options: { watch?: boolean; output: string }) => {
       if (options.watch === true)
-        return watch(io, { cluster: name, look: () => look(io, name), output: options.output })
+        return watchStatus(io, {
+          cluster: name,
+          fetchStatuses: () => fetchStatuses(io, name),
+          output: options.output,
+        })
       if (options.output === 'json') {
-        io.out(jsonText(await answered(io, name)))
-        return warnOfEnd(io)
+        io.out(jsonText(await fetchClustersWithSummary(io, name)))
+        return warnIfTokenExpiresSoon(io)
       }
-      const here = name === undefined ? await findHere(io) : []
-      io.out(`${await textOf(io, name)}${hereText(here, io.columns)}`)
-      await warnOfEnd(
+      const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
+      io.out(`${await buildStatusText(io, name)}${renderCoordinatorFindings(findings, io.columns)}`)
+      await warnIfTokenExpiresSoon(
         io,
-        here.map(({ said }) => said.args['id']),
+        findings.map(({ said: message }) => message.args['id']),
       )
     })
 }

@@ -1,7 +1,7 @@
-import type { RunShown } from '@drover/protocol'
+import type { RunResponse } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { follow } from '../follow.ts'
+import { followRun } from '../follow.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from './describe.ts'
 
@@ -35,13 +35,17 @@ export const pause: CliCommand = (program, io) => {
     })
 }
 
-const WAIT = ['--wait', 'follow the run until it ends'] as const
+const WAIT_FLAG = ['--wait', 'follow the run until it ends'] as const
 
 /** Prints the state of a resumed run, and follows it if `--wait` was given. */
-const goesOn = async (io: Io, run: RunShown, { wait }: { readonly wait?: boolean }): Promise<void> => {
+const reportAndFollow = async (
+  io: Io,
+  run: RunResponse,
+  { wait }: { readonly wait?: boolean },
+): Promise<void> => {
   io.out(`Run ${run.id} is now ${run.state}.\n`)
   if (wait !== true) return
-  await follow(io, run.id, await io.client().call('forecast.read', { params: { id: run.forecast } }))
+  await followRun(io, run.id, await io.client().call('forecast.read', { params: { id: run.forecast } }))
 }
 
 /** `drover resume RUN` */
@@ -50,9 +54,9 @@ export const resume: CliCommand = (program, io) => {
     .command('resume')
     .description('continue a paused run')
     .argument('<run>', 'ID of the run', runArgument)
-    .option(...WAIT)
+    .option(...WAIT_FLAG)
     .action(async (id: string, options: { wait?: boolean }) =>
-      goesOn(io, await io.client().call('run.resume', { params: { id } }), options),
+      reportAndFollow(io, await io.client().call('run.resume', { params: { id } }), options),
     )
 }
 
@@ -67,10 +71,10 @@ export const retry: CliCommand = (program, io) => {
       "delete the pods of a host that can't be drained, whatever their PodDisruptionBudgets say; the run names them",
       nameArgument,
     )
-    .option(...WAIT)
+    .option(...WAIT_FLAG)
     .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {
       const { forceDrain } = options
       const query = forceDrain === undefined ? {} : { forceDrain }
-      await goesOn(io, await io.client().call('run.retry', { params: { id }, query }), options)
+      await reportAndFollow(io, await io.client().call('run.retry', { params: { id }, query }), options)
     })
 }

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { CLUSTER, HOST, RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_HOST, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { runCli } from '../program.ts'
 import { COMPLETION_SCRIPTS } from './scripts.ts'
 
 const HOSTILE = ['$(touch pwned)', 'a b', '-rf', '`id`', "';reboot", 'a\tb']
 const answers = {
-  'GET /api/v1/hosts': [HOST],
-  'GET /api/v1/clusters': [CLUSTER],
-  'GET /api/v1/runs': [RUN],
+  'GET /api/v1/hosts': [SAMPLE_HOST],
+  'GET /api/v1/clusters': [SAMPLE_CLUSTER],
+  'GET /api/v1/runs': [SAMPLE_RUN],
 }
 
 const words = (...typed: readonly string[]): Promise<string[]> => wordsOf(answers, typed)
@@ -58,14 +58,14 @@ describe('completion', () => {
   })
 
   it.each(HOSTILE)('never offers a name with shell metacharacters: %s', async (name) => {
-    expect(await wordsOf({ 'GET /api/v1/hosts': [{ ...HOST, name }] }, ['logs', ''])).toEqual([])
+    expect(await wordsOf({ 'GET /api/v1/hosts': [{ ...SAMPLE_HOST, name }] }, ['logs', ''])).toEqual([])
   })
 
   it('completes the names of existing resources', async () => {
     expect(await words('describe', 'host', '')).toEqual(['node-1'])
     expect(await words('describe', 'cluster', 'h')).toEqual(['home'])
     expect(await words('logs', '--unit', 'k3s', '')).toEqual(['node-1'])
-    expect(await words('retry', 'run-')).toEqual([RUN.id])
+    expect(await words('retry', 'run-')).toEqual([SAMPLE_RUN.id])
   })
 
   it('prints nothing when the coordinator is unreachable', async () => {

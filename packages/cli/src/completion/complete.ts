@@ -1,7 +1,7 @@
 import type { Argument, Command, Option } from 'commander'
 
 /** A word that could be inserted at the cursor, with its description. */
-export type Candidate = { readonly word: string; readonly about: string }
+export type CompletionCandidate = { readonly word: string; readonly description: string }
 
 /**
  * Looks up resource names for a positional argument, given the command, the position and the preceding
@@ -17,59 +17,59 @@ export type NameSource = (
  * Returns the completions for the last, partly typed word of a command line. `words` excludes the program
  * name.
  */
-export const complete = async (
+export const completeCommandLine = async (
   program: Command,
   words: readonly string[],
   names: NameSource,
-): Promise<readonly Candidate[]> => {
+): Promise<readonly CompletionCandidate[]> => {
   const typed = joinEquals(words)
   const [first = '', ...rest] = typed
   const visible = program.commands.filter((command) => !command.name().startsWith('__'))
   if (rest.length === 0)
-    return starting(
+    return withPrefix(
       first,
-      visible.map((command) => ({ word: command.name(), about: command.description() })),
+      visible.map((command) => ({ word: command.name(), description: command.description() })),
     )
   const command = visible.find((one) => one.name() === first)
-  return command === undefined ? [] : inCommand(command, rest, names)
+  return command === undefined ? [] : completeInCommand(command, rest, names)
 }
 
 /** bash splits `--output=j` into three words. */
 const joinEquals = (words: readonly string[]): readonly string[] =>
   words.filter((word, index) => !(word === '=' && /^--[a-z]/.test(words[index - 1] ?? '')))
 
-const inCommand = async (
+const completeInCommand = async (
   command: Command,
   words: readonly string[],
   names: NameSource,
-): Promise<readonly Candidate[]> => {
+): Promise<readonly CompletionCandidate[]> => {
   const last = words.at(-1) ?? ''
   const before = words.slice(0, -1)
   const waiting = optionOf(command, before.at(-1) ?? '')
-  if (waiting?.required === true) return starting(last, choices(waiting))
+  if (waiting?.required === true) return withPrefix(last, choices(waiting))
   if (/^--[a-z-]+=/.test(last)) return valueAfterEquals(command, last)
   if (last.startsWith('-'))
-    return starting(
+    return withPrefix(
       last,
       command.options
         .filter((option) => !option.hidden)
-        .map((option) => ({ word: option.long ?? option.flags, about: option.description })),
+        .map((option) => ({ word: option.long ?? option.flags, description: option.description })),
     )
   const given = positional(command, before)
   const argument = command.registeredArguments[given.length]
   if (argument === undefined) return []
   const listed = choices(argument)
-  if (listed.length > 0) return starting(last, listed)
-  return starting(
+  if (listed.length > 0) return withPrefix(last, listed)
+  return withPrefix(
     last,
-    (await names(command.name(), given.length, given)).map((word) => ({ word, about: '' })),
+    (await names(command.name(), given.length, given)).map((word) => ({ word, description: '' })),
   )
 }
 
-const valueAfterEquals = (command: Command, last: string): readonly Candidate[] => {
+const valueAfterEquals = (command: Command, last: string): readonly CompletionCandidate[] => {
   const at = last.indexOf('=')
   const option = optionOf(command, last.slice(0, at))
-  return option === undefined ? [] : starting(last.slice(at + 1), choices(option))
+  return option === undefined ? [] : withPrefix(last.slice(at + 1), choices(option))
 }
 
 const optionOf = (command: Command, word: string): Option | undefined =>
@@ -80,8 +80,8 @@ const positional = (command: Command, words: readonly string[]): readonly string
     (word, index) => !word.startsWith('-') && optionOf(command, words[index - 1] ?? '')?.required !== true,
   )
 
-const choices = ({ argChoices }: Option | Argument): readonly Candidate[] =>
-  (argChoices ?? []).map((word) => ({ word, about: '' }))
+const choices = ({ argChoices }: Option | Argument): readonly CompletionCandidate[] =>
+  (argChoices ?? []).map((word) => ({ word, description: '' }))
 
-const starting = (typed: string, all: readonly Candidate[]): readonly Candidate[] =>
+const withPrefix = (typed: string, all: readonly CompletionCandidate[]): readonly CompletionCandidate[] =>
   all.filter(({ word }) => word.startsWith(typed))

@@ -1,7 +1,7 @@
-import type { Cluster } from '@drover/protocol'
-import { table } from './table.ts'
+import type { ClusterResponse } from '@drover/protocol'
+import { renderTable } from './table.ts'
 
-type Addon = NonNullable<Cluster['addons']>[number]
+type Addon = NonNullable<ClusterResponse['addons']>[number]
 
 const stateOf = ({ applied, ready, changedOn }: Addon): string => {
   if (changedOn.length > 0) return `changed by hand on ${changedOn.join(', ')}`
@@ -10,10 +10,10 @@ const stateOf = ({ applied, ready, changedOn }: Addon): string => {
 }
 
 /** Renders a cluster's add-ons as a table. Returns no lines if it has none. */
-export const addonLines = ({ addons = [] }: Pick<Cluster, 'addons'>): readonly string[] =>
+export const addonLines = ({ addons = [] }: Pick<ClusterResponse, 'addons'>): readonly string[] =>
   addons.length === 0
     ? []
-    : table(
+    : renderTable(
         ['ADD-ON', 'VERSION', 'STATE'],
         addons.map((addon) => [addon.name, addon.version ?? '-', stateOf(addon)]),
       )

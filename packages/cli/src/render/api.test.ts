@@ -1,15 +1,15 @@
-import type { Cluster } from '@drover/protocol'
-import { CLUSTER, ETCD } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import type { ClusterResponse } from '@drover/protocol'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
-import { apiLines } from './api.ts'
+import { apiEndpointLines } from './api.ts'
 
-const [member] = CLUSTER.members
+const [member] = SAMPLE_CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
 
 /** Builds a cluster of two servers. Kubeconfigs point to the first. */
-const withFirst = (first: Partial<typeof member>, more: Partial<Cluster> = {}): Cluster => ({
-  ...CLUSTER,
+const withFirst = (first: Partial<typeof member>, more: Partial<ClusterResponse> = {}): ClusterResponse => ({
+  ...SAMPLE_CLUSTER,
   members: [
     { ...member, ...first },
     { ...member, host: 'node-2', ip: '10.0.0.12' },
@@ -21,28 +21,34 @@ const WORKS = 'API up   https://10.0.0.11:6443'
 
 describe('API endpoint line', () => {
   it("shows another server's address when the kubeconfig's server is down", () => {
-    expect(apiLines(withFirst(LOST))).toEqual([
+    expect(apiEndpointLines(withFirst(LOST))).toEqual([
       'API up   https://10.0.0.12:6443',
       "https://10.0.0.11:6443, which kubeconfigs point to, isn't responding: node-1 is down. For a kubeconfig that works: drover kubeconfig home --server node-2",
     ])
-    expect(apiLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
+    expect(apiEndpointLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
   })
 
   it("shows the kubeconfig's address while its server works, even if its Drover agent is unreachable", () => {
-    expect(apiLines(withFirst({}))).toEqual([WORKS])
-    expect(apiLines(withFirst({ online: false }))).toEqual([WORKS])
-    expect(apiLines(withFirst(LOST, { apiEndpoint: 'https://k3s.example.org:6443' }))).toHaveLength(1)
-    expect(apiLines(withFirst(LOST, { api: 'down' }))).toEqual(['API down   https://10.0.0.11:6443'])
+    expect(apiEndpointLines(withFirst({}))).toEqual([WORKS])
+    expect(apiEndpointLines(withFirst({ online: false }))).toEqual([WORKS])
+    expect(apiEndpointLines(withFirst(LOST, { apiEndpoint: 'https://k3s.example.org:6443' }))).toHaveLength(1)
+    expect(apiEndpointLines(withFirst(LOST, { api: 'down' }))).toEqual(['API down   https://10.0.0.11:6443'])
   })
 
   it('shows no address when no server is known to work', () => {
-    const etcd = { ...ETCD, members: ETCD.members.map((one) => ({ ...one, host: 'node-2', healthy: false })) }
-    expect(apiLines(withFirst(LOST, { etcd }))).toEqual(['API up', expect.stringMatching('node-1 is down$')])
+    const etcd = {
+      ...SAMPLE_ETCD,
+      members: SAMPLE_ETCD.members.map((one) => ({ ...one, host: 'node-2', healthy: false })),
+    }
+    expect(apiEndpointLines(withFirst(LOST, { etcd }))).toEqual([
+      'API up',
+      expect.stringMatching('node-1 is down$'),
+    ])
   })
 
   it('shows which server holds the virtual IP, or a remedy unless exactly one does', () => {
     const sharedBy = (...hosts: readonly string[]): readonly string[] =>
-      apiLines(
+      apiEndpointLines(
         withFirst(
           {},
           { apiEndpoint: 'https://10.0.0.50:6443', vip: { address: '10.0.0.50', hosts: [...hosts] } },
@@ -60,11 +66,13 @@ describe('API endpoint line', () => {
   it("status and get clusters report an endpoint that isn't responding", async () => {
     const cluster = withFirst(LOST, { run: null })
     const answers = { 'GET /api/v1/clusters': [cluster], 'GET /api/v1/clusters/home': cluster }
-    const said = async (...argv: readonly string[]): Promise<string> =>
-      (await run(argv, { answers })).said.out
-    expect(await said('status')).toMatch(
+    const message = async (...argv: readonly string[]): Promise<string> =>
+      (await runCliCommand(argv, { answers })).said.out
+    expect(await message('status')).toMatch(
       /^Cluster home {3}API up {3}https:\/\/10\.0\.0\.12:6443 .*\n.*10\.0\.0\.11/,
     )
-    expect(await said('get', 'clusters', '-o', 'wide')).toContain('https://10.0.0.11:6443 (not responding)')
+    expect(await message('get', 'clusters', '-o', 'wide')).toContain(
+      'https://10.0.0.11:6443 (not responding)',
+    )
   })
 })

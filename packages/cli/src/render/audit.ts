@@ -1,5 +1,5 @@
 import type { AuditEntry } from '@drover/protocol'
-import { deedText } from '@drover/protocol/say'
+import { formatAuditAction } from '@drover/protocol/say'
 import type { Listing } from './output.ts'
 
 const outcomeOf = ({ outcome, why }: AuditEntry): string => {
@@ -15,7 +15,7 @@ export const AUDIT_LISTING: Listing<AuditEntry> = {
     ['WHEN', ({ at }) => `${new Date(at).toISOString().slice(0, 19)}Z`],
     ['WHO', ({ who }) => who],
     ['FROM', ({ from, via }) => `${from}${via === 'page' ? ' (web page)' : ''}`],
-    ['WHAT', deedText],
+    ['WHAT', formatAuditAction],
     ['OUTCOME', outcomeOf],
   ],
   wide: [

@@ -1,5 +1,5 @@
 import { NOW } from '@drover/test/kit/cli/fake-io.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const DAY = 86_400_000
@@ -23,11 +23,11 @@ const answers = {
     { ...K3S, cluster: 'other', host: 'node-2', endsAt: null, unknown: 'old-agent', certificates: [] },
   ],
 }
-const said = async (...words: readonly string[]): Promise<string> =>
-  (await run(['get', 'certificates', ...words], { answers })).said.out
+const output = async (...words: readonly string[]): Promise<string> =>
+  (await runCliCommand(['get', 'certificates', ...words], { answers })).said.out
 
 it('lists the earliest certificate expiry of each host', async () => {
-  expect(await said()).toMatchInlineSnapshot(`
+  expect(await output()).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  ENDS                                               LEFT
     home     node-3  k3s              2026-05-25                                         ended 3 d ago
     home     node-1  k3s              2026-07-27                                         60 d
@@ -39,7 +39,7 @@ it('lists the earliest certificate expiry of each host', async () => {
 })
 
 it('lists each certificate file with -o wide, and filters by cluster', async () => {
-  expect(await said('home', '-o', 'wide')).toMatchInlineSnapshot(`
+  expect(await output('home', '-o', 'wide')).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  ENDS        LEFT   FILE
     home     node-3  k3s              2026-07-27  60 d   agent/client-kubelet.crt
     home     node-3  k3s              2026-08-26  90 d   server/tls/client-admin.crt
@@ -48,6 +48,6 @@ it('lists each certificate file with -o wide, and filters by cluster', async () 
     home     node-1  API, port 6443   2026-09-05  100 d  -
     "
   `)
-  expect(await said('other', '-o', 'name')).toBe('other/node-2/k3s\n')
-  expect(JSON.parse(await said('-o', 'json'))).toEqual(answers['GET /api/v1/certificates'])
+  expect(await output('other', '-o', 'name')).toBe('other/node-2/k3s\n')
+  expect(JSON.parse(await output('-o', 'json'))).toEqual(answers['GET /api/v1/certificates'])
 })

@@ -1,36 +1,36 @@
-import type { CertificatesShown } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
-import type { Listing, Output } from './output.ts'
+import type { CertificatesResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
+import type { Listing, OutputFormat } from './output.ts'
 
 /** The table label for each kind of certificate user. */
-const USES: Readonly<Record<CertificatesShown['use'], string>> = {
+const USE_LABELS: Readonly<Record<CertificatesResponse['use'], string>> = {
   k3s: 'k3s',
   api: 'API, port 6443',
   ca: 'cluster CAs',
   coordinator: 'coordinator',
 }
 
-const UNKNOWN = {
+const UNKNOWN_LABELS = {
   'old-agent': 'unknown: its Drover agent is too old to report it',
   'not-told': 'unknown: not reported yet',
 } as const
 
 /** Formats a time as a UTC date, e.g. `2027-03-01`. */
-export const dayOf = (at: number): string => new Date(at).toISOString().slice(0, 10)
+export const formatUtcDate = (at: number): string => new Date(at).toISOString().slice(0, 10)
 
-const ends = ({ endsAt, unknown }: CertificatesShown): string =>
-  endsAt === null ? UNKNOWN[unknown ?? 'not-told'] : dayOf(endsAt)
+const expiryText = ({ endsAt, unknown }: CertificatesResponse): string =>
+  endsAt === null ? UNKNOWN_LABELS[unknown ?? 'not-told'] : formatUtcDate(endsAt)
 
-const left = ({ endsAt }: CertificatesShown, now: number): string => {
+const remainingText = ({ endsAt }: CertificatesResponse, now: number): string => {
   if (endsAt === null) return '-'
-  return endsAt > now ? span(endsAt - now) : `ended ${span(now - endsAt)} ago`
+  return endsAt > now ? formatDuration(endsAt - now) : `ended ${formatDuration(now - endsAt)} ago`
 }
 
 /** Returns the table rows. Wide output has one row per certificate file. */
 export const certificateRows = (
-  all: readonly CertificatesShown[],
-  output: Output,
-): readonly CertificatesShown[] =>
+  all: readonly CertificatesResponse[],
+  output: OutputFormat,
+): readonly CertificatesResponse[] =>
   output === 'wide'
     ? all.flatMap((one) =>
         one.certificates.length === 0
@@ -40,15 +40,15 @@ export const certificateRows = (
     : all
 
 /** Columns of `get certificates`. The remaining validity is measured from `now` (ms). */
-export const certificateListing = (now: number): Listing<CertificatesShown> => ({
+export const certificateListing = (now: number): Listing<CertificatesResponse> => ({
   name: ({ cluster, host, use }) => [cluster, host, use].filter((part) => part !== null).join('/'),
   none: 'No certificates yet.',
   columns: [
     ['CLUSTER', ({ cluster }) => cluster ?? '-'],
     ['HOST', ({ host }) => host ?? '-'],
-    ['CERTIFICATES OF', ({ use }) => USES[use]],
-    ['ENDS', ends],
-    ['LEFT', (one) => left(one, now)],
+    ['CERTIFICATES OF', ({ use }) => USE_LABELS[use]],
+    ['ENDS', expiryText],
+    ['LEFT', (one) => remainingText(one, now)],
   ],
   wide: [['FILE', ({ certificates: [first] }) => first?.file ?? '-']],
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { inColumns, wrapWords } from './columns.ts'
+import { alignColumns, wrapWords } from './columns.ts'
 
 const ROWS = [
   ['1', 'node-1 to node-10', 'test new firewall rules, which go back after 60 s'],
@@ -8,7 +8,7 @@ const ROWS = [
 
 describe('alignColumns', () => {
   it('aligns cells and wraps them on a narrow terminal', () => {
-    expect(inColumns(ROWS, 50)).toEqual([
+    expect(alignColumns(ROWS, 50)).toEqual([
       '1   node-1 to node-10  test new firewall rules,',
       '                       which go back after 60 s',
       '10  node-1             set schedules',
@@ -17,24 +17,24 @@ describe('alignColumns', () => {
   })
 
   it('keeps each row on one line without a terminal', () => {
-    expect(inColumns(ROWS, 0)).toEqual([
+    expect(alignColumns(ROWS, 0)).toEqual([
       '1   node-1 to node-10  test new firewall rules, which go back after 60 s',
       '10  node-1             set schedules (0 */6 * * *, UTC)',
     ])
   })
 
   it.each([20, 30, 41, 80, 120])('loses no word at a width of %i columns', (columns) => {
-    const lines = inColumns(ROWS, columns)
+    const lines = alignColumns(ROWS, columns)
     expect(lines.join(' ').split(/ +/).toSorted()).toEqual(ROWS.flat().join(' ').split(' ').toSorted())
   })
 
   it.each([41, 80, 120])('fits into %i columns', (columns) => {
-    expect(Math.max(...inColumns(ROWS, columns).map((line) => line.length))).toBeLessThan(columns)
+    expect(Math.max(...alignColumns(ROWS, columns).map((line) => line.length))).toBeLessThan(columns)
   })
 
   it('measures wide characters by display width and strips control characters', () => {
     expect(
-      inColumns(
+      alignColumns(
         [
           ['漢字', 'a'],
           ['ab', '\u001b[2Jb'],

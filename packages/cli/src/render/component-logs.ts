@@ -1,12 +1,17 @@
-import { type ComponentLogs, render } from '@drover/protocol'
-import { cleanLine } from '../clean-text.ts'
+import { type ComponentLogs, formatMessage } from '@drover/protocol'
+import { sanitizeLine } from '../clean-text.ts'
 
 type Entry = { readonly at: number; readonly host: string; readonly mark: string; readonly text: string }
 
 /** Renders log lines in time order, each with its host. A `-- … --` line marks a gap. */
-export const logText = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>): string => {
+export const renderLogLines = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>): string => {
   const entries: readonly Entry[] = [
-    ...gaps.map(({ at, host, said }) => ({ at, host, mark: ' ', text: `-- ${render(said)} --` })),
+    ...gaps.map(({ at, host, said: message }) => ({
+      at,
+      host,
+      mark: ' ',
+      text: `-- ${formatMessage(message)} --`,
+    })),
     ...lines.map(({ at, host, text, sure }) => ({ at, host, mark: sure ? ' ' : '?', text })),
   ]
   const width = Math.max(0, ...new Set(entries.map(({ host }) => host.length)))
@@ -14,11 +19,13 @@ export const logText = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>):
     .toSorted((a, b) => a.at - b.at)
     .map(
       ({ at, host, mark, text }) =>
-        `${cleanLine(`${new Date(at).toISOString()} ${host.padEnd(width)} ${mark} ${text}`)}\n`,
+        `${sanitizeLine(`${new Date(at).toISOString()} ${host.padEnd(width)} ${mark} ${text}`)}\n`,
     )
     .join('')
 }
 
 /** Lists the hosts that returned no log lines, with the reason. */
-export const missingText = ({ missing }: Pick<ComponentLogs, 'missing'>): string =>
-  missing.map(({ host, said }) => `no lines from ${host}: ${cleanLine(render(said))}\n`).join('')
+export const renderMissingHosts = ({ missing }: Pick<ComponentLogs, 'missing'>): string =>
+  missing
+    .map(({ host, said: message }) => `no lines from ${host}: ${sanitizeLine(formatMessage(message))}\n`)
+    .join('')

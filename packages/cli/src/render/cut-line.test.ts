@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { cutLine } from './cut-line.ts'
+import { truncateLine } from './cut-line.ts'
 
 it.each([
   ['a line', 6, 'a line'],
@@ -8,4 +8,4 @@ it.each([
   ['漢字漢字', 4, '漢…'],
   ['ab', 1, '…'],
   ['ab', 0, ''],
-])('truncates %j at %i columns to %j', (line, columns, cut) => expect(cutLine(line, columns)).toBe(cut))
+])('truncates %j at %i columns to %j', (line, columns, cut) => expect(truncateLine(line, columns)).toBe(cut))

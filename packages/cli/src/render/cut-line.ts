@@ -1,7 +1,7 @@
 import stringWidth from 'string-width'
 
 /** Truncates a line to the given number of terminal columns, ending it with … if it was too long. */
-export const cutLine = (line: string, columns: number): string => {
+export const truncateLine = (line: string, columns: number): string => {
   if (stringWidth(line) <= columns) return line
   let kept = ''
   let width = 0

@@ -1,22 +1,22 @@
-import { type Host, type HostChecks, type Inventory, render } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
-import { cleanText } from '../clean-text.ts'
-import { inColumns } from './columns.ts'
-import { faultRows } from './host-checks.ts'
-import { etcdWord } from './listings.ts'
+import { type HostResponse, type HostChecks, type Inventory, formatMessage } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
+import { sanitizeText } from '../clean-text.ts'
+import { alignColumns } from './columns.ts'
+import { failedCheckRows } from './host-checks.ts'
+import { etcdMemberLabel } from './listings.ts'
 
 /** Renders `describe host`: everything known about a host, with the age of each section. */
 export const describeHost = (
-  host: Host,
+  host: HostResponse,
   { now, checks }: { readonly now: number; readonly checks: HostChecks | null },
 ): string => {
   const age = (section: string): string => {
     const at = host.seenAt[section]
     return at === undefined
       ? 'not reported yet'
-      : `${span(now - at)} ago${host.stale.includes(section) ? ', STALE: too old to plan with' : ''}`
+      : `${formatDuration(now - at)} ago${host.stale.includes(section) ? ', STALE: too old to plan with' : ''}`
   }
-  return cleanText(
+  return sanitizeText(
     [
       heading(host, now),
       `\nk3s (${age('facts')})\n${unit(host)}`,
@@ -26,41 +26,41 @@ export const describeHost = (
       `\nState (${age('state')})\n${state(host.inventory)}`,
       host.findings.length === 0
         ? ''
-        : `\nFindings\n${host.findings.map((said) => `  ${render(said)}\n`).join('')}`,
-      checks === null ? '' : faultsOf(checks),
+        : `\nFindings\n${host.findings.map((finding) => `  ${formatMessage(finding)}\n`).join('')}`,
+      checks === null ? '' : failedChecksText(checks),
     ].join(''),
   )
 }
 
-const faultsOf = (checks: HostChecks): string => {
-  const rows = faultRows(checks)
+const failedChecksText = (checks: HostChecks): string => {
+  const rows = failedCheckRows(checks)
   return rows.length === 0
     ? ''
-    : `\nChecks for k3s\n${inColumns(rows, 0)
+    : `\nChecks for k3s\n${alignColumns(rows, 0)
         .map((row) => `  ${row}\n`)
         .join('')}`
 }
 
-const known = (value: string | null): string => value ?? '-'
+const orDash = (value: string | null): string => value ?? '-'
 
-const heading = (host: Host, now: number): string => {
+const heading = (host: HostResponse, now: number): string => {
   const labels = Object.entries(host.labels).map(([key, value]) => `${key}=${value}`)
   const clock = host.clockOffsetMs === null ? '-' : `${String(host.clockOffsetMs)} ms`
   return [
-    `Host ${host.name}   ${host.state}   ${host.online ? 'connected' : 'silent'}   from ${known(host.address)}\n`,
-    `  id ${host.id}   key ${host.fingerprint}   Drover agent ${known(host.agentVersion)}   enrolled ${span(now - host.enrolledAt)} ago\n`,
-    `  cluster ${known(host.cluster)}   role ${known(host.role)}   node ${known(host.node)}   clock ${clock}\n`,
+    `Host ${host.name}   ${host.state}   ${host.online ? 'connected' : 'silent'}   from ${orDash(host.address)}\n`,
+    `  id ${host.id}   key ${host.fingerprint}   Drover agent ${orDash(host.agentVersion)}   enrolled ${formatDuration(now - host.enrolledAt)} ago\n`,
+    `  cluster ${orDash(host.cluster)}   role ${orDash(host.role)}   node ${orDash(host.node)}   clock ${clock}\n`,
     `  labels ${labels.join(', ') || '-'}\n`,
   ].join('')
 }
 
-const unit = ({ k3s, etcd }: Host): string => {
+const unit = ({ k3s, etcd }: HostResponse): string => {
   if (k3s === null) return '  none\n'
-  const member = etcd === null ? '' : `  etcd ${etcdWord(etcd)}, member ${etcd.id}\n`
+  const member = etcd === null ? '' : `  etcd ${etcdMemberLabel(etcd)}, member ${etcd.id}\n`
   return `  ${k3s.state}   ${k3s.version ?? ''}\n${member}${k3s.lastFatal === null ? '' : `  last fatal line: ${k3s.lastFatal}\n`}`
 }
 
-const firewall = ({ firewall: seen }: Host): string => {
+const firewall = ({ firewall: seen }: HostResponse): string => {
   if (seen === null) return '  no report yet\n'
   const rules = seen.rules === null ? '' : `, rules ${seen.rules.slice(0, 12)}`
   const repairs =
@@ -68,17 +68,18 @@ const firewall = ({ firewall: seen }: Host): string => {
   return `  ${seen.state}${rules}${repairs}\n${seen.unread === null ? '' : `  couldn't be read: ${seen.unread}\n`}${seen.inCharge === null ? '' : `  another firewall is in charge: ${seen.inCharge}\n`}`
 }
 
-const words = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(' ')
+const joinNonEmpty = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(' ')
 
 const hardware = ({ hardware: seen }: Inventory): string =>
   seen === undefined
     ? '  -\n'
     : [
-        `  ${words(seen.system.manufacturer, seen.system.model, seen.system.virtual ? '(virtual)' : '') || 'unknown model'}   BIOS ${words(seen.bios.vendor, seen.bios.version) || 'unknown'}\n`,
+        `  ${joinNonEmpty(seen.system.manufacturer, seen.system.model, seen.system.virtual ? '(virtual)' : '') || 'unknown model'}   BIOS ${joinNonEmpty(seen.bios.vendor, seen.bios.version) || 'unknown'}\n`,
         `  ${seen.os.distro} ${seen.os.release}, kernel ${seen.os.kernel}, ${seen.os.arch}\n`,
         `  ${String(seen.cpu.cores)} CPUs ${seen.cpu.brand}, ${String(seen.memoryMb)} MB of memory\n`,
         ...seen.disks.map(
-          (disk) => `  disk ${words(disk.device, disk.type, `${String(disk.sizeMb)} MB`, disk.model)}\n`,
+          (disk) =>
+            `  disk ${joinNonEmpty(disk.device, disk.type, `${String(disk.sizeMb)} MB`, disk.model)}\n`,
         ),
       ].join('')
 

@@ -1,18 +1,18 @@
-import type { Fault } from '@drover/protocol'
-import { cleanLine, cleanText } from '../clean-text.ts'
+import type { FieldError } from '@drover/protocol'
+import { sanitizeLine, sanitizeText } from '../clean-text.ts'
 import type { CliError } from '../cli-error.ts'
 
 /** Renders a command's error: one line per validation fault, then the message, then the remedy. */
-export const errorText = (error: CliError): string =>
+export const renderError = (error: CliError): string =>
   [
     ...error.faults.map(faultText),
-    cleanText(`drover: ${error.message}\n`),
-    error.remedy === '' ? '' : cleanText(`${error.remedy}\n`),
+    sanitizeText(`drover: ${error.message}\n`),
+    error.remedy === '' ? '' : sanitizeText(`${error.remedy}\n`),
   ].join('')
 
-const faultText = (fault: Fault): string => {
-  const place = fault.line === null ? '' : `line ${String(fault.line)}:${String(fault.column ?? 1)} `
+const faultText = (fault: FieldError): string => {
+  const position = fault.line === null ? '' : `line ${String(fault.line)}:${String(fault.column ?? 1)} `
   const value = fault.value === null ? '' : ` (${fault.value})`
   const nearest = fault.nearest === null ? '' : `; did you mean ${fault.nearest}?`
-  return `  ${cleanLine(`${place}${fault.path}: ${fault.reason}${value}${nearest}`)}\n`
+  return `  ${sanitizeLine(`${position}${fault.path}: ${fault.reason}${value}${nearest}`)}\n`
 }

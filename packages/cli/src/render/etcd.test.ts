@@ -1,11 +1,11 @@
-import { CLUSTER, ETCD, HOST } from '@drover/test/kit/cli/fixtures.ts'
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
-import { etcdWord } from './listings.ts'
+import { etcdMemberLabel } from './listings.ts'
 
 const PATH = 'GET /api/v1/clusters/home/members'
 const members = async (...argv: readonly string[]): Promise<string> =>
-  (await run(['get', 'members', 'home', ...argv], { answers: { [PATH]: ETCD } })).said.out
+  (await runCliCommand(['get', 'members', 'home', ...argv], { answers: { [PATH]: SAMPLE_ETCD } })).said.out
 
 describe('drover get members', () => {
   it('prints a table followed by the fault tolerance', async () => {
@@ -21,7 +21,9 @@ describe('drover get members', () => {
 
   it('says how many more servers the cluster can lose', async () => {
     const last = async (more: object): Promise<string | undefined> =>
-      (await run(['get', 'members', 'home'], { answers: { [PATH]: { ...ETCD, ...more } } })).said.out
+      (
+        await runCliCommand(['get', 'members', 'home'], { answers: { [PATH]: { ...SAMPLE_ETCD, ...more } } })
+      ).said.out
         .trimEnd()
         .split('\n')
         .at(-1)
@@ -34,7 +36,7 @@ describe('drover get members', () => {
   })
 
   it('supports the json, name and wide output formats', async () => {
-    expect(JSON.parse(await members('-o', 'json'))).toEqual(ETCD)
+    expect(JSON.parse(await members('-o', 'json'))).toEqual(SAMPLE_ETCD)
     expect(await members('-o', 'name')).toBe('node-1-cec57e62\n\nnode-3-0a1b2c3d\n')
     expect(await members('-o', 'wide')).toMatch(
       /^NAME.* ETCDISVOTER +ID\n.* True +10501334649042878790\n.* - +\S+\n.* False +3\n/,
@@ -42,24 +44,24 @@ describe('drover get members', () => {
   })
 
   it('requires a cluster name', async () => {
-    const { code, said } = await run(['get', 'members'])
-    expect([code, said.err]).toEqual([2, expect.stringContaining('drover get members CLUSTER')])
+    const { code, said: message } = await runCliCommand(['get', 'members'])
+    expect([code, message.err]).toEqual([2, expect.stringContaining('drover get members CLUSTER')])
   })
 
   it('describe cluster and describe host include the etcd members', async () => {
-    const answers = { 'GET /api/v1/clusters/home': { ...CLUSTER, run: null, etcd: ETCD } }
-    const { out } = (await run(['describe', 'cluster', 'home'], { answers })).said
+    const answers = { 'GET /api/v1/clusters/home': { ...SAMPLE_CLUSTER, run: null, etcd: SAMPLE_ETCD } }
+    const { out } = (await runCliCommand(['describe', 'cluster', 'home'], { answers })).said
     expect(out).toContain('heartbeat 100 ms, election timeout 1000 ms')
     expect(out).toContain("the cluster can't accept writes")
     const etcd = { id: '7', member: 'voter', healthy: true, leads: true } as const
     expect(
       (
-        await run(['describe', 'host', 'node-1'], {
-          answers: { 'GET /api/v1/hosts/node-1': { ...HOST, etcd } },
+        await runCliCommand(['describe', 'host', 'node-1'], {
+          answers: { 'GET /api/v1/hosts/node-1': { ...SAMPLE_HOST, etcd } },
         })
       ).said.out,
     ).toContain('etcd leader, member 7')
-    expect([null, etcd, { ...etcd, leads: false, healthy: false }].map(etcdWord)).toEqual([
+    expect([null, etcd, { ...etcd, leads: false, healthy: false }].map(etcdMemberLabel)).toEqual([
       '-',
       'leader',
       'voter, unhealthy',

@@ -1,10 +1,10 @@
-import type { Cluster, EtcdShown } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
-import { cleanText } from '../clean-text.ts'
-import { listText, type Listing, type Output } from './output.ts'
+import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
+import { sanitizeText } from '../clean-text.ts'
+import { renderList, type Listing, type OutputFormat } from './output.ts'
 import { jsonText, yamlText } from './machine.ts'
 
-type Member = EtcdShown['members'][number]
+type Member = EtcdResponse['members'][number]
 
 const healthOf = ({ healthy }: Member): string => (healthy === null ? 'unknown' : healthy ? 'yes' : 'no')
 
@@ -24,7 +24,7 @@ const memberListing = (now: number): Listing<Member> => ({
     ['HEALTHY', healthOf],
     ['CONNECTED', connectedText],
     ['PEER', (member) => member.peer ?? '-'],
-    ['SEEN', (member) => (member.seenAt === null ? 'never' : `${span(now - member.seenAt)} ago`)],
+    ['SEEN', (member) => (member.seenAt === null ? 'never' : `${formatDuration(now - member.seenAt)} ago`)],
   ],
   wide: [
     ['ETCDISVOTER', (member) => (member.etcdIsVoter === null ? '-' : member.etcdIsVoter ? 'True' : 'False')],
@@ -33,7 +33,7 @@ const memberListing = (now: number): Listing<Member> => ({
 })
 
 /** Explains how many servers etcd can lose, with the voter and quorum counts. */
-export const toleranceText = ({ voters, healthy, quorum, tolerates }: EtcdShown): string => {
+export const renderFaultTolerance = ({ voters, healthy, quorum, tolerates }: EtcdResponse): string => {
   const has = `${String(healthy)} of ${String(voters)} voters are healthy, and ${String(quorum)} must agree`
   if (voters === 0 || healthy < quorum) return `${has}: the cluster can't accept writes.\n`
   return `${has}: the cluster ${tolerates === 0 ? "can't lose any" : `can lose ${String(tolerates)}`}.\n`
@@ -43,16 +43,16 @@ export const toleranceText = ({ voters, healthy, quorum, tolerates }: EtcdShown)
  * Renders `get members`: the etcd members, followed by the fault tolerance. JSON and YAML contain the full
  * API response.
  */
-export const membersText = (etcd: EtcdShown, output: Output, now: number): string => {
+export const renderEtcdMembers = (etcd: EtcdResponse, output: OutputFormat, now: number): string => {
   if (output === 'json') return jsonText(etcd)
   if (output === 'yaml') return yamlText(etcd)
-  const list = listText(etcd.members, memberListing(now), output)
-  return cleanText(output === 'name' ? list : `${list}${toleranceText(etcd)}`)
+  const list = renderList(etcd.members, memberListing(now), output)
+  return sanitizeText(output === 'name' ? list : `${list}${renderFaultTolerance(etcd)}`)
 }
 
 /** Renders the etcd section of `describe cluster`. Empty for SQLite clusters. */
-export const etcdText = ({ etcd }: Pick<Cluster, 'etcd'>, now: number): string => {
+export const renderEtcdSection = ({ etcd }: Pick<ClusterResponse, 'etcd'>, now: number): string => {
   if (etcd === null) return ''
   const timing = `heartbeat ${String(etcd.heartbeatMs)} ms, election timeout ${String(etcd.electionMs)} ms\n`
-  return `\netcd\n${`${membersText(etcd, 'wide', now)}${timing}`.replaceAll(/^(?=.)/gm, '  ')}`
+  return `\netcd\n${`${renderEtcdMembers(etcd, 'wide', now)}${timing}`.replaceAll(/^(?=.)/gm, '  ')}`
 }

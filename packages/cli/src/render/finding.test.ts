@@ -1,18 +1,22 @@
-import { say } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { findingRows } from './finding.ts'
 
 type Finding = Parameters<typeof findingRows>[0][number]
 
-const finding = (level: Finding['level'], said: ReturnType<typeof say>, host = 'one'): Finding => ({
+const finding = (
+  level: Finding['level'],
+  message: ReturnType<typeof createMessage>,
+  host = 'one',
+): Finding => ({
   level,
-  said: said as Finding['said'],
+  said: message as Finding['said'],
   on: [host],
 })
 const port = (host: string): Finding =>
-  finding('fatal', say('finding.used-port', { host, port: 'tcp/6443 (nginx)' }), host)
+  finding('fatal', createMessage('finding.used-port', { host, port: 'tcp/6443 (nginx)' }), host)
 const memory = (host: string): Finding =>
-  finding('note', say('finding.memory', { host, have: 256, role: 'agent', need: 512 }), host)
+  finding('note', createMessage('finding.memory', { host, have: 256, role: 'agent', need: 512 }), host)
 
 it('prints the next step below a finding', () => {
   expect(findingRows([port('one')])).toEqual([
@@ -22,7 +26,7 @@ it('prints the next step below a finding', () => {
 })
 
 it('sorts the most severe findings last and groups similar ones', () => {
-  const toEtcd = finding('note', say('finding.to-etcd', { cluster: 'home', host: 'one' }))
+  const toEtcd = finding('note', createMessage('finding.to-etcd', { cluster: 'home', host: 'one' }))
   const rows = findingRows([port('one'), toEtcd, memory('one'), port('two')], true)
   expect(rows.map(([level, text]) => `${level} ${text.slice(0, 40)}`)).toEqual([
     'info one has 256 MB of memory; for the role a',
@@ -35,7 +39,7 @@ it('sorts the most severe findings last and groups similar ones', () => {
 
 it('prints a host-specific next step for the first host only, noting that it applies to the others', () => {
   const pending = (host: string): Finding =>
-    finding('asks', say('finding.not-active', { host, state: 'pending' }), host)
+    finding('asks', createMessage('finding.not-active', { host, state: 'pending' }), host)
   expect(findingRows([pending('two'), pending('one')]).at(-1)).toEqual([
     '',
     "next: if it's pending, let it in with drover approve host two; likewise for the others",

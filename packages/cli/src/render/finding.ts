@@ -1,6 +1,6 @@
-import { type ForecastShown, groupAlike, nextStep, renderAlike } from '@drover/protocol'
+import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '@drover/protocol'
 
-type Finding = ForecastShown['findings'][number]
+type Finding = PlanResponse['findings'][number]
 
 const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
 const RANK = { note: 0, asks: 1, fatal: 2 } as const
@@ -9,8 +9,8 @@ const RANK = { note: 0, asks: 1, fatal: 2 } as const
  * Raises the SQLite-to-etcd migration to a warning even though the spec requests it, because it interrupts
  * the API and can't be undone.
  */
-const levelOf = ({ level, said }: Finding): Finding['level'] =>
-  said.code === 'finding.to-etcd' ? 'asks' : level
+const levelOf = ({ level, said: message }: Finding): Finding['level'] =>
+  message.code === 'finding.to-etcd' ? 'asks' : level
 
 /**
  * Renders findings as rows of severity and text, each followed by its next step. Similar findings are
@@ -21,14 +21,14 @@ export const findingRows = (
   findings: readonly Finding[],
   isBrief = false,
 ): readonly (readonly [string, string])[] =>
-  groupAlike(findings, (finding) => ({ ...finding, apart: finding.level }))
+  groupSimilar(findings, (finding) => ({ ...finding, apart: finding.level }))
     .toSorted((a, b) => RANK[levelOf(a.all[0])] - RANK[levelOf(b.all[0])])
     .flatMap((group) => {
       const level = levelOf(group.all[0])
-      const next = isBrief && level === 'note' ? null : nextStep(group.all[0].said)
-      const isSame = group.all.every(({ said }) => next === null || nextStep(said) === next)
+      const next = isBrief && level === 'note' ? null : remedyFor(group.all[0].said)
+      const isSame = group.all.every(({ said: message }) => next === null || remedyFor(message) === next)
       return [
-        [LEVELS[level], renderAlike(group)] as const,
+        [LEVELS[level], formatMessageGroup(group)] as const,
         ...(next === null
           ? []
           : [['', `next: ${next}${isSame ? '' : '; likewise for the others'}`] as const]),

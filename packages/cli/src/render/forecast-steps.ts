@@ -1,50 +1,52 @@
-import { type ForecastShown, render, type WaitShown } from '@drover/protocol'
-import { asksAfter } from '@drover/protocol/say'
-import { cleanText } from '../clean-text.ts'
+import { type PlanResponse, formatMessage, type WaitResponse } from '@drover/protocol'
+import { formatWaitLimit } from '@drover/protocol/say'
+import { sanitizeText } from '../clean-text.ts'
 import { findingLines } from './finding.ts'
-import { noSteps, onFailure } from './plan-notes.ts'
-import { table } from './table.ts'
+import { noStepsReason, failurePolicyLines } from './plan-notes.ts'
+import { renderTable } from './table.ts'
 import { wrapLines } from './wrap-line.ts'
 
 /**
  * Renders a plan in full, host by host in the predicted order: all reasons, files, units, rules and waits,
  * and the fault tolerance after each step. `columns` is the terminal width, or 0 without a terminal.
  */
-export const forecastSteps = (forecast: ForecastShown, columns: number): string => {
+export const renderPlanDetails = (plan: PlanResponse, columns: number): string => {
   const parts = [
-    `Plan for cluster ${forecast.cluster}\n`,
-    table(
+    `Plan for cluster ${plan.cluster}\n`,
+    renderTable(
       ['HOST', 'ROLE', 'ADDRESS', 'INTERFACE'],
-      forecast.roles.map((role) => [role.host, role.role, role.ip, role.iface]),
+      plan.roles.map((role) => [role.host, role.role, role.ip, role.iface]),
     ),
-    section('Why', forecast.why.map(render)),
-    section('Not chosen', forecast.runnersUp.map(render)),
-    forecast.phases.some(({ lines }) => lines.length > 0)
-      ? `${section('Steps', stepLinesOf(forecast))}${onFailure(forecast)
+    section('Why', plan.why.map(formatMessage)),
+    section('Not chosen', plan.runnersUp.map(formatMessage)),
+    plan.phases.some(({ lines }) => lines.length > 0)
+      ? `${section('Steps', stepLinesOf(plan))}${failurePolicyLines(plan)
           .map((line) => `${line}\n`)
           .join('')}`
-      : `${noSteps(forecast)}\n`,
+      : `${noStepsReason(plan)}\n`,
     section(
       'Findings',
-      forecast.findings.flatMap((finding) => findingLines([finding])),
+      plan.findings.flatMap((finding) => findingLines([finding])),
     ),
   ]
-  return wrapLines(cleanText(parts.filter((part) => part !== '').join('\n')).split('\n'), columns).join('\n')
+  return wrapLines(sanitizeText(parts.filter((part) => part !== '').join('\n')).split('\n'), columns).join(
+    '\n',
+  )
 }
 
 const section = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : `${title}\n${lines.map((line) => `  ${line}\n`).join('')}`
 
-const HOW = { made: 'creates', changed: 'changes', removed: 'removes' } as const
+const CHANGE_VERBS = { made: 'creates', changed: 'changes', removed: 'removes' } as const
 
-const stepLinesOf = ({ phases }: ForecastShown): readonly string[] => {
+const stepLinesOf = ({ phases }: PlanResponse): readonly string[] => {
   let number = 0
   return phases.flatMap((phase) => [
     ...phase.lines.flatMap((line) => {
       number += 1
       return [
-        `${String(number).padStart(2)}  ${line.host}  ${render(line.does)}   why: ${render(line.why)}`,
-        ...line.touches.map((touch) => `      ${HOW[touch.how]} ${touch.what} ${touch.name}`),
+        `${String(number).padStart(2)}  ${line.host}  ${formatMessage(line.does)}   why: ${formatMessage(line.why)}`,
+        ...line.touches.map((touch) => `      ${CHANGE_VERBS[touch.how]} ${touch.what} ${touch.name}`),
         ...line.waits.map(waitLine),
         `      after this: ${String(line.members)} ${line.members === 1 ? 'server' : 'servers'}, ${line.tolerates === 0 ? "can't lose any" : `can lose ${String(line.tolerates)}`}`,
       ]
@@ -53,5 +55,5 @@ const stepLinesOf = ({ phases }: ForecastShown): readonly string[] => {
   ])
 }
 
-const waitLine = (wait: WaitShown): string =>
-  `    WAIT ${wait.on.join(', ')}: ${render(wait.reason)}; ends when ${render(wait.endsWhen)}${asksAfter(wait)}`
+const waitLine = (wait: WaitResponse): string =>
+  `    WAIT ${wait.on.join(', ')}: ${formatMessage(wait.reason)}; ends when ${formatMessage(wait.endsWhen)}${formatWaitLimit(wait)}`

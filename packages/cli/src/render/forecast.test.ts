@@ -1,7 +1,7 @@
-import { planned, buildSite } from '@drover/test/kit/cli/planned.ts'
+import { buildPlanResponse, buildLabelledHosts } from '@drover/test/kit/cli/planned.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { forecastText } from './forecast.ts'
+import { renderPlanSummary } from './forecast.ts'
 
 const servers = { names: ['node-1', 'node-2', 'node-3'] }
 const FIREWALL = { admins: ['192.168.0.0/16'] }
@@ -15,7 +15,7 @@ const widthOf = (text: string): number => Math.max(...linesOf(text).map((line) =
 
 describe('plan summary', () => {
   it('groups hosts that run the same step on one line and prints findings last', () => {
-    const text = forecastText(planned(buildSite(3, 7), buildSpec({ servers })), 80)
+    const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers })), 80)
     expect(text).toMatchInlineSnapshot(`
       "Plan for cluster home (steps: 36, hosts: 10)
       server  node-1, node-2, node-3  10.0.0.11 to 10.0.0.13 on eth0  named in spec
@@ -50,23 +50,29 @@ describe('plan summary', () => {
     { agents: 97, more: { servers: { select: { role: 'server' }, count: 3 } }, most: 24 },
     { agents: 97, more: { servers: { count: 3 } }, most: 24 },
     { agents: 97, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
-  ])('fits a plan for 3 servers and $agents agents, with $more, into $most lines of 80 columns', (about) => {
-    const spec = buildSpec({ servers, ...about.more })
-    const text = forecastText(planned(buildSite(3, about.agents), spec), 80)
-    expect(widthOf(text)).toBeLessThan(80)
-    // Add two lines for the blank line and approval hint that follow the plan.
-    expect(linesOf(text).length + 2).toBeLessThanOrEqual(about.most)
-  })
+  ])(
+    'fits a plan for 3 servers and $agents agents, with $more, into $most lines of 80 columns',
+    (options) => {
+      const spec = buildSpec({ servers, ...options.more })
+      const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, options.agents), spec), 80)
+      expect(widthOf(text)).toBeLessThan(80)
+      // Add two lines for the blank line and approval hint that follow the plan.
+      expect(linesOf(text).length + 2).toBeLessThanOrEqual(options.most)
+    },
+  )
 
   it("doesn't wrap lines without a terminal", () => {
-    const text = forecastText(planned(buildSite(3, 7), buildSpec({ servers, firewall: FIREWALL })), 0)
+    const text = renderPlanSummary(
+      buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers, firewall: FIREWALL })),
+      0,
+    )
     expect(text).toMatch(/^ *4 {2}node-1 to node-10 +test new firewall rules for at most 60 s$/m)
     expect(text).toMatch(/^info +Drover has no machine .* on each host now$/m)
   })
 
   it('prints errors last with their next steps, and omits the failure policy', () => {
-    const hosts = buildSite(3, 3, { measured: { diskFreeMb: 100, memoryMb: 100 } })
-    const text = forecastText(planned(hosts, buildSpec({ servers })), 0)
+    const hosts = buildLabelledHosts(3, 3, { measured: { diskFreeMb: 100, memoryMb: 100 } })
+    const text = renderPlanSummary(buildPlanResponse(hosts, buildSpec({ servers })), 0)
     expect(linesOf(text).slice(-2)).toEqual([
       'ERROR  node-1 to node-6: each has 100 MB free for k3s and needs 2048 MB; on a full disk pods are evicted',
       '       next: free up space under /var/lib/rancher on node-1, or choose another host; likewise for the others',

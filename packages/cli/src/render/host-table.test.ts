@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { hostTable } from './host-table.ts'
+import { renderHostTable } from './host-table.ts'
 
 const HEAD = ['HOST', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SEEN']
 const rowsOf = (count: number): readonly (readonly string[])[] =>
@@ -12,13 +12,13 @@ const rowsOf = (count: number): readonly (readonly string[])[] =>
     `${String(at % 3)} s ago`,
   ])
 const tableOf = (count: number, columns = 0): readonly string[] =>
-  hostTable(
+  renderHostTable(
     {
       head: HEAD,
       rows: rowsOf(count),
       hosts: count,
-      names: [0, 2],
-      isOwn: ([, role]) => role === 'server',
+      identityColumns: [0, 2],
+      isNeverGrouped: ([, role]) => role === 'server',
     },
     columns,
   )

@@ -1,11 +1,11 @@
-import { shortNames } from '@drover/protocol'
-import { inColumns, widthOfRows } from './columns.ts'
+import { formatNameList } from '@drover/protocol'
+import { alignColumns, widthOfRows } from './columns.ts'
 import { mergeTexts, withoutNumbers } from './merge-texts.ts'
 
 type Row = readonly string[]
 
 /** Up to this many hosts get a row each. Above that, similar hosts share a row. */
-export const MOST_HOSTS = 12
+export const MAX_UNGROUPED_HOSTS = 12
 
 /**
  * A table with one row per host. `identityColumns` are the columns that identify a host, such as name and
@@ -15,12 +15,17 @@ export type HostTable = {
   readonly head: Row
   readonly rows: readonly Row[]
   readonly hosts: number
-  readonly names: readonly number[]
-  readonly isOwn: (row: Row) => boolean
+  readonly identityColumns: readonly number[]
+  readonly isNeverGrouped: (row: Row) => boolean
 }
 
-const alikeRows = ({ rows, hosts, names, isOwn }: HostTable): readonly Row[] => {
-  if (hosts <= MOST_HOSTS) return rows
+const groupSimilarRows = ({
+  rows,
+  hosts,
+  identityColumns: names,
+  isNeverGrouped: isOwn,
+}: HostTable): readonly Row[] => {
+  if (hosts <= MAX_UNGROUPED_HOSTS) return rows
   const groups = Map.groupBy(rows, (row) =>
     JSON.stringify(
       isOwn(row) ? row : row.map((cell, at) => (names.includes(at) ? '' : withoutNumbers(cell))),
@@ -29,7 +34,7 @@ const alikeRows = ({ rows, hosts, names, isOwn }: HostTable): readonly Row[] => 
   return [...groups.values()].map((all) =>
     (all[0] ?? []).map((cell, at) => {
       const others = all.slice(1).map((row) => row[at] ?? '')
-      return names.includes(at) ? shortNames([cell, ...others]) : mergeTexts([cell, ...others])
+      return names.includes(at) ? formatNameList([cell, ...others]) : mergeTexts([cell, ...others])
     }),
   )
 }
@@ -38,21 +43,21 @@ const alikeRows = ({ rows, hosts, names, isOwn }: HostTable): readonly Row[] => 
  * If the terminal is too narrow, drops columns that have the same value in every row, from the right, until
  * the table fits. The dropped values are returned as one summary line.
  */
-const fit = (
+const dropUniformColumns = (
   all: readonly Row[],
   columns: number,
 ): { readonly rows: readonly Row[]; readonly same: string } => {
   const [head = [], first = [], ...rest] = all
-  const gone: number[] = []
-  const left = (): readonly Row[] => all.map((row) => row.filter((_, at) => !gone.includes(at)))
+  const dropped: number[] = []
+  const left = (): readonly Row[] => all.map((row) => row.filter((_, at) => !dropped.includes(at)))
   for (let at = head.length - 1; at > 0 && columns > 0 && widthOfRows(left()) >= columns; at -= 1)
-    if (rest.length > 0 && rest.every((row) => row[at] === first[at])) gone.push(at)
-  const same = gone.toSorted((a, b) => a - b).map((at) => `${head[at] ?? ''} ${first[at] ?? ''}`)
+    if (rest.length > 0 && rest.every((row) => row[at] === first[at])) dropped.push(at)
+  const same = dropped.toSorted((a, b) => a - b).map((at) => `${head[at] ?? ''} ${first[at] ?? ''}`)
   return { rows: left(), same: same.length === 0 ? '' : `All of them: ${same.join(', ')}` }
 }
 
 /** Renders a host table. `columns` is the terminal width, or 0 without a terminal. */
-export const hostTable = (table: HostTable, columns: number): readonly string[] => {
-  const { rows, same } = fit([table.head, ...alikeRows(table)], columns)
-  return [...inColumns(rows, columns), ...(same === '' ? [] : [same])]
+export const renderHostTable = (table: HostTable, columns: number): readonly string[] => {
+  const { rows, same } = dropUniformColumns([table.head, ...groupSimilarRows(table)], columns)
+  return [...alignColumns(rows, columns), ...(same === '' ? [] : [same])]
 }

@@ -1,4 +1,4 @@
-import type { RunShown } from '@drover/protocol'
+import type { RunResponse } from '@drover/protocol'
 
 /** Returns true while a run is running or waiting. */
-export const isRunning = ({ state }: RunShown): boolean => state === 'running' || state === 'waiting'
+export const isRunActive = ({ state }: RunResponse): boolean => state === 'running' || state === 'waiting'

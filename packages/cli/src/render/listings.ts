@@ -1,17 +1,18 @@
 import {
   type Artifact,
-  type Cluster,
-  type Host,
-  render,
-  type RunShown,
-  type SnapshotShown,
-  type Token,
+  type ClusterResponse,
+  type HostResponse,
+  formatMessage,
+  type RunResponse,
+  type SnapshotResponse,
+  type TokenResponse,
 } from '@drover/protocol'
-import { span, stepsDone, stepsOf } from '@drover/protocol/say'
-import { lostEndpoint } from './api.ts'
+import { formatDuration, countDoneSteps, countTotalSteps } from '@drover/protocol/say'
+import { downEndpointServer } from './api.ts'
 import type { Listing } from './output.ts'
 
-const ago = (now: number, at: number | null): string => (at === null ? 'never' : `${span(now - at)} ago`)
+const ago = (now: number, at: number | null): string =>
+  at === null ? 'never' : `${formatDuration(now - at)} ago`
 const labels = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)
     .map(([key, value]) => `${key}=${value}`)
@@ -20,21 +21,21 @@ const unit = (value: number | null, name: string): string =>
   value === null ? '-' : `${String(value)} ${name}`
 const routeOf = (route: { readonly via: string | null; readonly iface: string } | null): string =>
   route === null ? 'none' : `${route.via ?? '-'} on ${route.iface}`
-const address = (host: Host): string => {
+const address = (host: HostResponse): string => {
   const iface = host.inventory.network?.defaultRoute?.iface
   const nic = host.inventory.network?.nics.find((one) => one.name === iface)
   return nic?.addresses.find((one) => !one.ip.includes(':'))?.ip ?? host.address ?? '-'
 }
 
 /** Returns a short label for a host's etcd member, e.g. `leader` or `voter, unhealthy`. */
-export const etcdWord = (etcd: Host['etcd']): string => {
+export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
   if (etcd === null) return '-'
   const part = etcd.leads ? 'leader' : etcd.member
   return etcd.healthy ? part : `${part}, unhealthy`
 }
 
 /** Columns of `get hosts`. Ages are measured from `now` (ms). */
-export const hostListing = (now: number): Listing<Host> => ({
+export const hostListing = (now: number): Listing<HostResponse> => ({
   name: (host) => host.name,
   none: 'No hosts yet. Create an install line and run it on each machine: drover install-line --count 3',
   columns: [
@@ -65,14 +66,14 @@ export const hostListing = (now: number): Listing<Host> => ({
     ],
     ['ARCH', (host) => host.inventory.hardware?.os.arch ?? '-'],
     ['K3S', (host) => host.k3s?.version ?? '-'],
-    ['ETCD', (host) => etcdWord(host.etcd)],
+    ['ETCD', (host) => etcdMemberLabel(host.etcd)],
     ['LABELS', (host) => labels(host.labels)],
     ['STALE', (host) => host.stale.join(',') || '-'],
   ],
 })
 
 /** Columns of `get clusters`. */
-export const clusterListing = (now: number): Listing<Cluster> => ({
+export const clusterListing = (now: number): Listing<ClusterResponse> => ({
   name: (cluster) => cluster.name,
   none: 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml',
   columns: [
@@ -87,48 +88,48 @@ export const clusterListing = (now: number): Listing<Cluster> => ({
     ],
     ['VERSION', (cluster) => cluster.spec?.k3s.version ?? '-'],
     ['RUN', (cluster) => cluster.run ?? '-'],
-    ['AGE', (cluster) => span(now - cluster.createdAt)],
+    ['AGE', (cluster) => formatDuration(now - cluster.createdAt)],
   ],
   wide: [
     [
       'ENDPOINT',
       (cluster) =>
-        `${cluster.apiEndpoint ?? '-'}${lostEndpoint(cluster) === null ? '' : ' (not responding)'}`,
+        `${cluster.apiEndpoint ?? '-'}${downEndpointServer(cluster) === null ? '' : ' (not responding)'}`,
     ],
     ['REVISION', (cluster) => String(cluster.revision)],
     ['INCARNATION', (cluster) => String(cluster.incarnation)],
     [
       'WAITS',
       (cluster) =>
-        cluster.waits.map((wait) => `${wait.on.join(', ')}: ${render(wait.reason)}`).join('; ') || '-',
+        cluster.waits.map((wait) => `${wait.on.join(', ')}: ${formatMessage(wait.reason)}`).join('; ') || '-',
     ],
   ],
 })
 
 /** Columns of `get runs`. */
-export const runListing = (now: number): Listing<RunShown> => ({
+export const runListing = (now: number): Listing<RunResponse> => ({
   name: (run) => run.id,
   none: 'No runs yet.',
   columns: [
     ['ID', (run) => run.id],
     ['CLUSTER', (run) => run.cluster],
     ['STATE', (run) => run.state],
-    ['STEPS', (run) => `${String(stepsDone(run))}/${String(stepsOf(run))}`],
+    ['STEPS', (run) => `${String(countDoneSteps(run))}/${String(countTotalSteps(run))}`],
     ['STARTED', (run) => ago(now, run.startedAt)],
-    ['TOOK', (run) => span((run.endedAt ?? now) - run.startedAt)],
+    ['TOOK', (run) => formatDuration((run.endedAt ?? now) - run.startedAt)],
   ],
   wide: [
     ['PLAN', (run) => run.forecast],
     ['APPROVED BY', (run) => run.approvedBy],
-    ['MESSAGE', (run) => (run.said === null ? '-' : render(run.said))],
+    ['MESSAGE', (run) => (run.said === null ? '-' : formatMessage(run.said))],
   ],
 })
 
 /** A token, plus the owner's name and cluster scope (null for all clusters) if it is an API token. */
-export type TokenShown = Token & { readonly name?: string; readonly cluster?: string | null }
+export type TokenWithOwner = TokenResponse & { readonly name?: string; readonly cluster?: string | null }
 
 /** Columns of `get tokens`. */
-export const tokenListing = (now: number): Listing<TokenShown> => ({
+export const tokenListing = (now: number): Listing<TokenWithOwner> => ({
   name: (token) => token.id,
   none: 'No tokens.',
   columns: [
@@ -145,7 +146,7 @@ export const tokenListing = (now: number): Listing<TokenShown> => ({
           ? 'revoked'
           : token.expiresAt < now
             ? 'expired'
-            : `in ${span(token.expiresAt - now)}`,
+            : `in ${formatDuration(token.expiresAt - now)}`,
     ],
   ],
   wide: [
@@ -164,38 +165,38 @@ export const artifactListing = (now: number): Listing<Artifact> => ({
     ['VERSION', (artifact) => artifact.version],
     ['ARCH', (artifact) => artifact.arch],
     ['SIZE', (artifact) => `${String(Math.round(artifact.size / 1_000_000))} MB`],
-    ['AGE', (artifact) => span(now - artifact.addedAt)],
+    ['AGE', (artifact) => formatDuration(now - artifact.addedAt)],
   ],
   wide: [['SHA-256', (artifact) => artifact.sha256]],
 })
 
 /** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
-export const sizeText = (bytes: number): string => {
+export const formatSize = (bytes: number): string => {
   if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
   return bytes < 1_000_000_000
     ? `${(bytes / 1_000_000).toFixed(1)} MB`
     : `${(bytes / 1_000_000_000).toFixed(1)} GB`
 }
 
-const whereIs = ({ host, copied }: SnapshotShown): string =>
+const locationOf = ({ host, copied }: SnapshotResponse): string =>
   host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
 
-const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotShown): string => {
+const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotResponse): string => {
   if (damage !== undefined) return 'damaged'
   if (earlierCluster === true) return 'earlier cluster'
   return opens === false ? 'other token' : grade
 }
 
 /** Columns of `get snapshots`. */
-export const snapshotListing = (now: number): Listing<SnapshotShown> => ({
+export const snapshotListing = (now: number): Listing<SnapshotResponse> => ({
   name: (snapshot) => snapshot.name,
   none: 'No snapshots yet. Take one: drover snapshot now CLUSTER',
   columns: [
     ['NAME', (snapshot) => snapshot.name],
     ['CLUSTER', (snapshot) => snapshot.cluster],
-    ['WHERE', whereIs],
-    ['AGE', ({ at }) => (at > now + 60_000 ? `${span(at - now)} ahead` : span(now - at))],
-    ['SIZE', (snapshot) => sizeText(snapshot.bytes)],
+    ['WHERE', locationOf],
+    ['AGE', ({ at }) => (at > now + 60_000 ? `${formatDuration(at - now)} ahead` : formatDuration(now - at))],
+    ['SIZE', (snapshot) => formatSize(snapshot.bytes)],
     ['OBJECTS', (snapshot) => String(snapshot.objects)],
     ['VERSION', (snapshot) => snapshot.version],
     ['GRADE', gradeOf],

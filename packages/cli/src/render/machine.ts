@@ -1,16 +1,19 @@
 import { stringify } from 'yaml'
-import { cleanText } from '../clean-text.ts'
+import { sanitizeText } from '../clean-text.ts'
 
-const HIDDEN = /[\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g
+const INVISIBLE_CHARACTERS = /[\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g
 
-const unhidden = (json: string): string =>
-  json.replaceAll(HIDDEN, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
+const escapeInvisible = (json: string): string =>
+  json.replaceAll(
+    INVISIBLE_CHARACTERS,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
 
 /** Formats a value as indented JSON, escaping characters that a terminal would interpret. */
-export const jsonText = (value: unknown): string => `${unhidden(JSON.stringify(value, null, 2))}\n`
+export const jsonText = (value: unknown): string => `${escapeInvisible(JSON.stringify(value, null, 2))}\n`
 
 /** Like `jsonText`, but on a single line. */
-export const jsonLine = (value: unknown): string => `${unhidden(JSON.stringify(value))}\n`
+export const jsonLine = (value: unknown): string => `${escapeInvisible(JSON.stringify(value))}\n`
 
 /** Formats a value as YAML, removing characters that a terminal would interpret. */
-export const yamlText = (value: unknown): string => cleanText(stringify(value))
+export const yamlText = (value: unknown): string => sanitizeText(stringify(value))

@@ -12,7 +12,7 @@ export const mergeTexts = (texts: readonly [string, ...string[]]): string => {
   return first.replaceAll(NUMBER, (own) => {
     at += 1
     const all = numbers.map((own) => own[at] ?? 0)
-    const [least, most] = [Math.min(...all), Math.max(...all)]
-    return least === most ? own : `${String(least)} to ${String(most)}`
+    const [min, max] = [Math.min(...all), Math.max(...all)]
+    return min === max ? own : `${String(min)} to ${String(max)}`
   })
 }

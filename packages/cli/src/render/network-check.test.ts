@@ -1,6 +1,6 @@
-import { type NetworkCheck, type NetworkPath, say } from '@drover/protocol'
+import { type NetworkCheck, type NetworkPath, createMessage } from '@drover/protocol'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
@@ -19,7 +19,7 @@ const path = (from: string, to: string, change: Partial<NetworkPath> = {}): Netw
 
 const checked = async (change: Partial<NetworkCheck>, ...args: readonly string[]) => {
   const check = {
-    cluster: CLUSTER.name,
+    cluster: SAMPLE_CLUSTER.name,
     at: 0,
     hosts: ['one', 'two'],
     sampled: false,
@@ -46,10 +46,15 @@ The pod network was tried with full-size packets on 2 paths, up to a pod on 1.
 
 it("shows a path's first fault in its cell, all faults with -o wide, and exits with 3", async () => {
   const bad = { ports: [{ ...KUBELET, state: 'silent' as const }], overlay: { ...FLOW, pathMtu: 1350 } }
-  const said = say('finding.port-silent', { host: 'two', port: '10250/tcp', what: 'kubelet', others: 'one' })
+  const message = createMessage('finding.port-silent', {
+    host: 'two',
+    port: '10250/tcp',
+    what: 'kubelet',
+    others: 'one',
+  })
   const check = {
     paths: [path('one', 'two', bad), path('two', 'one')],
-    findings: [{ level: 'asks' as const, said, on: ['two'] }],
+    findings: [{ level: 'asks' as const, said: message, on: ['two'] }],
   }
   const { code, out } = await checked(check)
   expect([code, out]).toEqual([

@@ -1,10 +1,10 @@
 import type { NetworkCheck, NetworkPath } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { sanitizeText } from '../clean-text.ts'
 import { findingLines } from './finding.ts'
-import { table } from './table.ts'
+import { renderTable } from './table.ts'
 
 /** The matrix fits at most `columns` hosts. Above that, up to `faults` faulty paths are listed instead. */
-const MOST = { columns: 12, faults: 40 } as const
+const LIMITS = { columns: 12, faults: 40 } as const
 
 const timeOf = ({ rttUs }: NetworkPath): string => (rttUs === null ? '-' : `${(rttUs / 1000).toFixed(1)} ms`)
 
@@ -34,7 +34,7 @@ const cellOf = (path: NetworkPath | undefined): string => {
 }
 
 const matrixOf = ({ hosts, paths }: NetworkCheck): string =>
-  table(
+  renderTable(
     ['FROM \\ TO', ...hosts],
     hosts.map((from) => [
       from,
@@ -46,7 +46,7 @@ const flowText = (flow: NetworkPath['overlay']): string =>
   flow === null ? '-' : `MTU ${String(flow.pathMtu)}, ${String(flow.lost)} of ${String(flow.sent)} lost`
 
 const listOf = (paths: readonly NetworkPath[]): string =>
-  table(
+  renderTable(
     ['FROM', 'TO', 'ROUND TRIP', 'NODE NETWORK', 'POD NETWORK', 'PORTS'],
     paths.map((path) => [
       path.from,
@@ -60,8 +60,8 @@ const listOf = (paths: readonly NetworkPath[]): string =>
 
 const overviewOf = (check: NetworkCheck, faulty: readonly NetworkPath[]): string => {
   if (check.paths.length === 0) return ''
-  if (check.hosts.length <= MOST.columns) return `${matrixOf(check)}\n`
-  return faulty.length === 0 ? '' : `${listOf(faulty.slice(0, MOST.faults))}\n`
+  if (check.hosts.length <= LIMITS.columns) return `${matrixOf(check)}\n`
+  return faulty.length === 0 ? '' : `${listOf(faulty.slice(0, LIMITS.faults))}\n`
 }
 
 const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): readonly string[] => {
@@ -83,9 +83,11 @@ const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): rea
  * Renders a network check: the paths between hosts as a matrix (or one per line if wide), then the findings
  * and their fixes.
  */
-export const networkCheckText = (check: NetworkCheck, isWide: boolean): string => {
+export const renderNetworkCheck = (check: NetworkCheck, isWide: boolean): string => {
   const faulty = check.paths.filter((path) => faultsOf(path).length > 0)
-  const found = findingLines(check.findings)
-  const lines = [...summaryOf(check, faulty.length), ...(found.length === 0 ? [] : ['', ...found])]
-  return cleanText(`${isWide ? `${listOf(check.paths)}\n` : overviewOf(check, faulty)}${lines.join('\n')}\n`)
+  const findings = findingLines(check.findings)
+  const lines = [...summaryOf(check, faulty.length), ...(findings.length === 0 ? [] : ['', ...findings])]
+  return sanitizeText(
+    `${isWide ? `${listOf(check.paths)}\n` : overviewOf(check, faulty)}${lines.join('\n')}\n`,
+  )
 }

@@ -1,9 +1,9 @@
 import { jsonText, yamlText } from './machine.ts'
-import { table } from './table.ts'
+import { renderTable } from './table.ts'
 
 /** The output formats of `drover get`. */
-export const OUTPUTS = ['table', 'wide', 'json', 'yaml', 'name'] as const
-export type Output = (typeof OUTPUTS)[number]
+export const OUTPUT_FORMATS = ['table', 'wide', 'json', 'yaml', 'name'] as const
+export type OutputFormat = (typeof OUTPUT_FORMATS)[number]
 
 /** Defines how a resource is listed: its name, the default columns, and the columns that `-o wide` adds. */
 export type Listing<T> = {
@@ -16,13 +16,13 @@ export type Listing<T> = {
 export type Column<T> = readonly [head: string, cell: (item: T) => string]
 
 /** Renders a list in the requested format. JSON and YAML contain the full API response. */
-export const listText = <T>(items: readonly T[], listing: Listing<T>, output: Output): string => {
+export const renderList = <T>(items: readonly T[], listing: Listing<T>, output: OutputFormat): string => {
   if (output === 'json') return jsonText(items)
   if (output === 'yaml') return yamlText(items)
   if (output === 'name') return items.map((item) => `${listing.name(item)}\n`).join('')
   if (items.length === 0) return `${listing.none}\n`
   const columns = output === 'wide' ? [...listing.columns, ...listing.wide] : listing.columns
-  return table(
+  return renderTable(
     columns.map(([head]) => head),
     items.map((item) => columns.map(([, cell]) => cell(item))),
   )

@@ -1,9 +1,9 @@
-import type { PortsShown } from '@drover/protocol'
-import { CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import type { PortsResponse } from '@drover/protocol'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
-import { portsText } from './ports.ts'
+import { renderPorts } from './ports.ts'
 
-const opening: PortsShown['openings'][number] = {
+const opening: PortsResponse['openings'][number] = {
   on: 'servers',
   host: null,
   proto: 'tcp',
@@ -13,8 +13,8 @@ const opening: PortsShown['openings'][number] = {
   hosts: 3,
   inForce: 2,
 }
-const ports: PortsShown = {
-  cluster: CLUSTER.name,
+const ports: PortsResponse = {
+  cluster: SAMPLE_CLUSTER.name,
   closed: true,
   admins: ['203.0.113.0/24'],
   outside: false,
@@ -27,7 +27,7 @@ const ports: PortsShown = {
 
 describe('renderPorts', () => {
   it('lists the open ports and says that the others are closed', () =>
-    expect(portsText(ports, 'table')).toMatchInlineSnapshot(`
+    expect(renderPorts(ports, 'table')).toMatchInlineSnapshot(`
       "ON       PORTS           FROM     FOR   IN FORCE   MEASURED
       servers  2379, 2380/tcp  servers  etcd  on 2 of 3  -
       node-1   8000-8100/udp   anyone   x     on 2 of 3  -
@@ -39,7 +39,7 @@ describe('renderPorts', () => {
 
   it('says whether the --from address counts as an admin or node', () => {
     const asked = (is: ('anyone' | 'admins' | 'nodes')[]) =>
-      portsText({ ...ports, outside: true, asked: { address: '203.0.113.7', is } }, 'table')
+      renderPorts({ ...ports, outside: true, asked: { address: '203.0.113.7', is } }, 'table')
     expect(asked(['anyone'])).toContain('203.0.113.7 is no admin and no node.\n')
     expect(asked(['anyone', 'admins', 'nodes'])).toContain('203.0.113.7 is one of the admins and nodes.\n')
     expect(asked([])).toContain('the interface of the node address alone')
@@ -47,12 +47,12 @@ describe('renderPorts', () => {
 
   it('says when the spec has no firewall', () =>
     expect(
-      portsText({ ...ports, closed: false, openings: [{ ...opening, inForce: null }] }, 'table'),
+      renderPorts({ ...ports, closed: false, openings: [{ ...opening, inForce: null }] }, 'table'),
     ).toMatch(/ -\n\nhome has no firewall in its spec/))
 
   it('supports the json, yaml and name output formats', () => {
-    expect(JSON.parse(portsText(ports, 'json'))).toEqual(ports)
-    expect(portsText(ports, 'yaml')).toContain('cluster: home')
-    expect(portsText(ports, 'name')).toBe('2379, 2380/tcp\n8000-8100/udp\n')
+    expect(JSON.parse(renderPorts(ports, 'json'))).toEqual(ports)
+    expect(renderPorts(ports, 'yaml')).toContain('cluster: home')
+    expect(renderPorts(ports, 'name')).toBe('2379, 2380/tcp\n8000-8100/udp\n')
   })
 })

@@ -1,10 +1,10 @@
-import type { PortsShown } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
-import { type DialledPort, differs } from '../dial-ports.ts'
+import type { PortsResponse } from '@drover/protocol'
+import { sanitizeText } from '../clean-text.ts'
+import { type ProbedPort, contradictsFirewallRules } from '../dial-ports.ts'
 import { jsonText, yamlText } from './machine.ts'
-import { type Listing, listText, type Output } from './output.ts'
+import { type Listing, renderList, type OutputFormat } from './output.ts'
 
-type Opening = PortsShown['openings'][number]
+type Opening = PortsResponse['openings'][number]
 
 const portsOf = ({ ports, proto }: Opening): string => `${ports.join(', ')}/${proto}`
 
@@ -28,7 +28,7 @@ const LISTING: Listing<Opening> = {
   wide: [],
 }
 
-const askedText = ({ asked }: PortsShown): string => {
+const sourceAddressText = ({ asked }: PortsResponse): string => {
   if (asked === null) return ''
   const known = asked.is.filter((who) => who !== 'anyone')
   return known.length === 0
@@ -36,7 +36,7 @@ const askedText = ({ asked }: PortsShown): string => {
     : `${asked.address} is one of the ${known.join(' and ')}.\n`
 }
 
-const restText = ({ cluster, closed, admins, outside }: PortsShown): string => {
+const otherPortsText = ({ cluster, closed, admins, outside }: PortsResponse): string => {
   if (!closed)
     return `${cluster} has no firewall in its spec: its nodes need these ports, and all others are open as well, unless something else closes them.\n`
   const inside = outside
@@ -49,15 +49,17 @@ const restText = ({ cluster, closed, admins, outside }: PortsShown): string => {
  * Renders `get ports`: a cluster's open ports, then a note on all other ports. JSON and YAML contain the full
  * response.
  */
-export const portsText = (shown: PortsShown, output: Output): string => {
-  if (output === 'json') return jsonText(shown)
-  if (output === 'yaml') return yamlText(shown)
-  const list = listText(shown.openings, LISTING, output)
-  return output === 'name' ? list : cleanText(`${list}\n${askedText(shown)}${restText(shown)}`)
+export const renderPorts = (response: PortsResponse, output: OutputFormat): string => {
+  if (output === 'json') return jsonText(response)
+  if (output === 'yaml') return yamlText(response)
+  const list = renderList(response.openings, LISTING, output)
+  return output === 'name'
+    ? list
+    : sanitizeText(`${list}\n${sourceAddressText(response)}${otherPortsText(response)}`)
 }
 
 /** Columns of `get ports --dial`: each port's declared state and its probe result. */
-export const DIALLED_LISTING: Listing<DialledPort> = {
+export const PROBED_PORT_LISTING: Listing<ProbedPort> = {
   name: ({ ip, port }) => `${ip}:${String(port)}`,
   none: 'No port.',
   columns: [
@@ -66,7 +68,7 @@ export const DIALLED_LISTING: Listing<DialledPort> = {
     ['PORT', ({ port }) => `${String(port)}/tcp`],
     ['FOR', (one) => one.for],
     ['DECLARED', ({ declared }) => declared],
-    ['MEASURED', (one) => (differs(one) ? `${one.measured}  DIFFERS` : one.measured)],
+    ['MEASURED', (one) => (contradictsFirewallRules(one) ? `${one.measured}  DIFFERS` : one.measured)],
   ],
   wide: [],
 }

@@ -1,9 +1,9 @@
-import type { Receiver } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
+import type { NotificationChannelResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
 import type { Listing } from './output.ts'
 
 /** Columns of `get receivers`, the list of notification channels. Ages are measured from `now` (ms). */
-export const receiverListing = (now: number): Listing<Receiver> => ({
+export const notificationChannelListing = (now: number): Listing<NotificationChannelResponse> => ({
   name: ({ name }) => name,
   none: 'No receivers. Add one with: drover notify add NAME --to URL',
   columns: [
@@ -15,7 +15,11 @@ export const receiverListing = (now: number): Listing<Receiver> => ({
     [
       'LAST MESSAGE',
       ({ sentAt, failure }) =>
-        failure === null ? (sentAt === null ? '-' : `${span(now - sentAt)} ago`) : `FAILED: ${failure}`,
+        failure === null
+          ? sentAt === null
+            ? '-'
+            : `${formatDuration(now - sentAt)} ago`
+          : `FAILED: ${failure}`,
     ],
   ],
   wide: [],

@@ -1,6 +1,6 @@
 import type { Recovery } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
-import { table } from './table.ts'
+import { sanitizeText } from '../clean-text.ts'
+import { renderTable } from './table.ts'
 
 const timeText = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
@@ -18,7 +18,7 @@ const comparison = ({ held, differences }: Recovery): readonly string[] => {
   if (differences.length === 0) return ['No host that has reported differs from the backup.']
   const rows = differences.map(({ host, what, backup, now }) => [host, what, backup, now])
   return [
-    table(['HOST', 'WHAT', 'IN THE BACKUP', 'NOW'], rows).trimEnd(),
+    renderTable(['HOST', 'WHAT', 'IN THE BACKUP', 'NOW'], rows).trimEnd(),
     'Repair and catch-up follow the specs in the backup. If yours are newer, apply them before you confirm.',
   ]
 }
@@ -52,7 +52,7 @@ const pausedRun = ({ id, cluster }: Recovery['pausedRuns'][number]): string =>
   `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  drop it:   drover cancel ${id}`
 
 /** The report that an admin reads before confirming a restore of the coordinator. */
-export const recoveryText = (report: Recovery): string =>
-  cleanText(
+export const renderRecoveryReport = (report: Recovery): string =>
+  sanitizeText(
     `${[headline(report), ...comparison(report), ...warnings(report), ...report.pausedRuns.map(pausedRun)].join('\n\n')}\n`,
   )

@@ -1,13 +1,13 @@
-import { type OrderShown, type RunShown, say } from '@drover/protocol'
-import { FORECAST } from '@drover/test/kit/cli/fixtures.ts'
+import { type OrderResponse, type RunResponse, createMessage } from '@drover/protocol'
+import { SAMPLE_PLAN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
-import { runText as textOf } from './run.ts'
+import { renderRun as textOf } from './run.ts'
 
-const order = (id: string, more: Partial<OrderShown>): OrderShown => ({
+const order = (id: string, more: Partial<OrderResponse>): OrderResponse => ({
   id,
   kind: 'k3s.start',
   host: 'one',
-  does: say('step.k3s.start.server', { cluster: 'home' }) as OrderShown['does'],
+  does: createMessage('step.k3s.start.server', { cluster: 'home' }) as OrderResponse['does'],
   attempt: 1,
   state: 'failed',
   detail: 'k3s failed to start',
@@ -19,10 +19,10 @@ const order = (id: string, more: Partial<OrderShown>): OrderShown => ({
   ...more,
 })
 
-const run = (orders: OrderShown[]): RunShown => ({
-  id: 'run-aaaaaaaaaaaaaaaa' as RunShown['id'],
+const run = (orders: OrderResponse[]): RunResponse => ({
+  id: 'run-aaaaaaaaaaaaaaaa' as RunResponse['id'],
   cluster: 'home',
-  forecast: 'fc-aaaaaaaaaaaaaaaa' as RunShown['forecast'],
+  forecast: 'fc-aaaaaaaaaaaaaaaa' as RunResponse['forecast'],
   state: 'asking',
   said: null,
   approvedBy: 'anna',
@@ -34,7 +34,7 @@ const run = (orders: OrderShown[]): RunShown => ({
   dials: [],
 })
 
-const runText = (shown: RunShown, now: number): string => textOf(shown, { now, columns: 0 })
+const runText = (shown: RunResponse, now: number): string => textOf(shown, { now, columns: 0 })
 
 it("shows the last output lines of a failed step's final attempt only", () => {
   const lines = Array.from({ length: 12 }, (_, index) => `line ${String(index)}`).join('\n')
@@ -83,11 +83,11 @@ it('merges hosts with the same progress into one line with number ranges', () =>
 })
 
 it('merges similar waits into one line and hides waits for an order', () => {
-  const wait = (host: string, key: string): RunShown['waits'][number] => ({
+  const wait = (host: string, key: string): RunResponse['waits'][number] => ({
     key: `${key}@${host}`,
-    reason: say('wait.node') as RunShown['waits'][number]['reason'],
+    reason: createMessage('wait.node') as RunResponse['waits'][number]['reason'],
     on: [host],
-    endsWhen: say('wait.node.ends') as RunShown['waits'][number]['reason'],
+    endsWhen: createMessage('wait.node.ends') as RunResponse['waits'][number]['reason'],
     limitMs: 300_000,
     atLimit: 'ask',
     since: 0,
@@ -99,7 +99,7 @@ it('merges similar waits into one line and hides waits for an order', () => {
 })
 
 it("lists the plan's upcoming steps only while the run is active", () => {
-  const view = { now: 1000, columns: 0, forecast: FORECAST }
+  const view = { now: 1000, columns: 0, forecast: SAMPLE_PLAN }
   expect(textOf({ ...run([]), state: 'running' }, view)).toMatch(
     /\nNext\n {2}node-1 {2}start the k3s server of cluster home\n$/,
   )

@@ -1,30 +1,30 @@
-import { cleanText } from '../clean-text.ts'
+import { sanitizeText } from '../clean-text.ts'
 
 /** A position in pixels from the image's top left corner. */
 export type Point = readonly [x: number, y: number]
 type Attributes = Readonly<Record<string, string | number>>
 
 /** Character width and line height in pixels. The font is monospace, so text can be measured without it. */
-export const [LETTER, LINE] = [7.3, 18]
+export const [CHAR_WIDTH_PX, LINE_HEIGHT_PX] = [7.3, 18]
 
-const escaped = (words: string): string =>
-  cleanText(words).replaceAll(/[<>&"]/g, (sign) => `&#${String(sign.codePointAt(0))};`)
+const escapeXml = (content: string): string =>
+  sanitizeText(content).replaceAll(/[<>&"]/g, (sign) => `&#${String(sign.codePointAt(0))};`)
 
 const tag = (name: string, attributes: Attributes, inner = ''): string => {
-  const pairs = Object.entries(attributes).map(([key, value]) => ` ${key}="${escaped(String(value))}"`)
+  const pairs = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeXml(String(value))}"`)
   return `<${name}${pairs.join('')}>${inner}</${name}>\n`
 }
 
 /** Draws text whose baseline starts at the given point. */
-export const text = ([x, y]: Point, words: string, more: Attributes = {}): string =>
-  tag('text', { x, y, ...more }, escaped(words))
+export const svgText = ([x, y]: Point, content: string, attributes: Attributes = {}): string =>
+  tag('text', { x, y, ...attributes }, escapeXml(content))
 
 /** Draws a rectangle with rounded corners. */
-export const box = ([x, y]: Point, [width, height]: Point, more: Attributes): string =>
-  tag('rect', { x, y, width, height, rx: 6, ...more })
+export const svgBox = ([x, y]: Point, [width, height]: Point, attributes: Attributes): string =>
+  tag('rect', { x, y, width, height, rx: 6, ...attributes })
 
 /** Draws straight lines through the points. */
-export const line = (points: readonly Point[], stroke: string, width = 1.5): string =>
+export const svgLine = (points: readonly Point[], stroke: string, width = 1.5): string =>
   tag('polyline', {
     points: points.join(' '),
     stroke,
@@ -34,7 +34,7 @@ export const line = (points: readonly Point[], stroke: string, width = 1.5): str
   })
 
 /** Builds an SVG document with a white background. It uses no styles or scripts, because wikis strip them. */
-export const picture = (title: string, [width, height]: Point, parts: readonly string[]): string =>
+export const svgDocument = (title: string, [width, height]: Point, parts: readonly string[]): string =>
   tag(
     'svg',
     {
@@ -47,16 +47,18 @@ export const picture = (title: string, [width, height]: Point, parts: readonly s
       'font-size': 12,
       fill: '#1f2328',
     },
-    [tag('title', {}, escaped(title)), box([0, 0], [width, height], { fill: '#fff' }), ...parts].join(''),
+    [tag('title', {}, escapeXml(title)), svgBox([0, 0], [width, height], { fill: '#fff' }), ...parts].join(
+      '',
+    ),
   )
 
 /** Joins items with commas into lines of at most `width` pixels, never splitting an item. */
-export const wrapped = (items: readonly string[], width: number): readonly string[] => {
+export const wrapItems = (items: readonly string[], width: number): readonly string[] => {
   const lines: string[] = []
   for (const item of items) {
     const last = lines.pop()
     if (last === undefined) lines.push(item)
-    else if ((last.length + item.length + 3) * LETTER <= width) lines.push(`${last}, ${item}`)
+    else if ((last.length + item.length + 3) * CHAR_WIDTH_PX <= width) lines.push(`${last}, ${item}`)
     else lines.push(`${last},`, item)
   }
   return lines

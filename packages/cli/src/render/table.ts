@@ -1,9 +1,9 @@
 import stringWidth from 'string-width'
-import { cleanLine } from '../clean-text.ts'
+import { sanitizeLine } from '../clean-text.ts'
 
 /** Renders a kubectl-style table: columns padded to their widest cell and separated by two spaces. */
-export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
-  const all = [head, ...rows].map((row) => row.map(cleanLine))
+export const renderTable = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
+  const all = [head, ...rows].map((row) => row.map(sanitizeLine))
   const widths = head.map((_, column) => Math.max(...all.map((row) => stringWidth(row[column] ?? ''))))
   const line = (row: readonly string[]): string =>
     row

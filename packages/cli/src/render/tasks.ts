@@ -1,21 +1,21 @@
-import type { TaskShown } from '@drover/protocol'
-import { span } from '@drover/protocol/say'
+import type { TaskResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/say'
 import type { Listing } from './output.ts'
 
-const lastError = ({ lastError: error }: TaskShown, now: number): string => {
+const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
   if (error === null) return '-'
-  return `${span(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
+  return `${formatDuration(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
 }
 
 /** Columns of `get tasks`. Ages are measured from `now` (ms). */
-export const taskListing = (now: number): Listing<TaskShown> => ({
+export const taskListing = (now: number): Listing<TaskResponse> => ({
   name: ({ name }) => name,
   none: 'No background tasks are running.',
   columns: [
     ['NAME', ({ name }) => name],
-    ['EVERY', ({ everyMs }) => span(everyMs)],
+    ['EVERY', ({ everyMs }) => formatDuration(everyMs)],
     ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
-    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${span(now - lastRun.at)} ago`)],
+    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${formatDuration(now - lastRun.at)} ago`)],
     ['LAST ERROR', (task) => lastError(task, now)],
   ],
   wide: [['DOES', ({ summary }) => summary]],

@@ -1,11 +1,20 @@
-import { mergePorts, type Role, type Source, SOURCES, type Topology } from '@drover/protocol'
-import { box, LETTER, LINE, line, picture, type Point, text, wrapped } from './svg.ts'
-import { rangesOf } from './topology.ts'
+import { mergePorts, type Role, type FirewallSource, FIREWALL_SOURCES, type Topology } from '@drover/protocol'
+import {
+  svgBox,
+  CHAR_WIDTH_PX,
+  LINE_HEIGHT_PX,
+  svgLine,
+  svgDocument,
+  type Point,
+  svgText,
+  wrapItems,
+} from './svg.ts'
+import { clusterAddressRanges } from './topology.ts'
 
 type Host = Topology['hosts'][number]
 type Use = Host['links'][number]['use']
 /** SVG elements and the y coordinate of their bottom edge. */
-type Drawn = { readonly parts: readonly string[]; readonly bottom: number }
+type Drawing = { readonly parts: readonly string[]; readonly bottom: number }
 
 /**
  * The x coordinates, from left to right: traffic sources, their ports, the hosts of a role, and the hosts'
@@ -22,9 +31,9 @@ const X = {
 } as const
 const GAP = 12
 /** Only this many hosts per role are drawn. */
-const MOST = 12
+const MAX_DRAWN_HOSTS = 12
 const BOLD = { 'font-weight': 'bold' }
-const COLOURS: Readonly<Record<Source | Use, string>> = {
+const COLOURS: Readonly<Record<FirewallSource | Use, string>> = {
   anyone: '#b3261e',
   admins: '#8a5a00',
   nodes: '#0b57d0',
@@ -36,7 +45,7 @@ const COLOURS: Readonly<Record<Source | Use, string>> = {
 const portsFor = (
   { ports: { openings }, hosts }: Topology,
   role: Role,
-  source: Source,
+  source: FirewallSource,
 ): readonly string[] => {
   const its = openings.filter(({ from }) => from === source)
   const ofRole = (['tcp', 'udp'] as const).flatMap((proto) =>
@@ -53,18 +62,18 @@ const portsFor = (
   ]
 }
 
-const drawArrows = (topology: Topology, role: Role, top: number): Drawn => {
+const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
   const parts: string[] = []
   let y = top
-  for (const source of SOURCES) {
-    const lines = wrapped(portsFor(topology, role, source), X.hosts - X.ports - GAP)
+  for (const source of FIREWALL_SOURCES) {
+    const lines = wrapItems(portsFor(topology, role, source), X.hosts - X.ports - GAP)
     if (lines.length === 0) continue
-    const [first, colour] = [y + LINE + 6, COLOURS[source]]
-    y += lines.length * LINE + GAP
+    const [first, colour] = [y + LINE_HEIGHT_PX + 6, COLOURS[source]]
+    y += lines.length * LINE_HEIGHT_PX + GAP
     parts.push(
-      ...lines.map((words, at) => text([X.ports, first + at * LINE], words)),
-      text([X.source, y + 4], source, { ...BOLD, fill: colour }),
-      line(
+      ...lines.map((words, at) => svgText([X.ports, first + at * LINE_HEIGHT_PX], words)),
+      svgText([X.source, y + 4], source, { ...BOLD, fill: colour }),
+      svgLine(
         [
           [X.ports - 2 * GAP, y],
           [X.hosts, y],
@@ -82,28 +91,30 @@ const drawArrows = (topology: Topology, role: Role, top: number): Drawn => {
 const linkText = ({ ip, iface }: Host['links'][number]): string => `${ip} ${iface}`
 
 const drawHost = ({ name, links }: Host, [x, y]: Point, size: Point): readonly string[] => [
-  box([x, y], size, { fill: '#fff', stroke: '#8c959f' }),
-  text([x + 8, y + LINE], name, BOLD),
-  ...links.map((link, at) => text([x + 8, y + (at + 2) * LINE], linkText(link), { fill: COLOURS[link.use] })),
+  svgBox([x, y], size, { fill: '#fff', stroke: '#8c959f' }),
+  svgText([x + 8, y + LINE_HEIGHT_PX], name, BOLD),
+  ...links.map((link, at) =>
+    svgText([x + 8, y + (at + 2) * LINE_HEIGHT_PX], linkText(link), { fill: COLOURS[link.use] }),
+  ),
 ]
 
 /** Draws up to three hosts per row, or fewer if their names and addresses need the room. */
-const drawHosts = (hosts: readonly Host[], top: number): Drawn => {
+const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
   const longest = Math.max(
     ...hosts.flatMap(({ name, links }) => [name, ...links.map(linkText)]).map(({ length }) => length),
   )
   const room = X.hostsEnd - X.hosts - GAP
-  const columns = [3, 2].find((count) => room / count >= longest * LETTER + 2 * GAP) ?? 1
+  const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP) ?? 1
   const [width, height] = [
     room / columns,
-    (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE + 2 * GAP,
+    (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP,
   ]
-  const placeOf = (at: number): Point => [
+  const positionOf = (at: number): Point => [
     X.hosts + GAP + (at % columns) * width,
     top + Math.floor(at / columns) * height,
   ]
   return {
-    parts: hosts.flatMap((host, at) => drawHost(host, placeOf(at), [width - GAP, height - GAP])),
+    parts: hosts.flatMap((host, at) => drawHost(host, positionOf(at), [width - GAP, height - GAP])),
     bottom: top + Math.ceil(hosts.length / columns) * height,
   }
 }
@@ -115,18 +126,21 @@ const usesOf = (hosts: readonly Host[]): readonly Use[] => [
 const headingOf = ({ vip }: Topology, role: Role, count: number): string =>
   [
     `${String(count)} ${role}${count === 1 ? '' : 's'}`,
-    ...(count > MOST ? [`the first ${String(MOST)} shown`] : []),
+    ...(count > MAX_DRAWN_HOSTS ? [`the first ${String(MAX_DRAWN_HOSTS)} shown`] : []),
     ...(role === 'server' && vip !== null ? [`with the API at ${vip}`] : []),
   ].join(', ')
 
-const drawRole = (topology: Topology, role: Role, top: number): Drawn => {
+const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
   const hosts = topology.hosts.filter((host) => host.role === role)
   if (hosts.length === 0) return { parts: [], bottom: top }
-  const [arrows, cards] = [drawArrows(topology, role, top), drawHosts(hosts.slice(0, MOST), top + 3 * GAP)]
+  const [arrows, cards] = [
+    drawArrows(topology, role, top),
+    drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP),
+  ]
   const bottom = Math.max(arrows.bottom, cards.bottom)
   const cables = usesOf(hosts).map((use, at) => {
-    const y = top + (at + 3) * LINE
-    return line(
+    const y = top + (at + 3) * LINE_HEIGHT_PX
+    return svgLine(
       [
         [X.hostsEnd, y],
         [X[use], y],
@@ -135,11 +149,11 @@ const drawRole = (topology: Topology, role: Role, top: number): Drawn => {
       2,
     )
   })
-  const frame = box([X.hosts, top], [X.hostsEnd - X.hosts, bottom - top], {
+  const frame = svgBox([X.hosts, top], [X.hostsEnd - X.hosts, bottom - top], {
     fill: '#f3f5f7',
     stroke: '#57606a',
   })
-  const heading = text([X.hosts + GAP, top + 2 * GAP], headingOf(topology, role, hosts.length), BOLD)
+  const heading = svgText([X.hosts + GAP, top + 2 * GAP], headingOf(topology, role, hosts.length), BOLD)
   return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP }
 }
 
@@ -156,7 +170,7 @@ const drawNetwork = (
   ]
   const name = `${use} network ${all.slice(0, 3).join(', ')}${all.length > 3 ? ` and ${String(all.length - 3)} more` : ''}`
   return [
-    line(
+    svgLine(
       [
         [X[use], top],
         [X[use], y],
@@ -165,7 +179,7 @@ const drawNetwork = (
       COLOURS[use],
       4,
     ),
-    text([X.hostsEnd, y + 4], name, { ...BOLD, fill: COLOURS[use], 'text-anchor': 'end' }),
+    svgText([X.hostsEnd, y + 4], name, { ...BOLD, fill: COLOURS[use], 'text-anchor': 'end' }),
   ]
 }
 
@@ -174,10 +188,10 @@ const notesOf = (topology: Topology): readonly string[] => {
   const [first = '', ...more] = admins
   const width = X.hostsEnd - X.source
   return [
-    ...wrapped(rangesOf(topology), width),
+    ...wrapItems(clusterAddressRanges(topology), width),
     ...(closed
       ? [
-          ...wrapped([`admins come from ${first}`, ...more], width),
+          ...wrapItems([`admins come from ${first}`, ...more], width),
           `all other ports are closed${outside ? '; nodes and servers come by the node network alone' : ''}`,
         ]
       : ['no firewall in the spec: nodes need these ports, and all others are open as well']),
@@ -185,21 +199,21 @@ const notesOf = (topology: Topology): readonly string[] => {
 }
 
 /** Draws a cluster as SVG: its hosts by role, their networks, and which sources can reach which ports. */
-export const topologySvg = (topology: Topology): string => {
+export const renderTopologySvg = (topology: Topology): string => {
   const [title, top] = [`Cluster ${topology.cluster}`, 56]
   const servers = drawRole(topology, 'server', top)
   const agents = drawRole(topology, 'agent', servers.bottom)
   const [uses, notes] = [usesOf(topology.hosts), notesOf(topology)]
   const below = agents.bottom + uses.length * 2 * GAP
-  return picture(
+  return svgDocument(
     title,
-    [X.end, below + notes.length * LINE],
+    [X.end, below + notes.length * LINE_HEIGHT_PX],
     [
-      text([X.source, 34], title, { ...BOLD, 'font-size': 18 }),
+      svgText([X.source, 34], title, { ...BOLD, 'font-size': 18 }),
       ...servers.parts,
       ...agents.parts,
       ...uses.flatMap((use, at) => drawNetwork(topology, use, [top, agents.bottom + at * 2 * GAP])),
-      ...notes.map((note, at) => text([X.source, below + at * LINE], note, { fill: '#57606a' })),
+      ...notes.map((note, at) => svgText([X.source, below + at * LINE_HEIGHT_PX], note, { fill: '#57606a' })),
     ],
   )
 }

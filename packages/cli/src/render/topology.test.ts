@@ -1,5 +1,5 @@
 import type { Topology } from '@drover/protocol'
-import { CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { expect, it } from 'vitest'
 import { runCli } from '../program.ts'
@@ -17,7 +17,7 @@ const link = {
 } satisfies Topology['hosts'][number]['links'][number]
 const opening = { host: null, proto: 'tcp', for: '', hosts: 1, inForce: 1 } as const
 const TOPOLOGY: Topology = {
-  cluster: CLUSTER.name,
+  cluster: SAMPLE_CLUSTER.name,
   hosts: [
     { name: 'one', role: 'server', links: [link] },
     {
@@ -31,7 +31,7 @@ const TOPOLOGY: Topology = {
   pods: '10.42.0.0/16',
   services: '10.43.0.0/16',
   ports: {
-    cluster: CLUSTER.name,
+    cluster: SAMPLE_CLUSTER.name,
     closed: true,
     admins: ['203.0.113.0/24'],
     outside: false,

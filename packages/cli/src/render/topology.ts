@@ -1,21 +1,21 @@
 import type { Topology } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { sanitizeText } from '../clean-text.ts'
 import { jsonText, yamlText } from './machine.ts'
-import type { Output } from './output.ts'
-import { table } from './table.ts'
+import type { OutputFormat } from './output.ts'
+import { renderTable } from './table.ts'
 
 /**
  * Lists the addresses that belong to no single host: the virtual IP, address pools, and the pod and Service
  * ranges.
  */
-export const rangesOf = ({ vip, pools, pods, services }: Topology): readonly string[] => [
+export const clusterAddressRanges = ({ vip, pools, pods, services }: Topology): readonly string[] => [
   ...(vip === null ? [] : [`shared address ${vip}`]),
   ...pools.map((pool) => `pool ${pool}`),
   `pods ${pods}`,
   `Services ${services}`,
 ]
 
-const evidenceOf = ({ hosts }: Topology): string =>
+const addressReasons = ({ hosts }: Topology): string =>
   hosts
     .flatMap(({ links }) => links)
     .map(
@@ -28,7 +28,7 @@ const evidenceOf = ({ hosts }: Topology): string =>
  * Renders `get topology`: one row per interface that the cluster uses. Wide output adds why each was chosen.
  * JSON and YAML contain the full response.
  */
-export const topologyText = (topology: Topology, output: Output): string => {
+export const renderTopology = (topology: Topology, output: OutputFormat): string => {
   if (output === 'json') return jsonText(topology)
   if (output === 'yaml') return yamlText(topology)
   const { hosts, cluster } = topology
@@ -45,8 +45,8 @@ export const topologyText = (topology: Topology, output: Output): string => {
       gateway ?? '-',
     ]),
   )
-  const list = table(['HOST', 'ROLE', 'USE', 'INTERFACE', 'ADDRESS', 'NETWORK', 'MTU', 'GATEWAY'], rows)
-  return cleanText(
-    `${list}\n${output === 'wide' ? evidenceOf(topology) : ''}Also: ${rangesOf(topology).join(', ')}.\nAs a picture, with who reaches what: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
+  const list = renderTable(['HOST', 'ROLE', 'USE', 'INTERFACE', 'ADDRESS', 'NETWORK', 'MTU', 'GATEWAY'], rows)
+  return sanitizeText(
+    `${list}\n${output === 'wide' ? addressReasons(topology) : ''}Also: ${clusterAddressRanges(topology).join(', ')}.\nAs a picture, with who reaches what: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
   )
 }

@@ -1,4 +1,4 @@
-import { run } from '@drover/test/kit/cli/run-command.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const [OLD, HAVE, NEW] = ['v1.36.1+k3s1', 'v1.36.2+k3s1', 'v1.36.4+k3s1']
@@ -28,11 +28,11 @@ const answers = {
     },
   ],
 }
-const said = async (...words: readonly string[]): Promise<string> =>
-  (await run(['get', 'versions', ...words], { answers })).said.out
+const output = async (...words: readonly string[]): Promise<string> =>
+  (await runCliCommand(['get', 'versions', ...words], { answers })).said.out
 
 it('lists the versions by host, with mismatches and newer releases', async () => {
-  expect(await said()).toMatchInlineSnapshot(`
+  expect(await output()).toMatchInlineSnapshot(`
     "CLUSTER  PROGRAM       VERSION       HOSTS              NOTE
     home     k3s           v1.36.2+k3s1  2: node-1, node-2  newer release: v1.36.4+k3s1 (set k3s.version in the spec and apply it)
     home     k3s           v1.36.1+k3s1  1: node-3          the spec has v1.36.2+k3s1
@@ -42,7 +42,7 @@ it('lists the versions by host, with mismatches and newer releases', async () =>
     -        coordinator   0.2.0         -                  -
     "
   `)
-  expect(await said('home', '-o', 'name')).toBe(
+  expect(await output('home', '-o', 'name')).toBe(
     'home/k3s/v1.36.2+k3s1\nhome/k3s/v1.36.1+k3s1\nhome/drover-agent/0.1.0\n',
   )
 })

@@ -1,21 +1,21 @@
-import { compareVersions, shortNames, type VersionShown } from '@drover/protocol'
+import { compareVersions, formatNameList, type VersionResponse } from '@drover/protocol'
 import type { Listing } from './output.ts'
 
-const PROGRAMS: Readonly<Record<VersionShown['program'], string>> = {
+const PROGRAMS: Readonly<Record<VersionResponse['program'], string>> = {
   k3s: 'k3s',
   'drover-agent': 'Drover agent',
   coordinator: 'coordinator',
 }
 
-const hostsOf = ({ hosts }: VersionShown): string =>
-  hosts.length === 0 ? '-' : `${String(hosts.length)}: ${shortNames(hosts)}`
+const hostsOf = ({ hosts }: VersionResponse): string =>
+  hosts.length === 0 ? '-' : `${String(hosts.length)}: ${formatNameList(hosts)}`
 
 /** Notes whether a different version is expected or a newer release exists. */
-const noteOf = ({ program, version, wanted, newest, later = [] }: VersionShown): string => {
+const noteOf = ({ program, version, wanted, newest, later = [] }: VersionResponse): string => {
   if (version === null) return '-'
   if (wanted !== null && wanted !== version)
     return program === 'k3s'
-      ? `the spec has ${wanted}${later.length === 0 ? '' : ` (when they are back: ${shortNames(later)})`}`
+      ? `the spec has ${wanted}${later.length === 0 ? '' : ` (when they are back: ${formatNameList(later)})`}`
       : `the coordinator has ${wanted} (to upgrade, run a new install line there)`
   if (program !== 'k3s') return '-'
   if (newest === null) return 'newer release: not known'
@@ -25,7 +25,7 @@ const noteOf = ({ program, version, wanted, newest, later = [] }: VersionShown):
 }
 
 /** Columns of `get versions`. */
-export const versionListing: Listing<VersionShown> = {
+export const versionListing: Listing<VersionResponse> = {
   name: ({ cluster, program, version }) =>
     [cluster, program, version].filter((part) => part !== null).join('/'),
   none: 'No versions.',

@@ -1,29 +1,30 @@
-import { groupAlike, render, shortNames, type WaitShown } from '@drover/protocol'
-import { asksAfter, span } from '@drover/protocol/say'
+import { groupSimilar, formatMessage, formatNameList, type WaitResponse } from '@drover/protocol'
+import { formatWaitLimit, formatDuration } from '@drover/protocol/say'
 
 /**
  * With `now`, each wait shows how long it has lasted. `listsAllHosts` spells out every host name so that the
  * line can be searched.
  */
-export type WaitView = { readonly now?: number; readonly isWhole?: boolean }
+export type WaitRenderOptions = { readonly now?: number; readonly listsAllHosts?: boolean }
 
 /**
  * Renders waits, grouping similar ones: the hosts, the reason, what ends the wait, and when it will need
  * attention.
  */
 export const waitLines = (
-  waits: readonly WaitShown[],
-  { now, isWhole = false }: WaitView = {},
+  waits: readonly WaitResponse[],
+  { now, listsAllHosts = false }: WaitRenderOptions = {},
 ): readonly string[] =>
-  groupAlike(waits, ({ reason, on, endsWhen, limitMs }) => ({
+  groupSimilar(waits, ({ reason, on, endsWhen, limitMs }) => ({
     said: reason,
     on,
     apart: `${endsWhen.code} ${String(limitMs)}`,
-  })).map(({ said, on, all }) => {
-    const [ends] = groupAlike(all, ({ endsWhen }) => ({ said: endsWhen, on }))
+  })).map(({ said: message, on, all }) => {
+    const [ends] = groupSimilar(all, ({ endsWhen }) => ({ said: endsWhen, on }))
     const begun = all.flatMap(({ since }) => since ?? [])
-    const since = now === undefined || begun.length === 0 ? '' : `, ${span(now - Math.min(...begun))}`
-    const end = ends === undefined ? '' : `; ends when ${render(ends.said)}`
-    const who = isWhole ? on.join(', ') : shortNames(on)
-    return `WAIT ${who}${since}: ${render(said)}${end}${asksAfter(all[0])}`
+    const since =
+      now === undefined || begun.length === 0 ? '' : `, ${formatDuration(now - Math.min(...begun))}`
+    const end = ends === undefined ? '' : `; ends when ${formatMessage(ends.said)}`
+    const hosts = listsAllHosts ? on.join(', ') : formatNameList(on)
+    return `WAIT ${hosts}${since}: ${formatMessage(message)}${end}${formatWaitLimit(all[0])}`
   })

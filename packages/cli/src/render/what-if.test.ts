@@ -1,14 +1,17 @@
-import type { Cluster, EtcdShown } from '@drover/protocol'
-import { CLUSTER, ETCD } from '@drover/test/kit/cli/fixtures.ts'
+import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
-import { whatIfText } from './what-if.ts'
+import { renderFailureImpact } from './what-if.ts'
 
-const [member] = CLUSTER.members
-const [voter] = ETCD.members
+const [member] = SAMPLE_CLUSTER.members
+const [voter] = SAMPLE_ETCD.members
 if (member === undefined || voter === undefined) throw new Error('the fixtures have members')
 
-const clusterOf = (members: Partial<EtcdShown['members'][number]>[], more: Partial<EtcdShown>): Cluster => ({
-  ...CLUSTER,
+const clusterOf = (
+  members: Partial<EtcdResponse['members'][number]>[],
+  more: Partial<EtcdResponse>,
+): ClusterResponse => ({
+  ...SAMPLE_CLUSTER,
   members: [
     ...members.map((_, at) => ({
       ...member,
@@ -18,7 +21,7 @@ const clusterOf = (members: Partial<EtcdShown['members'][number]>[], more: Parti
     { ...member, host: 'node-9', role: 'agent' as const, ip: '10.0.0.19' },
   ],
   etcd: {
-    ...ETCD,
+    ...SAMPLE_ETCD,
     members: members.map((one, at) => ({
       ...voter,
       leader: at === 0,
@@ -28,8 +31,8 @@ const clusterOf = (members: Partial<EtcdShown['members'][number]>[], more: Parti
     ...more,
   },
 })
-const lines = (cluster: Cluster): readonly string[] =>
-  whatIfText(cluster)
+const lines = (cluster: ClusterResponse): readonly string[] =>
+  renderFailureImpact(cluster)
     .trim()
     .split('\n')
     .slice(2)
@@ -72,7 +75,7 @@ it("losing a learner or a server without an etcd member doesn't affect quorum", 
 })
 
 it('losing the only server of a SQLite cluster stops the API', () => {
-  expect(lines(CLUSTER)).toEqual([
+  expect(lines(SAMPLE_CLUSTER)).toEqual([
     "node-1 | server | the API and all data would be unavailable until it's back or restored from a snapshot: no other server has a copy; pods on agents would keep running",
   ])
 })

@@ -1,4 +1,4 @@
-const HANG = 4
+const HANGING_INDENT = 4
 
 /**
  * Wraps a line at spaces into rows of at most `width` characters, with a hanging indent. Longer words are
@@ -8,13 +8,13 @@ export const wrapLine = (line: string, width: number): readonly string[] => {
   if (line.length <= width) return [line]
   const indent = Math.min(line.length - line.trimStart().length, Math.floor(width / 2))
   const blank = line.lastIndexOf(' ', width)
-  const at = blank > indent + HANG ? blank : width
-  const hang = ' '.repeat(Math.min(indent + HANG, Math.floor(width / 2)))
+  const at = blank > indent + HANGING_INDENT ? blank : width
+  const hang = ' '.repeat(Math.min(indent + HANGING_INDENT, Math.floor(width / 2)))
   const rest = line.slice(at).trimStart()
-  return rest === '' ? [line.slice(0, at)] : [line.slice(0, at), ...hanging(rest, hang, width)]
+  return rest === '' ? [line.slice(0, at)] : [line.slice(0, at), ...wrapRemainder(rest, hang, width)]
 }
 
-const hanging = (rest: string, hang: string, width: number): readonly string[] => {
+const wrapRemainder = (rest: string, hang: string, width: number): readonly string[] => {
   const rows: string[] = []
   for (let left = rest; left !== '';) {
     const room = width - hang.length

@@ -1,10 +1,10 @@
-import { render, type Said, say } from '@drover/protocol'
+import { formatMessage, type Message, createMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { createCompiler } from './converter.ts'
+import { createConverterCompiler } from './converter.ts'
 import { LEVEL_1 } from './level-1.ts'
 import { LEVEL_2 } from './level-2.ts'
 import type { Shape } from './shape.ts'
-import { withTexts } from './with-texts.ts'
+import { withMessageTexts } from './with-texts.ts'
 
 const STATE: Shape = { kind: 'enum', values: ['done', 'failed'] }
 const NAME: Shape = { kind: 'text', pattern: '^[a-z]+$' }
@@ -48,29 +48,33 @@ it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
   ],
   ['cuts a text that has become longer', { kind: 'text', max: 3 }, 'abcdef', 'abc'],
 ])('conversion to an older API level %s', (...[, shape, value, converted]) =>
-  expect(createCompiler(LEVEL_2)(shape)(value)).toEqual(converted),
+  expect(createConverterCompiler(LEVEL_2)(shape)(value)).toEqual(converted),
 )
 
-const FINDING = say('finding.agent-too-old', { host: 'one', what: 'it' })
+const FINDING = createMessage('finding.agent-too-old', { host: 'one', what: 'it' })
 const TEXT = 'the Drover agent on one is too old for it'
 
 it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at level $level', (level) => {
-  const convert = createCompiler(level)('message')
-  const older = convert(FINDING) as Said
+  const convert = createConverterCompiler(level)('message')
+  const older = convert(FINDING) as Message
   expect(level.codes).toContain(older.code)
   expect(older.args['code']).toBe(FINDING.code)
-  expect(render(older)).toContain(`${TEXT}; next: to update it, run drover install-line`)
-  expect(convert(say('host.online', { host: 'one' }))).toEqual(say('host.online', { host: 'one' }))
+  expect(formatMessage(older)).toContain(`${TEXT}; next: to update it, run drover install-line`)
+  expect(convert(createMessage('host.online', { host: 'one' }))).toEqual(
+    createMessage('host.online', { host: 'one' }),
+  )
 })
 
 it('a new finding that needs no action gets no next step in its text', () => {
-  const note = say('finding.restore-stale-nodes')
-  expect(render(createCompiler(LEVEL_2)('message')(note) as Said)).toBe(render(note))
+  const note = createMessage('finding.restore-stale-nodes')
+  expect(formatMessage(createConverterCompiler(LEVEL_2)('message')(note) as Message)).toBe(
+    formatMessage(note),
+  )
 })
 
 it('adds the text to each message of a response, without copying parts that have no messages', () => {
   const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
-  const open = withTexts(answer) as typeof answer
+  const open = withMessageTexts(answer) as typeof answer
   expect(open.findings[0]?.said).toEqual({
     ...FINDING,
     text: TEXT,

@@ -1,9 +1,9 @@
-import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES, SHAPES } from '@drover/protocol'
+import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES, ROUTE_SCHEMAS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
 import { CLOSED_LEVELS } from './index.ts'
-import { nearestValue } from './nearest.ts'
-import { type Level, type ObjectShape, routeKey, type Shape } from './shape.ts'
+import { nearestOlderValue } from './nearest.ts'
+import { type ClosedLevel, type ObjectShape, routeKey, type Shape } from './shape.ts'
 
 // Compares the current schemas with each closed API level, so no example of a new value is needed.
 
@@ -19,68 +19,74 @@ type Schema = {
   readonly additionalProperties?: Schema | boolean
   readonly $defs?: Readonly<Record<string, Schema>>
 }
-type Place = { readonly level: Level; readonly root: Schema; readonly path: string }
+type Location = { readonly level: ClosedLevel; readonly root: Schema; readonly path: string }
 
-const nowAt = (schema: Schema, root: Schema): readonly Schema[] =>
+const currentVariants = (schema: Schema, root: Schema): readonly Schema[] =>
   schema.$ref === undefined
-    ? ((schema.anyOf ?? schema.oneOf)?.flatMap((member) => nowAt(member, root)) ?? [schema])
-    : nowAt(root.$defs?.[schema.$ref.replace('#/$defs/', '')] ?? {}, root)
+    ? ((schema.anyOf ?? schema.oneOf)?.flatMap((member) => currentVariants(member, root)) ?? [schema])
+    : currentVariants(root.$defs?.[schema.$ref.replace('#/$defs/', '')] ?? {}, root)
 
-const thenAt = (shape: Shape, level: Level): readonly Shape[] => {
+const oldVariants = (shape: Shape, level: ClosedLevel): readonly Shape[] => {
   if (typeof shape === 'string') return [shape]
-  if (shape.kind === 'ref') return thenAt(level.schemas[shape.name] ?? 'any', level)
-  return shape.kind === 'union' ? shape.of.flatMap((member) => thenAt(member, level)) : [shape]
+  if (shape.kind === 'ref') return oldVariants(level.schemas[shape.name] ?? 'any', level)
+  return shape.kind === 'union' ? shape.of.flatMap((member) => oldVariants(member, level)) : [shape]
 }
 
-const inObject = (now: Schema, then: ObjectShape, place: Place): string[] =>
-  Object.entries(then.fields).flatMap(([name, shape]) => {
-    const [field, path] = [now.properties?.[name], `${place.path}.${name}`]
-    if (then.optional?.includes(name) !== true && now.required?.includes(name) !== true)
+const inObject = (now: Schema, old: ObjectShape, at: Location): string[] =>
+  Object.entries(old.fields).flatMap(([name, shape]) => {
+    const [field, path] = [now.properties?.[name], `${at.path}.${name}`]
+    if (old.optional?.includes(name) !== true && now.required?.includes(name) !== true)
       return `${path} must always be in the answer`
-    return field === undefined ? [] : gaps(field, shape, { ...place, path })
+    return field === undefined ? [] : findGaps(field, shape, { ...at, path })
   })
 
-const inEnum = ({ enum: values = [] }: Schema, accepted: ReadonlySet<unknown>, { path }: Place): string[] =>
+const inEnum = (
+  { enum: values = [] }: Schema,
+  accepted: ReadonlySet<unknown>,
+  { path }: Location,
+): string[] =>
   values
-    .filter((value) => !accepted.has(value) && nearestValue(value, accepted) === undefined)
+    .filter((value) => !accepted.has(value) && nearestOlderValue(value, accepted) === undefined)
     .map(
       (value) => `${path}: add "${value}" to NEAREST in nearest.ts, with one of ${[...accepted].join(', ')}`,
     )
 
-const inMember = (now: Schema, then: Shape, place: Place): string[] => {
-  if (typeof then === 'string') return []
-  if (then.kind === 'object') return now.properties === undefined ? [] : inObject(now, then, place)
-  if (then.kind !== 'list' && then.kind !== 'record') return []
-  const inner = then.kind === 'list' ? now.items : now.additionalProperties
-  return typeof inner === 'object' ? gaps(inner, then.of, { ...place, path: `${place.path}[]` }) : []
+const inMember = (now: Schema, old: Shape, at: Location): string[] => {
+  if (typeof old === 'string') return []
+  if (old.kind === 'object') return now.properties === undefined ? [] : inObject(now, old, at)
+  if (old.kind !== 'list' && old.kind !== 'record') return []
+  const inner = old.kind === 'list' ? now.items : now.additionalProperties
+  return typeof inner === 'object' ? findGaps(inner, old.of, { ...at, path: `${at.path}[]` }) : []
 }
 
 /** Lists the values that the current schema allows at a path but that have no older form. */
-const gaps = (schema: Schema, shape: Shape, place: Place): string[] => {
-  const then = thenAt(shape, place.level)
+const findGaps = (schema: Schema, shape: Shape, at: Location): string[] => {
+  const old = oldVariants(shape, at.level)
   const accepted = new Set(
-    then.flatMap((one) => (typeof one === 'object' && one.kind === 'enum' ? one.values : [])),
+    old.flatMap((one) => (typeof one === 'object' && one.kind === 'enum' ? one.values : [])),
   )
-  return nowAt(schema, place.root).flatMap((now) => {
-    if ([now.type].flat().includes('null') && !then.includes('null') && !then.includes('any'))
-      return `${place.path} must not be null`
-    if (now.enum !== undefined) return accepted.size === 0 ? [] : inEnum(now, accepted, place)
+  return currentVariants(schema, at.root).flatMap((now) => {
+    if ([now.type].flat().includes('null') && !old.includes('null') && !old.includes('any'))
+      return `${at.path} must not be null`
+    if (now.enum !== undefined) return accepted.size === 0 ? [] : inEnum(now, accepted, at)
     // It is enough that one member of the older union has no gaps.
-    const each = then.filter((one) => one !== 'null').map((one) => inMember(now, one, place))
+    const each = old.filter((one) => one !== 'null').map((one) => inMember(now, one, at))
     return each.some((found) => found.length === 0) ? [] : each.flat()
   })
 }
 
-const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Place, 'root'>): string[] => {
+const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Location, 'root'>): string[] => {
   const root = z.toJSONSchema(answer, { unrepresentable: 'any' }) as Schema
-  return gaps(root, shape, { level, root, path })
+  return findGaps(root, shape, { level, root, path })
 }
 
 describe.each(CLOSED_LEVELS)('API level $level', (level) => {
   it('has an older form for every state, code and required field of every response', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
       const { method, path }: Route = ROUTES[name]
-      const { answer = name === 'event.follow' ? EventSchema : null } = SHAPES[name] as { answer?: z.ZodType }
+      const { answer = name === 'event.follow' ? EventSchema : null } = ROUTE_SCHEMAS[name] as {
+        answer?: z.ZodType
+      }
       const shape = level.routes[routeKey(method, path)]
       return answer === null || shape === undefined ? [] : gapsOf(answer, shape, { level, path: name })
     })

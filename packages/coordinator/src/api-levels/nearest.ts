@@ -1,4 +1,4 @@
-import { type ErrorCode, ERRORS, nextStep, render, type Said } from '@drover/protocol'
+import { type ErrorCode, ERRORS, remedyFor, formatMessage, type Message } from '@drover/protocol'
 
 /**
  * Maps each state or kind that a closed API level lacks to the nearest older values, best first. The first
@@ -32,7 +32,7 @@ const generalError = (code: string): readonly string[] => {
 }
 
 /** Returns the accepted value nearest to a newer one, or undefined if there is none. */
-export const nearestValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
+export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
   (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
 
 /** The next step of a purely informational finding. */
@@ -43,9 +43,10 @@ const NO_ACTION = 'nothing to do'
  * messages from their own table. That is `near.state` ("{state}"), or at level 1, which lacks it, the least
  * misleading template, "{kind} sent to {host}". Programs find the real code and plain text in the arguments.
  */
-export const asOldMessage = (message: Said, level: number): Said => {
-  const next = nextStep(message)
-  const text = next === null || next === NO_ACTION ? render(message) : `${render(message)}; next: ${next}`
+export const asOldMessage = (message: Message, level: number): Message => {
+  const next = remedyFor(message)
+  const text =
+    next === null || next === NO_ACTION ? formatMessage(message) : `${formatMessage(message)}; next: ${next}`
   const args = { code: message.code, text }
   return level === 1
     ? { code: 'order.sent', args: { kind: `${text} (as text`, host: 'an older client)', ...args } }

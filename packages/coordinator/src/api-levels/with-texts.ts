@@ -1,28 +1,28 @@
-import { nextStep, render, type Said } from '@drover/protocol'
+import { remedyFor, formatMessage, type Message } from '@drover/protocol'
 
 type Fields = Readonly<Record<string, unknown>>
 
-const isMessage = (value: Fields): value is Said =>
+const isMessage = (value: Fields): value is Message =>
   typeof value['code'] === 'string' && typeof value['args'] === 'object' && Object.keys(value).length === 2
 
-const described = (message: Said): Said => {
+const withText = (message: Message): Message => {
   const { code, args } = message
-  const [text, next] = [render(message), nextStep(message)]
+  const [text, next] = [formatMessage(message), remedyFor(message)]
   return next === null ? { code, args, text } : { code, args, text, nextStep: next }
 }
 
 /** A spec contains arbitrary user values and no messages, so it isn't searched. */
-const OPAQUE = 'spec'
+const OPAQUE_FIELD = 'spec'
 
 const inList = (list: readonly unknown[]): readonly unknown[] => {
-  const items = list.map(withTexts)
+  const items = list.map(withMessageTexts)
   return items.every((item, index) => item === list[index]) ? list : items
 }
 
 const inObject = (value: Fields): Fields => {
   let copy: Record<string, unknown> | undefined
   for (const name in value) {
-    const inner = name === OPAQUE ? value[name] : withTexts(value[name])
+    const inner = name === OPAQUE_FIELD ? value[name] : withMessageTexts(value[name])
     if (inner !== value[name]) (copy ??= { ...value })[name] = inner
   }
   return copy ?? value
@@ -32,8 +32,8 @@ const inObject = (value: Fields): Fields => {
  * Adds `text`, and for findings `nextStep`, to each message in a response, for clients that don't know its
  * code. Parts without a message aren't copied.
  */
-export const withTexts = (value: unknown): unknown => {
+export const withMessageTexts = (value: unknown): unknown => {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return inList(value)
-  return isMessage(value as Fields) ? described(value as Said) : inObject(value as Fields)
+  return isMessage(value as Fields) ? withText(value as Message) : inObject(value as Fields)
 }

@@ -1,48 +1,51 @@
 import { request } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { say } from '@drover/protocol'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { createMessage } from '@drover/protocol'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { enrolSite, SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { eventually } from '@drover/test/kit/wire/eventually.ts'
 
 const DAY = 86_400_000
-const world = {} as { coordinator: TestCoordinator; admin: string }
+const fixture = {} as { coordinator: TestCoordinator; admin: string }
 beforeEach(async () => {
-  world.coordinator = await startTestCoordinator()
-  world.admin = await world.coordinator.token('admin', {
-    expiresAt: world.coordinator.clock.now() + 90 * DAY,
+  fixture.coordinator = await startTestCoordinator()
+  fixture.admin = await fixture.coordinator.token('admin', {
+    expiresAt: fixture.coordinator.clock.now() + 90 * DAY,
   })
 })
-afterEach(() => world.coordinator.remove())
+afterEach(() => fixture.coordinator.remove())
 
-type Made = { readonly token: string; readonly access: { readonly id: string; readonly expiresAt: number } }
-const make = (body: object, token = world.admin): Promise<TestAnswer> =>
-  call(world.coordinator, 'POST /api/v1/access', { token, body })
-const made = async (body: object, token = world.admin): Promise<Made> => {
-  const answer = await make(body, token)
-  expect(answer).toMatchObject({ status: 201 })
-  return answer.json as unknown as Made
+type CreatedToken = {
+  readonly token: string
+  readonly access: { readonly id: string; readonly expiresAt: number }
 }
-const own = (token: string): Promise<TestAnswer> =>
-  call(world.coordinator, 'GET /api/v1/access/own', { token })
-const remove = async (id: string, token = world.admin): Promise<number> =>
-  (await call(world.coordinator, `DELETE /api/v1/tokens/${id}`, { token })).status
+const postToken = (body: object, token = fixture.admin): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'POST /api/v1/access', { token, body })
+const createToken = async (body: object, token = fixture.admin): Promise<CreatedToken> => {
+  const answer = await postToken(body, token)
+  expect(answer).toMatchObject({ status: 201 })
+  return answer.json as unknown as CreatedToken
+}
+const own = (token: string): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'GET /api/v1/access/own', { token })
+const remove = async (id: string, token = fixture.admin): Promise<number> =>
+  (await callApi(fixture.coordinator, `DELETE /api/v1/tokens/${id}`, { token })).status
 const beginCluster = async (): Promise<void> => {
-  await enrolSite(world.coordinator)
-  const { json } = await call(world.coordinator, 'POST /api/v1/clusters/home/forecast', {
-    token: world.admin,
-    body: { spec: SMALL },
+  await enrolSite(fixture.coordinator)
+  const { json } = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+    token: fixture.admin,
+    body: { spec: SMALL_SPEC },
   })
   const approve = `POST /api/v1/forecasts/${String(json['id'])}/approve` as const
-  await call(world.coordinator, approve, { token: world.admin, body: { hash: json['hash'] } })
+  await callApi(fixture.coordinator, approve, { token: fixture.admin, body: { hash: json['hash'] } })
 }
 
 describe('creating an API token', () => {
   it('gives the token the requested role, owner and lifetime', async () => {
-    const { token, access } = await made({ role: 'viewer', name: 'anna', forMinutes: 60 })
-    const now = world.coordinator.clock.now()
+    const { token, access } = await createToken({ role: 'viewer', name: 'anna', forMinutes: 60 })
+    const now = fixture.coordinator.clock.now()
     expect((await own(token)).json).toEqual({
       id: access.id,
       name: 'anna',
@@ -53,48 +56,50 @@ describe('creating an API token', () => {
       expiresAt: now + 3_600_000,
       revokedAt: null,
     })
-    expect((await make({ role: 'viewer' }, token)).status).toBe(403)
-    world.coordinator.clock.advance(3_600_000)
+    expect((await postToken({ role: 'viewer' }, token)).status).toBe(403)
+    fixture.coordinator.clock.advance(3_600_000)
     expect((await own(token)).status).toBe(401)
   })
 
   it("rejects a higher role or a later expiry than the caller's token has", async () => {
-    const operator = await world.coordinator.token('operator')
-    expect((await make({ role: 'admin' }, operator)).status).toBe(403)
-    expect((await make({ role: 'viewer', forMinutes: 1441 }, operator)).json).toMatchObject({
+    const operator = await fixture.coordinator.token('operator')
+    expect((await postToken({ role: 'admin' }, operator)).status).toBe(403)
+    expect((await postToken({ role: 'viewer', forMinutes: 1441 }, operator)).json).toMatchObject({
       code: 'auth.forbidden',
       message: expect.stringContaining('your own token ends on') as string,
     })
-    const { access } = await made({ role: 'operator' }, operator)
-    expect(access.expiresAt).toBe(world.coordinator.clock.now() + DAY)
-    expect((await made({ role: 'admin' })).access.expiresAt).toBe(world.coordinator.clock.now() + 30 * DAY)
+    const { access } = await createToken({ role: 'operator' }, operator)
+    expect(access.expiresAt).toBe(fixture.coordinator.clock.now() + DAY)
+    expect((await createToken({ role: 'admin' })).access.expiresAt).toBe(
+      fixture.coordinator.clock.now() + 30 * DAY,
+    )
   })
 
   it("requires an existing cluster, and a cluster-scoped token can't create one for another cluster", async () => {
-    expect((await make({ role: 'viewer', cluster: 'home' })).status).toBe(404)
+    expect((await postToken({ role: 'viewer', cluster: 'home' })).status).toBe(404)
     await beginCluster()
-    const { token } = await made({ role: 'admin', cluster: 'home' })
-    expect((await make({ role: 'viewer', cluster: 'other' }, token)).status).toBe(403)
-    expect((await made({ role: 'viewer' }, token)).access).toMatchObject({ cluster: 'home' })
+    const { token } = await createToken({ role: 'admin', cluster: 'home' })
+    expect((await postToken({ role: 'viewer', cluster: 'other' }, token)).status).toBe(403)
+    expect((await createToken({ role: 'viewer' }, token)).access).toMatchObject({ cluster: 'home' })
   })
 
   it('rejects an invalid name or one that belongs to another user', async () => {
-    const operator = await world.coordinator.token('operator')
-    await made({ role: 'viewer', name: 'anna' })
-    expect((await make({ role: 'viewer', name: 'Anna' }, operator)).status).toBe(409)
-    await made({ role: 'viewer', name: 'ci' }, operator)
-    await made({ role: 'viewer', name: 'ci' }, operator)
+    const operator = await fixture.coordinator.token('operator')
+    await createToken({ role: 'viewer', name: 'anna' })
+    expect((await postToken({ role: 'viewer', name: 'Anna' }, operator)).status).toBe(409)
+    await createToken({ role: 'viewer', name: 'ci' }, operator)
+    await createToken({ role: 'viewer', name: 'ci' }, operator)
     for (const name of ['', 'a b', 'аdmin', '../x', 'host one', 'x'.repeat(64)])
-      expect([name, (await make({ role: 'viewer', name })).status]).toEqual([name, 400])
+      expect([name, (await postToken({ role: 'viewer', name })).status]).toEqual([name, 400])
   })
 })
 
 describe('revoking an API token', () => {
   it('takes effect immediately, and an operator can revoke only tokens that they own or created', async () => {
-    const operator = await world.coordinator.token('operator')
+    const operator = await fixture.coordinator.token('operator')
     const [mine, other] = [
-      await made({ role: 'viewer', name: 'ci' }, operator),
-      await made({ role: 'viewer' }),
+      await createToken({ role: 'viewer', name: 'ci' }, operator),
+      await createToken({ role: 'viewer' }),
     ]
     expect([await remove(other.access.id, operator), await remove(mine.access.id, operator)]).toEqual([
       404, 200,
@@ -106,7 +111,7 @@ describe('revoking an API token', () => {
 
 describe('an open event stream', () => {
   const follow = async (token: string): Promise<{ text: string; isOver: boolean }> => {
-    const { app } = world.coordinator
+    const { app } = fixture.coordinator
     if (!app.server.listening) await app.listen({ host: '127.0.0.1', port: 0 })
     const reader = { text: '', isOver: false }
     const asked = request({
@@ -128,8 +133,8 @@ describe('an open event stream', () => {
   }
 
   it('closes when its token is revoked, while other streams continue', async () => {
-    const { token, access } = await made({ role: 'viewer' })
-    const [gone, stays] = [await follow(token), await follow(world.admin)]
+    const { token, access } = await createToken({ role: 'viewer' })
+    const [gone, stays] = [await follow(token), await follow(fixture.admin)]
     await remove(access.id)
     await eventually('it has ended', () => gone.isOver)
     await eventually('the other one is told', () => stays.text.includes('token.ended'))
@@ -137,25 +142,29 @@ describe('an open event stream', () => {
   })
 
   it('closes when its token expires', async () => {
-    const token = await world.coordinator.token('viewer', {
-      expiresAt: world.coordinator.clock.now() + 500,
+    const token = await fixture.coordinator.token('viewer', {
+      expiresAt: fixture.coordinator.clock.now() + 500,
     })
     const reader = await follow(token)
-    world.coordinator.clock.advance(500)
+    fixture.coordinator.clock.advance(500)
     expect(await eventually('it has ended', () => reader.isOver)).toBe(true)
   })
 
   it('sends a cluster-scoped token only the events of that cluster and its hosts', async () => {
     await beginCluster()
-    const { token } = await made({ role: 'viewer', cluster: 'home' })
+    const { token } = await createToken({ role: 'viewer', cluster: 'home' })
     const reader = await follow(token)
-    const tell = (about: { host?: string; cluster?: string }, mark: string): Promise<void> =>
-      world.coordinator.context.tell({ at: 1, ...about, said: say('host.online', { host: mark }) })
-    await tell({}, 'site')
-    await tell({ host: 'node-9' }, 'free')
-    await tell({ cluster: 'other' }, 'elsewhere')
-    await tell({ host: 'node-1' }, 'member')
-    await tell({ cluster: 'home' }, 'cluster')
+    const emit = (options: { host?: string; cluster?: string }, mark: string): Promise<void> =>
+      fixture.coordinator.context.emitEvent({
+        at: 1,
+        ...options,
+        said: createMessage('host.online', { host: mark }),
+      })
+    await emit({}, 'site')
+    await emit({ host: 'node-9' }, 'free')
+    await emit({ cluster: 'other' }, 'elsewhere')
+    await emit({ host: 'node-1' }, 'member')
+    await emit({ cluster: 'home' }, 'cluster')
     await eventually('the last one came', () => reader.text.includes('"cluster"}'))
     expect([...reader.text.matchAll(/"args":\{"host":"(\w+)"\}/g)].map(([, mark]) => mark)).toEqual([
       'member',
@@ -166,17 +175,17 @@ describe('an open event stream', () => {
 
 describe("rotating the caller's own token", () => {
   it('issues a token with the same role and expiry, and the old one works until it is revoked', async () => {
-    const { token, access } = await made({ role: 'viewer', name: 'anna', forMinutes: 60 })
-    world.coordinator.clock.advance(60_000)
-    const answer = await call(world.coordinator, 'POST /api/v1/access/own/rotation', { token })
-    const twin = answer.json as unknown as Made
+    const { token, access } = await createToken({ role: 'viewer', name: 'anna', forMinutes: 60 })
+    fixture.coordinator.clock.advance(60_000)
+    const answer = await callApi(fixture.coordinator, 'POST /api/v1/access/own/rotation', { token })
+    const twin = answer.json as unknown as CreatedToken
     expect([answer.status, twin.access.expiresAt, twin.access.id === access.id]).toEqual([
       201,
       access.expiresAt,
       false,
     ])
     expect((await own(token)).status).toBe(200)
-    expect((await call(world.coordinator, 'DELETE /api/v1/access/own', { token })).status).toBe(200)
+    expect((await callApi(fixture.coordinator, 'DELETE /api/v1/access/own', { token })).status).toBe(200)
     expect([(await own(token)).status, (await own(twin.token)).json['role']]).toEqual([401, 'viewer'])
   })
 })

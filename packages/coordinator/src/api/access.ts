@@ -1,33 +1,33 @@
 import {
-  type Access,
-  type AccessBody,
+  type ApiTokenResponse,
+  type ApiTokenBody,
   type ApiRole,
   DroverError,
-  type Login,
-  mayGive,
-  say,
+  type LoginResponse,
+  canGrantRole,
+  createMessage,
   type Time,
 } from '@drover/protocol'
-import { makeToken, type Token, tokenText } from '@drover/protocol/node'
+import { generateToken, type TokenParts, formatToken } from '@drover/protocol/node'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { placeOfLogin } from '../place-of-login.ts'
+import { loginDetailsOf } from '../place-of-login.ts'
 import { type ApiTokenRow, type Principal, readApiToken, readApiTokens } from '../store/api-tokens.ts'
 import { tokenDigest } from './authorize.ts'
-import { foundCluster } from './found.ts'
-import { endOwnToken } from './revoke-token.ts'
+import { requireCluster } from './found.ts'
+import { revokeOwnToken } from './revoke-token.ts'
 import type { Handlers } from './types.ts'
 
-const DEFAULT_MS = 30 * 86_400_000
+const DEFAULT_LIFETIME_MS = 30 * 86_400_000
 
 /** Handlers for API tokens: list and create them, and read, rotate or revoke the caller's own. */
-export const access: Handlers<'access'> = {
-  'access.list': async ({ db }) => (await readApiTokens(db)).map(showAccess),
+export const accessHandlers: Handlers<'access'> = {
+  'access.list': async ({ db }) => (await readApiTokens(db)).map(toAccessResponse),
 
-  'access.own': async (_context, { principal }) => showAccess(ownToken(principal)),
+  'access.own': async (_context, { principal }) => toAccessResponse(ownToken(principal)),
 
   'access.rotate': async (context, { principal }) => {
-    const token = makeToken('api')
+    const token = generateToken('api')
     const row: ApiTokenRow = {
       ...ownToken(principal),
       id: token.id,
@@ -35,57 +35,61 @@ export const access: Handlers<'access'> = {
       rotated_from: ownToken(principal).id,
       created_at: context.wallTime(),
     }
-    await context.turn(() => store(context, row, principal))
-    return loginOf(context, token, row)
+    await context.withLock(() => storeApiToken(context, row, principal))
+    return toLoginResponse(context, token, row)
   },
 
   'access.end': async (context, { principal }) => {
     const row = ownToken(principal)
-    await endOwnToken(context, row)
-    return showAccess({ ...row, revoked_at: context.now() })
+    await revokeOwnToken(context, row)
+    return toAccessResponse({ ...row, revoked_at: context.now() })
   },
 
   'access.make': async (context, { body, principal }) => {
-    const token = makeToken('api')
+    const token = generateToken('api')
     const row: ApiTokenRow = {
       id: token.id,
       digest: tokenDigest(token.secret),
-      role: givenRole(body, principal),
+      role: validatedRole(body, principal),
       owner: body.name ?? principal.name,
-      cluster: givenCluster(context, body, principal),
+      cluster: validatedCluster(context, body, principal),
       created_by: principal.name,
       created_at: context.wallTime(),
-      expires_at: givenEnd(body, { now: context.wallTime(), last: ownToken(principal).expires_at }),
+      expires_at: validatedExpiry(body, { now: context.wallTime(), last: ownToken(principal).expires_at }),
       revoked_at: null,
       api_level: null,
       rotated_from: null,
     }
-    await context.turn(() => store(context, row, principal))
-    return loginOf(context, token, row)
+    await context.withLock(() => storeApiToken(context, row, principal))
+    return toLoginResponse(context, token, row)
   },
 }
 
-const loginOf = ({ settings, keys }: Context, token: Token, row: ApiTokenRow): Login => ({
-  ...placeOfLogin(settings, keys),
-  token: tokenText(token),
-  access: showAccess(row),
+const toLoginResponse = (
+  { settings, keys }: Context,
+  token: TokenParts,
+  row: ApiTokenRow,
+): LoginResponse => ({
+  ...loginDetailsOf(settings, keys),
+  token: formatToken(token),
+  access: toAccessResponse(row),
 })
 
-const store = async (context: Context, row: ApiTokenRow, principal: Principal): Promise<void> => {
+const storeApiToken = async (context: Context, row: ApiTokenRow, principal: Principal): Promise<void> => {
   const { id, owner: name, role, cluster, created_at: at } = row
   // Recheck the caller's token, which may have been revoked while this request waited for the lock.
   if ((await readApiToken(context.db, ownToken(principal).id))?.revoked_at !== null)
     throw new DroverError('auth.missing', 'your token has been removed')
-  if (name !== principal.name) await refuseTakenName(context, name, principal)
-  const said = say('token.made', { who: principal.name, id, name, role })
-  await commit(context, { apiTokens: [row], events: [{ at, cluster, said }] })
+  if (name !== principal.name) await requireUnusedName(context, name, principal)
+  const message = createMessage('token.made', { who: principal.name, id, name, role })
+  await commit(context, { apiTokens: [row], events: [{ at, cluster, said: message }] })
 }
 
 /**
  * Events identify users by their token's name, so only an admin of all clusters may reuse a name that someone
  * else issued.
  */
-const refuseTakenName = async ({ db }: Context, name: string, principal: Principal): Promise<void> => {
+const requireUnusedName = async ({ db }: Context, name: string, principal: Principal): Promise<void> => {
   if (principal.role === 'admin' && principal.cluster === null) return
   const isTaken = (await readApiTokens(db)).some(
     (row) => row.owner.toLowerCase() === name.toLowerCase() && row.created_by !== principal.name,
@@ -97,28 +101,28 @@ const refuseTakenName = async ({ db }: Context, name: string, principal: Princip
     )
 }
 
-const givenRole = ({ role }: AccessBody, principal: Principal): ApiRole => {
-  if (mayGive(principal.role, role)) return role
+const validatedRole = ({ role }: ApiTokenBody, principal: Principal): ApiRole => {
+  if (canGrantRole(principal.role, role)) return role
   throw new DroverError(
     'auth.forbidden',
     `your role is ${principal.role}, so you can't create a token with the role ${role}`,
   )
 }
 
-const givenCluster = (context: Context, body: AccessBody, principal: Principal): string | null => {
+const validatedCluster = (context: Context, body: ApiTokenBody, principal: Principal): string | null => {
   const cluster = body.cluster ?? principal.cluster
   if (principal.cluster !== null && cluster !== principal.cluster)
     throw new DroverError('auth.forbidden', `your token is only for cluster ${principal.cluster}`)
-  return cluster === null ? null : foundCluster(context, cluster).name
+  return cluster === null ? null : requireCluster(context, cluster).name
 }
 
-const givenEnd = (
-  { forMinutes }: AccessBody,
+const validatedExpiry = (
+  { forMinutes }: ApiTokenBody,
   { now, last }: { readonly now: Time; readonly last: Time },
 ): Time => {
-  if (forMinutes === undefined) return Math.min(now + DEFAULT_MS, last)
-  const end = now + forMinutes * 60_000
-  if (end <= last) return end
+  if (forMinutes === undefined) return Math.min(now + DEFAULT_LIFETIME_MS, last)
+  const expiresAt = now + forMinutes * 60_000
+  if (expiresAt <= last) return expiresAt
   const until = new Date(last).toISOString().slice(0, 16).replace('T', ' ')
   throw new DroverError(
     'auth.forbidden',
@@ -131,7 +135,7 @@ const ownToken = ({ token }: Principal): ApiTokenRow => {
   return token
 }
 
-const showAccess = (row: ApiTokenRow): Access => ({
+const toAccessResponse = (row: ApiTokenRow): ApiTokenResponse => ({
   id: row.id,
   name: row.owner,
   role: row.role,

@@ -1,5 +1,5 @@
 import { Capability, type ExistingK3s } from '@drover/protocol'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { commit } from '../commit.ts'
@@ -19,13 +19,13 @@ const EXISTING: ExistingK3s = {
   managers: [],
 }
 
-const world = useSite()
+const fixture = useSite()
 
 /** Makes a host report this existing k3s installation. */
 const report = async (at: 0 | 1, existing: ExistingK3s): Promise<void> => {
-  const { coordinator, site } = world
+  const { coordinator, site } = fixture
   const host = site.hosts[at]
-  const known = coordinator.context.world.hosts.get(host.id)?.inventory.sections.state
+  const known = coordinator.context.state.hosts.get(host.id)?.inventory.sections.state
   const session = coordinator.hub.session(host.id)
   if (session === undefined || known === undefined) throw new Error('the host is not there')
   const state = { ...known, foreignK3s: ['/usr/local/bin/k3s'], existing }
@@ -36,14 +36,17 @@ const report = async (at: 0 | 1, existing: ExistingK3s): Promise<void> => {
   )
 }
 
-const specOf = (...from: readonly string[]): Promise<TestAnswer> =>
-  call(world.coordinator, 'POST /api/v1/clusters/home/adoption', { token: world.admin, body: { from } })
-const planOf = (spec: unknown, query = '?adopt=yes'): Promise<TestAnswer> =>
-  call(world.coordinator, `POST /api/v1/clusters/home/forecast${query}`, {
-    token: world.admin,
+const specOf = (...from: readonly string[]): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/adoption', {
+    token: fixture.admin,
+    body: { from },
+  })
+const planOf = (spec: unknown, query = '?adopt=yes'): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `POST /api/v1/clusters/home/forecast${query}`, {
+    token: fixture.admin,
     body: { spec },
   })
-const kindsOf = ({ json }: TestAnswer): readonly string[] =>
+const kindsOf = ({ json }: TestResponse): readonly string[] =>
   (json['phases'] as readonly { lines: readonly { kind: string }[] }[]).flatMap(({ lines }) =>
     lines.map(({ kind }) => kind),
   )
@@ -51,7 +54,7 @@ const kindsOf = ({ json }: TestAnswer): readonly string[] =>
 describe("adopting a k3s that Drover didn't install", () => {
   beforeEach(() =>
     // Cache the binary's hash, so that planning doesn't have to look it up.
-    writeArtifact(world.coordinator.context.db, {
+    writeArtifact(fixture.coordinator.context.db, {
       sha256: SHA,
       kind: 'k3s',
       name: 'k3s',
@@ -83,34 +86,34 @@ describe("adopting a k3s that Drover didn't install", () => {
     `)
     const plan = await planOf(json['spec'])
     expect(kindsOf(plan)).toEqual(['k3s.adopt', 'schedule.set'])
-    expect(await world.approve(plan)).toMatchObject({ status: 201 })
-    await world.until('done')
-    expect(world.ledger()).toEqual(['node-1 k3s.adopt', 'node-1 schedule.set'])
+    expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    expect(fixture.ledger()).toEqual(['node-1 k3s.adopt', 'node-1 schedule.set'])
     expect((await planOf(json['spec'], '')).json).toMatchObject({ quiet: true, findings: [] })
 
-    const release = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {
-      token: world.admin,
+    const release = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
+      token: fixture.admin,
       body: { confirm: 'home', release: true },
     })
     expect(kindsOf(release)).toEqual(['k3s.release'])
-    expect(await world.approve(release)).toMatchObject({ status: 201 })
-    await world.until('done')
-    expect(world.ledger().slice(2)).toEqual(['node-1 k3s.release'])
-    expect(world.coordinator.context.world.clusters.size).toBe(0)
+    expect(await fixture.approve(release)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    expect(fixture.ledger().slice(2)).toEqual(['node-1 k3s.release'])
+    expect(fixture.coordinator.context.state.clusters.size).toBe(0)
   })
 
   it('refuses adoption through a Drover agent too old to read the settings correctly', async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
-    const { context } = world.coordinator
-    const host = context.world.hosts.get(world.site.hosts[0].id)
+    const { context } = fixture.coordinator
+    const host = context.state.hosts.get(fixture.site.hosts[0].id)
     if (host === undefined) throw new Error('the host is not there')
     await commit(context, { hosts: [{ ...host, capability: Capability.adoption }] })
     expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is too old')
     const plan = await planOf(json['spec'])
     expect(plan.text).toContain('finding.agent-too-old')
-    expect((await world.approve(plan)).status).toBeGreaterThanOrEqual(400)
-    expect(world.ledger()).toEqual([])
+    expect((await fixture.approve(plan)).status).toBeGreaterThanOrEqual(400)
+    expect(fixture.ledger()).toEqual([])
   })
 
   it("reports a foreign k3s in a plan that doesn't adopt it", async () => {

@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 
-const world = {} as { coordinator: TestCoordinator }
-beforeAll(async () => void (world.coordinator = await startTestCoordinator()))
-afterAll(() => world.coordinator.remove())
+const fixture = {} as { coordinator: TestCoordinator }
+beforeAll(async () => void (fixture.coordinator = await startTestCoordinator()))
+afterAll(() => fixture.coordinator.remove())
 
-const get = (url: string, accept = '*/*'): Promise<TestAnswer> =>
-  call(world.coordinator, `GET ${url}`, { headers: { accept } })
+const get = (url: string, accept = '*/*'): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `GET ${url}`, { headers: { accept } })
 
 it('GET / links to the OpenAPI document and the health route', async () => {
   const { status, json } = await get('/')
   expect(status).toBe(200)
-  for (const place of [json['openapi'], json['health']]) expect((await get(String(place))).status).toBe(200)
+  for (const path of [json['openapi'], json['health']]) expect((await get(String(path))).status).toBe(200)
 })
 
 it("serves the OpenAPI document without a token, with this coordinator's URLs", async () => {

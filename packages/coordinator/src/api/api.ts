@@ -1,15 +1,15 @@
-import { isForScreen, sendPageFile } from './page.ts'
+import { isPageNavigation, sendPageFile } from './page.ts'
 import type { Handlers } from './types.ts'
 
 /**
  * Handlers for the entry points: an index and the OpenAPI document for programs, and the web page for
  * browsers.
  */
-export const api: Handlers<'api'> = {
+export const rootHandlers: Handlers<'api'> = {
   'api.start': async ({ version, assets }, request, reply) =>
-    isForScreen(request) && assets.page.size > 0
+    isPageNavigation(request) && assets.page.size > 0
       ? sendPageFile(assets, reply)
-      : reply.type('application/json').send(`${JSON.stringify({ ...START, version }, null, 2)}\n`),
+      : reply.type('application/json').send(`${JSON.stringify({ ...API_INDEX, version }, null, 2)}\n`),
 
   'api.page': async ({ assets }, { params }, reply) => sendPageFile(assets, reply, params.file),
 
@@ -17,7 +17,7 @@ export const api: Handlers<'api'> = {
     reply.type('application/json').send(`${JSON.stringify(server.swagger(), null, 2)}\n`),
 }
 
-const START = {
+const API_INDEX = {
   name: 'Drover coordinator',
   openapi: '/openapi.json',
   health: '/api/v1/health',

@@ -1,18 +1,18 @@
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { runState, step } from '@drover/test/kit/coordinator/drive.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { runStateOf, tickSite } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 
-const world = useSite()
+const fixture = useSite()
 const tokens = { operator: '' }
 beforeEach(async () => {
-  await world.begin()
-  await world.until('done')
-  await step(world.coordinator, world.site)
-  tokens.operator = await world.coordinator.token('operator')
+  await fixture.startRun()
+  await fixture.until('done')
+  await tickSite(fixture.coordinator, fixture.site)
+  tokens.operator = await fixture.coordinator.token('operator')
 })
 const post = (path: string, token: string, body?: object) =>
-  call(world.coordinator, `POST /api/v1/${path}`, { token, ...(body === undefined ? {} : { body }) })
+  callApi(fixture.coordinator, `POST /api/v1/${path}`, { token, ...(body === undefined ? {} : { body }) })
 
 it('lets an operator approve and resume a rotation', async () => {
   const { json } = await post('clusters/home/rotation', tokens.operator, { what: 'certificates' })
@@ -26,13 +26,13 @@ it.each([
   ['cancel', 'retry', 'cancelled'],
   ['pause', 'resume', 'paused'],
 ])('requires an admin to continue a cluster deletion: %s, then %s', async (stop, goOn, state) => {
-  const plan = await post('clusters/home/deletion', world.admin, { confirm: 'home', without: [] })
-  const run = `runs/${String((await world.approve(plan)).json['id'])}`
-  await post(`${run}/${stop}`, world.admin)
+  const plan = await post('clusters/home/deletion', fixture.admin, { confirm: 'home', without: [] })
+  const run = `runs/${String((await fixture.approve(plan)).json['id'])}`
+  await post(`${run}/${stop}`, fixture.admin)
   expect(await post(`${run}/${goOn}`, tokens.operator)).toMatchObject({
     status: 403,
     json: { message: 'only the role admin can delete a cluster' },
   })
-  expect(runState(world.coordinator)).toBe(state)
-  expect(await post(`${run}/${goOn}`, world.admin)).toMatchObject({ status: 200 })
+  expect(runStateOf(fixture.coordinator)).toBe(state)
+  expect(await post(`${run}/${goOn}`, fixture.admin)).toMatchObject({ status: 200 })
 })

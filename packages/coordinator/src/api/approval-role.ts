@@ -1,4 +1,4 @@
-import { type ApiRole, DroverError, type Forecast, hasRight, type RequestKind } from '@drover/protocol'
+import { type ApiRole, DroverError, type Plan, hasPermission, type RequestKind } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { readRequest } from '../store/requests.ts'
 
@@ -19,8 +19,8 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
  * Throws auth.forbidden if the role may not execute the plan, whether by approving it or by retrying or
  * resuming its run.
  */
-export const requireApprovalRole = async ({ db }: Context, plan: Forecast, role: ApiRole): Promise<void> => {
-  if (hasRight(role, 'admin')) return
+export const requireApprovalRole = async ({ db }: Context, plan: Plan, role: ApiRole): Promise<void> => {
+  if (hasPermission(role, 'admin')) return
   for (const id of plan.requests) {
     const request = await readRequest(db, id)
     const action = request === null ? 'carry out this plan' : ADMIN_ONLY[request.kind]

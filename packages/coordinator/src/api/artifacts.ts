@@ -5,41 +5,41 @@ import { join } from 'node:path'
 import { Transform } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import {
-  cachedChart,
+  cachedChartHash,
   type ClusterName,
   DroverError,
   EMPTY_MANIFEST,
   ROUTES,
   textDigest,
 } from '@drover/protocol'
-import { UPLOAD_ENDING } from '../clear-uploads.ts'
-import { wantedManifests } from '../core/planner/addons/index.ts'
-import { FLOOR, tooLittle } from '../free-space.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../clear-uploads.ts'
+import { desiredManifests } from '../core/planner/addons/index.ts'
+import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../store/artifacts.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { World } from '../world/world.ts'
+import type { FleetState } from '../world/world.ts'
 import type { Handlers } from './types.ts'
 
-const LARGEST = ROUTES['artifact.import'].bodyLimit
+const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
 
 /**
  * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
  * use.
  */
-export const artifacts: Handlers<'artifact'> = {
+export const artifactHandlers: Handlers<'artifact'> = {
   'artifact.list': ({ db }) => readArtifacts(db),
 
   'artifact.import': async (
-    { db, home, now, wake, freeBytes },
+    { db, dataDir: home, now, wake, freeBytes },
     { params: { sha256 }, query, body, headers },
   ) => {
-    const said = tooLittle(
+    const message = describeSpaceShortage(
       await freeBytes(home.artifacts),
-      Number(headers['content-length'] ?? 0) + FLOOR,
+      Number(headers['content-length'] ?? 0) + RESERVED_DISK_BYTES,
       'artifacts',
     )
-    if (said !== null) throw new DroverError('storage.full', said)
-    const size = await receive(body, { path: join(home.artifacts, sha256), sha256 })
+    if (message !== null) throw new DroverError('storage.full', message)
+    const size = await receiveUpload(body, { path: join(home.artifacts, sha256), sha256 })
     const artifact = { ...query, sha256, size, addedAt: now() }
     await writeArtifact(db, artifact)
     wake(null)
@@ -47,8 +47,8 @@ export const artifacts: Handlers<'artifact'> = {
   },
 
   'artifact.remove': async (context, { params: { sha256 } }) => {
-    const users = usersOf(context.world, sha256)
-    const run = users.map(({ name }) => context.world.runs.get(name)).find((one) => one?.endedAt === null)
+    const users = clustersUsing(context.state, sha256)
+    const run = users.map(({ name }) => context.state.runs.get(name)).find((one) => one?.endedAt === null)
     if (run !== undefined)
       throw new DroverError(
         'resource.conflict',
@@ -56,15 +56,15 @@ export const artifacts: Handlers<'artifact'> = {
       )
     // Delete the file first. If this is interrupted, the artifact is still listed and the removal can be
     // repeated.
-    await rm(join(context.home.artifacts, sha256), { force: true })
-    if (!(await context.turn(() => deleteArtifact(context.db, sha256))))
+    await rm(join(context.dataDir.artifacts, sha256), { force: true })
+    if (!(await context.withLock(() => deleteArtifact(context.db, sha256))))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     context.wake(null)
     return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
   },
 
-  'artifact.download': async ({ assets, home, world }, { params: { sha256 } }, reply) => {
-    const manifest = manifestIn(world, sha256)
+  'artifact.download': async ({ assets, dataDir: home, state }, { params: { sha256 } }, reply) => {
+    const manifest = findManifest(state, sha256)
     if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
     const path =
       assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(home.artifacts, sha256)
@@ -76,21 +76,21 @@ export const artifacts: Handlers<'artifact'> = {
 }
 
 /** Finds an add-on manifest by its hash. Manifests aren't stored, but generated from the cluster specs. */
-const manifestIn = ({ clusters }: World, sha256: string): string | undefined => {
+const findManifest = ({ clusters }: FleetState, sha256: string): string | undefined => {
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of clusters.values()) {
-    const found = wantedManifests(cluster).find((one) => one.sha256 === sha256)
+    const found = desiredManifests(cluster).find((one) => one.sha256 === sha256)
     if (found !== undefined) return found.text
   }
   return undefined
 }
 
 /** Returns the clusters whose last approved plan uses the artifact. */
-const usersOf = ({ clusters }: World, sha256: string): readonly ClusterRow[] =>
+const clustersUsing = ({ clusters }: FleetState, sha256: string): readonly ClusterRow[] =>
   [...clusters.values()].filter(
-    ({ settled, spec: { addons = [] } }) =>
-      addons.some((addon) => cachedChart(addon) === sha256) ||
-      Object.values(settled.artifacts).some(
+    ({ settled: resolved, spec: { addons = [] } }) =>
+      addons.some((addon) => cachedChartHash(addon) === sha256) ||
+      Object.values(resolved.artifacts).some(
         ({ binary, images }) => binary === sha256 || images.some((image) => image.sha256 === sha256),
       ),
   )
@@ -99,11 +99,11 @@ const usersOf = ({ clusters }: World, sha256: string): readonly ClusterRow[] =>
  * Streams an upload to a temporary file while hashing it, and renames it only if the hash matches. Returns
  * the size in bytes.
  */
-const receive = async (
+const receiveUpload = async (
   body: NodeJS.ReadableStream,
   target: { path: string; sha256: string },
 ): Promise<number> => {
-  const temporary = `${target.path}.${crypto.randomUUID()}${UPLOAD_ENDING}`
+  const temporary = `${target.path}.${crypto.randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`
   const hash = createHash('sha256')
   let size = 0
   const tap = new Transform({
@@ -111,7 +111,7 @@ const receive = async (
       size += chunk.length
       hash.update(chunk)
       done(
-        size > LARGEST
+        size > MAX_ARTIFACT_BYTES
           ? new DroverError('request.too-large', "an artifact can't be larger than 4 GiB")
           : null,
         chunk,

@@ -1,54 +1,54 @@
-import { type AuditEntry, type Event, type LogEntry, render } from '@drover/protocol'
-import { deedText } from '@drover/protocol/say'
+import { type AuditEntry, type Event, type ActivityLogEntry, formatMessage } from '@drover/protocol'
+import { formatAuditAction } from '@drover/protocol/say'
 import type { Context } from '../context.ts'
-import { askAuditWitnesses } from '../intake/audit-witnesses.ts'
-import { type LogWanted, readAudit, readDeeds } from '../store/audit.ts'
-import { readEventsBack } from '../store/events.ts'
-import { membersOf } from '../world/world.ts'
+import { queryAuditWitnesses } from '../intake/audit-witnesses.ts'
+import { type AuditFilter, readAudit, readAuditedActions } from '../store/audit.ts'
+import { readEventsBefore } from '../store/events.ts'
+import { memberHostsOf } from '../world/world.ts'
 import type { Handlers } from './types.ts'
 
-const [MOST, PAGE, NEWEST] = [1_000, 100, 999_999_999_999_999]
+const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
 
-type Line = { readonly seq: number; readonly entry: LogEntry }
+type Line = { readonly seq: number; readonly entry: ActivityLogEntry }
 
-const ofDeed = (deed: AuditEntry): Line => {
+const lineFromAuditEntry = (deed: AuditEntry): Line => {
   const { seq, at, who, via, from, cluster, plan, outcome, why } = deed
-  const text = `${deedText(deed)}${outcome === 'asked' ? ' (no outcome yet)' : ''}`
-  const place = `${via === 'page' ? 'this page' : 'the API'}, ${from}`
+  const text = `${formatAuditAction(deed)}${outcome === 'asked' ? ' (no outcome yet)' : ''}`
+  const source = `${via === 'page' ? 'this page' : 'the API'}, ${from}`
   return {
     seq,
-    entry: { id: `a${String(seq)}`, at, who, from: place, text, cluster, forecast: plan, refused: why },
+    entry: { id: `a${String(seq)}`, at, who, from: source, text, cluster, forecast: plan, refused: why },
   }
 }
 
-const ofEvent = ({ seq, at, cluster, said }: Event): Line => ({
+const lineFromEvent = ({ seq, at, cluster, said: message }: Event): Line => ({
   seq,
   entry: {
     id: `e${String(seq)}`,
     at,
     who: null,
     from: null,
-    text: render(said),
+    text: formatMessage(message),
     cluster,
     forecast: null,
     refused: null,
   },
 })
 
-const eventsFor = async ({ db, world }: Context, wanted: LogWanted): Promise<Line[]> => {
-  const { roles = {} } = world.clusters.get(wanted.cluster ?? '')?.settled ?? {}
-  const members = membersOf(world, roles).map(({ name }) => name)
-  return (await readEventsBack(db, wanted, members)).map(ofEvent)
+const eventsFor = async ({ db, state }: Context, filter: AuditFilter): Promise<Line[]> => {
+  const { roles = {} } = state.clusters.get(filter.cluster ?? '')?.settled ?? {}
+  const members = memberHostsOf(state, roles).map(({ name }) => name)
+  return (await readEventsBefore(db, filter, members)).map(lineFromEvent)
 }
 
 /**
  * Merges two lists into one page, keeping each list's own order even if the clock jumped. Also returns the
  * cursor for the next page.
  */
-const merge = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
-  const [entries, reached] = [[] as LogEntry[], [...from]]
+const mergePage = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
+  const [entries, reached] = [[] as ActivityLogEntry[], [...from]]
   const timeOf = (at: 0 | 1): number => lists[at][0]?.entry.at ?? -1
-  while (entries.length < PAGE) {
+  while (entries.length < PAGE_SIZE) {
     const at = timeOf(0) > timeOf(1) ? 0 : 1
     const line = lists[at].shift()
     if (line === undefined) break
@@ -59,19 +59,21 @@ const merge = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
 }
 
 /** Handlers for the audit log: the raw entries, and a readable log merged with the events. */
-export const audit: Handlers<'audit'> = {
-  'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MOST } }) =>
-    readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MOST, Number(limit)) }),
+export const auditHandlers: Handlers<'audit'> = {
+  'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MAX_LIMIT } }) =>
+    readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MAX_LIMIT, Number(limit)) }),
 
-  'audit.witnesses': (context) => askAuditWitnesses(context),
+  'audit.witnesses': (context) => queryAuditWitnesses(context),
 
   'audit.log': async (context, { query: { before, by, cluster = null, host = null }, principal }) => {
-    const [deed = NEWEST, event = NEWEST] = before?.split('-').map(Number) ?? []
-    const wanted = { cluster: principal.cluster ?? cluster, host, limit: PAGE + 1 }
-    const deeds =
-      by === 'drover' ? [] : (await readDeeds(context.db, { ...wanted, before: deed })).map(ofDeed)
-    return merge(
-      [deeds, by === 'people' ? [] : await eventsFor(context, { ...wanted, before: event })],
+    const [deed = MAX_SEQ, event = MAX_SEQ] = before?.split('-').map(Number) ?? []
+    const filter = { cluster: principal.cluster ?? cluster, host, limit: PAGE_SIZE + 1 }
+    const auditLines =
+      by === 'drover'
+        ? []
+        : (await readAuditedActions(context.db, { ...filter, before: deed })).map(lineFromAuditEntry)
+    return mergePage(
+      [auditLines, by === 'people' ? [] : await eventsFor(context, { ...filter, before: event })],
       [deed, event],
     )
   },

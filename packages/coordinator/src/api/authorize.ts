@@ -11,7 +11,11 @@ export const tokenDigest = (secret: Uint8Array): Buffer => createHash('sha256').
  * Returns the principal for an Authorization header. Throws auth.missing unless it holds exactly one valid,
  * unexpired API token.
  */
-export const principalOf = async (db: Db, header: string | undefined, now: Time): Promise<Principal> => {
+export const authenticateBearer = async (
+  db: Db,
+  header: string | undefined,
+  now: Time,
+): Promise<Principal> => {
   const missing = new DroverError(
     'auth.missing',
     'this needs a valid API token: Authorization: Bearer drvp1_…',

@@ -1,30 +1,33 @@
 import type { AddressInfo } from 'node:net'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { makeToken, tokenText } from '@drover/protocol/node'
-import { call, type TestCall } from '@drover/test/kit/coordinator/call.ts'
+import { generateToken, formatToken } from '@drover/protocol/node'
+import { callApi, type TestRequest } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { readJoinTokens } from '../store/join-tokens.ts'
 
-const world = {} as { coordinator: TestCoordinator; operator: string; port: number }
+const fixture = {} as { coordinator: TestCoordinator; operator: string; port: number }
 
 beforeAll(async () => {
-  world.coordinator = await startTestCoordinator()
-  world.operator = await world.coordinator.token('operator')
-  await world.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
-  world.port = (world.coordinator.app.server.address() as AddressInfo).port
+  fixture.coordinator = await startTestCoordinator()
+  fixture.operator = await fixture.coordinator.token('operator')
+  await fixture.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
+  fixture.port = (fixture.coordinator.app.server.address() as AddressInfo).port
 })
-afterAll(() => world.coordinator.remove())
+afterAll(() => fixture.coordinator.remove())
 
-const post = async (about: TestCall): Promise<string> => {
-  const answer = await call(world.coordinator, 'POST /api/v1/tokens', { token: world.operator, ...about })
+const post = async (options: TestRequest): Promise<string> => {
+  const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', {
+    token: fixture.operator,
+    ...options,
+  })
   return [answer.status, answer.json['code']].join(' ').trim()
 }
-const raw = (body: string | Buffer): TestCall => ({ raw: body })
+const raw = (body: string | Buffer): TestRequest => ({ raw: body })
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth)
 const utf16 = Buffer.from('\uFEFF{}', 'utf16le')
 
-const BODIES: readonly (readonly [number: string, what: string, about: TestCall, answer: string])[] = [
+const BODIES: readonly (readonly [number: string, what: string, about: TestRequest, answer: string])[] = [
   ['1', 'null', raw('null'), '400 request.invalid'],
   ['2', 'a list', raw('[]'), '400 request.invalid'],
   ['3', 'nothing', { raw: '', headers: { 'content-type': 'application/json' } }, '400 request.json'],
@@ -87,14 +90,18 @@ const BODIES: readonly (readonly [number: string, what: string, about: TestCall,
 
 describe('request bodies', () => {
   it.each(
-    BODIES.map(([number, what, about, answer]) => ({ name: `${number} ${what}`.trim(), about, answer })),
-  )('$name', async ({ about, answer }) => {
-    expect(await post(about)).toBe(answer)
+    BODIES.map(([number, what, options, answer]) => ({
+      name: `${number} ${what}`.trim(),
+      about: options,
+      answer,
+    })),
+  )('$name', async ({ about: options, answer }) => {
+    expect(await post(options)).toBe(answer)
   })
 
   it('rejects an invalid body without echoing its values', async () => {
-    const answer = await call(world.coordinator, 'POST /api/v1/tokens', {
-      token: world.operator,
+    const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', {
+      token: fixture.operator,
       body: { role: 'sesame-open', count: 'sesame-open' },
     })
     expect(answer.text).not.toContain('sesame-open')
@@ -132,16 +139,18 @@ describe('invalid names', () => {
     '%d9%a1',
     '%D9%A1',
   ])('rejects the name %s in a path', async (name) => {
-    const answer = await call(world.coordinator, `GET /api/v1/hosts/${name}`, { token: world.operator })
+    const answer = await callApi(fixture.coordinator, `GET /api/v1/hosts/${name}`, {
+      token: fixture.operator,
+    })
     expect([400, 404, 414]).toContain(answer.status)
     expect(answer.text).not.toContain('passwd')
   })
 })
 
 describe('idempotency keys', () => {
-  const approve = (key: string, body: unknown, name = 'nobody'): ReturnType<typeof call> =>
-    call(world.coordinator, `POST /api/v1/clusters/${name}/forecast`, {
-      token: world.operator,
+  const approve = (key: string, body: unknown, name = 'nobody'): ReturnType<typeof callApi> =>
+    callApi(fixture.coordinator, `POST /api/v1/clusters/${name}/forecast`, {
+      token: fixture.operator,
       body,
       headers: { 'idempotency-key': key },
     })
@@ -156,8 +165,8 @@ describe('idempotency keys', () => {
     expect((await approve('key-00000001', { spec: 'cluster: [' }, 'other')).json).toMatchObject({
       code: 'idempotency.conflict',
     })
-    const other = await world.coordinator.token('operator', { owner: 'somebody else' })
-    const theirs = await call(world.coordinator, 'POST /api/v1/clusters/nobody/forecast', {
+    const other = await fixture.coordinator.token('operator', { owner: 'somebody else' })
+    const theirs = await callApi(fixture.coordinator, 'POST /api/v1/clusters/nobody/forecast', {
       token: other,
       body: { spec: 'x' },
       headers: { 'idempotency-key': 'key-00000001' },
@@ -175,22 +184,22 @@ describe('idempotency keys', () => {
   it('executes fifty concurrent requests with the same key once', async () => {
     const spec =
       'cluster: fifty\nk3s: { version: v1.36.2+k3s1, origin: file }\nservers: { names: [nobody] }\n'
-    const before = await forecasts()
+    const before = await countPlans()
     const answers = await Promise.all(
       Array.from({ length: 50 }, () => approve('key-00000050', { spec }, 'fifty')),
     )
     expect(new Set(answers.map((answer) => answer.text)).size).toBe(1)
     expect(answers[0]?.status).toBe(201)
-    expect((await forecasts()) - before).toBe(1)
+    expect((await countPlans()) - before).toBe(1)
   })
 
   it("doesn't store the key of an unauthenticated request", async () => {
-    const answer = await call(world.coordinator, 'POST /nothing', {
+    const answer = await callApi(fixture.coordinator, 'POST /nothing', {
       body: {},
       headers: { 'idempotency-key': 'key-of-a-stranger' },
     })
     expect(answer.status).toBe(404)
-    const stored = await world.coordinator.context.db
+    const stored = await fixture.coordinator.context.db
       .selectFrom('idempotency')
       .select('key')
       .where('key', '=', 'key-of-a-stranger')
@@ -199,32 +208,32 @@ describe('idempotency keys', () => {
   })
 
   it("doesn't store a response that contains a secret", async () => {
-    const make = (): ReturnType<typeof call> =>
-      call(world.coordinator, 'POST /api/v1/tokens', {
-        token: world.operator,
+    const make = (): ReturnType<typeof callApi> =>
+      callApi(fixture.coordinator, 'POST /api/v1/tokens', {
+        token: fixture.operator,
         body: {},
         headers: { 'idempotency-key': 'key-of-a-token' },
       })
     const [one, two] = [await make(), await make()]
     expect(one.json['line']).not.toBe(two.json['line'])
-    const stored = await world.coordinator.context.db.selectFrom('idempotency').select('body').execute()
+    const stored = await fixture.coordinator.context.db.selectFrom('idempotency').select('body').execute()
     expect(stored.filter((row) => row.body.includes('drvj1_'))).toEqual([])
   })
 
-  const forecasts = async (): Promise<number> =>
-    (await world.coordinator.context.db.selectFrom('forecast').select('id').execute()).length
+  const countPlans = async (): Promise<number> =>
+    (await fixture.coordinator.context.db.selectFrom('forecast').select('id').execute()).length
 })
 
 describe('authentication', () => {
   const get = async (headers: Readonly<Record<string, string>>, url = '/api/v1/hosts'): Promise<string> => {
-    world.coordinator.clock.advance(61_000)
-    const answer = await call(world.coordinator, `GET ${url}`, { headers })
+    fixture.coordinator.clock.advance(61_000)
+    const answer = await callApi(fixture.coordinator, `GET ${url}`, { headers })
     return [answer.status, answer.json['code']].join(' ').trim()
   }
   const bearer = (text: string): Record<string, string> => ({ authorization: text })
 
   it('accepts only a single valid bearer token', async () => {
-    const { operator } = world
+    const { operator } = fixture
     const cases = [
       {},
       bearer(operator),
@@ -234,7 +243,7 @@ describe('authentication', () => {
     ]
     const tokens = [
       operator.replace(/.$/, '9'),
-      tokenText(makeToken('join')),
+      formatToken(generateToken('join')),
       `${operator} `,
       `drvp1_${'a'.repeat(8192)}`,
     ]
@@ -247,7 +256,7 @@ describe('authentication', () => {
   })
 
   it('rejects a token sent with a cookie, a cross-site origin or an unknown Host header', async () => {
-    const good = bearer(`Bearer ${world.operator}`)
+    const good = bearer(`Bearer ${fixture.operator}`)
     expect(await get({ ...good, cookie: 'session=1' })).toBe('400 request.invalid')
     expect(await get({ ...good, origin: 'null' })).toBe('403 auth.forbidden')
     expect(await get({ ...good, origin: 'https://attacker.example' })).toBe('403 auth.forbidden')
@@ -257,18 +266,18 @@ describe('authentication', () => {
   })
 
   it('counts failed logins by socket address and ignores X-Forwarded-For', async () => {
-    world.coordinator.clock.advance(61_000)
+    fixture.coordinator.clock.advance(61_000)
     const statuses = []
     for (let count = 0; count < 21; count += 1)
       statuses.push(
         (
-          await call(world.coordinator, 'GET /api/v1/hosts', {
+          await callApi(fixture.coordinator, 'GET /api/v1/hosts', {
             headers: { 'x-forwarded-for': `10.9.8.${String(count)}` },
           })
         ).status,
       )
     expect(statuses.at(-1)).toBe(429)
-    world.coordinator.clock.advance(901_000)
+    fixture.coordinator.clock.advance(901_000)
   })
 })
 
@@ -276,7 +285,7 @@ describe('authentication', () => {
 const send = (text: string): Promise<string> =>
   new Promise((resolve) => {
     let got = ''
-    const socket = connect({ host: '127.0.0.1', port: world.port, rejectUnauthorized: false }, () =>
+    const socket = connect({ host: '127.0.0.1', port: fixture.port, rejectUnauthorized: false }, () =>
       socket.write(text),
     )
     socket.on('data', (chunk: Buffer) => {
@@ -287,7 +296,7 @@ const send = (text: string): Promise<string> =>
     socket.on('close', () => resolve(got.split('\r\n')[0]?.replace(/^HTTP\/1.1 /, '') ?? 'closed'))
   })
 const head = (line: string, ...headers: readonly string[]): string =>
-  [line, 'Host: 127.0.0.1', `Authorization: Bearer ${world.operator}`, ...headers, '', ''].join('\r\n')
+  [line, 'Host: 127.0.0.1', `Authorization: Bearer ${fixture.operator}`, ...headers, '', ''].join('\r\n')
 
 describe('malformed HTTP', () => {
   const JSON_TYPE = 'Content-Type: application/json'
@@ -313,23 +322,23 @@ describe('malformed HTTP', () => {
     expect(await send(head('TRACE /api/v1/hosts HTTP/1.1'))).toMatch(/^40[045]/)
     expect(await send(head('CONNECT 127.0.0.1:443 HTTP/1.1'))).toMatch(/^40[045]|^$/)
     expect(await send(head('GET http://attacker.example/api/v1/hosts HTTP/1.1'))).toMatch(/^4/)
-    const override = await call(world.coordinator, 'POST /api/v1/hosts/nobody', {
-      token: world.operator,
+    const override = await callApi(fixture.coordinator, 'POST /api/v1/hosts/nobody', {
+      token: fixture.operator,
       body: {},
       headers: { 'x-http-method-override': 'DELETE' },
     })
     expect(override.json).toMatchObject({ code: 'request.method' })
     expect(
-      (await call(world.coordinator, 'GET /api/v2/hosts', { token: world.operator })).json,
+      (await callApi(fixture.coordinator, 'GET /api/v2/hosts', { token: fixture.operator })).json,
     ).toMatchObject({ code: 'resource.unknown' })
   })
 })
 
 describe('non-idempotent requests', () => {
   it('creates fifty tokens for fifty requests without an idempotency key', async () => {
-    const before = (await readJoinTokens(world.coordinator.context.db)).length
+    const before = (await readJoinTokens(fixture.coordinator.context.db)).length
     const answers = await Promise.all(Array.from({ length: 50 }, () => post({ body: {} })))
     expect(new Set(answers)).toEqual(new Set(['201']))
-    expect((await readJoinTokens(world.coordinator.context.db)).length - before).toBe(50)
+    expect((await readJoinTokens(fixture.coordinator.context.db)).length - before).toBe(50)
   })
 })

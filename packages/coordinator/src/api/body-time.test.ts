@@ -1,31 +1,29 @@
 import { type AddressInfo, connect } from 'node:net'
 import { fastify, type FastifyInstance } from 'fastify'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { useBodyTime } from './body-time.ts'
+import { useBodyTimeout } from './body-time.ts'
 import type { Api } from './types.ts'
 
-const world = {} as { app: FastifyInstance }
+const fixture = {} as { app: FastifyInstance }
 
 beforeEach(async () => {
-  world.app = fastify()
-  useBodyTime(world.app as unknown as Api, 200)
-  world.app.addHook('onRequest', async (request) => {
+  fixture.app = fastify()
+  useBodyTimeout(fixture.app as unknown as Api, 200)
+  fixture.app.addHook('onRequest', async (request) => {
     if (request.url === '/refused') throw new Error('refused')
   })
-  world.app.post('/', () => 'all there')
-  world.app.get('/', () => 'all there')
-  world.app.put('/refused', { config: { route: { takes: 'file' } } as never }, () => 'never')
-  await world.app.listen({ host: '127.0.0.1', port: 0 })
+  fixture.app.post('/', () => 'all there')
+  fixture.app.get('/', () => 'all there')
+  fixture.app.put('/refused', { config: { route: { takes: 'file' } } as never }, () => 'never')
+  await fixture.app.listen({ host: '127.0.0.1', port: 0 })
 })
-afterEach(() => world.app.close())
+afterEach(() => fixture.app.close())
 
-/**
- * Sends the headers, then one body byte at a time until the connection closes. Returns everything received.
- */
+/** Sends the headers, then one body byte at a time until the connection closes. Returns everything received. */
 const trickle = (type: string, line = 'POST /'): Promise<string> =>
   new Promise((resolve) => {
     let got = ''
-    const socket = connect({ host: '127.0.0.1', port: (world.app.server.address() as AddressInfo).port })
+    const socket = connect({ host: '127.0.0.1', port: (fixture.app.server.address() as AddressInfo).port })
     socket.write(
       `${line} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: ${type}\r\nContent-Length: 100000\r\n\r\n`,
     )
@@ -46,7 +44,7 @@ it('closes the connection of a request rejected before its body was read, and ke
   expect(await trickle('image/png')).toMatch(/^HTTP\/1\.1 415 /)
   expect(
     (
-      await world.app.inject({
+      await fixture.app.inject({
         method: 'POST',
         url: '/',
         headers: { 'content-type': 'application/json' },
@@ -60,11 +58,8 @@ it.each([
   ['GET /', 200],
   ['PUT /refused', 500],
   ['POST /nowhere', 404],
-])(
-  'closes the connection when the body of %s continues after the %i response',
-  async (line, status) => {
-    expect(await trickle('application/octet-stream', line)).toMatch(
-      new RegExp(`^HTTP/1\\.1 ${String(status)} `),
-    )
-  },
-)
+])('closes the connection when the body of %s continues after the %i response', async (line, status) => {
+  expect(await trickle('application/octet-stream', line)).toMatch(
+    new RegExp(`^HTTP/1\\.1 ${String(status)} `),
+  )
+})

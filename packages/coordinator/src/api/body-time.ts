@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http'
 import { Socket } from 'node:net'
 import type { Api } from './types.ts'
 
-const WHOLE_BODY = 15_000
-const SILENCE = 60_000
+const BODY_TIMEOUT_MS = 15_000
+const UPLOAD_IDLE_TIMEOUT_MS = 60_000
 
 /**
  * Limits the time for a request body to 15 s, plus 15 s for data that arrives after the response; file
@@ -11,17 +11,17 @@ const SILENCE = 60_000
  * short for a k3s binary on a slow link. Register it before other hooks so that it also covers the requests
  * they reject (`bodyTimeoutMs` is for tests).
  */
-export const useBodyTime = (app: Api, wholeBodyMs = WHOLE_BODY): void => {
+export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void => {
   app.server.requestTimeout = 0
   app.addHook('onRequest', async (request, reply) => {
     const { raw } = request
     // Injected requests have no socket, and requests without a body need no timeout.
     if (!(raw.socket instanceof Socket) || !hasBody(raw)) return
     reply.raw.once('finish', () => {
-      if (!raw.complete) endLater(raw, wholeBodyMs)
+      if (!raw.complete) destroyIfIncomplete(raw, bodyTimeoutMs)
     })
     if (request.routeOptions.config.route?.takes === 'file') {
-      raw.socket.setTimeout(SILENCE, () => raw.socket.destroy())
+      raw.socket.setTimeout(UPLOAD_IDLE_TIMEOUT_MS, () => raw.socket.destroy())
       return
     }
     const timer = setTimeout(() => {
@@ -31,8 +31,8 @@ export const useBodyTime = (app: Api, wholeBodyMs = WHOLE_BODY): void => {
       reply.hijack()
       reply.raw.writeHead(408, { connection: 'close', 'content-length': 0 })
       reply.raw.end(() => raw.destroy())
-    }, wholeBodyMs)
-    whenOver(raw, () => clearTimeout(timer))
+    }, bodyTimeoutMs)
+    onBodyEnd(raw, () => clearTimeout(timer))
   })
 }
 
@@ -43,14 +43,14 @@ const hasBody = ({ headers }: IncomingMessage): boolean =>
  * Closes the connection if the body is still arriving `ms` after the response, as happens when the request
  * was rejected or its route takes no body.
  */
-const endLater = (raw: IncomingMessage, ms: number): void => {
+const destroyIfIncomplete = (raw: IncomingMessage, ms: number): void => {
   const timer = setTimeout(() => {
     if (!raw.complete) raw.destroy()
   }, ms)
   raw.socket.once('close', () => clearTimeout(timer))
 }
 
-const whenOver = (raw: IncomingMessage, done: () => void): void => {
+const onBodyEnd = (raw: IncomingMessage, done: () => void): void => {
   raw.once('end', done)
   raw.once('close', done)
 }

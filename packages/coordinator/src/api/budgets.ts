@@ -1,46 +1,44 @@
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
-import type { Budget } from './limits.ts'
+import type { RateLimit } from './limits.ts'
 import { RateError } from './rate-error.ts'
 
 /** Tracks each caller's remaining budget for one rate limit. Times are in ms on the `now` clock. */
-export type Budgets = {
+export type RateLimiter = {
   /** Consumes one request. Throws a RateError with the wait time if the budget is used up. */
-  readonly take: (who: string) => void
+  readonly take: (caller: string) => void
   /** Refunds one request, because it failed. */
-  readonly give: (who: string) => void
+  readonly refund: (caller: string) => void
 }
 
-const REMEMBERED = 10_000
+const MAX_TRACKED_CALLERS = 10_000
 
 /**
  * Creates a rate limiter with an in-memory token bucket per caller. When there are too many, full buckets are
  * evicted first, then the least recently used.
  */
-export const createBudgets = (budget: Budget, now: () => number): Budgets => {
+export const createRateLimiter = (budget: RateLimit, now: () => number): RateLimiter => {
   const buckets = new Map<string, TokenBucket>()
-  const bucketOf = (who: string): TokenBucket => {
-    const bucket = buckets.get(who) ?? createTokenBucket(budget)
-    buckets.delete(who)
-    if (buckets.size >= REMEMBERED) forget(buckets, now())
-    buckets.set(who, bucket)
+  const bucketOf = (caller: string): TokenBucket => {
+    const bucket = buckets.get(caller) ?? createTokenBucket(budget)
+    buckets.delete(caller)
+    if (buckets.size >= MAX_TRACKED_CALLERS) evictBuckets(buckets, now())
+    buckets.set(caller, bucket)
     return bucket
   }
   return {
-    take: (who) => {
-      const bucket = bucketOf(who)
-      if (!bucket.take(now())) throw new RateError(budget.says, bucket.wait(now()))
+    take: (caller) => {
+      const bucket = bucketOf(caller)
+      if (!bucket.take(now())) throw new RateError(budget.description, bucket.wait(now()))
     },
-    give: (who) => buckets.get(who)?.give(now()),
+    refund: (caller) => buckets.get(caller)?.refund(now()),
   }
 }
 
-/**
- * Evicts many buckets in one pass, so that a flood of new addresses doesn't cause a full scan per request.
- */
-const forget = (buckets: Map<string, TokenBucket>, now: number): void => {
-  for (const [who, bucket] of buckets) if (bucket.isFull(now)) buckets.delete(who)
-  for (const who of buckets.keys()) {
-    if (buckets.size <= REMEMBERED / 2) return
-    buckets.delete(who)
+/** Evicts many buckets in one pass, so that a flood of new addresses doesn't cause a full scan per request. */
+const evictBuckets = (buckets: Map<string, TokenBucket>, now: number): void => {
+  for (const [caller, bucket] of buckets) if (bucket.isFull(now)) buckets.delete(caller)
+  for (const caller of buckets.keys()) {
+    if (buckets.size <= MAX_TRACKED_CALLERS / 2) return
+    buckets.delete(caller)
   }
 }

@@ -1,7 +1,7 @@
-import { showCertificates } from '../show/certificates.ts'
+import { certificatesView } from '../show/certificates.ts'
 import type { Handlers } from './types.ts'
 
 /** Lists the expiry dates of all certificates, including the coordinator's own. */
-export const certificates: Handlers<'certificate'> = {
-  'certificate.list': async ({ world, keys }) => showCertificates(world, keys.tlsCertificate),
+export const certificateHandlers: Handlers<'certificate'> = {
+  'certificate.list': async ({ state, keys }) => certificatesView(state, keys.tlsCertificate),
 }

@@ -6,30 +6,30 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { API_LIMITS } from './limits.ts'
 
-const MOST = 8
-const held = {} as { coordinator: TestCoordinator; sockets: TLSSocket[] }
+const MAX_PER_ADDRESS = 8
+const fixture = {} as { coordinator: TestCoordinator; sockets: TLSSocket[] }
 
 beforeEach(async () => {
-  held.sockets = []
-  held.coordinator = await startTestCoordinator({
-    limits: { ...API_LIMITS, connections: { perAddress: MOST, all: 100 } },
+  fixture.sockets = []
+  fixture.coordinator = await startTestCoordinator({
+    limits: { ...API_LIMITS, connections: { perAddress: MAX_PER_ADDRESS, all: 100 } },
   })
-  await held.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
+  await fixture.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
 })
 afterEach(async () => {
-  for (const socket of held.sockets) socket.destroy()
-  await held.coordinator.remove()
+  for (const socket of fixture.sockets) socket.destroy()
+  await fixture.coordinator.remove()
 })
 
-const place = () => ({
+const connectOptions = () => ({
   host: '127.0.0.1',
-  port: (held.coordinator.app.server.address() as AddressInfo).port,
+  port: (fixture.coordinator.app.server.address() as AddressInfo).port,
   rejectUnauthorized: false,
 })
 /** Opens a connection and sends `head` without reading the response. */
 const hold = async (head: string): Promise<TLSSocket> => {
-  const socket = connect(place())
-  held.sockets.push(socket)
+  const socket = connect(connectOptions())
+  fixture.sockets.push(socket)
   socket.on('error', () => undefined)
   socket.pause()
   await once(socket, 'secureConnect')
@@ -38,19 +38,19 @@ const hold = async (head: string): Promise<TLSSocket> => {
 }
 const get = (path: string): Promise<number> =>
   new Promise((resolve, reject) => {
-    const asked = request({ ...place(), path, agent: false }, (answer) => {
+    const asked = request({ ...connectOptions(), path, agent: false }, (answer) => {
       let size = 0
       answer.on('data', (chunk: Buffer) => (size += chunk.length)).on('end', () => resolve(size))
     })
     asked.on('error', reject).end()
   })
 const open = (): Promise<number> =>
-  new Promise((resolve) => held.coordinator.app.server.getConnections((_error, count) => resolve(count)))
+  new Promise((resolve) => fixture.coordinator.app.server.getConnections((_error, count) => resolve(count)))
 
 it('refuses connections above the per-address limit until one closes', async () => {
-  const sockets = await Promise.all(Array.from({ length: MOST }, () => hold('GET ')))
+  const sockets = await Promise.all(Array.from({ length: MAX_PER_ADDRESS }, () => hold('GET ')))
   await expect(get('/api/v1/health')).rejects.toMatchObject({ code: 'ECONNRESET' })
   sockets[0]?.destroy()
-  await expect.poll(open).toBe(MOST - 1)
+  await expect.poll(open).toBe(MAX_PER_ADDRESS - 1)
   expect(await get('/api/v1/health')).toBeGreaterThan(0)
 })

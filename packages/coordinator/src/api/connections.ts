@@ -6,17 +6,17 @@ import { addressKey } from '../hub/address-key.ts'
 export type ConnectionLimits = { readonly perAddress: number; readonly all: number }
 
 /** Identifies a connection both before and after the TLS handshake. */
-const nameOf = ({ remoteAddress, remotePort }: Socket): string =>
+const connectionKey = ({ remoteAddress, remotePort }: Socket): string =>
   `${remoteAddress ?? ''} ${String(remotePort)}`
 
 /**
  * Closes excess connections before the TLS handshake, so that one address can't use up all slots. A
  * connection that is upgraded to a host session is counted by the hub instead.
  */
-export const boundConnections = (server: Server, limits: ConnectionLimits): void => {
+export const limitConnections = (server: Server, limits: ConnectionLimits): void => {
   const open = new Map<string, string>()
   const counts = new Map<string, number>()
-  const leave = (name: string): void => {
+  const release = (name: string): void => {
     const key = open.get(name)
     if (key === undefined) return
     open.delete(name)
@@ -28,10 +28,10 @@ export const boundConnections = (server: Server, limits: ConnectionLimits): void
     const key = addressKey(socket.remoteAddress)
     const count = counts.get(key) ?? 0
     if (count >= limits.perAddress || open.size >= limits.all) return void socket.destroy()
-    const name = nameOf(socket)
+    const name = connectionKey(socket)
     open.set(name, key)
     counts.set(key, count + 1)
-    socket.once('close', () => leave(name))
+    socket.once('close', () => release(name))
   })
-  server.prependListener('upgrade', ({ socket }) => leave(nameOf(socket)))
+  server.prependListener('upgrade', ({ socket }) => release(connectionKey(socket)))
 }

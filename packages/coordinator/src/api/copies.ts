@@ -2,49 +2,49 @@ import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { dropEarlierCopy } from '../copies/drop-earlier-copy.ts'
+import { removeEarlierClusterBackup } from '../copies/drop-earlier-copy.ts'
 import { readBackup } from '../copies/read-backup.ts'
-import { receiveCopy, standingOf } from '../copies/receive.ts'
-import { readTicket, type Ticket, type TicketKind } from '../copies/ticket.ts'
-import { deleteCopy } from '../loop/delete-copy.ts'
-import { copyToFetch, type FoundCopy, foundCopy } from '../world/find-copy.ts'
-import type { Asked, Handlers } from './types.ts'
+import { receiveBackupUpload, uploadProgressOf } from '../copies/receive.ts'
+import { verifyTransferTicket, type TransferTicket, type TicketKind } from '../copies/ticket.ts'
+import { deleteBackup } from '../loop/delete-copy.ts'
+import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../world/find-copy.ts'
+import type { RouteRequest, Handlers } from './types.ts'
 
 /**
  * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or
  * delete them.
  */
-export const copies: Handlers<'copy'> = {
+export const backupHandlers: Handlers<'copy'> = {
   'copy.fetch': async (context, request, reply) => {
-    const { snapshot } = ticketFor(context, request, 'snapshot.fetch')
-    return give(context, reply, copyToFetch(context.world, snapshot))
+    const { snapshot } = requireTicket(context, request, 'snapshot.fetch')
+    return sendBackup(context, reply, requireBackupOfSnapshot(context.state, snapshot))
   },
 
   'copy.standing': async (context, request) =>
-    standingOf(context, ticketFor(context, request, 'snapshot.copy').snapshot),
+    uploadProgressOf(context, requireTicket(context, request, 'snapshot.copy').snapshot),
 
   'copy.bring': async (context, request) => {
-    const { order, snapshot } = ticketFor(context, request, 'snapshot.copy')
+    const { order, snapshot } = requireTicket(context, request, 'snapshot.copy')
     const { raw, headers, body } = request
     // After the upload, the entire backup is read back while the socket is idle, so disable its timeout.
     const onWhole = (): void => void raw.socket.setTimeout(0)
-    return context.uploads.alone(snapshot, raw, () =>
-      receiveCopy(context, snapshot, { from: order.host, headers, body, onWhole }),
+    return context.uploads.runExclusive(snapshot, raw, () =>
+      receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onWhole }),
     )
   },
 
   'copy.download': async (context, { params, principal }, reply) => {
-    const copy = foundCopy(context.world, principal, params)
-    const { cluster, name } = copy.snapshot
+    const backup = requireBackupByName(context.state, principal, params)
+    const { cluster, name } = backup.snapshot
     context.log.info({ cluster, reason: principal.name }, `the copy of snapshot ${name} is being downloaded`)
-    return give(context, reply, copy)
+    return sendBackup(context, reply, backup)
   },
 
   'copy.delete': async (context, { params, principal }) => {
-    const copy = foundCopy(context.world, principal, params)
-    await ('uid' in copy
-      ? dropEarlierCopy(context, copy, principal.name)
-      : deleteCopy(context, copy, principal.name))
+    const backup = requireBackupByName(context.state, principal, params)
+    await ('uid' in backup
+      ? removeEarlierClusterBackup(context, backup, principal.name)
+      : deleteBackup(context, backup, principal.name))
     return { deleted: params.snapshot }
   },
 }
@@ -53,22 +53,30 @@ export const copies: Handlers<'copy'> = {
  * Sends a backup, decrypting it frame by frame. The first frame is read before the response starts, so a
  * missing or truncated file gives a proper error. Later corruption closes the connection.
  */
-const give = async (context: Context, reply: FastifyReply, copy: FoundCopy): Promise<FastifyReply> => {
-  const frames = readBackup(context, copy)
+const sendBackup = async (
+  context: Context,
+  reply: FastifyReply,
+  backup: FoundBackup,
+): Promise<FastifyReply> => {
+  const frames = readBackup(context, backup)
   const first = await frames.next()
   const body = Readable.from(frames)
   if (first.done !== true) body.unshift(first.value)
-  return reply.header('content-length', copy.snapshot.bytes).type('application/octet-stream').send(body)
+  return reply.header('content-length', backup.snapshot.bytes).type('application/octet-stream').send(body)
 }
 
-type Ticketed = Asked<'copy.fetch' | 'copy.standing' | 'copy.bring'>
+type TicketedRequest = RouteRequest<'copy.fetch' | 'copy.standing' | 'copy.bring'>
 
 /**
  * Returns the request's ticket. Throws copy.ticket if it was issued for another snapshot or another
  * operation.
  */
-const ticketFor = (context: Context, { headers, params }: Ticketed, kind: TicketKind): Ticket => {
-  const ticket = readTicket(context, headers.authorization)
+const requireTicket = (
+  context: Context,
+  { headers, params }: TicketedRequest,
+  kind: TicketKind,
+): TransferTicket => {
+  const ticket = verifyTransferTicket(context, headers.authorization)
   const { order, snapshot } = ticket
   if (order.kind !== kind || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
     throw new DroverError('copy.ticket', 'the ticket is for another request')

@@ -1,17 +1,17 @@
 import {
-  ANSWERS,
+  ROUTE_RESPONSES,
   API_LEVEL,
   API_ROLES,
   type ErrorCode,
   ERRORS,
-  errorsOf,
-  hasRight,
+  routeErrorCodes,
+  hasPermission,
   type Route,
   ROUTE_NAMES,
   type RouteName,
   ROUTES,
 } from '@drover/protocol'
-import { TAGS } from './tags.ts'
+import { OPENAPI_TAGS } from './tags.ts'
 
 // Builds each route's OpenAPI description from the same tables that the handlers are checked against.
 
@@ -36,7 +36,7 @@ const MEDIA: Readonly<Record<string, Json>> = {
 }
 
 /** Describes an error response, listing the cause of each of its codes. */
-const problemOf = (status: string, codes: readonly ErrorCode[]): Json => ({
+const errorResponseOf = (status: string, codes: readonly ErrorCode[]): Json => ({
   description: codes.map((code) => `\`${code}\`: ${ERRORS[code].cause}`).join('\n\n'),
   ...(status === '429'
     ? { headers: { 'Retry-After': { description: 'Seconds to wait', schema: { type: 'integer' } } } }
@@ -49,27 +49,30 @@ const byStatus = (codes: readonly ErrorCode[]): Readonly<Record<string, readonly
     [...Map.groupBy(codes, (code) => String(ERRORS[code].status))].toSorted(([a], [b]) => (a < b ? -1 : 1)),
   )
 
-const problemsOf = (name: RouteName): Json =>
+const errorResponsesOf = (name: RouteName): Json =>
   Object.fromEntries(
-    Object.entries(byStatus(errorsOf(name))).map(([status, codes]) => [status, problemOf(status, codes)]),
+    Object.entries(byStatus(routeErrorCodes(name))).map(([status, codes]) => [
+      status,
+      errorResponseOf(status, codes),
+    ]),
   )
 
-const goodOf = (name: RouteName, responses: Operation['responses']): Json => {
+const successResponseOf = (name: RouteName, responses: Operation['responses']): Json => {
   const route: Route = ROUTES[name]
   const { status = 200 } = route
-  const { good, media } = ANSWERS[name]
+  const { good, media } = ROUTE_RESPONSES[name]
   const body = media === undefined ? responses[String(status)]?.content : { [media]: MEDIA[media] ?? BINARY }
   return { [status]: { description: good, ...(body === undefined ? {} : { content: body }) } }
 }
 
 /** Describes who may call a route, as text and as an OpenAPI security requirement. */
-const accessOf = ({ right }: Route): { readonly says: string; readonly security: readonly Json[] } => {
-  if (right === 'public') return { says: 'Needs no token.', security: [] }
+const accessOf = ({ right }: Route): { readonly description: string; readonly security: readonly Json[] } => {
+  if (right === 'public') return { description: 'Needs no token.', security: [] }
   if (right === 'ticket')
-    return { says: 'Only for the host that has an order for it.', security: [{ ticket: [] }] }
-  const roles = API_ROLES.filter((role) => hasRight(role, right))
+    return { description: 'Only for the host that has an order for it.', security: [{ ticket: [] }] }
+  const roles = API_ROLES.filter((role) => hasPermission(role, right))
   return {
-    says: `Roles: ${roles.map((role) => `\`${role}\``).join(', ')}.`,
+    description: `Roles: ${roles.map((role) => `\`${role}\``).join(', ')}.`,
     security: [{ token: roles.slice(0, 1) }],
   }
 }
@@ -95,13 +98,13 @@ const header = (name: string, description: string): Json => ({
   schema: { type: 'string' },
 })
 
-const LEVEL = header(
+const LEVEL_HEADER = header(
   'Drover-Api-Level',
   `${String(API_LEVEL)} for the answers described here; without it, the default of your token or the installation`,
 )
 
-const headersOf = ({ method, about, answersSecret, right, gives }: Route): readonly Json[] => [
-  ...(right === 'ticket' || gives === 'file' ? [] : [LEVEL]),
+const headersOf = ({ method, about: options, answersSecret, right, gives }: Route): readonly Json[] => [
+  ...(right === 'ticket' || gives === 'file' ? [] : [LEVEL_HEADER]),
   ...(method === 'POST' && answersSecret !== true
     ? [
         header(
@@ -110,7 +113,7 @@ const headersOf = ({ method, about, answersSecret, right, gives }: Route): reado
         ),
       ]
     : []),
-  ...(about === 'event' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
+  ...(options === 'event' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
 ]
 
 const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | undefined => {
@@ -125,18 +128,18 @@ const operationId = (name: RouteName): string =>
 
 const describeRoute = (name: RouteName, operation: Operation): Json => {
   const route: Route = ROUTES[name]
-  const { says, security } = accessOf(route)
+  const { description: says, security } = accessOf(route)
   const parameters = [...(operation.parameters ?? []).map(queryOf), ...headersOf(route)]
   const requestBody = bodyOf(route, operation.requestBody)
   return {
     operationId: operationId(name),
-    tags: [TAGS[name.slice(0, name.indexOf('.')) as keyof typeof TAGS].name],
+    tags: [OPENAPI_TAGS[name.slice(0, name.indexOf('.')) as keyof typeof OPENAPI_TAGS].name],
     summary: route.summary,
     description: says,
     security,
     ...(parameters.length === 0 ? {} : { parameters }),
     ...(requestBody === undefined ? {} : { requestBody }),
-    responses: { ...goodOf(name, operation.responses), ...problemsOf(name) },
+    responses: { ...successResponseOf(name, operation.responses), ...errorResponsesOf(name) },
   }
 }
 
@@ -147,11 +150,11 @@ export const describeRoutes = (
   const described: Record<string, Record<string, Json>> = {}
   for (const name of ROUTE_NAMES) {
     const { method, path } = ROUTES[name]
-    const place = path.replaceAll(/:(\w+)/g, '{$1}')
+    const openApiPath = path.replaceAll(/:(\w+)/g, '{$1}')
     const verb = method.toLowerCase()
-    const operation = paths[place]?.[verb]
+    const operation = paths[openApiPath]?.[verb]
     if (operation === undefined) throw new Error(`${method} ${path} is not in the document`)
-    described[place] = { ...described[place], [verb]: describeRoute(name, operation) }
+    described[openApiPath] = { ...described[openApiPath], [verb]: describeRoute(name, operation) }
   }
   return described
 }

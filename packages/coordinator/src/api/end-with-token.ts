@@ -3,20 +3,23 @@ import type { Context } from '../context.ts'
 import type { ApiTokenRow } from '../store/api-tokens.ts'
 
 /** The longest delay that setTimeout supports. */
-const LONGEST_MS = 2 ** 31 - 1
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 /** Keeps a response open only while the token is valid. */
-export type Hold = (token: ApiTokenRow, raw: ServerResponse) => void
+export type BindToToken = (token: ApiTokenRow, raw: ServerResponse) => void
 
 /**
  * Returns a function that ties a long-lived response or upload to its token. The connection is closed when
  * the token is revoked or expires.
  */
-export const endWithToken = ({ listen, wallTime }: Pick<Context, 'listen' | 'wallTime'>): Hold => {
+export const createTokenBinder = ({
+  listen,
+  wallTime,
+}: Pick<Context, 'listen' | 'wallTime'>): BindToToken => {
   const open = new Map<string, Set<ServerResponse>>()
-  listen(({ said }) => {
-    if (said.code !== 'token.ended') return
-    for (const raw of open.get(String(said.args['id'])) ?? []) raw.destroy()
+  listen(({ said: message }) => {
+    if (message.code !== 'token.ended') return
+    for (const raw of open.get(String(message.args['id'])) ?? []) raw.destroy()
   })
   return ({ id, expires_at }, raw) => {
     if (raw.destroyed) return
@@ -24,9 +27,9 @@ export const endWithToken = ({ listen, wallTime }: Pick<Context, 'listen' | 'wal
     open.set(id, all.add(raw))
     let timer: NodeJS.Timeout | undefined
     const arm = (): void => {
-      const left = expires_at - wallTime()
-      if (left <= 0) return void raw.destroy()
-      timer = setTimeout(arm, Math.min(left, LONGEST_MS)).unref()
+      const remainingMs = expires_at - wallTime()
+      if (remainingMs <= 0) return void raw.destroy()
+      timer = setTimeout(arm, Math.min(remainingMs, MAX_TIMER_MS)).unref()
     }
     raw.once('close', () => {
       clearTimeout(timer)

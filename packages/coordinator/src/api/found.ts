@@ -1,16 +1,16 @@
-import { DroverError, type ForecastShown } from '@drover/protocol'
+import { DroverError, type PlanResponse } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import type { StoredForecast } from '../loop/make-forecast.ts'
-import { showForecast } from '../show/forecast.ts'
+import type { StoredPlan } from '../loop/make-forecast.ts'
+import { planView } from '../show/forecast.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
 /** Returns the cluster with the given name, or throws resource.unknown. */
-export const foundCluster = (context: Context, name: string): ClusterRow => {
-  const cluster = context.world.clusters.get(name)
+export const requireCluster = (context: Context, name: string): ClusterRow => {
+  const cluster = context.state.clusters.get(name)
   if (cluster === undefined) throw new DroverError('resource.unknown', `there is no cluster called ${name}`)
   return cluster
 }
 
 /** Builds the API response for a plan that was just created. */
-export const shownForecast = (context: Context, made: StoredForecast): ForecastShown =>
-  showForecast(context.world, made.row, { content: made.forecast, run: null })
+export const newPlanResponse = (context: Context, stored: StoredPlan): PlanResponse =>
+  planView(context.state, stored.row, { content: stored.forecast, run: null })

@@ -1,18 +1,18 @@
 import type { HostChecks } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
-const world = useSite()
+const fixture = useSite()
 const checksOf = async (name: string, query = ''): Promise<HostChecks> =>
-  (await call(world.coordinator, `GET /api/v1/hosts/${name}/checks${query}`, { token: world.admin }))
+  (await callApi(fixture.coordinator, `GET /api/v1/hosts/${name}/checks${query}`, { token: fixture.admin }))
     .json as unknown as HostChecks
 
 /** Makes the first host report these changes to its inventory state. */
-const tell = async (state: object): Promise<string> => {
-  const { coordinator, site } = world
+const reportState = async (state: object): Promise<string> => {
+  const { coordinator, site } = fixture
   const [host] = site.hosts
-  const known = coordinator.context.world.hosts.get(host.id)?.inventory.sections.state
+  const known = coordinator.context.state.hosts.get(host.id)?.inventory.sections.state
   const session = coordinator.hub.session(host.id)
   if (session === undefined || known === undefined) throw new Error('the host is not there')
   const sections = { state: { ...known, ...state } }
@@ -21,9 +21,11 @@ const tell = async (state: object): Promise<string> => {
 }
 
 it('reports a failed check with its impact and fix, and the plan has the same finding', async () => {
-  const name = await tell({ traits: { controllers: ['cpu', 'cpuset'], bootLine: '/boot/cmdline.txt' } })
-  const { checks, ...about } = await checksOf(name)
-  expect(about).toMatchObject({ host: name, role: 'server', cluster: null, started: false })
+  const name = await reportState({
+    traits: { controllers: ['cpu', 'cpuset'], bootLine: '/boot/cmdline.txt' },
+  })
+  const { checks, ...options } = await checksOf(name)
+  expect(options).toMatchObject({ host: name, role: 'server', cluster: null, started: false })
   expect(checks.find(({ code }) => code === 'finding.controllers')).toEqual({
     code: 'finding.controllers',
     about: 'cgroup controllers',
@@ -34,11 +36,11 @@ it('reports a failed check with its impact and fix, and the plan has the same fi
     step: null,
   })
   expect(checks.find(({ code }) => code === 'finding.disk')).toMatchObject({ result: 'ok', is: null })
-  expect((await world.forecast()).text).toContain('"finding.controllers"')
+  expect((await fixture.forecast()).text).toContain('"finding.controllers"')
 })
 
 it('checks an unassigned host for the requested role', async () => {
-  const name = await tell({ usedPorts: ['tcp/6443 (nginx)'] })
+  const name = await reportState({ usedPorts: ['tcp/6443 (nginx)'] })
   const resultFor = async (role: string): Promise<unknown> =>
     (await checksOf(name, `?role=${role}`)).checks.find(({ code }) => code === 'finding.used-port')?.result
   expect([await resultFor('server'), await resultFor('agent')]).toEqual(['fatal', 'ok'])

@@ -1,15 +1,15 @@
 import type { FastifyRequest } from 'fastify'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { isForScreen } from './page.ts'
-import { isFromPage } from './signed-in.ts'
+import { isPageNavigation } from './page.ts'
+import { isWebPageRequest } from './signed-in.ts'
 import type { Api } from './types.ts'
 
 /**
  * Rejects requests whose Host header doesn't name this coordinator, which prevents DNS rebinding. Also
  * rejects cross-site requests, except links to the web page, and cookies sent along with a bearer token.
  */
-export const useHostHeader = (app: Api, context: Context): void => {
+export const useOriginCheck = (app: Api, context: Context): void => {
   const allowed = new Set([
     'localhost',
     '127.0.0.1',
@@ -23,7 +23,7 @@ export const useHostHeader = (app: Api, context: Context): void => {
       throw new DroverError('request.host', "this coordinator doesn't advertise that name")
     if (request.raw.url?.startsWith('/') !== true)
       throw new DroverError('request.invalid', 'the request target must be a path')
-    if (!isForScreen(request)) refuseForeign(request, origins)
+    if (!isPageNavigation(request)) rejectCrossSite(request, origins)
   })
 }
 
@@ -31,9 +31,9 @@ export const useHostHeader = (app: Api, context: Context): void => {
  * Also accepts the origin in the Host header, because through a tunnel the web page's origin isn't an
  * advertised one.
  */
-const refuseForeign = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
+const rejectCrossSite = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
   const { host = '', origin = `https://${host}`, cookie, 'sec-fetch-site': site } = headers
-  const takesCookie = routeOptions.config.route?.right === 'public' || isFromPage(headers)
+  const takesCookie = routeOptions.config.route?.right === 'public' || isWebPageRequest(headers)
   if (cookie !== undefined && !takesCookie)
     throw new DroverError('request.invalid', 'this API only accepts cookies from its own web page')
   if ((origin !== `https://${host}` && !origins.has(origin)) || site === 'cross-site')

@@ -6,46 +6,46 @@ import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coo
 import { eventually } from '@drover/test/kit/wire/eventually.ts'
 import { useIdempotency } from './idempotency.ts'
 
-type World = {
+type Fixture = {
   coordinator: TestCoordinator
   app: FastifyInstance
   begun: number
   aborted: number
-  letOn: () => void
+  openGate: () => void
 }
-const world = {} as World
+const fixture = {} as Fixture
 
 beforeEach(async () => {
-  Object.assign(world, { begun: 0, aborted: 0, coordinator: await startTestCoordinator(), app: fastify() })
-  const gate = new Promise<void>((resolve) => (world.letOn = resolve))
-  const { app } = world
+  Object.assign(fixture, { begun: 0, aborted: 0, coordinator: await startTestCoordinator(), app: fastify() })
+  const gate = new Promise<void>((resolve) => (fixture.openGate = resolve))
+  const { app } = fixture
   app.decorateRequest('principal')
   app.decorateRequest('replay', null)
   app.addHook(
     'onRequest',
     async (asked) => void (asked.principal = { name: 'ada', role: 'admin', cluster: null, token: null }),
   )
-  app.addHook('onRequestAbort', async (_asked) => void (world.aborted += 1))
-  useIdempotency(app, world.coordinator.context)
+  app.addHook('onRequestAbort', async (_asked) => void (fixture.aborted += 1))
+  useIdempotency(app, fixture.coordinator.context)
   app.post('/quick', () => ({ quick: true }))
   app.post('/slow', async () => {
-    world.begun += 1
-    const mine = world.begun
+    fixture.begun += 1
+    const mine = fixture.begun
     await gate
     return { mine }
   })
   await app.listen({ host: '127.0.0.1', port: 0 })
 })
 afterEach(async () => {
-  await world.app.close()
-  await world.coordinator.remove()
+  await fixture.app.close()
+  await fixture.coordinator.remove()
 })
 
 const post = (url: string, key: string): Promise<{ body: string }> =>
-  world.app.inject({ method: 'POST', url, headers: { 'idempotency-key': key } })
+  fixture.app.inject({ method: 'POST', url, headers: { 'idempotency-key': key } })
 
 it('executes a request once when the client disconnects and retries before it has finished', async () => {
-  const { port } = world.app.server.address() as AddressInfo
+  const { port } = fixture.app.server.address() as AddressInfo
   const left = request({
     host: '127.0.0.1',
     port,
@@ -55,13 +55,13 @@ it('executes a request once when the client disconnects and retries before it ha
   })
   left.on('error', () => undefined)
   left.end()
-  await eventually('it has begun', () => world.begun === 1)
+  await eventually('it has begun', () => fixture.begun === 1)
   left.destroy()
-  await eventually('the coordinator noticed', () => world.aborted === 1)
+  await eventually('the coordinator noticed', () => fixture.aborted === 1)
   const again = post('/slow', 'key-of-ada')
   await post('/quick', 'another-key-of-ada')
-  world.letOn()
+  fixture.openGate()
   expect((await again).body).toBe('{"mine":1}')
   expect((await post('/slow', 'key-of-ada')).body).toBe('{"mine":1}')
-  expect(world.begun).toBe(1)
+  expect(fixture.begun).toBe(1)
 })

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { readReplay, writeReplay } from '../store/idempotency.ts'
+import { readIdempotentResponse, writeIdempotentResponse } from '../store/idempotency.ts'
 
-const KEY = /^[\x21-\x7e]{8,128}$/
+const KEY_PATTERN = /^[\x21-\x7e]{8,128}$/
 
 /**
  * Executes a POST with an Idempotency-Key only once: a repeat, even a concurrent one, gets the stored
@@ -13,23 +13,22 @@ const KEY = /^[\x21-\x7e]{8,128}$/
  * for its response.
  */
 export const useIdempotency = (app: FastifyInstance, context: Context): void => {
-  const underWay = new Map<string, PromiseWithResolvers<void>>()
+  const inFlight = new Map<string, PromiseWithResolvers<void>>()
   app.addHook('preHandler', async (request, reply) => {
     const key = request.headers['idempotency-key']
-    if (key === undefined || !keepsAnswer(request)) return
-    if (typeof key !== 'string' || !KEY.test(key))
+    if (key === undefined || !isReplayable(request)) return
+    if (typeof key !== 'string' || !KEY_PATTERN.test(key))
       throw new DroverError('request.invalid', 'Idempotency-Key must be 8 to 128 printable characters')
-    const place = `${request.principal.name} ${key}`
-    for (let other = underWay.get(place); other !== undefined; other = underWay.get(place))
-      await other.promise
+    const slot = `${request.principal.name} ${key}`
+    for (let other = inFlight.get(slot); other !== undefined; other = inFlight.get(slot)) await other.promise
     const mine = Promise.withResolvers<void>()
-    underWay.set(place, mine)
+    inFlight.set(slot, mine)
     const done = (): void => {
-      if (underWay.get(place) === mine) underWay.delete(place)
+      if (inFlight.get(slot) === mine) inFlight.delete(slot)
       mine.resolve()
     }
     request.replay = { key, digest: digestOf(request.url, request.body), done }
-    const stored = await readReplay(context.db, key, request.principal.name)
+    const stored = await readIdempotentResponse(context.db, key, request.principal.name)
     if (stored === null) return
     if (stored.digest !== request.replay.digest)
       throw new DroverError(
@@ -44,7 +43,7 @@ export const useIdempotency = (app: FastifyInstance, context: Context): void => 
     try {
       if (typeof payload !== 'string' || reply.statusCode >= 500) return payload
       const { key, digest } = replay
-      await writeReplay(context.db, {
+      await writeIdempotentResponse(context.db, {
         key,
         digest,
         principal: request.principal.name,
@@ -60,7 +59,7 @@ export const useIdempotency = (app: FastifyInstance, context: Context): void => 
 }
 
 /** Returns true for an authenticated POST to a route whose response contains no secret. */
-const keepsAnswer = ({ method, is404, routeOptions: { config } }: FastifyRequest): boolean =>
+const isReplayable = ({ method, is404, routeOptions: { config } }: FastifyRequest): boolean =>
   method === 'POST' && !is404 && config.route?.right !== 'public' && config.route?.answersSecret !== true
 
 const digestOf = (url: string, body: unknown): string =>

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateSigningPair, signingKey } from '@drover/protocol/node'
+import { generateSigningPair, signingKeyFromSeed } from '@drover/protocol/node'
 import { afterAll, expect, it } from 'vitest'
-import { installLine } from './install-line.ts'
+import { buildJoinCommand } from './install-line.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-line-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -17,14 +17,14 @@ printf '%s\\n' 'echo "$(cat) $*"' >"$last"
 `
 writeFileSync(join(folder, 'curl'), CURL, { mode: 0o755 })
 
-const keys = { pin: 'sha256//AAAA', signing: signingKey(generateSigningPair().secret) }
+const keys = { pin: 'sha256//AAAA', signing: signingKeyFromSeed(generateSigningPair().secret) }
 
 /**
  * Runs the join command with one working address. Returns the install script's input and arguments, or null
  * if the command fails.
  */
-const called = (advertise: readonly string[], answers: string): string | null => {
-  const line = installLine({ settings: { advertise }, keys } as never, 'TOKEN')
+const runJoinCommand = (advertise: readonly string[], answers: string): string | null => {
+  const line = buildJoinCommand({ settings: { advertise }, keys } as never, 'TOKEN')
   const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}`, TMPDIR: folder, ANSWERS: answers }
   try {
     return execFileSync('sh', ['-c', line], { env, encoding: 'utf8' })
@@ -48,5 +48,5 @@ it.each<[string, { readonly advertise: readonly string[]; readonly answers: stri
   ],
   ['several, of which none answers', { advertise: ['https://a:8443', 'https://b:8443'], answers: '' }, null],
 ])('runs the join command with these addresses: %s', (_what, { advertise, answers }, wanted) => {
-  expect(called(advertise, answers)).toBe(wanted)
+  expect(runJoinCommand(advertise, answers)).toBe(wanted)
 })

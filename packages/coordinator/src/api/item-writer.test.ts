@@ -1,18 +1,18 @@
 import { API_LEVEL, type RouteName, ROUTES } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { call } from '../../../../test/kit/coordinator/call.ts'
+import { callApi } from '../../../../test/kit/coordinator/call.ts'
 import { startTestCoordinator } from '../../../../test/kit/coordinator/coordinator.ts'
 import {
   connectHost,
-  cutHost,
+  disconnectHost,
   enrolHost,
   makeScriptedHost,
 } from '../../../../test/kit/coordinator/scripted-host.ts'
-import { answerForms } from '../api-levels/index.ts'
-import { itemWriter } from './item-writer.ts'
+import { responseFormatsOf } from '../api-levels/index.ts'
+import { createListItemSerializer } from './item-writer.ts'
 
-const writerOf = (name: RouteName): ReturnType<typeof itemWriter> =>
-  itemWriter(name, answerForms(ROUTES[name])(API_LEVEL))
+const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>
+  createListItemSerializer(name, responseFormatsOf(ROUTES[name])(API_LEVEL))
 
 it('serialises a list item exactly like the single-item route, also after it changes', async () => {
   const coordinator = await startTestCoordinator()
@@ -21,19 +21,19 @@ it('serialises a list item exactly like the single-item route, also after it cha
     await enrolHost(coordinator, host)
     const token = await coordinator.token('viewer')
     const seen: string[] = []
-    const look = async (): Promise<void> => {
+    const compareResponses = async (): Promise<void> => {
       const [one, list] = [
-        await call(coordinator, 'GET /api/v1/hosts/one', { token }),
-        await call(coordinator, 'GET /api/v1/hosts', { token }),
+        await callApi(coordinator, 'GET /api/v1/hosts/one', { token }),
+        await callApi(coordinator, 'GET /api/v1/hosts', { token }),
       ]
       expect(list.json).toEqual([one.json])
       seen.push(one.text)
     }
-    await look()
-    await cutHost(coordinator, host)
-    await look()
+    await compareResponses()
+    await disconnectHost(coordinator, host)
+    await compareResponses()
     await connectHost(coordinator, { ...host, ip: '10.0.0.3' })
-    await look()
+    await compareResponses()
     expect(new Set(seen).size).toBe(3)
     expect(seen[2]).toContain('10.0.0.3')
   } finally {

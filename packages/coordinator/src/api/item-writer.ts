@@ -1,17 +1,17 @@
 import { serializerCompiler } from 'fastify-type-provider-zod'
 import * as z from 'zod'
-import { type RouteName, ROUTES, SHAPES } from '@drover/protocol'
-import type { AnswerForm } from '../api-levels/index.ts'
-import { onceFor } from '../once-for.ts'
+import { type RouteName, ROUTES, ROUTE_SCHEMAS } from '@drover/protocol'
+import type { ResponseFormat } from '../api-levels/index.ts'
+import { memoizeByIdentity } from '../once-for.ts'
 
-type AnyAnswer = { readonly answer?: z.ZodType; readonly params?: unknown; readonly query?: unknown }
-type Write = (value: unknown) => string
+type RouteShape = { readonly answer?: z.ZodType; readonly params?: unknown; readonly query?: unknown }
+type Serialize = (value: unknown) => string
 
 /**
  * The lists that grow with the fleet, each with the item fields that stay the same object between responses,
  * such as a host's inventory.
  */
-const LONG: { readonly [N in RouteName]?: readonly string[] } = {
+const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
   'cluster.list': ['spec', 'why'],
   'host.list': ['inventory', 'seenAt', 'firewall', 'etcd', 'k3s'],
   'run.list': ['orders'],
@@ -23,30 +23,33 @@ const LONG: { readonly [N in RouteName]?: readonly string[] } = {
  * once; the rest comes from the same code as the fully validated single-item route. For a closed API level,
  * conversion replaces validation.
  */
-export const itemWriter = (name: RouteName, { isCurrent, convertItem }: AnswerForm): Write | null => {
-  const { answer }: AnyAnswer = SHAPES[name]
+export const createListItemSerializer = (
+  name: RouteName,
+  { isCurrent, convertItem }: ResponseFormat,
+): Serialize | null => {
+  const { answer }: RouteShape = ROUTE_SCHEMAS[name]
   const { method, path: url } = ROUTES[name]
   if (!(answer instanceof z.ZodArray)) return null
-  const [{ element }, parts] = [answer, LONG[name]]
+  const [{ element }, parts] = [answer, CACHED_ITEM_FIELDS[name]]
   if (!isCurrent) {
-    const write: Write = (item) => JSON.stringify(convertItem(item))
-    return parts === undefined ? write : (onceFor<object, string>(write) as Write)
+    const write: Serialize = (item) => JSON.stringify(convertItem(item))
+    return parts === undefined ? write : (memoizeByIdentity<object, string>(write) as Serialize)
   }
-  const writerOf = (schema: unknown): Write => {
-    const serialize = serializerCompiler({ schema: schema as z.ZodType, method, url }) as Write
+  const serializerOf = (schema: unknown): Serialize => {
+    const serialize = serializerCompiler({ schema: schema as z.ZodType, method, url }) as Serialize
     return (value) => serialize(convertItem(value))
   }
-  if (parts === undefined || !(element instanceof z.ZodObject)) return writerOf(element)
-  const write = writeInParts(
-    new Map(parts.map((key) => [key, onceFor(writerOf(element.shape[key]))])),
+  if (parts === undefined || !(element instanceof z.ZodObject)) return serializerOf(element)
+  const write = serializeByField(
+    new Map(parts.map((key) => [key, memoizeByIdentity(serializerOf(element.shape[key]))])),
     convertItem,
   )
   // An unchanged item is the same object, so its JSON can be cached.
-  return onceFor<object, string>(write) as Write
+  return memoizeByIdentity<object, string>(write) as Serialize
 }
 
-const writeInParts =
-  (parts: ReadonlyMap<string, (part: object) => string>, convert: AnswerForm['convertItem']): Write =>
+const serializeByField =
+  (parts: ReadonlyMap<string, (part: object) => string>, convert: ResponseFormat['convertItem']): Serialize =>
   (item) => {
     const rest = { ...(item as Record<string, object | null | undefined>) }
     let texts = ''

@@ -1,23 +1,23 @@
-import { MAX_MANIFEST } from '@drover/protocol'
+import { MAX_MANIFEST_CHARS } from '@drover/protocol'
 import { LARGE_MANIFESTS } from '@drover/test/kit/builders/large-manifests.ts'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
-import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
+import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
-const world = useSite()
+const fixture = useSite()
 const APPS = 'addons:\n  - { name: apps, manifest: a.yaml }\n'
-const plan = (more: string, files: object): Promise<TestAnswer> =>
-  call(world.coordinator, 'POST /api/v1/clusters/home/forecast', {
-    token: world.admin,
-    body: { spec: SMALL + more, files },
+const plan = (more: string, files: object): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+    token: fixture.admin,
+    body: { spec: SMALL_SPEC + more, files },
   })
 
 it(
   'plans and approves a spec with a maximum-size manifest and many values, using the worker thread',
   { timeout: 60_000 },
   async () => {
-    const manifest = LARGE_MANIFESTS['a large CRD']?.(MAX_MANIFEST) ?? ''
+    const manifest = LARGE_MANIFESTS['a large CRD']?.(MAX_MANIFEST_CHARS) ?? ''
     const values = Array.from({ length: 300 }, (_, n) => `key${String(n)}: 1`).join(', ')
     const [good, bad] = await Promise.all([
       plan(`${APPS}  - { name: traefik, values: { ${values} } }\n`, { 'a.yaml': manifest }),
@@ -25,22 +25,25 @@ it(
     ])
     expect([bad.status, bad.text]).toEqual([422, expect.stringContaining('this key is used twice')])
     expect(good.text).toContain('apps-crds')
-    expect(await world.approve(good)).toMatchObject({ status: 201 })
+    expect(await fixture.approve(good)).toMatchObject({ status: 201 })
   },
 )
 
 it("approves a plan whose values, labels and options aren't in alphabetical order", async () => {
-  const spec = SMALL.replace('role: worker } }', 'role: worker }, labels: { b: "1", a: "2" } }')
+  const spec = SMALL_SPEC.replace('role: worker } }', 'role: worker }, labels: { b: "1", a: "2" } }')
   const more = 'options: { kubelet-arg: [max-pods=90], debug: true }\n'
-  const planned = await world.forecast(
+  const planned = await fixture.forecast(
     `${spec}${more}addons: [{ name: traefik, values: { b: 1, a: [{ d: 1, c: 2 }] } }]\n`,
   )
-  expect(await world.approve(planned)).toMatchObject({ status: 201 })
+  expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
 })
 
 it('names the file and the limit when a manifest is too large', async () => {
-  const { json } = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST + 1) })
+  const { json } = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST_CHARS + 1) })
   expect(json['message']).toMatch(/a\.yaml: is larger than 512 KiB, the limit for a manifest: split it/)
-  const both = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST), 'b.yaml': '#'.repeat(MAX_MANIFEST) })
+  const both = await plan(APPS, {
+    'a.yaml': '#'.repeat(MAX_MANIFEST_CHARS),
+    'b.yaml': '#'.repeat(MAX_MANIFEST_CHARS),
+  })
   expect([both.status, both.json['message']]).toEqual([413, expect.stringMatching('larger than 1 MiB')])
 })

@@ -1,7 +1,7 @@
-import { API_LEVEL, type ApiLevels, DroverError, say } from '@drover/protocol'
+import { API_LEVEL, type ApiLevels, DroverError, createMessage } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { defaultApiLevel, readDefaultApiLevel } from '../store/api-level.ts'
+import { defaultApiLevelSetting, readDefaultApiLevel } from '../store/api-level.ts'
 import { isValidToken, readApiToken, readApiTokens } from '../store/api-tokens.ts'
 import type { Handlers } from './types.ts'
 
@@ -17,26 +17,33 @@ const readLevels = async ({ db, wallTime }: Context): Promise<ApiLevels> => ({
  * Handlers for the default API level, which applies to requests that specify none. It is set per installation
  * or per token.
  */
-export const levels: Handlers<'level'> = {
+export const apiLevelHandlers: Handlers<'level'> = {
   'level.read': readLevels,
 
   'level.set': async (context, { body: { level }, principal }) => {
-    const said = say('api-level.set', { who: principal.name, level })
-    await context.turn(() =>
-      commit(context, { settings: [defaultApiLevel(level)], events: [{ at: context.now(), said }] }),
+    const message = createMessage('api-level.set', { who: principal.name, level })
+    await context.withLock(() =>
+      commit(context, {
+        settings: [defaultApiLevelSetting(level)],
+        events: [{ at: context.now(), said: message }],
+      }),
     )
     return readLevels(context)
   },
 
   'level.token': (context, { params: { id }, body: { level }, principal }) =>
-    context.turn(async () => {
+    context.withLock(async () => {
       const row = await readApiToken(context.db, id)
       if (row === null || !isValidToken(row, context.wallTime()))
         throw new DroverError('resource.unknown', `there is no valid API token ${id}`)
-      const said = say('api-level.token', { who: principal.name, id, level: level ?? 'the default' })
+      const message = createMessage('api-level.token', {
+        who: principal.name,
+        id,
+        level: level ?? 'the default',
+      })
       await commit(context, {
         apiTokens: [{ ...row, api_level: level }],
-        events: [{ at: context.now(), cluster: row.cluster, said }],
+        events: [{ at: context.now(), cluster: row.cluster, said: message }],
       })
       return { id, name: row.owner, level }
     }),

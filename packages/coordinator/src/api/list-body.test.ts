@@ -1,23 +1,23 @@
 import { EventEmitter } from 'node:events'
 import { expect, it } from 'vitest'
-import { listBody } from './list-body.ts'
+import { buildListBody } from './list-body.ts'
 
 const itemsOf = (count: number, text = 'ä'): string[] =>
   Array.from({ length: count }, (_, id) => JSON.stringify({ id, text: text.repeat(1000) }))
 
 it.each([0, 1, 20, 33, 100, 999])('builds a JSON array of %i items', (count) => {
   const items = itemsOf(count, '€')
-  expect(listBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
+  expect(buildListBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
 })
 
 it("reuses a long response's buffer only after that response has finished", () => {
   const [first, second] = [new EventEmitter(), new EventEmitter()]
   const [one, other] = [itemsOf(100, 'a'), itemsOf(90, 'b')]
-  const gone = listBody(one, first)
-  const beside = listBody(other, second)
+  const gone = buildListBody(one, first)
+  const beside = buildListBody(other, second)
   expect(gone.toString()).toBe(`[${one.join(',')}]`)
   first.emit('finish')
-  const next = listBody(other, new EventEmitter())
+  const next = buildListBody(other, new EventEmitter())
   expect(next.toString()).toBe(`[${other.join(',')}]`)
   expect(gone.toString().startsWith(next.toString())).toBe(true)
   expect(beside.toString()).toBe(`[${other.join(',')}]`)

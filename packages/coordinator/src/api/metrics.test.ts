@@ -1,18 +1,20 @@
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { step } from '@drover/test/kit/coordinator/drive.ts'
-import { cutHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
-const world = useSite()
+const fixture = useSite()
 
 it("counts hosts by state, and omits metrics that don't apply", async () => {
-  await world.begin()
-  await world.until('done')
-  for (const host of world.site.hosts.slice(1)) await cutHost(world.coordinator, host)
-  world.coordinator.clock.advance(60_000)
-  await step(world.coordinator, world.site)
-  const lines = (await call(world.coordinator, 'GET /metrics', { token: world.admin })).text.split('\n')
+  await fixture.startRun()
+  await fixture.until('done')
+  for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
+  fixture.coordinator.clock.advance(60_000)
+  await tickSite(fixture.coordinator, fixture.site)
+  const lines = (await callApi(fixture.coordinator, 'GET /metrics', { token: fixture.admin })).text.split(
+    '\n',
+  )
   expect(lines).toEqual(
     expect.arrayContaining([
       'drover_hosts{cluster="home",state="connected"} 1',
@@ -27,8 +29,8 @@ it("counts hosts by state, and omits metrics that don't apply", async () => {
 
 it('serves only the metrics without a token to the configured networks', async () => {
   const from = async (metricsFrom: readonly string[], path = '/metrics'): Promise<number> => {
-    Object.assign(world.coordinator.context.settings, { metricsFrom })
-    return (await call(world.coordinator, `GET ${path}`)).status
+    Object.assign(fixture.coordinator.context.settings, { metricsFrom })
+    return (await callApi(fixture.coordinator, `GET ${path}`)).status
   }
   expect([
     await from(['10.0.0.0/8']),

@@ -1,6 +1,6 @@
 import { DroverError, ROUTES } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { isForScreen, sendPageFile } from './page.ts'
+import { isPageNavigation, sendPageFile } from './page.ts'
 import type { Api } from './types.ts'
 
 /**
@@ -10,7 +10,7 @@ import type { Api } from './types.ts'
 export const useNotFound = (app: Api, { assets }: Pick<Context, 'assets'>): void => {
   const patterns = Object.values(ROUTES).map((route) => patternOf(route.path))
   app.setNotFoundHandler((request, reply) => {
-    if (isForScreen(request)) return sendPageFile(assets, reply)
+    if (isPageNavigation(request)) return sendPageFile(assets, reply)
     const path = request.url.split('?')[0] ?? ''
     const isRoute = patterns.some((pattern) => pattern.test(path))
     throw isRoute

@@ -16,10 +16,10 @@ const mapValues = <A, B>(
  * Allows additional object properties, and turns each `enum` into an `x-extensible-enum` of the values known
  * so far.
  */
-const open = (node: unknown): unknown => {
-  if (Array.isArray(node)) return node.map(open)
+const makeExtensible = (node: unknown): unknown => {
+  if (Array.isArray(node)) return node.map(makeExtensible)
   if (typeof node !== 'object' || node === null) return node
-  const opened = mapValues(node as Node, open)
+  const opened = mapValues(node as Node, makeExtensible)
   if (opened['additionalProperties'] === false) delete opened['additionalProperties']
   const { enum: values, ...rest } = opened
   return opened['type'] === 'string' && Array.isArray(values)
@@ -34,21 +34,24 @@ const refsIn = (node: unknown): string[] =>
  * Makes a document's response schemas extensible, while requests stay strict. `unreferenced` lists response
  * schemas that no route refers to.
  */
-export const withOpenAnswers = <D extends Document>(document: D, unreferenced: readonly string[]): D => {
+export const withExtensibleResponses = <D extends Document>(
+  document: D,
+  unreferenced: readonly string[],
+): D => {
   const { schemas } = document.components
-  const answers = Object.values(document.paths).flatMap((path) =>
+  const allResponses = Object.values(document.paths).flatMap((path) =>
     Object.values(path).map(({ responses }) => responses),
   )
-  const used = new Set([...unreferenced, ...refsIn(answers)])
+  const used = new Set([...unreferenced, ...refsIn(allResponses)])
   for (const name of used) for (const inner of refsIn(schemas[name] ?? {})) used.add(inner)
   return {
     ...document,
     components: {
       ...document.components,
-      schemas: mapValues(schemas, (schema, name) => (used.has(name) ? open(schema) : schema)),
+      schemas: mapValues(schemas, (schema, name) => (used.has(name) ? makeExtensible(schema) : schema)),
     },
     paths: mapValues(document.paths, (path) =>
-      mapValues(path, (operation) => ({ ...operation, responses: open(operation.responses) })),
+      mapValues(path, (operation) => ({ ...operation, responses: makeExtensible(operation.responses) })),
     ),
   }
 }

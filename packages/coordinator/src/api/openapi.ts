@@ -3,11 +3,11 @@ import swagger, { type SwaggerTransform, type SwaggerTransformObject } from '@fa
 import { createJsonSchemaTransform, createJsonSchemaTransformObject } from 'fastify-type-provider-zod'
 import type { JSONSchema, $ZodType } from 'zod/v4/core'
 import { describeRoutes, type Operation } from './describe-routes.ts'
-import { withOpenAnswers } from './open-answers.ts'
-import { TAGS } from './tags.ts'
+import { withExtensibleResponses } from './open-answers.ts'
+import { OPENAPI_TAGS } from './tags.ts'
 import type { Api } from './types.ts'
 
-const ABOUT = `Turns bare Linux hosts into highly available k3s clusters.
+const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters.
 
 Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every error has the form \`Problem\`: go by its \`code\`, show its \`message\`.
 This describes API level ${String(API_LEVEL)}: name it in the header \`Drover-Api-Level\`. Answers are open, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
@@ -23,11 +23,11 @@ export const useOpenApi = async (app: Api, urls: readonly string[]): Promise<voi
       info: {
         title: 'Drover',
         version: 'v1',
-        description: ABOUT,
+        description: DESCRIPTION,
         license: { name: 'MIT', identifier: 'MIT' },
       },
       servers: urls.map((url) => ({ url })),
-      tags: [...new Set(Object.values(TAGS))],
+      tags: [...new Set(Object.values(OPENAPI_TAGS))],
       components: {
         securitySchemes: {
           token: { type: 'http', scheme: 'bearer', description: 'An API token: `drover token create`' },
@@ -68,7 +68,9 @@ type Doc = {
 
 const transformObject: SwaggerTransformObject = (document) => {
   const emitted = emit(document) as unknown as Doc
-  const whole = withoutTwins(JSON.stringify(withOpenAnswers(emitted, [...KEPT, 'Problem'])))
+  const whole = mergeDuplicateSchemas(
+    JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
+  )
   return withoutUnused({
     ...whole,
     paths: describeRoutes(whole.paths),
@@ -76,29 +78,29 @@ const transformObject: SwaggerTransformObject = (document) => {
 }
 
 /** Merges each schema's input and output versions when they are identical. */
-const withoutTwins = (whole: string): Doc => {
+const mergeDuplicateSchemas = (whole: string): Doc => {
   const { schemas } = (JSON.parse(whole) as Doc).components
   const text = (name: string): string =>
     JSON.stringify(schemas[name]).replaceAll(/(#\/components\/schemas\/\w+?)Input"/g, '$1"')
-  const twins = Object.keys(schemas).filter(
+  const duplicates = Object.keys(schemas).filter(
     (name) => `${name}Input` in schemas && text(name) === text(`${name}Input`),
   )
   const merged = JSON.parse(
-    twins.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), whole),
+    duplicates.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), whole),
   ) as Doc
-  for (const name of twins) delete merged.components.schemas[`${name}Input`]
+  for (const name of duplicates) delete merged.components.schemas[`${name}Input`]
   return merged
 }
 
 /** Events are JSON inside a text stream, so no route refers to their schema. */
-const KEPT = ['Event']
+const ALWAYS_KEPT_SCHEMAS = ['Event']
 
 /** Removes the schemas that nothing refers to, directly or indirectly. */
 const withoutUnused = <D extends Pick<Doc, 'components'>>(document: D): D => {
   const { schemas } = document.components
   const text = JSON.stringify(document)
   const used = Object.keys(schemas).filter(
-    (name) => KEPT.includes(name) || text.includes(`"#/components/schemas/${name}"`),
+    (name) => ALWAYS_KEPT_SCHEMAS.includes(name) || text.includes(`"#/components/schemas/${name}"`),
   )
   if (used.length === Object.keys(schemas).length) return document
   const left = Object.fromEntries(used.map((name) => [name, schemas[name]]))

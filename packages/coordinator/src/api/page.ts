@@ -1,9 +1,9 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { DroverError } from '@drover/protocol'
 import type { Assets } from '../assets.ts'
-import { sendPacked } from './packed.ts'
+import { sendCompressed } from './packed.ts'
 
-const HEADERS = {
+const SECURITY_HEADERS = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
   'x-content-type-options': 'nosniff',
@@ -12,7 +12,7 @@ const HEADERS = {
   'cross-origin-resource-policy': 'same-origin',
 } as const
 
-const TYPES: Readonly<Record<string, string>> = {
+const MEDIA_TYPES: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',
@@ -20,7 +20,7 @@ const TYPES: Readonly<Record<string, string>> = {
 }
 
 /** Returns true if a browser is navigating to a URL of the web page. All such URLs get the same document. */
-export const isForScreen = ({ method, url, headers }: FastifyRequest): boolean =>
+export const isPageNavigation = ({ method, url, headers }: FastifyRequest): boolean =>
   method === 'GET' &&
   headers.accept?.includes('text/html') === true &&
   /^\/(?:[ch]\/[^?]*|hosts|log|add|new|sign-in)?(?:\?|$)/.test(url)
@@ -39,6 +39,6 @@ export const sendPageFile = ({ page }: Assets, reply: FastifyReply, name = 'inde
         : 'there is no such file',
     )
   const cache = name === 'index.html' ? 'no-cache' : 'max-age=31536000, immutable'
-  const type = TYPES[name.slice(name.lastIndexOf('.') + 1)] ?? 'application/octet-stream'
-  return sendPacked(reply.headers({ ...HEADERS, 'cache-control': cache }).type(type), bytes)
+  const type = MEDIA_TYPES[name.slice(name.lastIndexOf('.') + 1)] ?? 'application/octet-stream'
+  return sendCompressed(reply.headers({ ...SECURITY_HEADERS, 'cache-control': cache }).type(type), bytes)
 }

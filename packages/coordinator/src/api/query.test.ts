@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 
-const world = useSite()
+const fixture = useSite()
 
 const get = async (url: string): Promise<unknown> => {
-  const { status, json, text } = await call(world.coordinator, `GET ${url}`, { token: world.admin })
+  const { status, json, text } = await callApi(fixture.coordinator, `GET ${url}`, { token: fixture.admin })
   return status === 200 ? (JSON.parse(text) as unknown) : `${String(status)} ${String(json['message'])}`
 }
 
@@ -18,9 +18,9 @@ it('?limit= returns the first items of a list', async () => {
 })
 
 it('?limit= counts only the items that the caller may see', async () => {
-  await world.begin()
-  const token = await world.coordinator.token('viewer', { cluster: 'home' })
-  const { text } = await call(world.coordinator, 'GET /api/v1/hosts?limit=1', { token })
+  await fixture.startRun()
+  const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
+  const { text } = await callApi(fixture.coordinator, 'GET /api/v1/hosts?limit=1', { token })
   expect(JSON.parse(text)).toHaveLength(1)
 })
 
@@ -40,9 +40,9 @@ it('rejects an unknown or repeated query parameter and lists the valid ones', as
 })
 
 it('?before= continues the list of runs after the given run', async () => {
-  const first = await world.begin()
-  await world.until('done')
-  const second = await world.approve(await world.forecast(`${SMALL}options: { debug: true }\n`))
+  const first = await fixture.startRun()
+  await fixture.until('done')
+  const second = await fixture.approve(await fixture.forecast(`${SMALL_SPEC}options: { debug: true }\n`))
   const ids = async (query: string): Promise<unknown> => {
     const answer = await get(`/api/v1/runs?${query}`)
     return Array.isArray(answer) ? answer.map(({ id }: { readonly id: string }) => id) : answer
@@ -51,8 +51,8 @@ it('?before= continues the list of runs after the given run', async () => {
   expect(await ids(`limit=1&before=${String(second.json['id'])}`)).toEqual([first])
   expect(await ids(`before=${first}`)).toEqual([])
   expect(await ids('cluster=away')).toEqual([])
-  const token = await world.coordinator.token('viewer', { cluster: 'away' })
-  const outside = await call(world.coordinator, `GET /api/v1/runs?before=${first}`, { token })
+  const token = await fixture.coordinator.token('viewer', { cluster: 'away' })
+  const outside = await callApi(fixture.coordinator, `GET /api/v1/runs?before=${first}`, { token })
   expect(outside.status).toBe(400)
   expect(await ids('before=run-aaaaaaaaaaaaaaaa')).toBe(
     '400 there is no run run-aaaaaaaaaaaaaaaa that a page could follow',

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import type * as z from 'zod'
-import { DroverError, type RouteName, SHAPES } from '@drover/protocol'
+import { DroverError, type RouteName, ROUTE_SCHEMAS } from '@drover/protocol'
 
-const LONGEST = 64
+const MAX_ECHOED_CHARS = 64
 
 type AnyShape = { readonly query?: z.ZodObject; readonly params?: unknown; readonly answer?: unknown }
 
@@ -10,15 +10,15 @@ type AnyShape = { readonly query?: z.ZodObject; readonly params?: unknown; reado
  * Rejects unknown or repeated query parameters and lists the valid ones, so that a typo causes an error
  * instead of a misleading response.
  */
-export const queryCheck = (name: RouteName): ((request: FastifyRequest) => Promise<void>) => {
-  const { query }: AnyShape = SHAPES[name]
+export const createQueryCheck = (name: RouteName): ((request: FastifyRequest) => Promise<void>) => {
+  const { query }: AnyShape = ROUTE_SCHEMAS[name]
   const known = Object.keys(query?.shape ?? {})
-  const has = known.length === 0 ? 'this route has none' : `this route has ${known.join(', ')}`
+  const hint = known.length === 0 ? 'this route has none' : `this route has ${known.join(', ')}`
   return async (request) => {
     for (const [key, value] of Object.entries(request.query as Readonly<Record<string, unknown>>)) {
-      const shown = key.slice(0, LONGEST)
+      const shown = key.slice(0, MAX_ECHOED_CHARS)
       if (!known.includes(key))
-        throw new DroverError('request.invalid', `there is no query parameter "${shown}": ${has}`)
+        throw new DroverError('request.invalid', `there is no query parameter "${shown}": ${hint}`)
       if (Array.isArray(value))
         throw new DroverError('request.invalid', `the query parameter "${shown}" is there more than once`)
     }
@@ -29,7 +29,7 @@ export const queryCheck = (name: RouteName): ((request: FastifyRequest) => Promi
  * Truncates a list to `?limit=`. It runs after filtering by the caller's cluster, so hidden items don't
  * count.
  */
-export const withinLimit = ({ query }: FastifyRequest, answer: unknown): unknown => {
+export const applyListLimit = ({ query }: FastifyRequest, response: unknown): unknown => {
   const { limit } = query as { readonly limit?: string }
-  return limit !== undefined && Array.isArray(answer) ? answer.slice(0, Number(limit)) : answer
+  return limit !== undefined && Array.isArray(response) ? response.slice(0, Number(limit)) : response
 }

@@ -1,49 +1,49 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { deliver } from '../notify/deliver.ts'
+import { deliverAlert } from '../notify/deliver.ts'
 import {
-  boxAddress,
-  deleteReceiver,
-  insertReceiver,
-  readReceivers,
-  type ReceiverRow,
-  updateReceiver,
+  encryptChannelAddress,
+  deleteNotificationChannel,
+  insertNotificationChannel,
+  readNotificationChannels,
+  type NotificationChannelRow,
+  updateNotificationChannel,
 } from '../store/receivers.ts'
-import { foundCluster } from './found.ts'
+import { requireCluster } from './found.ts'
 import type { Handlers } from './types.ts'
 
-const found = async ({ db }: Context, name: string): Promise<ReceiverRow> => {
-  const row = (await readReceivers(db)).find(({ shown }) => shown.name === name)
+const requireChannel = async ({ db }: Context, name: string): Promise<NotificationChannelRow> => {
+  const row = (await readNotificationChannels(db)).find(({ shown }) => shown.name === name)
   if (row === undefined) throw new DroverError('resource.unknown', `there is no receiver called ${name}`)
   return row
 }
 
 /** Handlers for notification channels: list, add, test and remove. */
-export const receivers: Handlers<'receiver'> = {
-  'receiver.list': async ({ db }) => (await readReceivers(db)).map(({ shown }) => shown),
+export const notificationChannelHandlers: Handlers<'receiver'> = {
+  'receiver.list': async ({ db }) => (await readNotificationChannels(db)).map(({ shown }) => shown),
 
   'receiver.add': async (context, { body: { name, form, to, cluster, quiet = null, timeZone } }) => {
     const receiver = {
       name,
       form,
       at: form === 'email' ? to : new URL(to).host,
-      cluster: cluster === undefined ? null : foundCluster(context, cluster).name,
+      cluster: cluster === undefined ? null : requireCluster(context, cluster).name,
       quiet,
       timeZone,
       sentAt: null,
       failure: null,
     }
     const secret = `whsec_${randomBytes(32).toString('base64')}`
-    await insertReceiver(context.db, {
+    await insertNotificationChannel(context.db, {
       shown: receiver,
-      boxed: await boxAddress(name, { to, secret }, context.keys.kek),
+      boxed: await encryptChannelAddress(name, { to, secret }, context.keys.kek),
     })
     return { receiver, secret }
   },
 
   'receiver.test': async (context, { params, principal }) => {
-    const row = await deliver(context, await found(context, params.name), {
+    const row = await deliverAlert(context, await requireChannel(context, params.name), {
       type: 'test',
       cause: randomUUID(),
       at: context.wallTime(),
@@ -54,13 +54,13 @@ export const receivers: Handlers<'receiver'> = {
       lines: [],
       url: `${context.settings.advertise[0] ?? ''}/`,
     })
-    await updateReceiver(context.db, row)
+    await updateNotificationChannel(context.db, row)
     return row.shown
   },
 
   'receiver.remove': async (context, { params }) => {
-    const { shown } = await found(context, params.name)
-    await deleteReceiver(context.db, shown.name)
+    const { shown } = await requireChannel(context, params.name)
+    await deleteNotificationChannel(context.db, shown.name)
     return shown
   },
 }

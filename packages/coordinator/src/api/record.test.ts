@@ -1,25 +1,28 @@
-import { AuditEntrySchema, findBreak, SHAPES } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { AuditEntrySchema, findAuditChainBreak, ROUTE_SCHEMAS } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { signIn } from '@drover/test/kit/coordinator/sign-in.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
-import { forgetAudit } from '../store/audit.ts'
+import { pruneAuditLog } from '../store/audit.ts'
 
-const world = useSite()
-const get = async (path: string, token = world.admin): Promise<unknown> =>
-  (await call(world.coordinator, `GET /api/v1/${path}`, { token })).json
+const fixture = useSite()
+const get = async (path: string, token = fixture.admin): Promise<unknown> =>
+  (await callApi(fixture.coordinator, `GET /api/v1/${path}`, { token })).json
 const lines = async () => AuditEntrySchema.array().parse(await get('audit'))
 
 it('logs each request before it runs and its outcome afterwards, in one hash chain', async () => {
-  const plan = await world.forecast()
+  const plan = await fixture.forecast()
   const { id, hash } = plan.json
   const approve = `POST /api/v1/forecasts/${String(id)}/approve` as const
-  await call(world.coordinator, approve, { token: await world.coordinator.token('viewer'), body: { hash } })
-  const page = await signIn(world.coordinator, world.admin)
+  await callApi(fixture.coordinator, approve, {
+    token: await fixture.coordinator.token('viewer'),
+    body: { hash },
+  })
+  const page = await signIn(fixture.coordinator, fixture.admin)
   const once = { headers: { ...page.headers, 'idempotency-key': 'the-same-key' }, body: { hash } }
-  await call(world.coordinator, approve, once)
-  await call(world.coordinator, approve, once)
+  await callApi(fixture.coordinator, approve, once)
+  await callApi(fixture.coordinator, approve, once)
   const all = await lines()
   expect(all.map(({ who, via, what, outcome, of }) => [who, via, what, outcome, of].join(' '))).toEqual([
     'admin-person api cluster.forecast asked ',
@@ -33,33 +36,35 @@ it('logs each request before it runs and its outcome afterwards, in one hash cha
   ])
   for (const at of [1, 2, 6])
     expect(all[at]).toMatchObject({ plan: id, hash, cluster: 'home', from: '127.0.0.1' })
-  expect(all.map((line, at) => findBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
+  expect(all.map((line, at) => findAuditChainBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
 })
 
 it("doesn't execute a request when its audit entry can't be written", async () => {
-  const plan = await world.forecast()
+  const plan = await fixture.forecast()
   await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
-    world.coordinator.context.db,
+    fixture.coordinator.context.db,
   )
-  expect([(await world.approve(plan)).status, world.coordinator.context.world.runs.size]).toEqual([500, 0])
+  expect([(await fixture.approve(plan)).status, fixture.coordinator.context.state.runs.size]).toEqual([
+    500, 0,
+  ])
 })
 
 it('keeps the last entry before the cutoff when pruning', async () => {
-  const { context, clock } = world.coordinator
-  await world.forecast()
+  const { context, clock } = fixture.coordinator
+  await fixture.forecast()
   clock.advance(1_000)
-  await world.forecast()
-  await forgetAudit(context.db, clock.now(), 100)
+  await fixture.forecast()
+  await pruneAuditLog(context.db, clock.now(), 100)
   expect((await lines()).map(({ seq }) => seq)).toEqual([2, 3, 4])
 })
 
 it('pages through audit entries and events without duplicates, filtered for a cluster-scoped token', async () => {
-  await world.begin()
-  await world.until('done')
+  await fixture.startRun()
+  await fixture.until('done')
   for (let time = 0; time < 110; time += 1)
-    await call(world.coordinator, 'DELETE /api/v1/hosts/nobody', { token: world.admin })
+    await callApi(fixture.coordinator, 'DELETE /api/v1/hosts/nobody', { token: fixture.admin })
   const read = async (query: string, token?: string) =>
-    SHAPES['audit.log'].answer.parse(await get(`log${query}`, token))
+    ROUTE_SCHEMAS['audit.log'].answer.parse(await get(`log${query}`, token))
   const first = await read('')
   const second = await read(`?before=${String(first.earlier)}`)
   const all = [...first.entries, ...second.entries]
@@ -70,7 +75,7 @@ it('pages through audit entries and events without duplicates, filtered for a cl
   ])
   expect(all.filter(({ refused }) => refused?.includes('nobody'))).toHaveLength(110)
   expect(all.filter(({ text }) => text.includes(' enrolled '))).toHaveLength(2)
-  const own = await read('?by=people', await world.coordinator.token('viewer', { cluster: 'home' }))
+  const own = await read('?by=people', await fixture.coordinator.token('viewer', { cluster: 'home' }))
   expect(own.entries.map(({ text }) => text.replace(/fc-\w+/, 'P'))).toEqual([
     'approved plan P',
     'planned a spec for home',

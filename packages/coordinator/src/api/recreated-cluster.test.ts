@@ -1,63 +1,66 @@
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
-import type { Snapshot, SnapshotShown } from '@drover/protocol'
-import { copySealer } from '@drover/protocol/node'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import type { Snapshot, SnapshotResponse } from '@drover/protocol'
+import { createBackupEncryptor } from '@drover/protocol/node'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { orderFetch, sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
-import { driveUntil, step } from '@drover/test/kit/coordinator/drive.ts'
+import { orderBackupDownload, sealBackup, snapshotOfBytes } from '@drover/test/kit/coordinator/copy-order.ts'
+import { driveUntil, tickSite } from '@drover/test/kit/coordinator/drive.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { findingsIn } from '@drover/test/kit/coordinator/use-backups.ts'
+import { planFindingsOf } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { copyKeyOf } from '../copies/copy-keys.ts'
-import { takeCopy } from '../copies/take-copy.ts'
+import { deriveBackupKey } from '../copies/copy-keys.ts'
+import { finalizeBackupUpload } from '../copies/take-copy.ts'
 import { readJoinTokens } from '../store/join-tokens.ts'
 import { BACKUP_TASKS } from '../tasks/backups.ts'
 import { runTask } from '../tasks/runner.ts'
 
-const world = useSite()
+const fixture = useSite()
 
-const api = (line: string, token = world.admin, body?: unknown): Promise<TestAnswer> =>
-  call(world.coordinator, line.replace(' ', ' /api/v1/') as `GET ${string}`, { token, body })
+const api = (line: string, token = fixture.admin, body?: unknown): Promise<TestResponse> =>
+  callApi(fixture.coordinator, line.replace(' ', ' /api/v1/') as `GET ${string}`, { token, body })
 const tenant = (owner: string): Promise<string> =>
-  world.coordinator.token('admin', { cluster: 'home', owner })
-const listed = async (token = world.admin): Promise<SnapshotShown[]> =>
-  JSON.parse((await api('GET snapshots', token)).text) as SnapshotShown[]
+  fixture.coordinator.token('admin', { cluster: 'home', owner })
+const listed = async (token = fixture.admin): Promise<SnapshotResponse[]> =>
+  JSON.parse((await api('GET snapshots', token)).text) as SnapshotResponse[]
 
 const create = async (): Promise<string> => {
-  const run = await world.begin()
-  await world.until('done')
+  const run = await fixture.startRun()
+  await fixture.until('done')
   return run
 }
 
 const recreate = async (): Promise<string> => {
-  const { coordinator, site } = world
-  await world.approve(await api('POST clusters/home/deletion', world.admin, { confirm: 'home' }))
-  await driveUntil(coordinator, site, { until: () => !coordinator.context.world.clusters.has('home') })
-  await step(coordinator, site)
+  const { coordinator, site } = fixture
+  await fixture.approve(await api('POST clusters/home/deletion', fixture.admin, { confirm: 'home' }))
+  await driveUntil(coordinator, site, { until: () => !coordinator.context.state.clusters.has('home') })
+  await tickSite(coordinator, site)
   return create()
 }
 
 /** Stores a backup. Its content is text, so that a download is easy to compare. */
 const backUp = async (name: string, at?: number): Promise<Snapshot & { readonly content: string }> => {
-  const { context, clock } = world.coordinator
+  const { context, clock } = fixture.coordinator
   clock.advance(1000)
   const plain = Buffer.from(randomBytes(16).toString('hex'))
   const snapshot: Snapshot = {
-    ...snapshotOf(plain, { name, at: at ?? clock.now() }),
+    ...snapshotOfBytes(plain, { name, at: at ?? clock.now() }),
     datastore: 'sqlite',
     version: '',
   }
-  const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), plain)
-  await context.copies.append(snapshot, 0, Readable.from([sealed]))
-  await takeCopy(context, snapshot, world.site.hosts[0].id)
+  const sealed = sealBackup(
+    createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
+    plain,
+  )
+  await context.backups.append(snapshot, 0, Readable.from([sealed]))
+  await finalizeBackupUpload(context, snapshot, fixture.site.hosts[0].id)
   return { ...snapshot, content: plain.toString() }
 }
 
 const firstEvents = async (token: string): Promise<string> => {
   const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${token}` }
-  const answer = await world.coordinator.app.inject({
+  const answer = await fixture.coordinator.app.inject({
     url: '/api/v1/events?after=0',
     headers,
     payloadAsStream: true,
@@ -75,7 +78,7 @@ describe('a new cluster with the name of a deleted one', () => {
   it("doesn't inherit the deleted cluster's runs, plans, requests or events", async () => {
     const old = await create()
     const plan = String((await api(`GET runs/${old}`)).json['forecast'])
-    const request = String((await api('POST clusters/home/snapshots', world.admin, {})).json['id'])
+    const request = String((await api('POST clusters/home/snapshots', fixture.admin, {})).json['id'])
     const own = await recreate()
     const token = await tenant('next')
     for (const path of [`runs/${old}`, `forecasts/${plan}`, `requests/${request}`])
@@ -99,10 +102,10 @@ describe('a new cluster with the name of a deleted one', () => {
   })
 
   it("doesn't inherit the deleted cluster's tokens, but keeps join tokens created for its name in advance", async () => {
-    const join = (of: string): Promise<TestAnswer> =>
-      api('POST tokens', world.admin, { cluster: 'home', labels: { of } })
+    const join = (of: string): Promise<TestResponse> =>
+      api('POST tokens', fixture.admin, { cluster: 'home', labels: { of } })
     const valid = async (): Promise<unknown[]> =>
-      (await readJoinTokens(world.coordinator.context.db)).flatMap(({ cluster, labels, revokedAt }) =>
+      (await readJoinTokens(fixture.coordinator.context.db)).flatMap(({ cluster, labels, revokedAt }) =>
         cluster !== null && revokedAt === null ? [labels['of']] : [],
       )
     await join('before')
@@ -110,12 +113,12 @@ describe('a new cluster with the name of a deleted one', () => {
     expect(await valid()).toEqual(['before'])
     await join('during')
     await tenant('first')
-    const { coordinator, site } = world
-    await world.approve(await api('POST clusters/home/deletion', world.admin, { confirm: 'home' }))
-    await driveUntil(coordinator, site, { until: () => !coordinator.context.world.clusters.has('home') })
+    const { coordinator, site } = fixture
+    await fixture.approve(await api('POST clusters/home/deletion', fixture.admin, { confirm: 'home' }))
+    await driveUntil(coordinator, site, { until: () => !coordinator.context.state.clusters.has('home') })
     const late = await tenant('made-during-the-deletion')
     await join('between')
-    await step(coordinator, site)
+    await tickSite(coordinator, site)
     await create()
     expect(await valid()).toEqual(['between'])
     expect((await api('GET clusters', late)).status).toBe(401)
@@ -124,25 +127,25 @@ describe('a new cluster with the name of a deleted one', () => {
 
   it("doesn't list, restore or prune the deleted cluster's backups, even after a restart", async () => {
     await create()
-    const old = await backUp('snapshot-old', world.coordinator.clock.now() + 60_000)
+    const old = await backUp('snapshot-old', fixture.coordinator.clock.now() + 60_000)
     await recreate()
-    world.coordinator.clock.advance(60_000)
+    fixture.coordinator.clock.advance(60_000)
     const token = await tenant('next')
     expect(await listed(token)).toEqual([])
     expect((await api('GET clusters/home/snapshots/snapshot-old/copy', token)).status).toBe(404)
     expect((await api('DELETE clusters/home/snapshots/snapshot-old/copy', token)).status).toBe(404)
     const restore = async (snapshot: string | null, by: string): Promise<unknown> =>
       (await api('POST clusters/home/restoration', by, { snapshot })).json['code']
-    expect([await restore('snapshot-old', token), await restore(null, world.admin)]).toEqual([
+    expect([await restore('snapshot-old', token), await restore(null, fixture.admin)]).toEqual([
       'snapshot.unknown',
       'snapshot.unknown',
     ])
     for (let count = 0; count < 9; count += 1) await backUp(`snapshot-${String(count)}`)
-    for (const task of BACKUP_TASKS) await runTask(world.coordinator.context, task)
-    await world.coordinator.stop()
-    world.coordinator = await startTestCoordinator({
-      root: world.coordinator.root,
-      clock: world.coordinator.clock,
+    for (const task of BACKUP_TASKS) await runTask(fixture.coordinator.context, task)
+    await fixture.coordinator.stop()
+    fixture.coordinator = await startTestCoordinator({
+      root: fixture.coordinator.root,
+      clock: fixture.coordinator.clock,
     })
     expect(await listed(token)).toHaveLength(8)
     expect((await listed()).filter(({ earlierCluster }) => earlierCluster)).toMatchObject([
@@ -162,9 +165,9 @@ describe('an admin of all clusters', () => {
     expect((await listed()).map(({ name }) => name)).toEqual(['before-etcd-1', long])
     expect((await api(`GET clusters/home/snapshots/${long}/copy`)).text).toBe(old.content)
     expect((await api(`DELETE clusters/home/snapshots/${long}/copy`)).json).toEqual({ deleted: long })
-    expect((await world.coordinator.context.copies.list()).map(({ snapshot }) => snapshot.sha256)).toEqual([
-      own.sha256,
-    ])
+    expect((await fixture.coordinator.context.backups.list()).map(({ snapshot }) => snapshot.sha256)).toEqual(
+      [own.sha256],
+    )
     expect((await listed()).map(({ name }) => name)).toEqual(['before-etcd-1'])
     expect((await api('GET log', await tenant('next'))).text).not.toMatch(
       /deleted|was removed|before-etcd-1\./,
@@ -175,19 +178,19 @@ describe('an admin of all clusters', () => {
     await create()
     const { content, ...old } = await backUp('snapshot-old')
     await recreate()
-    const plan = await api('POST clusters/home/restoration', world.admin, { snapshot: 'snapshot-old' })
-    expect(findingsIn(plan).map(({ code }) => code)).toContain('finding.restore-earlier-cluster')
+    const plan = await api('POST clusters/home/restoration', fixture.admin, { snapshot: 'snapshot-old' })
+    expect(planFindingsOf(plan).map(({ code }) => code)).toContain('finding.restore-earlier-cluster')
     expect(plan.text).toContain('snapshot.fetch')
-    const { path, authorization } = await orderFetch(world.coordinator, world.site.hosts[0], old)
-    expect((await call(world.coordinator, `GET ${path}/file`, { headers: { authorization } })).text).toBe(
-      content,
-    )
+    const { path, authorization } = await orderBackupDownload(fixture.coordinator, fixture.site.hosts[0], old)
+    expect(
+      (await callApi(fixture.coordinator, `GET ${path}/file`, { headers: { authorization } })).text,
+    ).toBe(content)
   })
 })
 
 it('restore --onto gives a cluster-scoped token the same 403 for every host name', async () => {
   await create()
-  await enrolHost(world.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.22' }))
+  await enrolHost(fixture.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.22' }))
   const token = await tenant('tenant')
   const answers = []
   for (const onto of ['spare', 'node-2', 'unknown']) {

@@ -1,26 +1,26 @@
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { stillHeard } from '../world/still-heard.ts'
-import { clusterOf } from '../world/world.ts'
+import { livenessSeenByCluster } from '../world/still-heard.ts'
+import { clusterOfHost } from '../world/world.ts'
 
 /**
  * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or
  * etcd members reach it.
  */
-export const refuseAlive = ({ world, now }: Context, host: HostRow): void => {
+export const throwIfHostAlive = ({ state, now }: Context, host: HostRow): void => {
   const { name } = host
-  const cluster = clusterOf(world, host.id)
+  const cluster = clusterOfHost(state, host.id)
   if (cluster === null) return
-  if (world.live.get(host.id)?.online === true)
+  if (state.live.get(host.id)?.online === true)
     throw new DroverError(
       'resource.conflict',
       `${name} is connected, so it isn't gone: to take it out of ${cluster.name}, remove it from the spec and apply that`,
     )
-  const by = stillHeard(world, { cluster, host }, now())
-  if (by !== null)
+  const evidence = livenessSeenByCluster(state, { cluster, host }, now())
+  if (evidence !== null)
     throw new DroverError(
       'resource.conflict',
-      `only the Drover agent on ${name} is silent: k3s still runs there, as ${by === 'node' ? 'its Node is Ready' : 'the other etcd members reach it'}. Shut it down first if you want to replace it`,
+      `only the Drover agent on ${name} is silent: k3s still runs there, as ${evidence === 'node' ? 'its Node is Ready' : 'the other etcd members reach it'}. Shut it down first if you want to replace it`,
     )
 }

@@ -1,26 +1,33 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
-import { errorsOf, type Route, ROUTE_NAMES, type RouteName, ROUTES, SHAPES } from '@drover/protocol'
+import {
+  routeErrorCodes,
+  type Route,
+  ROUTE_NAMES,
+  type RouteName,
+  ROUTES,
+  ROUTE_SCHEMAS,
+} from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { answerSender } from './answer-sender.ts'
+import { createResponseSender } from './answer-sender.ts'
 import { HANDLERS } from './index.ts'
-import { queryCheck, withinLimit } from './query.ts'
-import { inWordsOf } from './remedy.ts'
+import { createQueryCheck, applyListLimit } from './query.ts'
+import { adaptRemedies } from './remedy.ts'
 import type { Api } from './types.ts'
-import { withinCluster } from './within.ts'
+import { filterToClusterScope } from './within.ts'
 
 /**
  * Registers every route of the route table. File upload routes get their own scope with a streaming body
  * parser.
  */
 export const registerRoutes = (app: Api, context: Context): void => {
-  const take = (to: Api, takes: Route['takes']): void => {
+  const registerAll = (to: Api, takes: Route['takes']): void => {
     for (const name of ROUTE_NAMES) if (routeOf(name).takes === takes) register(to, context, name)
   }
-  take(app, undefined)
+  registerAll(app, undefined)
   app.register(async (scope) => {
     scope.addContentTypeParser('application/octet-stream', (_request, payload, done) => done(null, payload))
-    take(scope as unknown as Api, 'file')
+    registerAll(scope as unknown as Api, 'file')
   })
 }
 
@@ -32,19 +39,19 @@ const register = (app: Api, context: Context, name: RouteName): void => {
   const route = routeOf(name)
   const { method, path: url, bodyLimit, status = 200 } = route
   const handler = HANDLERS[name] as AnyHandler
-  const send = answerSender(name)
+  const send = createResponseSender(name)
   app.route({
     method,
     url,
     ...(bodyLimit === undefined ? {} : { bodyLimit }),
-    config: { route, name, errors: errorsOf(name) },
+    config: { route, name, errors: routeErrorCodes(name) },
     schema: schemaOf(name),
-    preValidation: queryCheck(name),
+    preValidation: createQueryCheck(name),
     handler: async (request, reply) => {
-      const answer = await withinCluster(context, request, await handler(context, request, reply))
+      const result = await filterToClusterScope(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
-      const shown = route.isPacked === true ? answer : inWordsOf(request, withinLimit(request, answer))
-      return send(reply.status(status), shown)
+      const body = route.isPacked === true ? result : adaptRemedies(request, applyListLimit(request, result))
+      return send(reply.status(status), body)
     },
   })
 }
@@ -58,12 +65,12 @@ type AnyShape = {
 
 /** Builds the route's Fastify schema, which drives both validation and the OpenAPI document. */
 const schemaOf = (name: RouteName): Readonly<Record<string, unknown>> => {
-  const { params, query, body, answer }: AnyShape = SHAPES[name]
+  const { params, query, body, answer: result }: AnyShape = ROUTE_SCHEMAS[name]
   const { status = 200 } = routeOf(name)
   return {
     ...(params === undefined ? {} : { params: z.strictObject(params) }),
     ...(query === undefined ? {} : { querystring: query }),
     ...(body === undefined ? {} : { body }),
-    ...(answer === undefined ? {} : { response: { [status]: answer } }),
+    ...(result === undefined ? {} : { response: { [status]: result } }),
   }
 }

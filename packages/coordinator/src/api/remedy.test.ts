@@ -6,36 +6,38 @@ import { json } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
 import { ERRORS } from '@drover/protocol'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { forApi } from './remedy.ts'
+import { rewriteRemedyForApi } from './remedy.ts'
 
 describe('rewriteRemedyForApi', () => {
   it('replaces a CLI command with the equivalent route', () => {
-    expect(forApi('Fix what it names, then run `drover retry`.')).toBe(
+    expect(rewriteRemedyForApi('Fix what it names, then run `drover retry`.')).toBe(
       'Fix what it names, then send `POST /api/v1/runs/:id/retry`.',
     )
-    expect(forApi('Run `drover get` to list what exists.', 'host.read')).toBe(
+    expect(rewriteRemedyForApi('Run `drover get` to list what exists.', 'host.read')).toBe(
       'Send `GET /api/v1/hosts` to list what exists.',
     )
-    expect(forApi('Run `drover get` to list what exists.')).toBe(
+    expect(rewriteRemedyForApi('Run `drover get` to list what exists.')).toBe(
       'Send `GET /openapi.json` to list what exists.',
     )
   })
 
   it('keeps a CLI command only when no route is equivalent', () => {
-    const left = Object.values(ERRORS).flatMap(({ remedy }) => forApi(remedy).match(/\bdrover [a-z]+/g) ?? [])
+    const left = Object.values(ERRORS).flatMap(
+      ({ remedy }) => rewriteRemedyForApi(remedy).match(/\bdrover [a-z]+/g) ?? [],
+    )
     expect([...new Set(left)].toSorted()).toEqual(['drover init', 'drover login'])
   })
 })
 
 describe('remedy in an error response', () => {
-  const world = useSite()
+  const fixture = useSite()
 
   it('names routes for clients with a User-Agent, and commands for the CLI', async () => {
-    const { app, context } = world.coordinator
+    const { app, context } = fixture.coordinator
     await app.listen({ host: '127.0.0.1', port: 0 })
     const { port } = app.server.address() as AddressInfo
     const remedy = async (agent: Readonly<Record<string, string>>): Promise<unknown> => {
-      const headers = { authorization: `Bearer ${world.admin}`, ...agent }
+      const headers = { authorization: `Bearer ${fixture.admin}`, ...agent }
       const asked = request({
         host: '127.0.0.1',
         port,

@@ -1,11 +1,18 @@
 import type { FastifyRequest } from 'fastify'
-import { ERRORS, type ErrorCode, type RouteName, ROUTE_NAMES, ROUTES, type RunShown } from '@drover/protocol'
+import {
+  ERRORS,
+  type ErrorCode,
+  type RouteName,
+  ROUTE_NAMES,
+  ROUTES,
+  type RunResponse,
+} from '@drover/protocol'
 
 /**
  * Maps `drover` commands to the equivalent routes. When two commands share a prefix, the longer one must come
  * first.
  */
-const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
+const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[] = [
   ['adopt', 'cluster.adopt'],
   ['api-level', 'level.set'],
   ['approve host', 'host.approve'],
@@ -32,8 +39,8 @@ const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
 const lineOf = (name: RouteName): string => `${ROUTES[name].method} ${ROUTES[name].path}`
 
 /** Returns the list route for the same resource as the given route. */
-const listFor = (asked: RouteName | undefined): RouteName => {
-  const noun = asked?.slice(0, asked.indexOf('.'))
+const listRouteFor = (calledRoute: RouteName | undefined): RouteName => {
+  const noun = calledRoute?.slice(0, calledRoute.indexOf('.'))
   return ROUTE_NAMES.find((name) => name === `${String(noun)}.list`) ?? 'api.description'
 }
 
@@ -41,13 +48,13 @@ const listFor = (asked: RouteName | undefined): RouteName => {
  * Rewrites a remedy for API clients, e.g. `drover retry` to `POST /api/v1/runs/:id/retry`. `calledRoute` is
  * the route that the client called. Commands without an equivalent route are left unchanged.
  */
-export const forApi = (advice: string, asked?: RouteName): string =>
-  advice.replaceAll(/(\b[Rr]un )?`drover ([^`]+)`/g, (whole, run: string | undefined, command: string) => {
+export const rewriteRemedyForApi = (advice: string, calledRoute?: RouteName): string =>
+  advice.replaceAll(/(\b[Rr]un )?`drover ([^`]+)`/g, (match, run: string | undefined, command: string) => {
     const route =
       command === 'get'
-        ? listFor(asked)
-        : ROUTE_OF.find(([begin]) => `${command} `.startsWith(`${begin} `))?.[1]
-    if (route === undefined) return whole
+        ? listRouteFor(calledRoute)
+        : ROUTE_BY_COMMAND.find(([begin]) => `${command} `.startsWith(`${begin} `))?.[1]
+    if (route === undefined) return match
     return `${run === undefined ? '' : run === 'Run ' ? 'Send ' : 'send '}\`${lineOf(route)}\``
   })
 
@@ -55,17 +62,17 @@ export const forApi = (advice: string, asked?: RouteName): string =>
  * Returns true for the CLI, which unlike other HTTP clients sends no User-Agent, and for the web page, whose
  * users also have the CLI.
  */
-const isDrover = ({ headers }: FastifyRequest): boolean =>
+const hasDroverCli = ({ headers }: FastifyRequest): boolean =>
   headers['user-agent'] === undefined || headers['x-drover-key'] !== undefined
 
 /** Returns an error's remedy, phrased as CLI commands or API routes depending on the client. */
 export const remedyFor = (request: FastifyRequest, code: ErrorCode): string => {
   const { remedy } = ERRORS[code]
-  return isDrover(request) ? remedy : forApi(remedy, request.routeOptions.config.name)
+  return hasDroverCli(request) ? remedy : rewriteRemedyForApi(remedy, request.routeOptions.config.name)
 }
 
 /** The routes that return runs, whose failed steps contain remedies. */
-const OF_RUNS: readonly RouteName[] = [
+const RUN_ROUTES: readonly RouteName[] = [
   'forecast.approve',
   'run.list',
   'run.read',
@@ -77,18 +84,20 @@ const OF_RUNS: readonly RouteName[] = [
 ]
 
 /** Rewrites the remedies in a response as API routes, unless the client is the CLI or the web page. */
-export const inWordsOf = (request: FastifyRequest, answer: unknown): unknown => {
+export const adaptRemedies = (request: FastifyRequest, response: unknown): unknown => {
   const { name } = request.routeOptions.config
-  if (isDrover(request) || name === undefined || !OF_RUNS.includes(name)) return answer
-  return Array.isArray(answer) ? (answer as RunShown[]).map(runForApi) : runForApi(answer as RunShown)
+  if (hasDroverCli(request) || name === undefined || !RUN_ROUTES.includes(name)) return response
+  return Array.isArray(response)
+    ? (response as RunResponse[]).map(runForApi)
+    : runForApi(response as RunResponse)
 }
 
-const runForApi = (run: RunShown): RunShown =>
+const runForApi = (run: RunResponse): RunResponse =>
   run.orders.every(({ remedy }) => remedy === null)
     ? run
     : {
         ...run,
         orders: run.orders.map((order) =>
-          order.remedy === null ? order : { ...order, remedy: forApi(order.remedy) },
+          order.remedy === null ? order : { ...order, remedy: rewriteRemedyForApi(order.remedy) },
         ),
       }

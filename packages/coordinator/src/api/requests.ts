@@ -1,13 +1,13 @@
 import { DroverError } from '@drover/protocol'
-import { showRequest } from '../loop/requests.ts'
+import { toRequestResponse } from '../loop/requests.ts'
 import { readRequest } from '../store/requests.ts'
 import type { Handlers } from './types.ts'
 
 /** Reads a one-off request, such as for a snapshot or kubeconfig, even after it has ended. */
-export const requests: Handlers<'request'> = {
+export const requestHandlers: Handlers<'request'> = {
   'request.read': async ({ db }, { params }) => {
     const row = await readRequest(db, params.id)
     if (row === null) throw new DroverError('resource.unknown', `there is no request ${params.id}`)
-    return showRequest(row)
+    return toRequestResponse(row)
   },
 }

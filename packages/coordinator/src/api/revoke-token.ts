@@ -1,12 +1,12 @@
-import { type ApiRole, DroverError, mayGive, type TokenRevoked } from '@drover/protocol'
+import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { endTokens } from '../loop/end-tokens.ts'
+import { revokeApiTokens } from '../loop/end-tokens.ts'
 import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../store/api-tokens.ts'
 import { readJoinToken, revokeJoinToken } from '../store/join-tokens.ts'
 
-const refuseHigherRole = ({ role }: Principal, needed: ApiRole, token: string): void => {
-  if (!mayGive(role, needed))
+const rejectHigherRole = ({ role }: Principal, needed: ApiRole, token: string): void => {
+  if (!canGrantRole(role, needed))
     throw new DroverError('auth.forbidden', `your role is ${role}, so you can't remove ${token}`)
 }
 
@@ -17,13 +17,17 @@ const unknownToken = (id: string): DroverError =>
  * Returns the tokens derived from a token by rotation, directly or indirectly, excluding the branch of
  * `except`.
  */
-const twinsOf = (all: readonly ApiTokenRow[], id: string, except?: string): readonly ApiTokenRow[] => {
+const rotationDescendantsOf = (
+  all: readonly ApiTokenRow[],
+  id: string,
+  except?: string,
+): readonly ApiTokenRow[] => {
   const byOrigin = Map.groupBy(
     all.filter((row) => row.id !== except),
     (row) => row.rotated_from,
   )
   const twins = byOrigin.get(id) ?? []
-  for (const twin of twins) twins.push(...(byOrigin.get(twin.id) ?? []))
+  for (const descendant of twins) twins.push(...(byOrigin.get(descendant.id) ?? []))
   return twins
 }
 
@@ -31,18 +35,18 @@ const twinsOf = (all: readonly ApiTokenRow[], id: string, except?: string): read
  * Returns true if a holder of `removed` could have created `row`. Its rightful owner may have done so, so
  * such tokens are only reported, not revoked.
  */
-const mayComeFrom = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
+const couldBeCreatedWith = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   row.created_at >= removed.created_at &&
   row.expires_at <= removed.expires_at &&
   (removed.cluster === null || row.cluster === removed.cluster) &&
-  mayGive(removed.role, row.role) &&
+  canGrantRole(removed.role, row.role) &&
   (row.created_by === removed.owner || row.owner === removed.owner)
 
 /**
  * Compares the fields that rotation preserves. This finds the ancestors of `removed`, and tokens rotated
  * before 0.2.0.
  */
-const isAlike = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
+const hasSameGrant = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   (['owner', 'role', 'cluster', 'expires_at'] as const).every((column) => row[column] === removed[column])
 
 const idsOf = (rows: readonly ApiTokenRow[]): string[] => rows.map(({ id }) => id)
@@ -51,10 +55,10 @@ const idsOf = (rows: readonly ApiTokenRow[]): string[] => rows.map(({ id }) => i
  * Callers may revoke tokens that they own or created, and admins may revoke any. No caller may revoke a token
  * with a higher role.
  */
-const refuseOthers = (principal: Principal, row: ApiTokenRow): void => {
+const requireMayRevoke = (principal: Principal, row: ApiTokenRow): void => {
   const isOwn = row.owner === principal.name || row.created_by === principal.name
   if (principal.role !== 'admin' && !isOwn) throw unknownToken(row.id)
-  refuseHigherRole(principal, row.role, `a token with the role ${row.role}`)
+  rejectHigherRole(principal, row.role, `a token with the role ${row.role}`)
 }
 
 /**
@@ -65,18 +69,20 @@ const revokeApiToken = async (context: Context, id: string, principal: Principal
   const all = await readApiTokens(context.db)
   const row = all.find((one) => one.id === id)
   if (row === undefined) throw unknownToken(id)
-  refuseOthers(principal, row)
+  requireMayRevoke(principal, row)
   const others = new Set(all.filter((one) => isValidToken(one, context.wallTime())))
   const isOther = (one: ApiTokenRow): boolean =>
     others.has(one) && one !== row && one.id !== principal.token?.id
-  const twins = twinsOf(all, id).filter(isOther)
+  const twins = rotationDescendantsOf(all, id).filter(isOther)
   if (row.revoked_at !== null && twins.length === 0) throw unknownToken(id)
   await commit(
     context,
-    endTokens([row, ...twins], { now: context.now(), why: `${principal.name} removed it` }),
+    revokeApiTokens([row, ...twins], { now: context.now(), why: `${principal.name} removed it` }),
   )
-  for (const twin of twins) others.delete(twin)
-  const related = all.filter((one) => isOther(one) && (mayComeFrom(row, one) || isAlike(row, one)))
+  for (const descendant of twins) others.delete(descendant)
+  const related = all.filter(
+    (one) => isOther(one) && (couldBeCreatedWith(row, one) || hasSameGrant(row, one)),
+  )
   return {
     revoked: id,
     ...(twins.length === 0 ? {} : { twins: idsOf(twins) }),
@@ -94,9 +100,9 @@ export const revokeToken = async (
   principal: Principal,
 ): Promise<TokenRevoked> => {
   const join = await readJoinToken(context.db, id)
-  if (join === null) return context.turn(() => revokeApiToken(context, id, principal))
+  if (join === null) return context.withLock(() => revokeApiToken(context, id, principal))
   const { creatorRole = 'operator' } = join
-  refuseHigherRole(principal, creatorRole, `a join token that an ${creatorRole} has created`)
+  rejectHigherRole(principal, creatorRole, `a join token that an ${creatorRole} has created`)
   if (!(await revokeJoinToken(context.db, id, context.wallTime()))) throw unknownToken(id)
   context.removals.add([id])
   return { revoked: id }
@@ -106,13 +112,16 @@ export const revokeToken = async (
  * Revokes the caller's own token and its rotation descendants, except the newest. The newest is the caller's
  * replacement, while earlier ones may belong to an attacker.
  */
-export const endOwnToken = (context: Context, row: ApiTokenRow): Promise<void> =>
-  context.turn(async () => {
+export const revokeOwnToken = (context: Context, row: ApiTokenRow): Promise<void> =>
+  context.withLock(async () => {
     const all = await readApiTokens(context.db)
     const replacement = all.find(({ rotated_from }) => rotated_from === row.id)
     const why = `${row.owner} has replaced it, or no longer needs it`
     await commit(
       context,
-      endTokens([row, ...twinsOf(all, row.id, replacement?.id)], { now: context.now(), why }),
+      revokeApiTokens([row, ...rotationDescendantsOf(all, row.id, replacement?.id)], {
+        now: context.now(),
+        why,
+      }),
     )
   })

@@ -1,16 +1,16 @@
 import { type ApiRole, DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { readContent } from '../loop/make-forecast.ts'
-import { takeTestimony } from '../loop/take-testimony.ts'
+import { parseStoredPlan } from '../loop/make-forecast.ts'
+import { handleFirewallProbeResult } from '../loop/take-testimony.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun } from '../loop/steer.ts'
-import { showRun, showRuns } from '../show/run.ts'
-import { readForecast } from '../store/forecasts.ts'
+import { runView, runsView } from '../show/run.ts'
+import { readPlanRow } from '../store/forecasts.ts'
 import { readRun, readRuns, type RunRow } from '../store/runs.ts'
 import { requireApprovalRole } from './approval-role.ts'
 import type { Handlers } from './types.ts'
 
 /** Handlers for runs: list, read, cancel, pause, resume, retry, and receive the CLI's probe results. */
-export const runs: Handlers<'run'> = {
+export const runHandlers: Handlers<'run'> = {
   'run.list': async (context, { query, principal }) => {
     const { cluster = principal.cluster, limit } = query
     const before = query.before === undefined ? null : await readRun(context.db, query.before)
@@ -19,43 +19,46 @@ export const runs: Handlers<'run'> = {
     if (query.before !== undefined && (before === null || isOutside))
       throw new DroverError('request.invalid', `there is no run ${query.before} that a page could follow`)
     const some = limit === undefined ? {} : { limit: Number(limit) }
-    return showRuns(context, await readRuns(context.db, { cluster, before, ...some }))
+    return runsView(context, await readRuns(context.db, { cluster, before, ...some }))
   },
 
-  'run.read': async (context, { params }) => showRun(context, await found(context, params.id)),
+  'run.read': async (context, { params }) => runView(context, await requireRun(context, params.id)),
 
   'run.cancel': async (context, { params, principal }) =>
-    showRun(context, await cancelRun(context, await found(context, params.id), principal.name)),
+    runView(context, await cancelRun(context, await requireRun(context, params.id), principal.name)),
 
   'run.pause': async (context, { params, principal }) =>
-    showRun(context, await pauseRun(context, await found(context, params.id), principal.name)),
+    runView(context, await pauseRun(context, await requireRun(context, params.id), principal.name)),
 
   'run.resume': async (context, { params, principal }) =>
-    showRun(context, await resumeRun(context, await foundToContinue(context, params.id, principal.role))),
+    runView(
+      context,
+      await resumeRun(context, await requireContinuableRun(context, params.id, principal.role)),
+    ),
 
   'run.dialled': async (context, { params, body }) => {
-    const run = await found(context, params.id)
-    await context.turn(() => takeTestimony(context, 'operator', body))
-    return showRun(context, run)
+    const run = await requireRun(context, params.id)
+    await context.withLock(() => handleFirewallProbeResult(context, 'operator', body))
+    return runView(context, run)
   },
 
   'run.retry': async (context, { params, principal, query: { forceDrain = null } }) => {
-    const run = await foundToContinue(context, params.id, principal.role)
-    return showRun(context, await retryRun(context, run, forceDrain))
+    const run = await requireContinuableRun(context, params.id, principal.role)
+    return runView(context, await retryRun(context, run, forceDrain))
   },
 }
 
-const found = async (context: Context, id: string): Promise<RunRow> => {
+const requireRun = async (context: Context, id: string): Promise<RunRow> => {
   const row = await readRun(context.db, id)
   if (row === null) throw new DroverError('resource.unknown', `there is no run ${id}`)
   return row
 }
 
 /** Continuing a run executes its plan, so it requires the same role as approving that plan. */
-const foundToContinue = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
-  const run = await found(context, id)
-  const plan = await readForecast(context.db, run.forecast)
+const requireContinuableRun = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
+  const run = await requireRun(context, id)
+  const plan = await readPlanRow(context.db, run.forecast)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
-  await requireApprovalRole(context, readContent(plan), role)
+  await requireApprovalRole(context, parseStoredPlan(plan), role)
   return run
 }

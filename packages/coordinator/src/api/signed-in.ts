@@ -1,33 +1,35 @@
 import { createHash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { DroverError, type Time } from '@drover/protocol'
-import { isForPage } from '@drover/protocol/routes'
+import { isAllowedForPage } from '@drover/protocol/routes'
 import type { Context } from '../context.ts'
 import { type Principal, readApiToken } from '../store/api-tokens.ts'
-import { readSession, type SessionRow } from '../store/sessions.ts'
+import { readSession, type WebSessionRow } from '../store/sessions.ts'
 
 /** The session cookie's name. The `__Host-` prefix makes browsers restrict it to this host and to HTTPS. */
-export const COOKIE = '__Host-drover'
-const IDLE_MS = 30 * 60_000
+export const SESSION_COOKIE = '__Host-drover'
+const IDLE_TIMEOUT_MS = 30 * 60_000
 
 /** Hashes a session cookie, key or sign-in link. Only this digest is stored. */
-export const digestOf = (secret: string): string => createHash('sha256').update(secret).digest('hex')
+export const sessionSecretDigest = (secret: string): string =>
+  createHash('sha256').update(secret).digest('hex')
 
 /**
  * Returns when a session expires without further user input, or null for a wall display, which has no idle
  * timeout.
  */
-export const idleAt = ({ wall, input_at }: SessionRow): Time | null =>
-  wall === 1 ? null : input_at + IDLE_MS
+export const idleExpiryOf = ({ wall, input_at }: WebSessionRow): Time | null =>
+  wall === 1 ? null : input_at + IDLE_TIMEOUT_MS
 
 /** Returns a session's principal, or null if the session or its token has expired or been revoked. */
-export const principalIn = async (
+export const principalOfSession = async (
   { db, wallTime }: Context,
-  session: SessionRow | null,
+  session: WebSessionRow | null,
 ): Promise<Principal | null> => {
   const token = session === null ? null : await readApiToken(db, session.token_id)
   if (session === null || token === null || token.revoked_at !== null) return null
-  if (Math.min(token.expires_at, session.ends_at, idleAt(session) ?? Infinity) <= wallTime()) return null
+  if (Math.min(token.expires_at, session.ends_at, idleExpiryOf(session) ?? Infinity) <= wallTime())
+    return null
   return {
     name: token.owner,
     role: session.wall === 1 ? 'viewer' : token.role,
@@ -40,10 +42,10 @@ export const principalIn = async (
 /** Returns false once the principal's web session has ended. Always true for bearer tokens. */
 export const isStillSignedIn = async (context: Context, { session }: Principal): Promise<boolean> =>
   session === undefined ||
-  (await principalIn(context, await readSession(context.db, session.cookie))) !== null
+  (await principalOfSession(context, await readSession(context.db, session.cookie))) !== null
 
 /** Returns true if a request claims to come from the web page. */
-export const isFromPage = (headers: IncomingHttpHeaders): boolean =>
+export const isWebPageRequest = (headers: IncomingHttpHeaders): boolean =>
   headers['x-drover-key'] !== undefined && headers.authorization === undefined
 
 /**
@@ -51,21 +53,21 @@ export const isFromPage = (headers: IncomingHttpHeaders): boolean =>
  * receive the session cookie. It is therefore valid only with the session key, which only the page's own
  * origin can read.
  */
-export const signedIn = async (
+export const authenticateSession = async (
   context: Context,
   headers: IncomingHttpHeaders,
   route: string,
 ): Promise<Principal> => {
   if (headers['sec-fetch-site'] !== 'same-origin')
     throw new DroverError('auth.forbidden', "a session only works from the coordinator's own page")
-  const cookie = new RegExp(`(?:^|; *)${COOKIE}=([\\w-]+)`).exec(headers.cookie ?? '')?.[1] ?? ''
-  const session = await readSession(context.db, digestOf(cookie))
-  const principal = await principalIn(
+  const cookie = new RegExp(`(?:^|; *)${SESSION_COOKIE}=([\\w-]+)`).exec(headers.cookie ?? '')?.[1] ?? ''
+  const session = await readSession(context.db, sessionSecretDigest(cookie))
+  const principal = await principalOfSession(
     context,
-    session?.key === digestOf(String(headers['x-drover-key'])) ? session : null,
+    session?.key === sessionSecretDigest(String(headers['x-drover-key'])) ? session : null,
   )
   if (principal === null) throw new DroverError('auth.missing', 'your session has ended: run drover open')
-  if (!isForPage(route))
+  if (!isAllowedForPage(route))
     throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
   return principal
 }

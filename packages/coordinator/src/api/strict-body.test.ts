@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 
 const SPEC = 'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [größe] }\n'
 const headers = { 'content-type': 'application/yaml' }
-const world = {} as { coordinator: TestCoordinator; token: string }
+const fixture = {} as { coordinator: TestCoordinator; token: string }
 
 beforeAll(async () => {
-  world.coordinator = await startTestCoordinator()
-  world.token = await world.coordinator.token('operator')
+  fixture.coordinator = await startTestCoordinator()
+  fixture.token = await fixture.coordinator.token('operator')
 })
-afterAll(() => world.coordinator.remove())
+afterAll(() => fixture.coordinator.remove())
 
-const forecast = async (raw: Buffer): Promise<readonly [status: number, text: string]> => {
-  const about = { token: world.token, raw, headers }
-  const { status, json } = await call(world.coordinator, 'POST /api/v1/clusters/home/forecast', about)
+const postSpec = async (raw: Buffer): Promise<readonly [status: number, text: string]> => {
+  const options = { token: fixture.token, raw, headers }
+  const { status, json } = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', options)
   return [status, JSON.stringify(json)]
 }
 
@@ -24,12 +24,12 @@ it.each([
   ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
   ['Windows-1252', Buffer.from(SPEC, 'latin1')],
 ])('reads a spec encoded as %s', async (_, raw) => {
-  const [status, text] = await forecast(raw)
+  const [status, text] = await postSpec(raw)
   expect([status, text]).toEqual([422, expect.stringContaining('größe')])
 })
 
 it("rejects YAML on a route that doesn't take a spec", async () => {
-  const about = { token: world.token, raw: 'count: 1', headers }
-  const answer = await call(world.coordinator, 'POST /api/v1/tokens', about)
+  const options = { token: fixture.token, raw: 'count: 1', headers }
+  const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', options)
   expect([answer.status, answer.json['code']]).toEqual([415, 'request.media'])
 })

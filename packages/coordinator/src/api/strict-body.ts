@@ -8,8 +8,8 @@ const LIMITS = { ...STRICT_JSON_LIMITS, string: 300_000 }
  * the one that is too long.
  */
 const SPEC_LIMITS = { ...STRICT_JSON_LIMITS, string: Infinity }
-const YAML = /^(?:application|text)\/(?:x-)?yaml(?: ?; ?charset="?utf-8"?)?$/i
-const MEDIA = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
+const YAML_MEDIA_TYPE = /^(?:application|text)\/(?:x-)?yaml(?: ?; ?charset="?utf-8"?)?$/i
+const JSON_MEDIA_TYPE = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
 
 /**
  * Replaces Fastify's JSON parser with a strict one: UTF-8 and safe integers only, and no duplicate keys,
@@ -18,7 +18,7 @@ const MEDIA = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
 export const useStrictJson = (app: FastifyInstance): void => {
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, body, done) => {
-    if (!MEDIA.test(request.headers['content-type'] ?? ''))
+    if (!JSON_MEDIA_TYPE.test(request.headers['content-type'] ?? ''))
       return done(new DroverError('request.media', 'the body must be application/json in UTF-8'))
     const text = fromUtf8(body as Buffer)
     const limits = request.routeOptions.config.route?.takesSpec === true ? SPEC_LIMITS : LIMITS
@@ -26,7 +26,7 @@ export const useStrictJson = (app: FastifyInstance): void => {
     if (read.ok) done(null, read.value)
     else done(new DroverError('request.json', `the body isn't strict JSON: ${read.reason}`))
   })
-  app.addContentTypeParser(YAML, { parseAs: 'buffer' }, (request, body, done) => {
+  app.addContentTypeParser(YAML_MEDIA_TYPE, { parseAs: 'buffer' }, (request, body, done) => {
     if (request.routeOptions.config.route?.takesSpec !== true)
       return done(new DroverError('request.media', 'the body must be application/json in UTF-8'))
     done(null, { spec: decodeText(body as Buffer) })

@@ -1,6 +1,6 @@
 import type { RouteName } from '@drover/protocol'
 
-type Noun = RouteName extends `${infer Name}.${string}` ? Name : never
+type RoutePrefix = RouteName extends `${infer Name}.${string}` ? Name : never
 type Tag = { readonly name: string; readonly description: string }
 
 const HOSTS = { name: 'Hosts', description: 'Machines with a Drover agent' }
@@ -22,7 +22,7 @@ const FILES = { name: 'Files', description: 'What hosts download' }
 const COORDINATOR = { name: 'Coordinator', description: 'The coordinator itself, and what happens' }
 
 /** The OpenAPI tag for each route name prefix. */
-export const TAGS: { readonly [N in Noun]: Tag } = {
+export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   host: HOSTS,
   cluster: CLUSTERS,
   certificate: CLUSTERS,

@@ -1,30 +1,30 @@
-import { DroverError, type JoinTokenBody, type Token } from '@drover/protocol'
-import { makeToken, tokenSigningKey, tokenText } from '@drover/protocol/node'
+import { DroverError, type JoinTokenBody, type TokenResponse } from '@drover/protocol'
+import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
 import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../store/join-tokens.ts'
-import { clusterOf, hostByName } from '../world/world.ts'
-import { installLine } from './install-line.ts'
+import { clusterOfHost, hostByName } from '../world/world.ts'
+import { buildJoinCommand } from './install-line.ts'
 import { revokeToken } from './revoke-token.ts'
 import type { Handlers } from './types.ts'
 
-const MANY = 50
+const MAX_NON_ADMIN_USES = 50
 
 /** Handlers for tokens: list, create a join token with its join command, and revoke. */
-export const tokens: Handlers<'token'> = {
+export const tokenHandlers: Handlers<'token'> = {
   'token.list': async ({ db }) => [
-    ...(await readJoinTokens(db)).map(showJoin),
-    ...(await readApiTokens(db)).map(showApi),
+    ...(await readJoinTokens(db)).map(joinTokenView),
+    ...(await readApiTokens(db)).map(apiTokenView),
   ],
 
   'token.make': async (context, { body, principal }) => {
-    if (body.count > MANY && principal.role !== 'admin')
+    if (body.count > MAX_NON_ADMIN_USES && principal.role !== 'admin')
       throw new DroverError(
         'auth.forbidden',
-        `a token for more than ${String(MANY)} uses needs the role admin`,
+        `a token for more than ${String(MAX_NON_ADMIN_USES)} uses needs the role admin`,
       )
-    refuseReplace(context, body)
-    const token = makeToken('join')
+    validateReplacement(context, body)
+    const token = generateToken('join')
     const row: JoinTokenRow = {
       id: token.id,
       publicKey: tokenSigningKey(token).publicKey,
@@ -42,28 +42,28 @@ export const tokens: Handlers<'token'> = {
       revokedAt: null,
     }
     await insertJoinToken(context.db, row)
-    const line = installLine(context, tokenText(token))
-    return { token: showJoin(row), line, expiresAt: row.expiresAt, uses: body.count }
+    const line = buildJoinCommand(context, formatToken(token))
+    return { token: joinTokenView(row), line, expiresAt: row.expiresAt, uses: body.count }
   },
 
   'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
 }
 
 /** A new host may take over another host's name only if that host is offline and in no cluster. */
-const refuseReplace = ({ world }: Context, { replace, count }: JoinTokenBody): void => {
+const validateReplacement = ({ state }: Context, { replace, count }: JoinTokenBody): void => {
   if (replace === undefined) return
   if (count !== 1)
     throw new DroverError('request.invalid', 'an install line that replaces a host can only be used once')
-  const host = hostByName(world, replace)
+  const host = hostByName(state, replace)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${replace}`)
-  const cluster = clusterOf(world, host.id)
+  const cluster = clusterOfHost(state, host.id)
   if (cluster !== null)
     throw new DroverError('host.in-cluster', `${replace} belongs to cluster ${cluster.name}`)
-  if (world.live.get(host.id)?.online === true)
+  if (state.live.get(host.id)?.online === true)
     throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
 }
 
-const showJoin = (row: JoinTokenRow): Token => ({
+const joinTokenView = (row: JoinTokenRow): TokenResponse => ({
   id: row.id,
   kind: 'join',
   role: row.role,
@@ -75,7 +75,7 @@ const showJoin = (row: JoinTokenRow): Token => ({
   revokedAt: row.revokedAt,
 })
 
-const showApi = (row: ApiTokenRow): Token => ({
+const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
   id: row.id,
   kind: 'api',
   role: row.role,

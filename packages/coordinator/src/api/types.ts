@@ -8,8 +8,8 @@ import type {
   JsonRoute,
   RateClass,
   Route,
-  RouteAnswer,
-  RouteAsked,
+  RouteResponse,
+  ParsedRouteInput,
   RouteName,
   ROUTES,
 } from '@drover/protocol'
@@ -40,23 +40,23 @@ declare module 'fastify' {
 /** The coordinator's Fastify app, with zod schemas for its routes. */
 export type Api = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, ZodTypeProvider>
 
-type Part<K extends RouteName, Name extends string> = Name extends keyof RouteAsked<K>
-  ? RouteAsked<K>[Name]
+type RequestPart<K extends RouteName, Name extends string> = Name extends keyof ParsedRouteInput<K>
+  ? ParsedRouteInput<K>[Name]
   : undefined
 
 /** A request whose params, query and body are typed by its route's schemas. */
-export type Asked<K extends RouteName> = FastifyRequest<{
-  Params: Part<K, 'params'>
-  Querystring: Part<K, 'query'>
-  Body: (typeof ROUTES)[K] extends { readonly takes: 'file' } ? Readable : Part<K, 'body'>
+export type RouteRequest<K extends RouteName> = FastifyRequest<{
+  Params: RequestPart<K, 'params'>
+  Querystring: RequestPart<K, 'query'>
+  Body: (typeof ROUTES)[K] extends { readonly takes: 'file' } ? Readable : RequestPart<K, 'body'>
 }>
 
 /** Handles one route. It returns the response body for JSON routes, and sends through `reply` otherwise. */
 export type Handler<K extends RouteName> = (
   context: Context,
-  request: Asked<K>,
+  request: RouteRequest<K>,
   reply: FastifyReply,
-) => Promise<K extends JsonRoute ? RouteAnswer<K> : FastifyReply>
+) => Promise<K extends JsonRoute ? RouteResponse<K> : FastifyReply>
 
 /** A handler for every route with the given name prefix, such as `host`. */
 export type Handlers<Noun extends string> = {

@@ -1,5 +1,5 @@
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { inventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
@@ -7,14 +7,14 @@ const DAY = 86_400_000
 const site = useSite()
 
 /** Makes the server report its certificates. The other host's Drover agent is too old to report any. */
-const tellCertificates = async (end: number): Promise<void> => {
+const reportCertificates = async (expiresAt: number): Promise<void> => {
   const [host] = site.site.hosts
-  const { state } = inventoryOf(host)
+  const { state } = scriptedInventoryOf(host)
   if (state === undefined) throw new Error('the host has no state')
   const certificates = {
-    leaves: { 'agent/client-kubelet.crt': end },
-    authorities: { 'server/tls/server-ca.crt': end + 3000 * DAY },
-    served: end + DAY,
+    leaves: { 'agent/client-kubelet.crt': expiresAt },
+    authorities: { 'server/tls/server-ca.crt': expiresAt + 3000 * DAY },
+    served: expiresAt + DAY,
   }
   await site.coordinator.handlers.inventory(
     site.coordinator.hub.connect(host.id),
@@ -24,17 +24,17 @@ const tellCertificates = async (end: number): Promise<void> => {
 }
 
 it("reports a cluster's certificate expiry dates and running versions", async () => {
-  await site.begin()
+  await site.startRun()
   await site.until('done')
-  const end = site.coordinator.context.now() + 20 * DAY
-  await tellCertificates(end)
+  const expiresAt = site.coordinator.context.now() + 20 * DAY
+  await reportCertificates(expiresAt)
   const get = async (path: string): Promise<unknown> =>
-    JSON.parse((await call(site.coordinator, `GET /api/v1/${path}`, { token: site.admin })).text)
+    JSON.parse((await callApi(site.coordinator, `GET /api/v1/${path}`, { token: site.admin })).text)
 
   expect(await get('certificates')).toMatchObject([
-    { host: 'node-1', use: 'k3s', endsAt: end },
-    { host: 'node-1', use: 'api', endsAt: end + DAY },
-    { host: null, use: 'ca', endsAt: end + 3000 * DAY },
+    { host: 'node-1', use: 'k3s', endsAt: expiresAt },
+    { host: 'node-1', use: 'api', endsAt: expiresAt + DAY },
+    { host: null, use: 'ca', endsAt: expiresAt + 3000 * DAY },
     { cluster: null, use: 'coordinator', unknown: null },
     { host: 'node-2', use: 'k3s', endsAt: null, unknown: 'old-agent' },
   ])

@@ -10,20 +10,20 @@ type Parsed<O extends Options> = ReturnType<
  * Parses the options and up to `maxPositionals` positional arguments. Throws for an extra argument, an
  * unknown option, an option without its value, or an option given twice with different values.
  */
-export const readArguments = <const O extends Options>(
+export const parseCommandArguments = <const O extends Options>(
   args: readonly string[],
   options: O,
-  words = 0,
+  maxPositionals = 0,
 ): Parsed<O> => {
-  const parsed = parseArgs({ args: [...args], options, allowPositionals: words > 0, tokens: true })
-  const given = new Map<string, string | undefined>()
+  const parsed = parseArgs({ args: [...args], options, allowPositionals: maxPositionals > 0, tokens: true })
+  const seen = new Map<string, string | undefined>()
   for (const token of parsed.tokens) {
     if (token.kind !== 'option' || options[token.name]?.multiple === true) continue
-    if (given.has(token.name) && given.get(token.name) !== token.value)
+    if (seen.has(token.name) && seen.get(token.name) !== token.value)
       throw new DroverError('request.invalid', `${token.rawName} was given twice, with different values`)
-    given.set(token.name, token.value)
+    seen.set(token.name, token.value)
   }
-  const extra = parsed.positionals[words]
+  const extra = parsed.positionals[maxPositionals]
   if (extra !== undefined)
     throw new DroverError('request.invalid', `unexpected argument ${JSON.stringify(extra)}`)
   return parsed

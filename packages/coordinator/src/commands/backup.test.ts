@@ -4,15 +4,18 @@ import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { sql } from 'kysely'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { runProgram, type Surroundings } from '../program.ts'
+import { runProgram, type ProgramEnvironment } from '../program.ts'
 import { openSqlite } from '../store/sqlite/open.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'drover-backup-'))
 const at = (name: string): string => join(root, name)
-const run = async (args: readonly string[], serve: Surroundings['serve'] = async (_, unlock) => unlock()) => {
+const run = async (
+  args: readonly string[],
+  serve: ProgramEnvironment['serve'] = async (_, unlock) => unlock(),
+) => {
   const printed: string[] = []
   const print = (text: string): void => void printed.push(text)
   const code = await runProgram(args, {
@@ -116,8 +119,8 @@ describe('on a full disk', () => {
     const coordinator = await startTestCoordinator()
     const [{ db }, token] = [coordinator.context, await coordinator.token('admin')]
     const state = async () => [
-      (await call(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
-      (await call(coordinator, 'GET /api/v1/health')).json['status'],
+      (await callApi(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
+      (await callApi(coordinator, 'GET /api/v1/health')).json['status'],
     ]
     await sql`create trigger grow before insert on audit begin replace into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000)))); end`.execute(
       db,

@@ -2,13 +2,13 @@ import { dirname, resolve } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import { openDatabase } from '../open-database.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
-import type { Place } from './init.ts'
+import type { CommandTarget } from './init.ts'
 
 /** `backup FILE`: writes a verified database backup and returns the text to print. */
-export const backUp = async (file: string | undefined, place: Place): Promise<string> => {
+export const runBackupCommand = async (file: string | undefined, target: CommandTarget): Promise<string> => {
   if (file === undefined || file === '')
     throw new DroverError('request.invalid', 'which file? drover-coordinator backup FILE')
-  const { backup, close } = await openDatabase(place.home, place)
+  const { backup, close } = await openDatabase(target.dataDir, target)
   try {
     await backup(file)
   } catch (error) {

@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { homeAt, readSettings } from '../home.ts'
-import { init } from './init.ts'
+import { dataDirAt, readSettings } from '../home.ts'
+import { runInitCommand } from './init.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-init-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const listens = async (...argv: readonly string[]) => {
-  const home = homeAt(mkdtempSync(join(folder, 'home-')))
-  await init(argv, { home, now: 1 })
+  const home = dataDirAt(mkdtempSync(join(folder, 'home-')))
+  await runInitCommand(argv, { dataDir: home, now: 1 })
   return readSettings(home).listen
 }
 

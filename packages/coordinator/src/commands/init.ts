@@ -1,19 +1,19 @@
 import { chownSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { API_ROLES, type ApiRole, DroverError } from '@drover/protocol'
-import { makeToken, tokenText } from '@drover/protocol/node'
+import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../api/authorize.ts'
-import { type Home, makeHome, readKeys, readSettings, type Settings, SettingsSchema } from '../home.ts'
+import { type DataDir, initDataDir, readKeys, readSettings, type Settings, SettingsSchema } from '../home.ts'
 import { openDatabase } from '../open-database.ts'
-import { placeOfLogin } from '../place-of-login.ts'
+import { loginDetailsOf } from '../place-of-login.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
-import { readArguments } from './arguments.ts'
+import { parseCommandArguments } from './arguments.ts'
 
-const DAY = 86_400_000
-const LIFE = 365 * DAY
+const DAY_MS = 86_400_000
+const TOKEN_LIFETIME_MS = 365 * DAY_MS
 
 /** The JSON line that `init` prints, with everything a CLI profile needs. The token is shown only once. */
-export type InitAnswer = {
+export type InitOutput = {
   readonly url: string
   readonly pin: string
   readonly key: string
@@ -22,30 +22,34 @@ export type InitAnswer = {
 }
 
 /** The data directory, SQLite binding and current time, for commands that open the database. */
-export type Place = { readonly home: Home; readonly nativeBinding?: string; readonly now: number }
+export type CommandTarget = {
+  readonly dataDir: DataDir
+  readonly nativeBinding?: string
+  readonly now: number
+}
 
 /** Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. */
-export const init = async (argv: readonly string[], place: Place): Promise<InitAnswer> => {
-  const { values } = readArguments(argv, {
+export const runInitCommand = async (argv: readonly string[], target: CommandTarget): Promise<InitOutput> => {
+  const { values } = parseCommandArguments(argv, {
     advertise: { type: 'string', multiple: true },
     listen: { type: 'string' },
     owner: { type: 'string', default: 'admin' },
   })
   const settings = settingsFrom(values.advertise ?? [], values.listen)
-  const { home } = place
-  await makeHome(home, settings)
-  const answer = await newApiToken(place, { owner: values.owner, role: 'admin' })
-  giveToOwner(home.root)
-  return answer
+  const { dataDir: home } = target
+  await initDataDir(home, settings)
+  const output = await newApiToken(target, { owner: values.owner, role: 'admin' })
+  chownToDataDirOwner(home.root)
+  return output
 }
 
 /** Listens on both IP families if any advertised address is IPv6. */
-const listenOn = (advertise: readonly string[]): string =>
+const defaultListenAddress = (advertise: readonly string[]): string =>
   advertise.some((url) => url.startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
 
-const settingsFrom = (advertise: readonly string[], listen = listenOn(advertise)): Settings => {
-  const [, six, other = '', port = ''] = /^(?:\[(.*)\]|(.*)):(\d+)$/.exec(listen) ?? []
-  const host = six ?? other
+const settingsFrom = (advertise: readonly string[], listen = defaultListenAddress(advertise)): Settings => {
+  const [, ipv6, other = '', port = ''] = /^(?:\[(.*)\]|(.*)):(\d+)$/.exec(listen) ?? []
+  const host = ipv6 ?? other
   const parsed = SettingsSchema.safeParse({
     version: 1,
     listen: { host, port: Number(port) },
@@ -62,51 +66,55 @@ const settingsFrom = (advertise: readonly string[], listen = listenOn(advertise)
  * `recover`: creates a new API token for a user with root access to the coordinator. The role defaults to
  * admin.
  */
-export const recover = async (argv: readonly string[], place: Place): Promise<InitAnswer> => {
-  const { values } = readArguments(argv, {
+export const runRecoverCommand = async (
+  argv: readonly string[],
+  target: CommandTarget,
+): Promise<InitOutput> => {
+  const { values } = parseCommandArguments(argv, {
     owner: { type: 'string', default: 'admin' },
     role: { type: 'string', default: 'admin' },
   })
   const role = API_ROLES.find((one) => one === values.role)
   if (role === undefined)
     throw new DroverError('request.invalid', `--role must be one of ${API_ROLES.join(', ')}`)
-  const answer = await newApiToken(place, { owner: values.owner, role })
-  giveToOwner(place.home.root)
-  return answer
+  const output = await newApiToken(target, { owner: values.owner, role })
+  chownToDataDirOwner(target.dataDir.root)
+  return output
 }
 
 /** Stores a new API token and returns what a profile needs. */
 const newApiToken = async (
-  place: Place,
-  about: { readonly owner: string; readonly role: ApiRole },
-): Promise<InitAnswer> => {
-  const settings = readSettings(place.home)
-  const keys = await readKeys(place.home)
-  const { db, close } = await openDatabase(place.home, {
-    now: place.now,
-    ...(place.nativeBinding === undefined ? {} : { nativeBinding: place.nativeBinding }),
+  target: CommandTarget,
+  options: { readonly owner: string; readonly role: ApiRole },
+): Promise<InitOutput> => {
+  const settings = readSettings(target.dataDir)
+  const keys = await readKeys(target.dataDir)
+  const { db, close } = await openDatabase(target.dataDir, {
+    now: target.now,
+    ...(target.nativeBinding === undefined ? {} : { nativeBinding: target.nativeBinding }),
   })
-  const token = makeToken('api')
+  const token = generateToken('api')
   await insertApiToken(db, {
     id: token.id,
     digest: tokenDigest(token.secret),
-    role: about.role,
-    owner: about.owner,
-    created_at: place.now,
-    expires_at: place.now + LIFE,
+    role: options.role,
+    owner: options.owner,
+    created_at: target.now,
+    expires_at: target.now + TOKEN_LIFETIME_MS,
     revoked_at: null,
   })
   await close()
-  return { ...placeOfLogin(settings, keys), token: tokenText(token) }
+  return { ...loginDetailsOf(settings, keys), token: formatToken(token) }
 }
 
 /** When running as root, recursively gives the data directory's files to its owner, the service user. */
-export const giveToOwner = (root: string): void => {
+export const chownToDataDirOwner = (root: string): void => {
   if (process.getuid?.() !== 0 || !existsSync(root)) return
   const { uid, gid } = statSync(root)
-  const give = (path: string): void => {
+  const chownRecursively = (path: string): void => {
     chownSync(path, uid, gid)
-    if (lstatSync(path).isDirectory()) for (const name of readdirSync(path)) give(join(path, name))
+    if (lstatSync(path).isDirectory())
+      for (const name of readdirSync(path)) chownRecursively(join(path, name))
   }
-  give(root)
+  chownRecursively(root)
 }

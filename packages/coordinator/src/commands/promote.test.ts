@@ -1,37 +1,39 @@
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
-import { makeHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
+import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readSetting } from '../store/settings.ts'
-import { promote } from './promote.ts'
-import { patchWorld } from '../world/patch-world.ts'
+import { runPromoteCommand } from './promote.ts'
+import { patchState } from '../world/patch-world.ts'
 
-const held = {} as { coordinator: TestCoordinator; host: TestHost }
+const fixture = {} as { coordinator: TestCoordinator; host: TestHost }
 
 beforeEach(async () => {
-  held.coordinator = await startTestCoordinator()
-  held.host = makeHost({ hostname: 'one' })
-  await resume(held.host)
+  fixture.coordinator = await startTestCoordinator()
+  fixture.host = createTestHost({ hostname: 'one' })
+  await resume(fixture.host)
 })
-afterEach(() => held.coordinator.remove())
+afterEach(() => fixture.coordinator.remove())
 
 const resume = (host: TestHost) =>
-  held.coordinator.decide.resume({
+  fixture.coordinator.decide.resume({
     ...greetingOf(host),
     claimed: { nodeId: host.nodeId, serial: 2, at: 5 } as never,
   })
 const connect = async (maxEpochSeen: number): Promise<void> => {
-  const { hub, events, context } = held.coordinator
-  events.onOpen?.(hub.connect(held.host.nodeId, { maxEpochSeen }))
-  await context.turn(() => Promise.resolve())
+  const { hub, events, context } = fixture.coordinator
+  events.onOpen?.(hub.connect(fixture.host.nodeId, { maxEpochSeen }))
+  await context.withLock(() => Promise.resolve())
 }
 const status = async (): Promise<unknown> =>
-  (await call(held.coordinator, 'GET /api/v1/health', {})).json['status']
-const stored = (key: string): Promise<number | null> => readSetting<number>(held.coordinator.context.db, key)
+  (await callApi(fixture.coordinator, 'GET /api/v1/health', {})).json['status']
+const stored = (key: string): Promise<number | null> =>
+  readSetting<number>(fixture.coordinator.context.db, key)
 const errors = (): string[] =>
-  held.coordinator.lines.filter((line) => line.level === 'error').map((line) => line.sentence)
-const promoteHere = (): Promise<string> => promote({ home: held.coordinator.context.home, now: 0 })
+  fixture.coordinator.lines.filter((line) => line.level === 'error').map((line) => line.sentence)
+const promoteHere = (): Promise<string> =>
+  runPromoteCommand({ dataDir: fixture.coordinator.context.dataDir, now: 0 })
 
 describe('a coordinator running on an older database', () => {
   it("reports the stale epoch, and exceeds the hosts' epoch only after promote and a restart", async () => {
@@ -42,17 +44,17 @@ describe('a coordinator running on an older database', () => {
       expect.stringContaining('drover-coordinator promote'),
       expect.stringContaining('drover-coordinator promote'),
     ])
-    expect([await status(), held.coordinator.context.epoch, await stored('epoch')]).toEqual([
+    expect([await status(), fixture.coordinator.context.epoch, await stored('epoch')]).toEqual([
       'degraded',
       1,
       1,
     ])
     expect(await promoteHere()).toMatch(/from 1 to 8 .* restart/)
-    expect(held.coordinator.context.epoch).toBe(1)
-    const { root, stop } = held.coordinator
+    expect(fixture.coordinator.context.epoch).toBe(1)
+    const { root, stop } = fixture.coordinator
     await stop()
-    held.coordinator = await startTestCoordinator({ root })
-    expect([held.coordinator.context.epoch, await status()]).toEqual([8, 'ok'])
+    fixture.coordinator = await startTestCoordinator({ root })
+    expect([fixture.coordinator.context.epoch, await status()]).toEqual([8, 'ok'])
     await connect(7)
     expect(errors()).toEqual([])
     expect(await promoteHere()).toContain('nothing to do')
@@ -68,8 +70,8 @@ describe('a coordinator running on an older database', () => {
   })
 
   it("ignores the epoch reported by a host that hasn't been approved", async () => {
-    const { world } = held.coordinator.context
-    patchWorld(world, { hosts: [...world.hosts.values()].map((row) => ({ ...row, state: 'pending' })) })
+    const { state } = fixture.coordinator.context
+    patchState(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, state: 'pending' })) })
     await connect(7)
     expect([await stored('epoch-seen'), errors()]).toEqual([null, []])
   })

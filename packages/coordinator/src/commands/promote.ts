@@ -1,14 +1,18 @@
-import { EPOCH_SEEN } from '../enrol/note-epoch.ts'
+import { EPOCH_SEEN_SETTING } from '../enrol/note-epoch.ts'
 import { readSetting, writeSetting } from '../store/settings.ts'
 import { openDatabase } from '../open-database.ts'
 import { transact } from '../store/transact.ts'
-import type { Place } from './init.ts'
+import type { CommandTarget } from './init.ts'
 
 /**
  * Raises the stored epoch to the highest that any host has reported, so that the next startup exceeds it.
  * Returns the text to print.
  */
-export const promote = async ({ home, now, nativeBinding }: Place): Promise<string> => {
+export const runPromoteCommand = async ({
+  dataDir: home,
+  now,
+  nativeBinding,
+}: CommandTarget): Promise<string> => {
   const { db, close } = await openDatabase(home, {
     now,
     ...(nativeBinding === undefined ? {} : { nativeBinding }),
@@ -16,7 +20,7 @@ export const promote = async ({ home, now, nativeBinding }: Place): Promise<stri
   try {
     return await transact(db, async (trx) => {
       const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0
-      const seen = (await readSetting<number>(trx, EPOCH_SEEN)) ?? 0
+      const seen = (await readSetting<number>(trx, EPOCH_SEEN_SETTING)) ?? 0
       if (seen <= epoch)
         return `nothing to do: no connected host has reported an epoch above ${String(epoch)} (if hosts refuse orders with order.fence, restart the service)`
       await writeSetting(trx, { key: 'epoch', value: seen })

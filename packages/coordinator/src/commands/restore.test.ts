@@ -14,44 +14,44 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { type Home, type Settings, homeAt, makeHome, readKeys } from '../home.ts'
-import { boxSecret, writeSecret } from '../store/secrets.ts'
+import { type DataDir, type Settings, dataDirAt, initDataDir, readKeys } from '../home.ts'
+import { encryptSecret, writeSecret } from '../store/secrets.ts'
 import { readSetting, writeSetting } from '../store/settings.ts'
-import { openSqlite, type Opened } from '../store/sqlite/open.ts'
-import { restore } from './restore.ts'
+import { openSqlite, type OpenedDatabase } from '../store/sqlite/open.ts'
+import { runRestoreCommand } from './restore.ts'
 
 const SETTINGS: Settings = {
   version: 1,
   listen: { host: '127.0.0.1', port: 8443 },
   advertise: ['https://127.0.0.1:8443'],
 }
-const held = {} as { root: string; home: Home; copy: string; said: string }
+const fixture = {} as { root: string; dataDir: DataDir; copy: string; said: string }
 
 /** `marker` is 'older' in the backup and 'newer' in the live database, which has the higher epoch. */
 beforeEach(async () => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-restore-'))
-  held.said = ''
-  held.home = homeAt(join(held.root, 'home'))
-  held.copy = join(held.root, 'copy.db')
-  await makeHome(held.home, SETTINGS)
-  await within(held.home, async ({ db, backup }) => {
-    const { kek } = await readKeys(held.home)
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-restore-'))
+  fixture.said = ''
+  fixture.dataDir = dataDirAt(join(fixture.root, 'home'))
+  fixture.copy = join(fixture.root, 'copy.db')
+  await initDataDir(fixture.dataDir, SETTINGS)
+  await withDatabase(fixture.dataDir, async ({ db, backup }) => {
+    const { kek } = await readKeys(fixture.dataDir)
     await writeSecret(
       db,
-      await boxSecret({ id: 'cluster/home/token', value: new Uint8Array(9), kek, now: 1 }),
+      await encryptSecret({ id: 'cluster/home/token', value: new Uint8Array(9), kek, now: 1 }),
     )
     await writeSetting(db, { key: 'marker', value: 'older' })
     await writeSetting(db, { key: 'epoch', value: 2 })
-    await backup(held.copy)
+    await backup(fixture.copy)
     await writeSetting(db, { key: 'marker', value: 'newer' })
     await writeSetting(db, { key: 'epoch', value: 5 })
   })
 })
-afterEach(() => rmSync(held.root, { recursive: true, force: true }))
+afterEach(() => rmSync(fixture.root, { recursive: true, force: true }))
 
-const within = async <T>(
-  { database }: Pick<Home, 'database'>,
-  work: (opened: Opened) => Promise<T>,
+const withDatabase = async <T>(
+  { database }: Pick<DataDir, 'database'>,
+  work: (opened: OpenedDatabase) => Promise<T>,
 ): Promise<T> => {
   const opened = await openSqlite(database, { now: 1 })
   try {
@@ -60,19 +60,22 @@ const within = async <T>(
     await opened.close()
   }
 }
-const marker = (database = held.home.database): Promise<unknown> =>
-  within({ database }, async ({ db }) => [await readSetting(db, 'marker'), await readSetting(db, 'epoch')])
+const marker = (database = fixture.dataDir.database): Promise<unknown> =>
+  withDatabase({ database }, async ({ db }) => [
+    await readSetting(db, 'marker'),
+    await readSetting(db, 'epoch'),
+  ])
 const run = (args: readonly string[], answer: string | null = null): Promise<number> =>
-  restore(
+  runRestoreCommand(
     args,
-    { home: held.home, now: 0 },
-    { out: (text) => void (held.said += text), ask: async () => answer },
+    { dataDir: fixture.dataDir, now: 0 },
+    { out: (text) => void (fixture.said += text), ask: async () => answer },
   )
-const kept = (): string[] =>
-  readdirSync(held.home.root).filter((name) => name.startsWith('drover.db.before-restore-'))
+const rollbackCopies = (): string[] =>
+  readdirSync(fixture.dataDir.root).filter((name) => name.startsWith('drover.db.before-restore-'))
 
 /** Kills a process after it has written, which leaves its last writes in a -wal file. */
-const dieWriting = async (database: string): Promise<void> => {
+const killWriter = async (database: string): Promise<void> => {
   const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(database)})
     raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting (key, value) values ('last', '1')"); console.log('written'); setInterval(() => 0, 1000)`
   const child = spawn(process.execPath, ['-e', script], {
@@ -86,47 +89,49 @@ const dieWriting = async (database: string): Promise<void> => {
 
 describe('restore', () => {
   it('restores the backup, continues from the current epoch and keeps the previous database', async () => {
-    expect(await run([held.copy], 'y')).toBe(0)
-    expect(held.said).toMatch(/complete copy[^]*has been restored[^]*Next, start the coordinator/)
+    expect(await run([fixture.copy], 'y')).toBe(0)
+    expect(fixture.said).toMatch(/complete copy[^]*has been restored[^]*Next, start the coordinator/)
     expect(await marker()).toEqual(['older', 5])
-    expect(await marker(join(held.home.root, kept()[0] ?? ''))).toEqual(['newer', 5])
-    expect(readdirSync(held.home.root).filter((name) => name.includes('restoring'))).toEqual([])
+    expect(await marker(join(fixture.dataDir.root, rollbackCopies()[0] ?? ''))).toEqual(['newer', 5])
+    expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
   it("keeps a killed coordinator's WAL with the previous database and out of the restored one", async () => {
-    await dieWriting(held.home.database)
-    expect(readdirSync(held.home.root)).toContain('drover.db-wal')
-    expect(await run([held.copy, '--yes'])).toBe(0)
+    await killWriter(fixture.dataDir.database)
+    expect(readdirSync(fixture.dataDir.root)).toContain('drover.db-wal')
+    expect(await run([fixture.copy, '--yes'])).toBe(0)
     expect(await marker()).toEqual(['older', 5])
-    await within(held.home, async ({ db }) => expect(await readSetting(db, 'last')).toBe(null))
-    const before = { database: join(held.home.root, kept()[0] ?? '') }
-    await within(before, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
+    await withDatabase(fixture.dataDir, async ({ db }) => expect(await readSetting(db, 'last')).toBe(null))
+    const before = { database: join(fixture.dataDir.root, rollbackCopies()[0] ?? '') }
+    await withDatabase(before, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
   })
 
   it('replaces a damaged database, keeps it unchanged and suggests running promote', async () => {
-    writeFileSync(held.home.database, 'no longer a database')
-    expect(await run([held.copy, '--yes'])).toBe(0)
-    expect(held.said).toContain('drover-coordinator promote')
+    writeFileSync(fixture.dataDir.database, 'no longer a database')
+    expect(await run([fixture.copy, '--yes'])).toBe(0)
+    expect(fixture.said).toContain('drover-coordinator promote')
     expect(await marker()).toEqual(['older', 2])
-    expect(readFileSync(join(held.home.root, kept()[0] ?? ''), 'utf8')).toBe('no longer a database')
+    expect(readFileSync(join(fixture.dataDir.root, rollbackCopies()[0] ?? ''), 'utf8')).toBe(
+      'no longer a database',
+    )
   })
 
   it('restores a database file that was copied together with its WAL', async () => {
-    const [database, live] = [held.home.database, join(held.root, 'live.db')]
-    await dieWriting(database)
+    const [database, live] = [fixture.dataDir.database, join(fixture.root, 'live.db')]
+    await killWriter(database)
     for (const end of ['', '-wal']) copyFileSync(database + end, live + end)
     expect(await run([live, '--yes'])).toBe(0)
-    await within(held.home, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
+    await withDatabase(fixture.dataDir, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
   })
 
   const edit = (sql: string): void => {
-    const raw = new Database(held.copy)
+    const raw = new Database(fixture.copy)
     raw.exec(sql)
     raw.close()
   }
-  const cut = (): void => writeFileSync(held.copy, readFileSync(held.copy).subarray(0, 20_000))
+  const cut = (): void => writeFileSync(fixture.copy, readFileSync(fixture.copy).subarray(0, 20_000))
   it.each([
-    ['a file that is no database', () => writeFileSync(held.copy, 'text'), "isn't a whole database"],
+    ['a file that is no database', () => writeFileSync(fixture.copy, 'text'), "isn't a whole database"],
     ['half a copy', cut, 'Nothing was changed'],
     [
       'a database of something else',
@@ -135,47 +140,47 @@ describe('restore', () => {
     ],
     ['one of a newer version', () => edit('pragma user_version = 999'), 'newer version of Drover'],
     ['one of another coordinator', () => edit("update secret set boxed = x'00'"), 'another coordinator'],
-    ['a file that is not there', () => rmSync(held.copy), 'there is no file'],
-  ])('refuses %s and changes nothing', async (_, spoil, says) => {
-    spoil()
-    await expect(run([held.copy, '--yes'])).rejects.toThrow(says)
-    expect([await marker(), kept()]).toEqual([['newer', 5], []])
-    expect(readdirSync(held.home.root).filter((name) => name.includes('restoring'))).toEqual([])
+    ['a file that is not there', () => rmSync(fixture.copy), 'there is no file'],
+  ])('refuses %s and changes nothing', async (_, damage, expected) => {
+    damage()
+    await expect(run([fixture.copy, '--yes'])).rejects.toThrow(expected)
+    expect([await marker(), rollbackCopies()]).toEqual([['newer', 5], []])
+    expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
   it('changes nothing unless the user confirms, and requires --yes without a terminal', async () => {
-    expect(await run([held.copy], 'n')).toBe(1)
-    expect(held.said).toContain('Nothing was changed')
-    await expect(run([held.copy])).rejects.toThrow('--yes')
-    expect([await marker(), kept()]).toEqual([['newer', 5], []])
+    expect(await run([fixture.copy], 'n')).toBe(1)
+    expect(fixture.said).toContain('Nothing was changed')
+    await expect(run([fixture.copy])).rejects.toThrow('--yes')
+    expect([await marker(), rollbackCopies()]).toEqual([['newer', 5], []])
   })
 
   it('names the process that has the database open', async () => {
-    const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(held.home.database)}); console.log('open'); setInterval(() => 0, 1000)`
+    const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(fixture.dataDir.database)}); console.log('open'); setInterval(() => 0, 1000)`
     const child = spawn(process.execPath, ['-e', script], {
       cwd: import.meta.dirname,
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     await once(child.stdout, 'data')
-    await expect(run([held.copy, '--yes'])).rejects.toThrow(`process ${String(child.pid)} is using`)
+    await expect(run([fixture.copy, '--yes'])).rejects.toThrow(`process ${String(child.pid)} is using`)
     child.kill()
     await once(child, 'exit')
-    expect(kept()).toEqual([])
+    expect(rollbackCopies()).toEqual([])
   })
 
   it('stops and restarts the service for its data directory, or prints the sudo command when not root', async () => {
-    const [tools, log] = [join(held.root, 'tools'), join(held.root, 'log')]
+    const [tools, log] = [join(fixture.root, 'tools'), join(fixture.root, 'log')]
     mkdirSync(tools)
-    const shown = `LoadState=loaded\\nActiveState=active\\nEnvironment=NODE_ENV=production DROVER_HOME=${held.home.root}\\n`
+    const shown = `LoadState=loaded\\nActiveState=active\\nEnvironment=NODE_ENV=production DROVER_HOME=${fixture.dataDir.root}\\n`
     const script = `#!/bin/sh\nif [ "$1" = show ]; then printf '${shown}'; else echo "$*" >>${log}; fi\n`
     writeFileSync(join(tools, 'systemctl'), script, { mode: 0o755 })
     vi.stubEnv('PATH', `${tools}:${process.env['PATH'] ?? ''}`)
-    const ended = await run([held.copy, '--yes']).then(String, (error: unknown) =>
+    const ended = await run([fixture.copy, '--yes']).then(String, (error: unknown) =>
       String(error).replace(/^.*sudo drover-coordinator restore .*$/, 'needs root'),
     )
     vi.unstubAllEnvs()
-    const told = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []
+    const calls = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []
     const [start, stop] = ['start drover-coordinator.service', 'stop drover-coordinator.service']
-    expect([ended, told]).toEqual(process.getuid?.() === 0 ? ['0', [stop, start]] : ['needs root', []])
+    expect([ended, calls]).toEqual(process.getuid?.() === 0 ? ['0', [stop, start]] : ['needs root', []])
   })
 })

@@ -1,14 +1,18 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
-import { openAtRest } from '@drover/protocol/node'
-import { freeOn, tooLittle } from '../free-space.ts'
+import { decryptAtRest } from '@drover/protocol/node'
+import { freeDiskBytes, describeSpaceShortage } from '../free-space.ts'
 import { readKek } from '../home.ts'
-import { type CopyContents, putBack, readCopy } from '../store/sqlite/put-back.ts'
-import { readArguments } from './arguments.ts'
-import { asOwnerOf } from './as-owner.ts'
-import type { Place } from './init.ts'
-import { lockHome } from './lock-home.ts'
-import { holderOf, serviceState, tellService } from './service.ts'
+import {
+  type DatabaseBackupSummary,
+  swapInDatabaseBackup,
+  inspectDatabaseBackup,
+} from '../store/sqlite/put-back.ts'
+import { parseCommandArguments } from './arguments.ts'
+import { runAsOwnerOf } from './as-owner.ts'
+import type { CommandTarget } from './init.ts'
+import { lockDataDir } from './lock-home.ts'
+import { findProcessUsing, serviceState, controlService } from './service.ts'
 
 /** Terminal output and prompting. `ask` resolves with null if there is no user to answer. */
 export type Terminal = {
@@ -24,49 +28,57 @@ const refuse = (text: string): never => {
  * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
  * database. Nothing changes until the backup is validated and the user confirms. Returns the exit code.
  */
-export const restore = async (argv: readonly string[], place: Place, terminal: Terminal): Promise<number> => {
-  const { values, positionals } = readArguments(argv, { yes: { type: 'boolean', default: false } }, 1)
+export const runRestoreCommand = async (
+  argv: readonly string[],
+  target: CommandTarget,
+  terminal: Terminal,
+): Promise<number> => {
+  const { values, positionals } = parseCommandArguments(argv, { yes: { type: 'boolean', default: false } }, 1)
   const file = positionals[0] ?? refuse('which file? drover-coordinator restore FILE')
-  const { root, database, kek } = place.home
+  const { root, database, kek } = target.dataDir
   if (!existsSync(kek))
     refuse(`${kek} is missing: restore the keys folder first, because the database can't be read without it`)
   const service = serviceState(root)
   if (service === 'running' && process.getuid?.() !== 0)
     refuse(`this needs root, to stop the service: sudo drover-coordinator restore ${file}`)
-  if (service !== 'running') refuseHeld(database)
-  const fresh = `${database}.restoring`
+  if (service !== 'running') assertNotInUse(database)
+  const staged = `${database}.restoring`
   try {
-    await copyTo(fresh, file, root)
-    const contents = await judge(fresh, file, place)
+    await copyTo(staged, file, root)
+    const contents = await validateBackup(staged, file, target)
     terminal.out(summary(file, contents))
-    if (!values.yes && !(await agrees(terminal))) return 1
-    swap(fresh, place, { terminal, service })
+    if (!values.yes && !(await confirmRestore(terminal))) return 1
+    replaceDatabase(staged, target, { terminal, service })
     return 0
   } finally {
-    asOwnerOf(root, () => removeAll(fresh))
+    runAsOwnerOf(root, () => removeAll(staged))
   }
 }
 
-const refuseHeld = (database: string): void => {
-  const holder = holderOf(database)
+const assertNotInUse = (database: string): void => {
+  const holder = findProcessUsing(database)
   if (holder !== null)
     refuse(`process ${String(holder)} is using ${database}: stop the coordinator first, then run this again`)
 }
 
 const removeAll = (file: string): void => {
-  for (const end of ['', '-wal', '-shm', '-journal']) rmSync(file + end, { force: true })
+  for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(file + suffix, { force: true })
 }
 
 /** Reads the backup as root, wherever it is, and writes the copy as the data directory's owner. */
-const copyTo = async (fresh: string, file: string, root: string): Promise<void> => {
-  const ends = existsSync(`${file}-wal`) ? ['', '-wal'] : ['']
-  asOwnerOf(root, () => removeAll(fresh))
-  for (const end of ends) {
-    const from = openToRead(file + end)
+const copyTo = async (staged: string, file: string, root: string): Promise<void> => {
+  const suffixes = existsSync(`${file}-wal`) ? ['', '-wal'] : ['']
+  runAsOwnerOf(root, () => removeAll(staged))
+  for (const suffix of suffixes) {
+    const from = openToRead(file + suffix)
     try {
-      const missing = tooLittle(await freeOn(root), fstatSync(from).size, 'the restored database')
-      if (missing !== null) throw new DroverError('storage.full', missing)
-      asOwnerOf(root, () => copyAll(from, fresh + end))
+      const shortage = describeSpaceShortage(
+        await freeDiskBytes(root),
+        fstatSync(from).size,
+        'the restored database',
+      )
+      if (shortage !== null) throw new DroverError('storage.full', shortage)
+      runAsOwnerOf(root, () => copyAll(from, staged + suffix))
     } finally {
       closeSync(from)
     }
@@ -84,15 +96,22 @@ const openToRead = (file: string): number => {
 
 const copyAll = (from: number, path: string): void => {
   const to = openSync(path, 'wx', 0o600)
-  const piece = Buffer.alloc(1_048_576)
-  for (let read = readSync(from, piece); read > 0; read = readSync(from, piece)) writeSync(to, piece, 0, read)
+  const chunk = Buffer.alloc(1_048_576)
+  for (let read = readSync(from, chunk); read > 0; read = readSync(from, chunk)) writeSync(to, chunk, 0, read)
   closeSync(to)
 }
 
-const judge = async (fresh: string, file: string, { home, nativeBinding }: Place): Promise<CopyContents> => {
-  const contents = asOwnerOf(home.root, () => readCopy(fresh, { name: file, nativeBinding }))
+const validateBackup = async (
+  staged: string,
+  file: string,
+  { dataDir: home, nativeBinding }: CommandTarget,
+): Promise<DatabaseBackupSummary> => {
+  const contents = runAsOwnerOf(home.root, () => inspectDatabaseBackup(staged, { name: file, nativeBinding }))
   const { secret } = contents
-  if (secret !== null && (await openAtRest(new Uint8Array(secret.boxed), secret.id, readKek(home))) === null)
+  if (
+    secret !== null &&
+    (await decryptAtRest(new Uint8Array(secret.boxed), secret.id, readKek(home))) === null
+  )
     refuse(
       `${file} belongs to another coordinator: ${home.kek} can't decrypt its secrets. Nothing was changed. If the keys folder was lost, restore it first.`,
     )
@@ -101,7 +120,7 @@ const judge = async (fresh: string, file: string, { home, nativeBinding }: Place
 
 const timeText = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
 
-const summary = (file: string, { hosts, clusters, newest, openRuns }: CopyContents): string =>
+const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBackupSummary): string =>
   [
     `${file} is a complete copy of this coordinator's database.`,
     `  last event  ${newest === null ? 'none' : `${timeText(newest)} UTC`}`,
@@ -113,7 +132,7 @@ const summary = (file: string, { hosts, clusters, newest, openRuns }: CopyConten
     '',
   ].join('\n')
 
-const agrees = async ({ ask, out }: Terminal): Promise<boolean> => {
+const confirmRestore = async ({ ask, out }: Terminal): Promise<boolean> => {
   const answer = await ask('Replace the present database with it? The present one is kept. [y/N] ')
   if (answer === null) refuse('nobody is here to confirm this: add --yes. Nothing was changed.')
   const isYes = /^y(es)?$/i.test(answer?.trim() ?? '')
@@ -121,35 +140,39 @@ const agrees = async ({ ask, out }: Terminal): Promise<boolean> => {
   return isYes
 }
 
-const HELD = `Repair, catch-up, certificate renewal and pruning are off until an admin confirms the restore.
+const RESTORE_HOLD_NOTICE = `Repair, catch-up, certificate renewal and pruning are off until an admin confirms the restore.
 When the hosts have reconnected, see how they differ from the backup: drover recovery
 `
 
-const swap = (
-  fresh: string,
-  place: Place,
+const replaceDatabase = (
+  staged: string,
+  target: CommandTarget,
   { terminal, service }: { readonly terminal: Terminal; readonly service: ReturnType<typeof serviceState> },
 ): void => {
-  const { home, now, nativeBinding } = place
+  const { dataDir: home, now, nativeBinding } = target
   const { root, database } = home
-  const kept = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
+  const rollbackCopy = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
   const wasThere = existsSync(database)
-  if (service === 'running') tellService('stop')
+  if (service === 'running') controlService('stop')
   let unlock = (): void => undefined
   try {
-    refuseHeld(database)
-    unlock = lockHome(place)
-    const hasEpoch = asOwnerOf(root, () => putBack(fresh, { database, kept, nativeBinding }))
-    terminal.out(`The database has been restored.\n${wasThere ? `The one from before is now ${kept}\n` : ''}`)
+    assertNotInUse(database)
+    unlock = lockDataDir(target)
+    const hasEpoch = runAsOwnerOf(root, () =>
+      swapInDatabaseBackup(staged, { database, kept: rollbackCopy, nativeBinding }),
+    )
+    terminal.out(
+      `The database has been restored.\n${wasThere ? `The one from before is now ${rollbackCopy}\n` : ''}`,
+    )
     if (!hasEpoch) terminal.out('If hosts refuse orders (order.epoch), run: drover-coordinator promote\n')
   } finally {
     unlock()
-    if (service === 'running') tellService('start')
+    if (service === 'running') controlService('start')
   }
   terminal.out(
     service === 'running'
       ? 'The coordinator is running again.\n'
       : `Next, start the coordinator: ${service === 'stopped' ? 'systemctl start drover-coordinator' : 'drover-coordinator serve'}\n`,
   )
-  terminal.out(HELD)
+  terminal.out(RESTORE_HOLD_NOTICE)
 }

@@ -10,8 +10,8 @@ const UNIT = 'drover-coordinator.service'
  * means that the service doesn't manage this directory.
  */
 export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
-  const asked = ['show', UNIT, '--property=LoadState,ActiveState,Environment']
-  const { status, stdout } = spawnSync('systemctl', asked, { encoding: 'utf8' })
+  const args = ['show', UNIT, '--property=LoadState,ActiveState,Environment']
+  const { status, stdout } = spawnSync('systemctl', args, { encoding: 'utf8' })
   const lines = (status === 0 ? stdout : '').split('\n')
   const isOurs = lines.some(
     (line) => line.startsWith('Environment=') && line.slice(12).split(' ').includes(`DROVER_HOME=${root}`),
@@ -23,39 +23,39 @@ export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
 }
 
 /** Starts or stops the service and waits for it. Throws with systemd's error text. */
-export const tellService = (what: 'start' | 'stop'): void => {
-  const { status, stderr, error } = spawnSync('systemctl', [what, UNIT], { encoding: 'utf8' })
+export const controlService = (action: 'start' | 'stop'): void => {
+  const { status, stderr, error } = spawnSync('systemctl', [action, UNIT], { encoding: 'utf8' })
   if (status === 0) return
-  const said = error?.message ?? stderr.trim()
-  throw new DroverError('request.invalid', `systemd couldn't ${what} ${UNIT}: ${said}`)
+  const reason = error?.message ?? stderr.trim()
+  throw new DroverError('request.invalid', `systemd couldn't ${action} ${UNIT}: ${reason}`)
 }
 
 /**
  * Returns the pid of another process that has the file open, or null. Only root can see other users'
  * processes.
  */
-export const holderOf = (file: string): number | null => {
+export const findProcessUsing = (file: string): number | null => {
   const wanted = statSync(file, { throwIfNoEntry: false })
   if (wanted === undefined) return null
-  const isIt = (fd: string): boolean => {
+  const isWantedFile = (fd: string): boolean => {
     if (basename(readlinkSync(fd)) !== basename(file)) return false
     const { dev, ino } = statSync(fd)
     return dev === wanted.dev && ino === wanted.ino
   }
   const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
   const found = processes.find((pid) =>
-    attempt(() => readdirSync(`/proc/${pid}/fd`), []).some((fd) =>
-      attempt(() => isIt(`/proc/${pid}/fd/${fd}`), false),
+    tryOr(() => readdirSync(`/proc/${pid}/fd`), []).some((fd) =>
+      tryOr(() => isWantedFile(`/proc/${pid}/fd/${fd}`), false),
     ),
   )
   return found === undefined ? null : Number(found)
 }
 
 /** Ignores errors, because processes can exit and files can close during the scan. */
-const attempt = <T>(look: () => T, otherwise: T): T => {
+const tryOr = <T>(read: () => T, fallback: T): T => {
   try {
-    return look()
+    return read()
   } catch {
-    return otherwise
+    return fallback
   }
 }

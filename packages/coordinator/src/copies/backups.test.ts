@@ -1,69 +1,76 @@
 import { existsSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { firingId } from '@drover/protocol'
-import { answers, utcClock } from '@drover/protocol/say'
-import { copySealer } from '@drover/protocol/node'
+import { scheduledJobId } from '@drover/protocol'
+import { buildSummaries, utcTimeFormatter } from '@drover/protocol/say'
+import { createBackupEncryptor } from '@drover/protocol/node'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
-import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { sealBackup, snapshotOfBytes } from '@drover/test/kit/coordinator/copy-order.ts'
+import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import {
-  cutHost,
+  disconnectHost,
   enrolHost,
   makeScriptedHost,
   SNAPSHOT_BYTES,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { findingsIn, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
+import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import { isCause } from '../core/notify/notices.ts'
-import { checkCopies } from './check-copies.ts'
-import { copyKeyOf } from './copy-keys.ts'
-import { deleteQueuedCopies } from './delete-copies.ts'
-import { pruneCopies } from './prune-copies.ts'
-import { takeCopy } from './take-copy.ts'
+import { needsAlert } from '../core/notify/notices.ts'
+import { verifyBackups } from './check-copies.ts'
+import { deriveBackupKey } from './copy-keys.ts'
+import { deleteQueuedBackups } from './delete-copies.ts'
+import { pruneBackups } from './prune-copies.ts'
+import { finalizeBackupUpload } from './take-copy.ts'
 
-const HOUR = 3_600_000
-const SPEC = SMALL.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')
-const world = useSite()
-const { take, forget, pass, api, live, overview } = useBackups(world)
+const HOUR_MS = 3_600_000
+const SPEC = SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')
+const fixture = useSite()
+const {
+  takeSnapshot: take,
+  dropSnapshots: forget,
+  advanceSeconds: pass,
+  api,
+  live,
+  overview,
+} = useBackups(fixture)
 
-const server = () => world.site.hosts[0]
-const now = (): number => world.coordinator.clock.now()
+const server = () => fixture.site.hosts[0]
+const now = (): number => fixture.coordinator.clock.now()
 /** Advances one hour, has the server take a snapshot and uploads it. */
 const backUp = async (name: string, aheadMs = 0): Promise<number> => {
-  world.coordinator.clock.advance(HOUR)
+  fixture.coordinator.clock.advance(HOUR_MS)
   const at = now() + aheadMs
   take(name, [server()], at)
   await pass(3)
   return at
 }
 const fileOf = (name: string): string =>
-  join(world.coordinator.context.copies.placeOf('home'), `${name}.copy`)
+  join(fixture.coordinator.context.backups.locationOf('home'), `${name}.copy`)
 const stored = async (): Promise<string[]> =>
-  (await world.coordinator.context.copies.list()).map(({ snapshot }) => snapshot.name).toSorted()
-const check = (): Promise<void> => checkCopies(world.coordinator.context, new AbortController().signal)
+  (await fixture.coordinator.context.backups.list()).map(({ snapshot }) => snapshot.name).toSorted()
+const check = (): Promise<void> => verifyBackups(fixture.coordinator.context, new AbortController().signal)
 const prune = async (): Promise<void> => {
-  const { context } = world.coordinator
-  for (const cluster of context.world.clusters.values()) await pruneCopies(context, cluster)
+  const { context } = fixture.coordinator
+  for (const cluster of context.state.clusters.values()) await pruneBackups(context, cluster)
 }
-const status = async () => answers(await overview(), { clock: utcClock(now()) }, now())[0]
+const status = async () => buildSummaries(await overview(), { clock: utcTimeFormatter(now()) }, now())[0]
 const findings = async (): Promise<string[]> =>
-  ((await live())?.findings ?? []).map(({ level, said }) => `${level} ${said.code}`)
+  ((await live())?.findings ?? []).map(({ level, said: message }) => `${level} ${message.code}`)
 const restoreLatest = () => api('POST /api/v1/clusters/home/restoration', { snapshot: null })
 const deleteCopy = (name: string) => api(`DELETE /api/v1/clusters/home/snapshots/${name}/copy`)
 const restart = async (): Promise<void> => {
-  const { root, clock } = world.coordinator
-  await world.coordinator.stop()
-  world.coordinator = await startTestCoordinator({ root, clock })
+  const { root, clock } = fixture.coordinator
+  await fixture.coordinator.stop()
+  fixture.coordinator = await startTestCoordinator({ root, clock })
 }
 const failUploads = (message: string): void => {
   server().script = ({ kind }) => (kind === 'snapshot.copy' ? { code: 'copy.space', message } : null)
 }
 
 beforeEach(async () => {
-  await world.approve(await world.forecast(SPEC))
-  await world.until('done')
+  await fixture.approve(await fixture.forecast(SPEC))
+  await fixture.until('done')
 })
 
 describe("when uploads don't arrive", () => {
@@ -77,7 +84,7 @@ describe("when uploads don't arrive", () => {
     }
     const late = await status()
     expect(late.sentence).toMatch(/newest backup of home is 3 h old.*the disk is full/)
-    expect(isCause(late)).toBe(true)
+    expect(needsAlert(late)).toBe(true)
     expect((await api('GET /metrics')).text).toContain(
       `drover_backup_timestamp_seconds{cluster="home"} ${String(at / 1000)}`,
     )
@@ -93,10 +100,10 @@ describe("when uploads don't arrive", () => {
     expect((await status()).lines).toEqual(['The coordinator has no backup of it yet.'])
     await backUp('b')
     expect(await findings()).toEqual(['asks finding.backup-missing'])
-    await cutHost(world.coordinator, server())
-    world.coordinator.clock.advance(60_000)
+    await disconnectHost(fixture.coordinator, server())
+    fixture.coordinator.clock.advance(60_000)
     expect(await live()).toMatchObject({ restorePoint: null })
-    await enrolHost(world.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.19' }))
+    await enrolHost(fixture.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.19' }))
     const moved = await api('POST /api/v1/clusters/home/restoration', { snapshot: null, onto: 'spare' })
     expect(moved.json['message']).toContain('the newest, b, is only on node-1')
   })
@@ -104,9 +111,9 @@ describe("when uploads don't arrive", () => {
 
 it("needs attention once snapshots are overdue because the server's disk is full", async () => {
   await backUp('first')
-  const fail = async (): Promise<void> => {
-    world.coordinator.clock.advance(2 * HOUR)
-    const order = firingId({ what: 'sched', schedule: 'snapshot', at: now() })
+  const failSnapshot = async (): Promise<void> => {
+    fixture.coordinator.clock.advance(2 * HOUR_MS)
+    const order = scheduledJobId({ what: 'sched', schedule: 'snapshot', at: now() })
     const failure = {
       code: 'step.space',
       message: 'the disk is full',
@@ -116,17 +123,17 @@ it("needs attention once snapshots are overdue because the server's disk is full
     server().outbox.set(order, { order, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
     await pass(1)
   }
-  await fail()
+  await failSnapshot()
   expect(await findings()).toEqual(['note finding.no-snapshot'])
-  await fail()
+  await failSnapshot()
   expect((await status()).sentence).toMatch(/didn't take the snapshot .* the disk is full/)
 })
 
 it.each(['paused', 'asking'])('backups continue while a run is in state %s', async (state) => {
   server().script = ({ kind }) => (kind === 'schedule.set' ? { code: 'schedule.unknown' } : null)
-  const run = await world.approve(await world.forecast(SPEC.replace('keep: 2', 'keep: 3')))
+  const run = await fixture.approve(await fixture.forecast(SPEC.replace('keep: 2', 'keep: 3')))
   if (state === 'paused') await api(`POST /api/v1/runs/${String(run.json['id'])}/pause`, {})
-  await world.until(state)
+  await fixture.until(state)
   await backUp('a')
   expect([await stored(), (await live())?.run?.state]).toEqual([['a'], state])
 })
@@ -134,11 +141,11 @@ it.each(['paused', 'asking'])('backups continue while a run is in state %s', asy
 describe("after a server's clock was a month ahead", () => {
   it('new snapshots are backed up and restored, and the misdated ones are reported and then pruned', async () => {
     await backUp('before')
-    const { live: hosts } = world.coordinator.context.world
+    const { live: hosts } = fixture.coordinator.context.state
     const setOffset = (clockOffsetMs: number): unknown =>
       hosts.set(server().id, { online: true, onlineAt: 0, ...hosts.get(server().id), clockOffsetMs })
-    setOffset(720 * HOUR)
-    for (const name of ['future-1', 'future-2']) await backUp(name, 720 * HOUR)
+    setOffset(720 * HOUR_MS)
+    for (const name of ['future-1', 'future-2']) await backUp(name, 720 * HOUR_MS)
     await prune()
     expect(await stored()).toEqual(['before', 'future-1', 'future-2'])
     setOffset(0)
@@ -149,7 +156,7 @@ describe("after a server's clock was a month ahead", () => {
     expect(await stored()).toEqual(['after-1', 'after-2'])
     expect(await findings()).toEqual(['asks finding.snapshot-future'])
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
-    const planned = findingsIn(await restoreLatest())
+    const planned = planFindingsOf(await restoreLatest())
     expect(
       planned.flatMap(({ code, args }) =>
         args['snapshot'] === undefined ? [] : [`${code} ${String(args['snapshot'])}`],
@@ -174,12 +181,12 @@ describe('a damaged backup', () => {
   it.each<[string, (file: string) => void, number]>([
     ['missing', (file) => rmSync(file), 0],
     ['truncated', (file) => truncateSync(file, 2000), 0],
-    ['corrupted', flipBit, 24 * HOUR],
+    ['corrupted', flipBit, 24 * HOUR_MS],
   ])('detects a backup that is %s and uploads it again from the server', async (_what, damage, afterMs) => {
     const at = await backUp('a')
     const intact = readFileSync(fileOf('a'))
     damage(fileOf('a'))
-    world.coordinator.clock.advance(afterMs)
+    fixture.coordinator.clock.advance(afterMs)
     await check()
     expect(await live()).toMatchObject({ backupAt: null })
     expect(await findings()).toContain('asks finding.backup-damaged')
@@ -210,14 +217,14 @@ describe('a damaged backup', () => {
       { name: 'b', copied: null, damage: "the copy's file is missing" },
       { name: 'a' },
     ])
-    expect(findingsIn(await restoreLatest())).toContainEqual(
+    expect(planFindingsOf(await restoreLatest())).toContainEqual(
       expect.objectContaining({ code: 'finding.restore-newer-unusable' }),
     )
     expect(await api('POST /api/v1/clusters/home/restoration', { snapshot: 'b' })).toMatchObject({
       json: { code: 'copy.damaged' },
     })
     renameSync(`${fileOf('b')}.away`, fileOf('b'))
-    world.coordinator.clock.advance(HOUR)
+    fixture.coordinator.clock.advance(HOUR_MS)
     await check()
     expect(await live()).toMatchObject({ restorePoint: second })
   })
@@ -236,13 +243,13 @@ describe('a damaged backup', () => {
 it("a retried restore fetches the backup when the server's own snapshot is damaged", async () => {
   await backUp('a')
   server().script = ({ kind }) => (kind === 'k3s.restore' ? { code: 'snapshot.damaged' } : null)
-  const run = await world.approve(await restoreLatest())
-  await world.until('asking')
+  const run = await fixture.approve(await restoreLatest())
+  await fixture.until('asking')
   server().script = () => null
   forget(server(), 'a')
   await pass(1)
   await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`, {})
-  await world.until('done')
+  await fixture.until('done')
   const kinds = server().ledger.map(({ kind }) => kind)
   expect(kinds.slice(kinds.indexOf('k3s.restore')).slice(0, 3)).toEqual([
     'k3s.restore',
@@ -253,25 +260,28 @@ it("a retried restore fetches the backup when the server's own snapshot is damag
 
 it('logs each backup download', async () => {
   await backUp('a')
-  const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${world.admin}` }
-  const answer = await world.coordinator.app.inject({
+  const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${fixture.admin}` }
+  const answer = await fixture.coordinator.app.inject({
     url: '/api/v1/clusters/home/snapshots/a/copy',
     headers,
   })
   expect(answer.rawPayload.equals(SNAPSHOT_BYTES)).toBe(true)
-  expect(world.coordinator.lines.map(({ sentence }) => sentence)).toContain(
+  expect(fixture.coordinator.lines.map(({ sentence }) => sentence)).toContain(
     'the copy of snapshot a is being downloaded',
   )
 })
 
 it('keeps a complete upload after a transient read error', async () => {
-  const { context } = world.coordinator
-  const snapshot = snapshotOf(SNAPSHOT_BYTES)
-  const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), SNAPSHOT_BYTES)
-  await context.copies.append(snapshot, 0, Readable.from([sealed]))
-  vi.spyOn(context.copies, 'read').mockRejectedValueOnce(new Error('EMFILE'))
-  await expect(takeCopy(context, snapshot, server().id)).rejects.toThrow('EMFILE')
-  await takeCopy(context, snapshot, server().id)
+  const { context } = fixture.coordinator
+  const snapshot = snapshotOfBytes(SNAPSHOT_BYTES)
+  const sealed = sealBackup(
+    createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
+    SNAPSHOT_BYTES,
+  )
+  await context.backups.append(snapshot, 0, Readable.from([sealed]))
+  vi.spyOn(context.backups, 'read').mockRejectedValueOnce(new Error('EMFILE'))
+  await expect(finalizeBackupUpload(context, snapshot, server().id)).rejects.toThrow('EMFILE')
+  await finalizeBackupUpload(context, snapshot, server().id)
   expect(await stored()).toEqual([snapshot.name])
 })
 
@@ -287,11 +297,11 @@ describe('removing backups', () => {
 
   it("doesn't hold the global lock while the store is busy", async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
-    const { context } = world.coordinator
-    const { remove } = context.copies
+    const { context } = fixture.coordinator
+    const { remove } = context.backups
     // Acquiring the lock throws if it is already held.
-    vi.spyOn(context.copies, 'remove').mockImplementation(async (...args) => {
-      await context.turn(() => Promise.resolve())
+    vi.spyOn(context.backups, 'remove').mockImplementation(async (...args) => {
+      await context.withLock(() => Promise.resolve())
       return remove(...args)
     })
     await prune()
@@ -303,12 +313,12 @@ describe('removing backups', () => {
 
   it("keeps a backup listed whose file can't be removed, and removes it on the next attempt", async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
-    const { context } = world.coordinator
-    vi.spyOn(context.copies, 'remove').mockRejectedValueOnce(new Error('EROFS'))
+    const { context } = fixture.coordinator
+    vi.spyOn(context.backups, 'remove').mockRejectedValueOnce(new Error('EROFS'))
     await expect(prune()).rejects.toThrow('EROFS')
-    expect(context.world.copies.size).toBe(3)
+    expect(context.state.backups.size).toBe(3)
     await prune()
-    expect([context.world.copies.size, await stored()]).toEqual([2, ['b', 'c']])
+    expect([context.state.backups.size, await stored()]).toEqual([2, ['b', 'c']])
   })
 
   it("doesn't prune the backup that a planned restore needs", async () => {
@@ -320,11 +330,11 @@ describe('removing backups', () => {
 
   it('removes the backup of a deleted snapshot even if the coordinator stops in between', async () => {
     for (const name of ['a', 'b']) await backUp(name)
-    await world.approve(await api('POST /api/v1/clusters/home/snapshots/a/deletion', {}))
-    await world.until('done')
+    await fixture.approve(await api('POST /api/v1/clusters/home/snapshots/a/deletion', {}))
+    await fixture.until('done')
     await restart()
     expect(existsSync(fileOf('a'))).toBe(true)
-    await deleteQueuedCopies(world.coordinator.context)
+    await deleteQueuedBackups(fixture.coordinator.context)
     expect(await stored()).toEqual(['b'])
   })
 })

@@ -1,19 +1,25 @@
-import type { World } from '../world/world.ts'
-import type { CopyRef, CopyStore } from './copy-store.ts'
+import type { FleetState } from '../world/world.ts'
+import type { BackupRef, BackupStore } from './copy-store.ts'
 
 /**
  * Wraps a backup store so that a snapshot without a UID belongs to the cluster that has, or last had, its
  * cluster name.
  */
-export const byClusterName = (store: CopyStore, { copyOwners }: Pick<World, 'copyOwners'>): CopyStore => {
-  const owned = (copy: CopyRef): CopyRef => ({ ...copy, uid: copy.uid ?? copyOwners.get(copy.cluster) })
+export const withDefaultClusterUid = (
+  store: BackupStore,
+  { backupOwners: copyOwners }: Pick<FleetState, 'backupOwners'>,
+): BackupStore => {
+  const withUid = (backup: BackupRef): BackupRef => ({
+    ...backup,
+    uid: backup.uid ?? copyOwners.get(backup.cluster),
+  })
   return {
     ...store,
-    begun: (copy) => store.begun(owned(copy)),
-    append: (copy, from, body) => store.append(owned(copy), from, body),
-    read: (copy, stage) => store.read(owned(copy), stage),
-    keep: (copy) => store.keep(owned(copy)),
-    remove: (copy, stage) => store.remove(owned(copy), stage),
-    placeOf: (cluster, uid) => store.placeOf(cluster, uid ?? copyOwners.get(cluster)),
+    uploadedBytes: (backup) => store.uploadedBytes(withUid(backup)),
+    append: (backup, from, body) => store.append(withUid(backup), from, body),
+    read: (backup, stage) => store.read(withUid(backup), stage),
+    keep: (backup) => store.keep(withUid(backup)),
+    remove: (backup, stage) => store.remove(withUid(backup), stage),
+    locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? copyOwners.get(cluster)),
   }
 }

@@ -1,21 +1,21 @@
-import { DroverError, say } from '@drover/protocol'
-import { commitTold } from '../commit.ts'
+import { DroverError, createMessage } from '@drover/protocol'
+import { commitHostReport } from '../commit.ts'
 import type { Context } from '../context.ts'
-import type { KnownCopy } from '../core/copies/choose-copies.ts'
-import { currentCopy } from '../world/backups.ts'
-import { patchWorld } from '../world/patch-world.ts'
-import { copyKeys } from './copy-keys.ts'
-import { proveCopy } from './open-copy.ts'
-import { totalOf } from './receive.ts'
+import type { CachedBackup } from '../core/copies/choose-copies.ts'
+import { currentBackupEntry } from '../world/backups.ts'
+import { patchState } from '../world/patch-world.ts'
+import { backupDecryptionKeys } from './copy-keys.ts'
+import { verifyBackupContent } from './open-copy.ts'
+import { encryptedSizeOf } from './receive.ts'
 
-const HOUR = 3_600_000
-const RECHECK_MS = { intact: 24 * HOUR, damaged: HOUR } as const
+const HOUR_MS = 3_600_000
+const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
 
 /**
  * Returns the damage that a backup read error indicates, or null for errors that don't indicate any, such as
  * EMFILE.
  */
-export const damageIn = (error: unknown): string | null => {
+export const damageReasonOf = (error: unknown): string | null => {
   if (error instanceof DroverError) return error.code === 'copy.damaged' ? error.message : null
   const code = error instanceof Error && 'code' in error ? error.code : null
   if (code === 'ENOENT') return "the copy's file is missing"
@@ -27,32 +27,36 @@ export const damageIn = (error: unknown): string | null => {
  * deleted for that reason alone: with a wrong key or an unmounted disk, every backup would fail although none
  * is lost.
  */
-export const recordCheck = (context: Context, copy: KnownCopy, damage: string | null): Promise<void> =>
-  context.turn(async () => {
-    const current = currentCopy(context.world, copy)
+export const recordBackupCheck = (
+  context: Context,
+  backup: CachedBackup,
+  damage: string | null,
+): Promise<void> =>
+  context.withLock(async () => {
+    const current = currentBackupEntry(context.state, backup)
     if (current === undefined) return
     const { damage: before, ...rest } = current
     const at = context.now()
-    patchWorld(context.world, {
-      copies: [{ ...rest, checkedAt: at, ...(damage === null ? {} : { damage }) }],
+    patchState(context.state, {
+      backups: [{ ...rest, checkedAt: at, ...(damage === null ? {} : { damage }) }],
     })
     if (damage === null || before !== undefined) return
-    const { cluster, name } = copy.snapshot
-    const said = say('snapshot.copy-damaged', { cluster, name, reason: damage })
-    await commitTold(context, { events: [{ at, cluster, said }] })
+    const { cluster, name } = backup.snapshot
+    const message = createMessage('snapshot.copy-damaged', { cluster, name, reason: damage })
+    await commitHostReport(context, { events: [{ at, cluster, said: message }] })
     context.wake(cluster)
   })
 
-const hasRightSize = ({ copies }: Context, { snapshot }: KnownCopy): Promise<boolean> =>
+const hasRightSize = ({ backups: copies }: Context, { snapshot }: CachedBackup): Promise<boolean> =>
   copies.read(snapshot, 'whole').then(
-    ({ bytes }) => bytes === totalOf(snapshot),
+    ({ bytes }) => bytes === encryptedSizeOf(snapshot),
     () => false,
   )
 
-const isDue = async (context: Context, copy: KnownCopy): Promise<boolean> => {
-  const age = context.now() - (copy.checkedAt ?? -Infinity)
-  if (copy.damage !== undefined) return age >= RECHECK_MS.damaged
-  return age >= RECHECK_MS.intact || !(await hasRightSize(context, copy))
+const isDue = async (context: Context, backup: CachedBackup): Promise<boolean> => {
+  const age = context.now() - (backup.checkedAt ?? -Infinity)
+  if (backup.damage !== undefined) return age >= RECHECK_MS.damaged
+  return age >= RECHECK_MS.intact || !(await hasRightSize(context, backup))
 }
 
 async function* untilAborted<T>(chunks: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
@@ -64,15 +68,19 @@ async function* untilAborted<T>(chunks: AsyncIterable<T>, signal: AbortSignal): 
 
 const findDamage = async (
   context: Context,
-  { snapshot }: KnownCopy,
+  { snapshot }: CachedBackup,
   signal: AbortSignal,
 ): Promise<string | null> => {
   try {
-    const { bytes, data } = await context.copies.read(snapshot, 'whole')
-    await proveCopy({ bytes, data: untilAborted(data, signal) }, await copyKeys(context, snapshot), snapshot)
+    const { bytes, data } = await context.backups.read(snapshot, 'whole')
+    await verifyBackupContent(
+      { bytes, data: untilAborted(data, signal) },
+      await backupDecryptionKeys(context, snapshot),
+      snapshot,
+    )
     return null
   } catch (error) {
-    const damage = damageIn(error)
+    const damage = damageReasonOf(error)
     if (damage === null) throw error
     return damage
   }
@@ -82,13 +90,13 @@ const findDamage = async (
  * Checks the size of every backup and fully verifies those that are due, newest first. An error on one backup
  * doesn't stop the others; it is thrown at the end.
  */
-export const checkCopies = async (context: Context, signal: AbortSignal): Promise<void> => {
+export const verifyBackups = async (context: Context, signal: AbortSignal): Promise<void> => {
   const errors: unknown[] = []
-  for (const copy of [...context.world.copies.values()].toSorted((a, b) => b.since - a.since)) {
+  for (const backup of [...context.state.backups.values()].toSorted((a, b) => b.since - a.since)) {
     signal.throwIfAborted()
     try {
-      if (await isDue(context, copy))
-        await recordCheck(context, copy, await findDamage(context, copy, signal))
+      if (await isDue(context, backup))
+        await recordBackupCheck(context, backup, await findDamage(context, backup, signal))
     } catch (error) {
       errors.push(error)
     }

@@ -4,20 +4,21 @@ import { join } from 'node:path'
 import { NameSchema } from '@drover/protocol'
 
 /** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
-export type CopyFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
+export type BackupFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
 
 /** A cluster's UID is its name, a dot and a suffix. */
 const UID = /^([a-z0-9][a-z0-9-]*)\.[a-z0-9-]+$/
 
 /** Resolves with the result, or with `fallback` if the path doesn't exist. Any other error is thrown. */
-export const unlessMissing = <T, A>(work: Promise<T>, absent: A): Promise<T | A> =>
+export const orIfMissing = <T, A>(work: Promise<T>, fallback: A): Promise<T | A> =>
   work.catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return absent
+    if (error.code === 'ENOENT') return fallback
     throw error
   })
 
 /** Creates a folder that only the coordinator can read. */
-export const makeFolder = (path: string): Promise<unknown> => mkdir(path, { recursive: true, mode: 0o700 })
+export const makePrivateFolder = (path: string): Promise<unknown> =>
+  mkdir(path, { recursive: true, mode: 0o700 })
 
 /** Makes the renames in a folder durable. */
 export const syncFolder = async (path: string): Promise<void> => {
@@ -30,22 +31,22 @@ export const syncFolder = async (path: string): Promise<void> => {
 }
 
 const isFolder = async (path: string): Promise<boolean> =>
-  (await unlessMissing(stat(path), null))?.isDirectory() === true
+  (await orIfMissing(stat(path), null))?.isDirectory() === true
 
 /** Returns the folder named after a cluster. Throws for an invalid name, which could escape the root. */
-export const namedFolder = (root: string, cluster: string): string => join(root, NameSchema.parse(cluster))
+export const folderByName = (root: string, cluster: string): string => join(root, NameSchema.parse(cluster))
 
 /** Returns the folder named after a cluster's UID. */
-export const uidFolder = (root: string, uid: string): string => {
+export const folderByUid = (root: string, uid: string): string => {
   if (!UID.test(uid)) throw new Error(`${uid} isn't the UID of a cluster`)
   return join(root, uid)
 }
 
-const ownerFile = (root: string, cluster: string): string => `${namedFolder(root, cluster)}.owner`
+const ownerFile = (root: string, cluster: string): string => `${folderByName(root, cluster)}.owner`
 
 /** Returns the UID of the cluster that owns the folder with this name, or null if it is unclaimed. */
-export const readOwner = async (root: string, cluster: string): Promise<string | null> => {
-  const uid = (await unlessMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
+export const readFolderOwner = async (root: string, cluster: string): Promise<string | null> => {
+  const uid = (await orIfMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
   return UID.exec(uid)?.[1] === cluster ? uid : null
 }
 
@@ -54,10 +55,15 @@ export const readOwner = async (root: string, cluster: string): Promise<string |
  * releases, with its UID in the file `NAME.owner`; later ones use the folder `UID`. Ownership therefore
  * follows from the disk alone, whichever database has been restored.
  */
-export const folderOf = async (root: string, cluster: string, uid: string | undefined): Promise<string> => {
-  if (uid === undefined) return namedFolder(root, cluster)
-  const isLater = (await isFolder(uidFolder(root, uid))) || ((await readOwner(root, cluster)) ?? uid) !== uid
-  return isLater ? uidFolder(root, uid) : namedFolder(root, cluster)
+export const backupFolderOf = async (
+  root: string,
+  cluster: string,
+  uid: string | undefined,
+): Promise<string> => {
+  if (uid === undefined) return folderByName(root, cluster)
+  const isLater =
+    (await isFolder(folderByUid(root, uid))) || ((await readFolderOwner(root, cluster)) ?? uid) !== uid
+  return isLater ? folderByUid(root, uid) : folderByName(root, cluster)
 }
 
 /**
@@ -65,23 +71,23 @@ export const folderOf = async (root: string, cluster: string, uid: string | unde
  * a UID folder.
  */
 export const claimFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
-  if ((await readOwner(root, cluster)) !== null || (await isFolder(uidFolder(root, uid)))) return
+  if ((await readFolderOwner(root, cluster)) !== null || (await isFolder(folderByUid(root, uid)))) return
   const partial = join(root, `.${randomUUID()}`)
   await writeFile(partial, `${uid}\n`, { mode: 0o600, flush: true })
   await rename(partial, ownerFile(root, cluster))
   await syncFolder(root)
 }
 
-const describe = async (root: string, name: string): Promise<CopyFolder[]> => {
+const describeFolder = async (root: string, name: string): Promise<BackupFolder[]> => {
   const [path, later] = [join(root, name), UID.exec(name)?.[1]]
   if ((later === undefined && !NameSchema.safeParse(name).success) || !(await isFolder(path))) return []
   if (later !== undefined) return [{ path, cluster: later, uid: name }]
-  const uid = await readOwner(root, name)
+  const uid = await readFolderOwner(root, name)
   return [{ path, cluster: name, ...(uid === null ? {} : { uid }) }]
 }
 
 /** Lists all backup folders. Other entries, such as `lost+found`, aren't opened. */
-export const listFolders = async (root: string): Promise<readonly CopyFolder[]> => {
-  const names = await unlessMissing(readdir(root), [])
-  return (await Promise.all(names.map((name) => describe(root, name)))).flat()
+export const listBackupFolders = async (root: string): Promise<readonly BackupFolder[]> => {
+  const names = await orIfMissing(readdir(root), [])
+  return (await Promise.all(names.map((name) => describeFolder(root, name)))).flat()
 }

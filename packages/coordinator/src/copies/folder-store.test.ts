@@ -8,81 +8,81 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { STEPS } from '@drover/protocol'
-import { copyHead } from '@drover/protocol/node'
-import type { CopyStore } from './copy-store.ts'
-import { DEADLINE_MS } from './explain-faults.ts'
-import { copyFile, createFolderStore } from './folder-store.ts'
+import { encodeBackupHeader } from '@drover/protocol/node'
+import type { BackupStore } from './copy-store.ts'
+import { STORAGE_TIMEOUT_MS } from './explain-faults.ts'
+import { backupFilePath, createFolderStore } from './folder-store.ts'
 
 // Behaviour common to all backup stores is tested in test/contracts/copies.
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
-const held = { folder: '' }
+const fixture = { folder: '' }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-copies-'))
-  mkdirSync(join(held.folder, 'home'))
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-copies-'))
+  mkdirSync(join(fixture.folder, 'home'))
 })
-afterEach(() => rmSync(held.folder, { recursive: true }))
+afterEach(() => rmSync(fixture.folder, { recursive: true }))
 
 it('lists backups by their headers and ignores other files', async () => {
-  const whole = copyFile(held.folder, SNAPSHOT, 'whole')
-  writeFileSync(whole, copyHead(SNAPSHOT))
-  utimesSync(whole, 5, 5)
-  writeFileSync(copyFile(held.folder, SNAPSHOT, 'begun'), copyHead(SNAPSHOT))
-  writeFileSync(join(held.folder, 'home', 'renamed.copy'), copyHead(SNAPSHOT))
-  writeFileSync(join(held.folder, 'home', 'empty.copy'), '')
-  mkdirSync(join(held.folder, 'other'))
-  writeFileSync(join(held.folder, 'other', `${SNAPSHOT.name}.copy`), copyHead(SNAPSHOT))
-  writeFileSync(join(held.folder, 'a-file'), 'of somebody')
-  const store = createFolderStore(held.folder, async () => 0)
+  const complete = backupFilePath(fixture.folder, SNAPSHOT, 'whole')
+  writeFileSync(complete, encodeBackupHeader(SNAPSHOT))
+  utimesSync(complete, 5, 5)
+  writeFileSync(backupFilePath(fixture.folder, SNAPSHOT, 'begun'), encodeBackupHeader(SNAPSHOT))
+  writeFileSync(join(fixture.folder, 'home', 'renamed.copy'), encodeBackupHeader(SNAPSHOT))
+  writeFileSync(join(fixture.folder, 'home', 'empty.copy'), '')
+  mkdirSync(join(fixture.folder, 'other'))
+  writeFileSync(join(fixture.folder, 'other', `${SNAPSHOT.name}.copy`), encodeBackupHeader(SNAPSHOT))
+  writeFileSync(join(fixture.folder, 'a-file'), 'of somebody')
+  const store = createFolderStore(fixture.folder, async () => 0)
   expect(await store.list()).toEqual([{ snapshot: SNAPSHOT, since: 5000 }])
 })
 
 it("lists no backups when the folder doesn't exist", async () => {
-  expect(await createFolderStore(join(held.folder, 'none'), async () => 0).list()).toEqual([])
+  expect(await createFolderStore(join(fixture.folder, 'none'), async () => 0).list()).toEqual([])
 })
 
 describe('an unreadable backup folder', () => {
-  const store = (): CopyStore => createFolderStore(held.folder, async () => 0)
+  const store = (): BackupStore => createFolderStore(fixture.folder, async () => 0)
 
   it('throws an error with the path instead of listing no backups', async () => {
-    symlinkSync('other', join(held.folder, 'other'))
-    const message = `${join(held.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
+    symlinkSync('other', join(fixture.folder, 'other'))
+    const message = `${join(fixture.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
     await expect(store().list()).rejects.toThrow(message)
-    await expect(store().clear(0)).rejects.toThrow(message)
-    await expect(store().begun({ ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster })).rejects.toThrow(
-      'ELOOP',
-    )
+    await expect(store().removeStaleUploads(0)).rejects.toThrow(message)
+    await expect(
+      store().uploadedBytes({ ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster }),
+    ).rejects.toThrow('ELOOP')
   })
 
   it('throws when the root backup folder is unreadable', async () => {
-    const file = join(held.folder, 'file')
+    const file = join(fixture.folder, 'file')
     writeFileSync(file, '')
     await expect(createFolderStore(file, async () => 0).list()).rejects.toThrow(`${file} can't be used`)
   })
 
   it("ignores an unreadable entry whose name isn't a cluster name", async () => {
-    symlinkSync('lost+found', join(held.folder, 'lost+found'))
+    symlinkSync('lost+found', join(fixture.folder, 'lost+found'))
     expect(await store().list()).toEqual([])
   })
 
   it("times out when the storage doesn't respond", async () => {
     // Opening a named pipe blocks, as a dead network mount does.
-    const pipe = join(held.folder, 'home.owner')
+    const pipe = join(fixture.folder, 'home.owner')
     expect(spawnSync('mkfifo', [pipe]).status).toBe(0)
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const listing = store().list()
-    vi.advanceTimersByTime(DEADLINE_MS)
+    vi.advanceTimersByTime(STORAGE_TIMEOUT_MS)
     vi.useRealTimers()
-    await expect(listing).rejects.toThrow(`${held.folder} hasn't responded for 20 s`)
+    await expect(listing).rejects.toThrow(`${fixture.folder} hasn't responded for 20 s`)
     await writeFile(pipe, '')
   })
 })
 
 it('rejects a snapshot name that would escape the backup folder', () => {
-  expect(() => copyFile(held.folder, { ...SNAPSHOT, name: '../x' }, 'whole')).toThrow(/lower-case/)
+  expect(() => backupFilePath(fixture.folder, { ...SNAPSHOT, name: '../x' }, 'whole')).toThrow(/lower-case/)
 })
 
 it('accepts an upload only if the space reserved for the database stays free', async () => {
-  const withFree = (bytes: number) => createFolderStore(held.folder, async () => bytes)
+  const withFree = (bytes: number) => createFolderStore(fixture.folder, async () => bytes)
   await withFree(400_000_000).requireSpace(100_000_000)
   await expect(withFree(300_000_000).requireSpace(100_000_000)).rejects.toThrow(
     'the coordinator has 286 MB free for copies and needs 352 MB',
@@ -91,14 +91,14 @@ it('accepts an upload only if the space reserved for the database stays free', a
 
 it('checks free space before the backup folder exists', async () => {
   const free = async (path: string): Promise<number> => (await statfs(path)).bavail * 10 ** 12
-  await expect(createFolderStore(join(held.folder, 'new'), free).requireSpace(1)).resolves.toBeUndefined()
+  await expect(createFolderStore(join(fixture.folder, 'new'), free).requireSpace(1)).resolves.toBeUndefined()
 })
 
 it('creates backup folders and files that only the owner can read', async () => {
-  const store = createFolderStore(held.folder, async () => 0)
+  const store = createFolderStore(fixture.folder, async () => 0)
   const other = { ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster }
   await store.append(other, 0, (async function* () {})())
-  const modes = [join(held.folder, 'other'), copyFile(held.folder, other, 'begun')]
+  const modes = [join(fixture.folder, 'other'), backupFilePath(fixture.folder, other, 'begun')]
   expect(modes.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600])
 })
 
@@ -119,16 +119,16 @@ const mayMount = spawnSync('unshare', ['-m', 'true']).status === 0
 
 describe.skipIf(!mayMount)('when the disk fills up', () => {
   it('fails with copy.space and deletes the partial upload to free space for the database', async () => {
-    mkdirSync(join(held.folder, 'small'))
+    mkdirSync(join(fixture.folder, 'small'))
     await build({
-      stdin: { contents: PROGRAM, loader: 'ts', resolveDir: held.folder },
-      outfile: join(held.folder, 'append.mjs'),
+      stdin: { contents: PROGRAM, loader: 'ts', resolveDir: fixture.folder },
+      outfile: join(fixture.folder, 'append.mjs'),
       bundle: true,
       platform: 'node',
       format: 'esm',
       logLevel: 'error',
     })
-    const ran = spawnSync('unshare', ['-m', 'sh', '-c', SCRIPT, 'sh', held.folder, process.execPath], {
+    const ran = spawnSync('unshare', ['-m', 'sh', '-c', SCRIPT, 'sh', fixture.folder, process.execPath], {
       encoding: 'utf8',
     })
     expect([ran.status, ran.stderr]).toEqual([0, ''])

@@ -1,38 +1,46 @@
 import { createHash } from 'node:crypto'
-import { COPY_FRAME, COPY_HEAD, COPY_TAG, copyFrame, DroverError, type Snapshot } from '@drover/protocol'
-import { type CopyOpener, copyOpener } from '@drover/protocol/node'
-import type { SealedCopy } from './copy-store.ts'
+import {
+  BACKUP_FRAME_BYTES,
+  MAX_BACKUP_HEADER_BYTES,
+  BACKUP_TAG_BYTES,
+  backupFrameAt,
+  DroverError,
+  type Snapshot,
+} from '@drover/protocol'
+import { type BackupDecryptor, createBackupDecryptor } from '@drover/protocol/node'
+import type { EncryptedBackup } from './copy-store.ts'
 
-const damaged = (said: string): DroverError =>
-  new DroverError('copy.damaged', `the copy can't be opened: ${said}`)
+const damagedError = (reason: string): DroverError =>
+  new DroverError('copy.damaged', `the copy can't be opened: ${reason}`)
 
 /**
  * Yields a backup's decrypted frames in order, using the first key that works. Throws `copy.damaged` at the
  * first frame that fails authentication.
  */
-export async function* openFrames(
-  { bytes, data }: SealedCopy,
+export async function* decryptBackupFrames(
+  { bytes, data }: EncryptedBackup,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<Uint8Array> {
   const chunks = data[Symbol.asyncIterator]()
-  const fill = filling(chunks)
+  const fill = createBufferFiller(chunks)
   try {
-    const start = await fill(new Uint8Array(Math.min(COPY_HEAD, bytes)))
-    const openers = keys.map((key) => copyOpener(start, key)).filter((opener) => opener !== null)
+    const start = await fill(new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
+    const openers = keys.map((key) => createBackupDecryptor(start, key)).filter((opener) => opener !== null)
     const [{ layout } = { layout: null }] = openers
-    if (layout === null) throw damaged('it has no header')
+    if (layout === null) throw damagedError('it has no header')
     if (bytes !== layout.total)
-      throw damaged(`it has ${String(bytes)} bytes instead of ${String(layout.total)}`)
-    const sealed = new Uint8Array(COPY_FRAME + COPY_TAG)
+      throw damagedError(`it has ${String(bytes)} bytes instead of ${String(layout.total)}`)
+    const sealed = new Uint8Array(BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES)
     // The bytes read past the header belong to the first frame.
-    let had = start.length - layout.head
+    let filled = start.length - layout.head
     sealed.set(start.subarray(layout.head))
     for (let index = 0; index < layout.frames; index += 1) {
-      const here = sealed.subarray(0, copyFrame(layout, index).plain + COPY_TAG)
-      await fill(here.subarray(had))
-      had = 0
-      const plain = openedBy(openers, index, here)
-      if (plain === null) throw damaged(`frame ${String(index)} was changed, or encrypted with another key`)
+      const frame = sealed.subarray(0, backupFrameAt(layout, index).plain + BACKUP_TAG_BYTES)
+      await fill(frame.subarray(filled))
+      filled = 0
+      const plain = decryptFrame(openers, index, frame)
+      if (plain === null)
+        throw damagedError(`frame ${String(index)} was changed, or encrypted with another key`)
       yield plain
     }
   } finally {
@@ -41,7 +49,7 @@ export async function* openFrames(
 }
 
 /** Decrypts a frame, and discards the other openers once one has worked. */
-const openedBy = (openers: CopyOpener[], index: number, sealed: Uint8Array): Uint8Array | null => {
+const decryptFrame = (openers: BackupDecryptor[], index: number, sealed: Uint8Array): Uint8Array | null => {
   for (const opener of openers) {
     const plain = opener.open(index, sealed)
     if (plain === null) continue
@@ -55,18 +63,20 @@ const openedBy = (openers: CopyOpener[], index: number, sealed: Uint8Array): Uin
  * Returns a function that fills successive buffers from chunks of any length. It throws `copy.damaged` if the
  * chunks end early.
  */
-const filling = (chunks: AsyncIterator<Uint8Array>): ((into: Uint8Array) => Promise<Uint8Array>) => {
+const createBufferFiller = (
+  chunks: AsyncIterator<Uint8Array>,
+): ((into: Uint8Array) => Promise<Uint8Array>) => {
   let rest: Uint8Array = new Uint8Array()
   return async (into) => {
-    for (let had = 0; had < into.length;) {
+    for (let filled = 0; filled < into.length;) {
       if (rest.length === 0) {
         const next = await chunks.next()
-        if (next.done === true) throw damaged('it ends early')
+        if (next.done === true) throw damagedError('it ends early')
         rest = next.value
       }
-      const part = rest.subarray(0, into.length - had)
-      into.set(part, had)
-      had += part.length
+      const part = rest.subarray(0, into.length - filled)
+      into.set(part, filled)
+      filled += part.length
       rest = rest.subarray(part.length)
     }
     return into
@@ -77,12 +87,12 @@ const filling = (chunks: AsyncIterator<Uint8Array>): ((into: Uint8Array) => Prom
  * Decrypts a whole backup and compares its hash with the snapshot's. Throws `copy.damaged` if it doesn't
  * match.
  */
-export const proveCopy = async (
-  copy: SealedCopy,
+export const verifyBackupContent = async (
+  backup: EncryptedBackup,
   keys: readonly Uint8Array[],
   snapshot: Snapshot,
 ): Promise<void> => {
   const hash = createHash('sha256')
-  for await (const plain of openFrames(copy, keys)) hash.update(plain)
-  if (hash.digest('hex') !== snapshot.sha256) throw damaged("it isn't the expected snapshot")
+  for await (const plain of decryptBackupFrames(backup, keys)) hash.update(plain)
+  if (hash.digest('hex') !== snapshot.sha256) throw damagedError("it isn't the expected snapshot")
 }

@@ -1,31 +1,32 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import {
-  copyLayout,
-  type CopyStanding,
+  backupLayout,
+  type BackupUploadStatus,
   DroverError,
   type HostId,
-  readCopyRange,
+  parseContentRange,
   type Snapshot,
 } from '@drover/protocol'
-import { copyHead } from '@drover/protocol/node'
+import { encodeBackupHeader } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
-import { backupOf } from '../world/backups.ts'
-import { takeCopy } from './take-copy.ts'
+import { intactBackupOf } from '../world/backups.ts'
+import { finalizeBackupUpload } from './take-copy.ts'
 
 /** Returns the size of a snapshot's encrypted backup, in bytes. */
-export const totalOf = (snapshot: Snapshot): number =>
-  copyLayout(copyHead(snapshot).length, snapshot.bytes).total
+export const encryptedSizeOf = (snapshot: Snapshot): number =>
+  backupLayout(encodeBackupHeader(snapshot).length, snapshot.bytes).total
 
 /** Whether a complete backup of exactly this snapshot is stored and not known to be damaged. */
-export const isWhole = ({ world }: Context, snapshot: Snapshot): boolean => backupOf(world, snapshot) !== null
+export const hasCompleteBackup = ({ state }: Context, snapshot: Snapshot): boolean =>
+  intactBackupOf(state, snapshot) !== null
 
 /** Returns how much of a backup has been uploaded. Throws `copy.space` if the rest doesn't fit. */
-export const standingOf = async (context: Context, snapshot: Snapshot): Promise<CopyStanding> => {
-  const total = totalOf(snapshot)
-  if (isWhole(context, snapshot)) return { bytes: total, total, whole: true }
+export const uploadProgressOf = async (context: Context, snapshot: Snapshot): Promise<BackupUploadStatus> => {
+  const total = encryptedSizeOf(snapshot)
+  if (hasCompleteBackup(context, snapshot)) return { bytes: total, total, whole: true }
   // If all bytes arrived but the coordinator stopped before verifying them, request the last byte again.
-  const bytes = Math.min(total - 1, await context.copies.begun(snapshot))
-  await context.copies.requireSpace(total - bytes)
+  const bytes = Math.min(total - 1, await context.backups.uploadedBytes(snapshot))
+  await context.backups.requireSpace(total - bytes)
   return { bytes, total, whole: false }
 }
 
@@ -33,9 +34,12 @@ export const standingOf = async (context: Context, snapshot: Snapshot): Promise<
  * Returns the offset at which the request body starts. The body must leave no gap and must run to the end of
  * the backup.
  */
-const placeOf = ({ bytes, total, whole }: CopyStanding, headers: IncomingHttpHeaders): number => {
+const resumeOffsetOf = (
+  { bytes, total, whole }: BackupUploadStatus,
+  headers: IncomingHttpHeaders,
+): number => {
   if (whole) throw new DroverError('copy.ticket', 'the ticket has been used: the copy is complete')
-  const range = readCopyRange(headers['content-range'] ?? '')
+  const range = parseContentRange(headers['content-range'] ?? '')
   const length = Number(headers['content-length'] ?? Number.NaN)
   if (range === null || range.total !== total || range.from > bytes || length !== total - range.from) {
     throw new DroverError(
@@ -47,7 +51,7 @@ const placeOf = ({ bytes, total, whole }: CopyStanding, headers: IncomingHttpHea
 }
 
 /** A host's upload of the missing bytes of a backup. `onWhole` is called when the last byte has arrived. */
-export type Sending = {
+export type BackupUpload = {
   readonly from: HostId
   readonly headers: IncomingHttpHeaders
   readonly body: AsyncIterable<Uint8Array>
@@ -55,33 +59,33 @@ export type Sending = {
 }
 
 /** Appends the rest of an upload, then verifies and stores the backup. */
-export const receiveCopy = async (
+export const receiveBackupUpload = async (
   context: Context,
   snapshot: Snapshot,
-  { from: host, headers, body, onWhole }: Sending,
-): Promise<CopyStanding> => {
-  const standing = await standingOf(context, snapshot)
-  const { total } = standing
-  const from = placeOf(standing, headers)
-  const bytes = await context.copies.append(snapshot, from, checked(body, total - from))
+  { from: host, headers, body, onWhole }: BackupUpload,
+): Promise<BackupUploadStatus> => {
+  const progress = await uploadProgressOf(context, snapshot)
+  const { total } = progress
+  const from = resumeOffsetOf(progress, headers)
+  const bytes = await context.backups.append(snapshot, from, limitLength(body, total - from))
   if (bytes < total)
     throw new DroverError('copy.cut', `the body ended after ${String(bytes)} of ${String(total)} bytes`)
   onWhole()
-  await takeCopy(context, snapshot, host)
+  await finalizeBackupUpload(context, snapshot, host)
   return { bytes, total, whole: true }
 }
 
 /** Passes the body through, throwing if the connection ends early or the body exceeds the missing bytes. */
-async function* checked(body: AsyncIterable<Uint8Array>, missing: number): AsyncGenerator<Uint8Array> {
+async function* limitLength(body: AsyncIterable<Uint8Array>, missing: number): AsyncGenerator<Uint8Array> {
   let left = missing
-  for await (const chunk of cutTold(body)) {
+  for await (const chunk of mapConnectionErrors(body)) {
     left -= chunk.length
     if (left < 0) throw new DroverError('request.too-large', 'the upload is longer than the copy')
     yield chunk
   }
 }
 
-async function* cutTold(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* mapConnectionErrors(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
     yield* body
   } catch (error) {

@@ -1,31 +1,33 @@
-import { copySealer } from '@drover/protocol/node'
+import { createBackupEncryptor } from '@drover/protocol/node'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { type CopyFile, copyKey } from '../store/copies.ts'
-import { readSecretIds, secretId, SNAPSHOT_KEY } from '../store/secrets.ts'
+import { type BackupFile, backupKey } from '../store/copies.ts'
+import { readSecretIds, secretId, LEGACY_BACKUP_KEY_NAME } from '../store/secrets.ts'
 import { readSetting } from '../store/settings.ts'
-import { copyKeyOf, copyKeys } from './copy-keys.ts'
-import { openFrames, proveCopy } from './open-copy.ts'
-import { isWhole } from './receive.ts'
+import { deriveBackupKey, backupDecryptionKeys } from './copy-keys.ts'
+import { decryptBackupFrames, verifyBackupContent } from './open-copy.ts'
+import { hasCompleteBackup } from './receive.ts'
 
-const DONE = 'copies-have-own-keys'
-const AFTER = 'copies-reencrypt-after'
+const DONE_SETTING_KEY = 'copies-have-own-keys'
+const START_SETTING_KEY = 'copies-reencrypt-after'
 /** How long after an upgrade it must stay possible to roll back to the release that made these backups. */
-export const ROLLBACK_MS = 30 * 86_400_000
+export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
 
 /** The first call starts the rollback period, and so does a call after the clock was set back. */
-const mayRollBack = async (context: Context): Promise<boolean> => {
-  const [after, now] = [await readSetting<number>(context.db, AFTER), context.wallTime()]
-  if (after !== null && after <= now + ROLLBACK_MS) return now < after
-  await context.turn(() => commit(context, { settings: [{ key: AFTER, value: now + ROLLBACK_MS }] }))
+const isInRollbackPeriod = async (context: Context): Promise<boolean> => {
+  const [after, now] = [await readSetting<number>(context.db, START_SETTING_KEY), context.wallTime()]
+  if (after !== null && after <= now + ROLLBACK_PERIOD_MS) return now < after
+  await context.withLock(() =>
+    commit(context, { settings: [{ key: START_SETTING_KEY, value: now + ROLLBACK_PERIOD_MS }] }),
+  )
   return true
 }
 
 /** Returns the backups of clusters that once had a shared backup key. */
-const candidatesOf = async ({ db, world }: Context): Promise<readonly CopyFile[]> => {
+const candidatesOf = async ({ db, state }: Context): Promise<readonly BackupFile[]> => {
   const secrets = new Set(await readSecretIds(db))
-  return [...world.copies.values(), ...world.earlierCopies.values()].filter(({ snapshot }) =>
-    secrets.has(secretId(snapshot.cluster, SNAPSHOT_KEY)),
+  return [...state.backups.values(), ...state.earlierBackups.values()].filter(({ snapshot }) =>
+    secrets.has(secretId(snapshot.cluster, LEGACY_BACKUP_KEY_NAME)),
   )
 }
 
@@ -34,19 +36,19 @@ const candidatesOf = async ({ db, world }: Context): Promise<readonly CopyFile[]
  * release can't read them afterwards, so this waits for {@link ROLLBACK_PERIOD_MS}. A backup stays in place
  * until its replacement is verified; a failure doesn't stop the others and is retried.
  */
-export const renewSeals = async (context: Context, signal: AbortSignal): Promise<number> => {
-  if ((await readSetting<boolean>(context.db, DONE)) === true) return 0
+export const reencryptLegacyBackups = async (context: Context, signal: AbortSignal): Promise<number> => {
+  if ((await readSetting<boolean>(context.db, DONE_SETTING_KEY)) === true) return 0
   const candidates = await candidatesOf(context)
-  if (candidates.length > 0 && (await mayRollBack(context))) return 0
+  if (candidates.length > 0 && (await isInRollbackPeriod(context))) return 0
   const count = { renewed: 0, failed: 0 }
-  for (const copy of candidates) {
+  for (const backup of candidates) {
     try {
-      if (await isOwn(context, copy)) continue
-      await renew(context, copy, signal)
+      if (await usesOwnKey(context, backup)) continue
+      await reencrypt(context, backup, signal)
       count.renewed += 1
     } catch (error) {
       signal.throwIfAborted()
-      const { cluster, name } = copy.snapshot
+      const { cluster, name } = backup.snapshot
       context.log.warn(
         { cluster, error },
         `the copy of snapshot ${name} keeps the key that its cluster shared`,
@@ -55,17 +57,22 @@ export const renewSeals = async (context: Context, signal: AbortSignal): Promise
     }
   }
   if (count.failed === 0)
-    await context.turn(() => commit(context, { settings: [{ key: DONE, value: true }] }))
+    await context.withLock(() => commit(context, { settings: [{ key: DONE_SETTING_KEY, value: true }] }))
   return count.renewed
 }
 
-const isStillThere = (context: Context, { snapshot, uid }: CopyFile): boolean =>
+const isStillThere = (context: Context, { snapshot, uid }: BackupFile): boolean =>
   uid === undefined
-    ? isWhole(context, snapshot)
-    : context.world.earlierCopies.has(copyKey(uid, snapshot.name))
+    ? hasCompleteBackup(context, snapshot)
+    : context.state.earlierBackups.has(backupKey(uid, snapshot.name))
 
-const isOwn = async ({ copies, keys }: Context, { snapshot, uid }: CopyFile): Promise<boolean> => {
-  const frames = openFrames(await copies.read({ ...snapshot, uid }, 'whole'), [copyKeyOf(keys.kek, snapshot)])
+const usesOwnKey = async (
+  { backups: copies, keys }: Context,
+  { snapshot, uid }: BackupFile,
+): Promise<boolean> => {
+  const frames = decryptBackupFrames(await copies.read({ ...snapshot, uid }, 'whole'), [
+    deriveBackupKey(keys.kek, snapshot),
+  ])
   try {
     return (await frames.next()).done !== true
   } catch {
@@ -75,14 +82,17 @@ const isOwn = async ({ copies, keys }: Context, { snapshot, uid }: CopyFile): Pr
   }
 }
 
-const renew = async (context: Context, copy: CopyFile, signal: AbortSignal): Promise<void> => {
-  const { copies, keys, world } = context
-  const { snapshot, uid = world.copyOwners.get(snapshot.cluster) } = copy
+const reencrypt = async (context: Context, backup: BackupFile, signal: AbortSignal): Promise<void> => {
+  const { backups: copies, keys, state } = context
+  const { snapshot, uid = state.backupOwners.get(snapshot.cluster) } = backup
   const file = { ...snapshot, uid }
-  const key = copyKeyOf(keys.kek, snapshot)
-  const { head, layout, seal } = copySealer(snapshot, key)
+  const key = deriveBackupKey(keys.kek, snapshot)
+  const { head, layout, seal } = createBackupEncryptor(snapshot, key)
   await copies.requireSpace(layout.total)
-  const plain = openFrames(await copies.read(file, 'whole'), await copyKeys(context, snapshot))
+  const plain = decryptBackupFrames(
+    await copies.read(file, 'whole'),
+    await backupDecryptionKeys(context, snapshot),
+  )
   const sealed = async function* (): AsyncGenerator<Uint8Array> {
     yield head
     let index = 0
@@ -94,10 +104,10 @@ const renew = async (context: Context, copy: CopyFile, signal: AbortSignal): Pro
   }
   try {
     await copies.append(file, 0, sealed())
-    await proveCopy(await copies.read(file, 'begun'), [key], snapshot)
+    await verifyBackupContent(await copies.read(file, 'begun'), [key], snapshot)
     // If the backup was deleted meanwhile, don't bring it back.
-    await context.uploads.withCopyLock(snapshot, () =>
-      isStillThere(context, copy) ? copies.keep(file) : copies.remove(file, 'begun'),
+    await context.uploads.withBackupLock(snapshot, () =>
+      isStillThere(context, backup) ? copies.keep(file) : copies.remove(file, 'begun'),
     )
   } catch (error) {
     await copies.remove(file, 'begun')

@@ -1,6 +1,6 @@
 import { createHmac, hkdfSync } from 'node:crypto'
 import { DroverError, type Snapshot, STEPS } from '@drover/protocol'
-import { equalBytes, fromText, fromUtf8, readJson, toText } from '@drover/protocol/node'
+import { equalBytes, fromBase64Url, fromUtf8, readJson, toBase64Url } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
 import type { OrderRow } from '../store/orders.ts'
 
@@ -13,16 +13,15 @@ const macOf = (kek: Uint8Array, order: string): Uint8Array => {
  * Creates the ticket that authorizes an order's backup transfer. It is the order id plus a MAC that only this
  * coordinator can compute, so nothing has to be stored.
  */
-export const ticketOf = (kek: Uint8Array, order: string): string => `${order}.${toText(macOf(kek, order))}`
+export const createTransferTicket = (kek: Uint8Array, order: string): string =>
+  `${order}.${toBase64Url(macOf(kek, order))}`
 
 const SCHEME = /^Ticket (ord-[a-z2-7]{16})\.([A-Za-z0-9_-]{43})$/
 
 /** The order kinds that carry a ticket: uploading a backup and downloading one. */
 export type TicketKind = 'snapshot.copy' | 'snapshot.fetch'
 
-/**
- * Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order.
- */
+/** Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order. */
 const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
   if (kind !== 'snapshot.copy' && kind !== 'snapshot.fetch') return null
   const read = fromUtf8(bytes) === null ? null : readJson(bytes)
@@ -32,16 +31,14 @@ const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
 }
 
 /** A verified ticket, which authorizes the transfer of one backup for one order. */
-export type Ticket = { readonly order: OrderRow; readonly snapshot: Snapshot }
+export type TransferTicket = { readonly order: OrderRow; readonly snapshot: Snapshot }
 
-/**
- * Verifies the ticket in an Authorization header. Throws `copy.ticket` unless it belongs to an open order.
- */
-export const readTicket = (
-  { world, keys }: Pick<Context, 'world' | 'keys'>,
+/** Verifies the ticket in an Authorization header. Throws `copy.ticket` unless it belongs to an open order. */
+export const verifyTransferTicket = (
+  { state, keys }: Pick<Context, 'state' | 'keys'>,
   header: string | undefined,
-): Ticket => {
-  const order = world.orders.get(provenOrder(keys.kek, header ?? ''))
+): TransferTicket => {
+  const order = state.orders.get(verifiedOrderId(keys.kek, header ?? ''))
   const snapshot = order?.endedAt === null ? snapshotOf(order) : null
   if (order === undefined || snapshot === null)
     throw new DroverError('copy.ticket', 'the order behind this ticket has ended')
@@ -49,9 +46,9 @@ export const readTicket = (
 }
 
 /** Returns the order id from the header if its MAC is valid, and throws otherwise. */
-const provenOrder = (kek: Uint8Array, header: string): string => {
+const verifiedOrderId = (kek: Uint8Array, header: string): string => {
   const [, id = '', text = ''] = SCHEME.exec(header) ?? []
-  const mac = fromText(text)
+  const mac = fromBase64Url(text)
   if (mac !== null && id !== '' && equalBytes(mac, macOf(kek, id))) return id
   throw new DroverError('copy.ticket', 'this needs the ticket that came with the order')
 }

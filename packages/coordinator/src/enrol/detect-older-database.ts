@@ -1,13 +1,11 @@
 import type { HelloBody } from '@drover/protocol/wire'
-import { commitTold } from '../commit.ts'
+import { commitHostReport } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { beginHold, saveRestore } from '../loop/restore-hold.ts'
+import { beginRestoreHold, saveRestoreRecord } from '../loop/restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
 
-/**
- * A counter that is further ahead than this was reset or forged, so it isn't evidence of an older database.
- */
+/** A counter that is further ahead than this was reset or forged, so it isn't evidence of an older database. */
 const MAX_LEAD = 1_000_000
 
 const isAhead = (value: number, ours: number): boolean => value > ours && value - ours <= MAX_LEAD
@@ -19,16 +17,16 @@ const holdOnEvidence = async (
   { host, hello, hasUnknownOrders }: Evidence,
 ): Promise<void> => {
   // When the disk is full, the last connection time exists only in memory.
-  const lastSeen = (context.world.hosts.get(host.id) ?? host).lastSeen ?? 0
+  const lastSeen = (context.state.hosts.get(host.id) ?? host).lastSeen ?? 0
   // A host that has already connected since this start got the current epoch from us.
   if (lastSeen >= context.startedAt) return
   const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
   if (epochSeen === 0 && !hasUnknownOrders) return
-  const { restore } = context.world.recovery
+  const { restore } = context.state.recovery
   // A host that has been offline since before the last restore is explained by that restore.
   if (restore === null || lastSeen >= restore.since)
-    await beginHold(context, { detectedBy: host.name, epochSeen })
-  else if (epochSeen > restore.epochSeen) await saveRestore(context, { ...restore, epochSeen })
+    await beginRestoreHold(context, { detectedBy: host.name, epochSeen })
+  else if (epochSeen > restore.epochSeen) await saveRestoreRecord(context, { ...restore, epochSeen })
 }
 
 /**
@@ -58,5 +56,5 @@ export const detectOlderDatabase = async (
   // earlier enrolment.
   await holdOnEvidence(context, { host, hello, hasUnknownOrders: hasLead && host.journalCount <= signed })
   // Bring the counters level again, so that a later restore is detected too.
-  if (hasLead) await commitTold(context, { fences: [{ resource, value: accepted }] })
+  if (hasLead) await commitHostReport(context, { fences: [{ resource, value: accepted }] })
 }

@@ -7,14 +7,14 @@ import { removedHostName } from '../world/removed-host-name.ts'
  * Returns the row that is kept permanently for a removed host. Its key is refused from then on, and its name
  * becomes available.
  */
-export const gone = (host: HostRow): HostRow => ({
+export const asRemovedHost = (host: HostRow): HostRow => ({
   ...host,
   state: 'revoked',
   name: removedHostName(host),
 })
 
 /** Closes a removed host's session. Commit the removal first. */
-export const turnAway = (context: Context, id: HostId): void => {
+export const disconnectRemovedHost = (context: Context, id: HostId): void => {
   context.hub().close(id, 4403)
   context.wake(null)
 }

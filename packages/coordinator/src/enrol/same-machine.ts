@@ -1,11 +1,9 @@
-import { type Said, say } from '@drover/protocol'
+import { type Message, createMessage } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
 import type { HostRow } from '../store/hosts.ts'
 
-/**
- * Derives an unused host name from a hostname: lower case, without the domain, and numbered if already taken.
- */
-export const freeName = (others: readonly HostRow[], hostname: string): string => {
+/** Derives an unused host name from a hostname: lower case, without the domain, and numbered if already taken. */
+export const uniqueHostName = (others: readonly HostRow[], hostname: string): string => {
   const base =
     (hostname.toLowerCase().split('.')[0] ?? '')
       .replaceAll(/[^a-z0-9-]/g, '-')
@@ -23,14 +21,14 @@ export const freeName = (others: readonly HostRow[], hostname: string): string =
  * machine-id with a different product UUID or MACs means a cloned template. If all three match (a missing
  * product UUID matches another missing one), the machine was reinstalled.
  */
-export const machineFindings = (others: readonly HostRow[], hello: HelloBody): Said[] => {
+export const duplicateMachineFindings = (others: readonly HostRow[], hello: HelloBody): Message[] => {
   const host = hello.hostname
   return others
     .filter((other) => other.state !== 'revoked' && same(other.machine.machineId, hello.machine.machineId))
     .map((other) =>
       other.machine.productUuid === hello.machine.productUuid && same(other.machine.macs, hello.machine.macs)
-        ? say('host.reinstalled', { host, other: other.name })
-        : say('host.same-machine', { host, other: other.name }),
+        ? createMessage('host.reinstalled', { host, other: other.name })
+        : createMessage('host.same-machine', { host, other: other.name }),
     )
 }
 

@@ -8,18 +8,18 @@ export type Acknowledger = { add: (id: string) => void }
 
 /** Creates an acknowledger. `flush` receives 1 to 256 IDs per call. */
 export const createAcknowledger = (flush: (ids: string[]) => void): Acknowledger => {
-  let held: string[] = []
+  let pending: string[] = []
   const flushAll = (): void => {
-    while (held.length > 0) {
-      const now = held.slice(0, WIRE_LIMITS.idsPerAck)
-      held = held.slice(now.length)
-      flush(now)
+    while (pending.length > 0) {
+      const batch = pending.slice(0, WIRE_LIMITS.idsPerAck)
+      pending = pending.slice(batch.length)
+      flush(batch)
     }
   }
   return {
     add: (id) => {
-      if (held.length === 0) setImmediate(flushAll)
-      held.push(id)
+      if (pending.length === 0) setImmediate(flushAll)
+      pending.push(id)
     },
   }
 }

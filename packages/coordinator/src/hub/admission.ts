@@ -14,9 +14,7 @@ export type Admission = {
   noteSession: (address: string, change: 1 | -1) => void
 }
 
-/**
- * The maximum number of addresses whose budgets are tracked. Full budgets are evicted first, then all others.
- */
+/** The maximum number of addresses whose budgets are tracked. Full budgets are evicted first, then all others. */
 const MAX_ADDRESSES = 10_000
 
 /**
@@ -37,15 +35,15 @@ export const createAdmission = (policy: HubPolicy): Admission => {
   }
   const isKnown = (address: string): boolean => sessions.has(address) || policy.isKnownAddress(address)
   const hasRoom = (address: string): boolean => {
-    const { perStranger, perKnown, all: most } = policy.sockets
+    const { perUnknownAddress: perStranger, perKnownAddress: perKnown, all: max } = policy.sockets
     const known = isKnown(address)
-    if (waitingInAll >= (known ? most : most / 2)) return false
+    if (waitingInAll >= (known ? max : max / 2)) return false
     return (waiting.get(address) ?? 0) < (known ? perKnown : perStranger)
   }
   const budgetOf = (address: string, now: number): TokenBucket => {
-    const held = budgets.get(address)
-    if (held !== undefined) return held
-    if (budgets.size >= MAX_ADDRESSES) forgetBudgets(budgets, now)
+    const existing = budgets.get(address)
+    if (existing !== undefined) return existing
+    if (budgets.size >= MAX_ADDRESSES) evictBudgets(budgets, now)
     const fresh = createTokenBucket(policy.signatures.perAddress)
     budgets.set(address, fresh)
     return fresh
@@ -55,10 +53,10 @@ export const createAdmission = (policy: HubPolicy): Admission => {
       if (!hasRoom(address)) return null
       count(waiting, address, 1)
       waitingInAll += 1
-      let isInside = true
+      let isHeld = true
       const leave = (): void => {
-        if (!isInside) return
-        isInside = false
+        if (!isHeld) return
+        isHeld = false
         count(waiting, address, -1)
         waitingInAll -= 1
       }
@@ -71,7 +69,7 @@ export const createAdmission = (policy: HubPolicy): Admission => {
   }
 }
 
-const forgetBudgets = (budgets: Map<string, TokenBucket>, now: number): void => {
+const evictBudgets = (budgets: Map<string, TokenBucket>, now: number): void => {
   for (const [address, budget] of budgets) if (budget.isFull(now)) budgets.delete(address)
   if (budgets.size >= MAX_ADDRESSES) budgets.clear()
 }

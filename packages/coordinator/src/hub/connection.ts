@@ -1,7 +1,7 @@
 import type { RawData, WebSocket } from 'ws'
-import { CLOSE } from '@drover/protocol/wire'
-import type { Admitted } from '@drover/protocol/node'
-import { greet, type GreetingContext } from './greeting.ts'
+import { CLOSE_CODES } from '@drover/protocol/wire'
+import type { AdmittedHost } from '@drover/protocol/node'
+import { startHandshake, type HandshakeContext } from './greeting.ts'
 import { createSession, type OpenSession, type SessionContext } from './session.ts'
 
 /**
@@ -9,11 +9,11 @@ import { createSession, type OpenSession, type SessionContext } from './session.
  * `leave` releases its unauthenticated slot.
  */
 export type ConnectionContext = {
-  greeting: Omit<GreetingContext, 'onAdmitted'>
+  greeting: Omit<HandshakeContext, 'onAdmitted'>
   session: Omit<SessionContext, 'onFirstFrame'>
   onOpen: (open: OpenSession) => void
   onClosed: (open: OpenSession, code: number) => void
-  onProved: () => void
+  onAuthenticated: () => void
   leave: () => void
 }
 
@@ -26,25 +26,25 @@ export const serveConnection = (socket: WebSocket, context: ConnectionContext): 
     context.onOpen(session)
     context.leave()
   }
-  const onAdmitted = (admitted: Admitted): void => {
-    context.onProved()
+  const onAdmitted = (admitted: AdmittedHost): void => {
+    context.onAuthenticated()
     const address = context.greeting.handshake.remoteAddress
     open = createSession(socket, { admitted, address }, { ...context.session, onFirstFrame })
     unconfirmed = setTimeout(() => {
-      socket.close(CLOSE.timeout)
+      socket.close(CLOSE_CODES.timeout)
     }, context.session.policy.times.firstFrame)
   }
-  const greeting = greet(socket, { ...context.greeting, onAdmitted })
+  const greeting = startHandshake(socket, { ...context.greeting, onAdmitted })
   // The WebSocket library handles its own protocol errors by closing with 1002 or 1009, so the close event
   // follows.
   socket.on('error', () => undefined)
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== socket.OPEN) return
     if (isBinary) (open ?? greeting).receive(asBuffer(data))
-    else socket.close(CLOSE.malformed)
+    else socket.close(CLOSE_CODES.malformed)
   })
   socket.on('ping', () => {
-    if (open === null) socket.close(CLOSE.malformed)
+    if (open === null) socket.close(CLOSE_CODES.malformed)
     else open.ping()
   })
   socket.on('close', (code) => {

@@ -1,18 +1,18 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
-import type { Decide, Decision } from '@drover/protocol/node'
+import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { addressKey } from './address-key.ts'
 import { createAdmission, type Admission } from './admission.ts'
 import { serveConnection, type ConnectionContext } from './connection.ts'
 import { HUB_POLICY, type HubPolicy } from './policy.ts'
-import { createRoster, type Roster } from './roster.ts'
-import { createRounds, type Rounds } from './rounds.ts'
-import { boundStranger } from './stranger-bytes.ts'
-import { unmapped } from '../unmapped.ts'
+import { createSessionRegistry, type SessionRegistry } from './roster.ts'
+import { createBatcher, type Batcher } from './rounds.ts'
+import { limitUnauthenticatedBytes } from './stranger-bytes.ts'
+import { unmapIpv4 } from '../unmapped.ts'
 import type { HubHandler, HubMessages, HubOptions, HubSession } from './types.ts'
-import { upgradeFault, upgradeRefusal, type UpgradeRefusal } from './upgrade.ts'
+import { validateUpgrade, upgradeRefusalResponse, type UpgradeRefusal } from './upgrade.ts'
 
 /** Manages the WebSocket sessions with hosts: at most one per host, and only for authenticated hosts. */
 export type Hub = {
@@ -32,38 +32,38 @@ export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub =>
   const policy: HubPolicy = { ...HUB_POLICY, ...options.policy }
   const events = options.events ?? {}
   const admission = createAdmission(policy)
-  const roster = createRoster(events, admission)
+  const roster = createSessionRegistry(events, admission)
   const sockets = new Set<WebSocket>()
-  const inside: Inside = { policy, admission, roster, rounds: createRounds(policy.times.round) }
+  const internals: HubInternals = { policy, admission, roster, batcher: createBatcher(policy.times.batch) }
   const web = webSocketServer(policy)
   let isStopped = false
 
-  const turnAway = (socket: Duplex, address: string, status: UpgradeRefusal): void => {
+  const rejectUpgrade = (socket: Duplex, address: string, status: UpgradeRefusal): void => {
     socket.on('error', () => undefined)
-    socket.end(upgradeRefusal(status), () => socket.destroy())
-    events.onTurnedAway?.({ address, close: status, reason: 'upgrade', code: null })
+    socket.end(upgradeRefusalResponse(status), () => socket.destroy())
+    events.onRejected?.({ address, close: status, reason: 'upgrade', code: null })
   }
   const handleUpgrade: Hub['handleUpgrade'] = (request, socket, head) => {
-    const address = unmapped(request.socket.remoteAddress ?? '')
-    const status = isStopped ? 503 : upgradeFault(request, head)
-    if (status !== null) return turnAway(socket, address, status)
-    const place = admission.enter(addressKey(address))
-    if (place === null) return turnAway(socket, address, 429)
-    socket.once('close', place.leave)
+    const address = unmapIpv4(request.socket.remoteAddress ?? '')
+    const status = isStopped ? 503 : validateUpgrade(request, head)
+    if (status !== null) return rejectUpgrade(socket, address, status)
+    const slot = admission.enter(addressKey(address))
+    if (slot === null) return rejectUpgrade(socket, address, 429)
+    socket.once('close', slot.leave)
     web.handleUpgrade(request, socket, head, (ws) => {
       sockets.add(ws)
       ws.once('close', () => sockets.delete(ws))
-      const bound = boundStranger(socket, () => ws.terminate())
+      const bound = limitUnauthenticatedBytes(socket, () => ws.terminate())
       serveConnection(
         ws,
-        connectionContext(options, inside, { address, onProved: bound.lift, leave: place.leave }),
+        connectionContext(options, internals, { address, onAuthenticated: bound.lift, leave: slot.leave }),
       )
     })
   }
-  const watch = setInterval(() => {
+  const livenessTimer = setInterval(() => {
     for (const open of roster.all()) open.checkAlive(options.monotonic())
   }, policy.times.check)
-  watch.unref()
+  livenessTimer.unref()
   return {
     attach: (server) => {
       server.on('upgrade', handleUpgrade)
@@ -78,14 +78,14 @@ export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub =>
     },
     stop: () => {
       isStopped = true
-      clearInterval(watch)
+      clearInterval(livenessTimer)
       for (const socket of sockets) socket.close(1001)
     },
   }
 }
 
-type Inside = { policy: HubPolicy; admission: Admission; roster: Roster; rounds: Rounds }
-type Origin = { address: string; onProved: () => void; leave: () => void }
+type HubInternals = { policy: HubPolicy; admission: Admission; roster: SessionRegistry; batcher: Batcher }
+type Origin = { address: string; onAuthenticated: () => void; leave: () => void }
 
 const webSocketServer = (policy: HubPolicy): WebSocketServer => {
   const limits = {
@@ -105,11 +105,11 @@ const webSocketServer = (policy: HubPolicy): WebSocketServer => {
 
 const connectionContext = <M extends HubMessages>(
   options: HubOptions<M>,
-  inside: Inside,
+  internals: HubInternals,
   origin: Origin,
 ): ConnectionContext => {
   const { identity, monotonic, messages } = options
-  const { policy, admission, roster, rounds } = inside
+  const { policy, admission, roster, batcher: rounds } = internals
   const events = options.events ?? {}
   const handshake = {
     identity,
@@ -117,16 +117,20 @@ const connectionContext = <M extends HubMessages>(
     remoteAddress: origin.address,
     offer: () => ({ ...options.offer(), limits: offeredLimits(policy) }),
     budget: () => admission.spendSignature(addressKey(origin.address), monotonic()),
-    decide: bounded(options.decide, inside),
+    decide: withSessionLimit(options.decide, internals),
   }
   // The cast is safe, because each handler receives only bodies validated by its own message's schema.
   const handlers = options.handlers as Readonly<Record<string, HubHandler<never>>>
   return {
-    greeting: { handshake, helloMs: policy.times.hello, onTurnedAway: (away) => events.onTurnedAway?.(away) },
-    session: { key: identity.key, messages, handlers, policy, rounds, events, monotonic },
+    greeting: {
+      handshake,
+      helloMs: policy.times.hello,
+      onRejected: (rejection) => events.onRejected?.(rejection),
+    },
+    session: { key: identity.key, messages, handlers, policy, batcher: rounds, events, monotonic },
     onOpen: roster.add,
     onClosed: roster.remove,
-    onProved: origin.onProved,
+    onAuthenticated: origin.onAuthenticated,
     leave: origin.leave,
   }
 }
@@ -139,9 +143,9 @@ const offeredLimits = (policy: HubPolicy) => ({
 })
 
 /** Refuses hosts with `busy`, before any token is consumed, while the session limit is reached. */
-const bounded = (decide: Decide, inside: Inside): Decide => {
-  const busy: Decision = { ok: false, code: 'busy', retryAfterMs: 30_000 }
-  const isFull = (): boolean => inside.roster.all().length >= inside.policy.maxSessions
+const withSessionLimit = (decide: AdmissionPolicy, internals: HubInternals): AdmissionPolicy => {
+  const busy: AdmissionDecision = { ok: false, code: 'busy', retryAfterMs: 30_000 }
+  const isFull = (): boolean => internals.roster.all().length >= internals.policy.maxSessions
   return {
     tokenKey: decide.tokenKey,
     enrol: async (greeting) => (isFull() ? busy : decide.enrol(greeting)),

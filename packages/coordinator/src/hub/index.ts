@@ -2,13 +2,13 @@ export { makeCertificate, pinOf, type Certificate, type CertificateRequest } fro
 export { createHub, type Hub } from './hub.ts'
 export { HTTP_SERVER_LIMITS, HUB_POLICY, MAX_HEADERS, type HubPolicy } from './policy.ts'
 export type {
-  Duplicate,
+  DuplicateSession,
   HubEvents,
-  Arrival,
+  MessageArrival,
   HubHandler,
   HubHandlers,
   HubMessages,
   HubOptions,
   HubSession,
-  TurnedAway,
+  RejectedConnection,
 } from './types.ts'

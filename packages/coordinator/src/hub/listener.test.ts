@@ -1,34 +1,34 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { createListener, type Listener } from './listener.ts'
-import { createRounds } from './rounds.ts'
+import { createFrameQueue, type FrameQueue } from './listener.ts'
+import { createBatcher } from './rounds.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-type Made = {
-  readonly heard: string[]
-  readonly speaker: { isQuiet: boolean }
-  readonly listen: (name: string) => Listener
+type Fixture = {
+  readonly processed: string[]
+  readonly speaker: { isIdle: boolean }
+  readonly listen: (name: string) => FrameQueue
 }
 
-const make = (): Made => {
-  const rounds = createRounds(1_000)
+const make = (): Fixture => {
+  const batcher = createBatcher(1_000)
   const heard: string[] = []
-  const speaker = { isQuiet: true }
-  const listen = (name: string): Listener =>
-    createListener({
-      rounds,
+  const speaker = { isIdle: true }
+  const createQueue = (name: string): FrameQueue =>
+    createFrameQueue({
+      batcher,
       monotonic: () => performance.now(),
-      isQuiet: () => speaker.isQuiet,
-      hear: (frame, at) =>
+      isIdle: () => speaker.isIdle,
+      onFrame: (frame, at) =>
         void heard.push(`${name} ${frame.toString()} waited ${String(performance.now() - at)}`),
     })
-  return { heard, speaker, listen }
+  return { processed: heard, speaker, listen: createQueue }
 }
 
 test('processes the frames of idle hosts together, in the batch that the first frame scheduled', () => {
-  const { heard, listen } = make()
-  const [one, two] = [listen('one'), listen('two')]
+  const { processed: heard, listen: createQueue } = make()
+  const [one, two] = [createQueue('one'), createQueue('two')]
   one.add(Buffer.from('1'))
   vi.advanceTimersByTime(900)
   two.add(Buffer.from('1'))
@@ -42,10 +42,10 @@ test('processes the frames of idle hosts together, in the batch that the first f
 })
 
 test('processes a frame immediately, after queued ones, when the host was just sent a message', () => {
-  const { heard, speaker, listen } = make()
-  const one = listen('one')
+  const { processed: heard, speaker, listen: createQueue } = make()
+  const one = createQueue('one')
   one.add(Buffer.from('1'))
-  speaker.isQuiet = false
+  speaker.isIdle = false
   one.add(Buffer.from('2'))
   expect(heard).toEqual(['one 1 waited 0', 'one 2 waited 0'])
   vi.advanceTimersByTime(5_000)
@@ -53,26 +53,26 @@ test('processes a frame immediately, after queued ones, when the host was just s
 })
 
 test('flushes the queue once a host has sent eight frames', () => {
-  const { heard, listen } = make()
-  const one = listen('one')
+  const { processed: heard, listen: createQueue } = make()
+  const one = createQueue('one')
   for (let frame = 1; frame <= 8; frame += 1) one.add(Buffer.from(String(frame)))
   expect(heard).toHaveLength(8)
 })
 
 test('processes the queued frames when the session ends', () => {
-  const { heard, listen } = make()
-  const one = listen('one')
+  const { processed: heard, listen: createQueue } = make()
+  const one = createQueue('one')
   one.add(Buffer.from('1'))
-  one.hearAll()
+  one.flush()
   expect(heard).toEqual(['one 1 waited 0'])
 })
 
 test('yields during a long batch, and includes work added in the meantime', () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
-  const rounds = createRounds(1_000)
+  const batcher = createBatcher(1_000)
   const seen: string[] = []
   const add = (name: string): void =>
-    rounds.add(() => {
+    batcher.add(() => {
       seen.push(name)
       clock.mockReturnValue(performance.now() + 3)
     })

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { CLOSE } from '@drover/protocol/wire'
+import { CLOSE_CODES } from '@drover/protocol/wire'
 import { jsonBytes, type FrameChannel, type FrameContent } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 
 /** Writes a session's signed frames in sequence, with a limit on the bytes buffered in its socket. */
-export type Outgoing = {
+export type FrameWriter = {
   send: (t: string, body: unknown, options?: { id?: string; re?: string }) => Promise<void>
   acknowledge: (ids: string[]) => void
 }
@@ -13,11 +13,15 @@ export type Outgoing = {
  * Creates a session's frame writer. A peer that doesn't read is closed with 4429 once `queueBytes` are
  * buffered.
  */
-export const createOutgoing = (socket: WebSocket, channel: FrameChannel, queueBytes: number): Outgoing => {
+export const createFrameWriter = (
+  socket: WebSocket,
+  channel: FrameChannel,
+  queueBytes: number,
+): FrameWriter => {
   const write = async (content: FrameContent): Promise<void> => {
     if (socket.readyState !== WebSocket.OPEN) throw new Error('session is closed')
     if (socket.bufferedAmount + content.body.length > queueBytes) {
-      socket.close(CLOSE.rate)
+      socket.close(CLOSE_CODES.rate)
       throw new Error('send queue is full')
     }
     const bytes = channel.seal(content)

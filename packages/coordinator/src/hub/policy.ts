@@ -1,4 +1,4 @@
-import { BODY_LIMITS, SESSION_TIMES, type MessageClass, type Rate } from '@drover/protocol/wire'
+import { BODY_LIMITS, SESSION_TIMEOUTS_MS, type MessageClass, type Rate } from '@drover/protocol/wire'
 
 /**
  * Limits that stop a single host, address or unauthenticated peer from exhausting the coordinator. Times are
@@ -12,10 +12,10 @@ export type HubPolicy = {
     heartbeat: number
     close: number
     check: number
-    quiet: number
-    round: number
+    idle: number
+    batch: number
   }
-  sockets: { perStranger: number; perKnown: number; all: number }
+  sockets: { perUnknownAddress: number; perKnownAddress: number; all: number }
   signatures: { perAddress: Rate; all: Rate }
   perNode: { frames: Rate; logBytes: Rate; inventory: Rate }
   sendQueueBytes: number
@@ -26,7 +26,7 @@ export type HubPolicy = {
    * Message types that request one inventory from a host. The reply doesn't count against the host's
    * inventory rate limit.
    */
-  asksForInventory: ReadonlySet<string>
+  inventoryRequestTypes: ReadonlySet<string>
   /**
    * Returns true if enrolled hosts are known to use the address. Addresses with an open session always count
    * as known.
@@ -37,17 +37,17 @@ export type HubPolicy = {
 /** The default policy. Each limit may be lowered. */
 export const HUB_POLICY: HubPolicy = {
   times: {
-    hello: SESSION_TIMES.hello,
-    firstFrame: SESSION_TIMES.firstFrame,
-    dead: SESSION_TIMES.dead,
-    heartbeat: SESSION_TIMES.heartbeat,
+    hello: SESSION_TIMEOUTS_MS.hello,
+    firstFrame: SESSION_TIMEOUTS_MS.firstFrame,
+    dead: SESSION_TIMEOUTS_MS.dead,
+    heartbeat: SESSION_TIMEOUTS_MS.heartbeat,
     close: 5_000,
     check: 1_000,
     // A host that hasn't been sent a message for this long is idle, and its frames are processed in batches.
-    quiet: 60_000,
-    round: 1_000,
+    idle: 60_000,
+    batch: 1_000,
   },
-  sockets: { perStranger: 8, perKnown: 512, all: 1_024 },
+  sockets: { perUnknownAddress: 8, perKnownAddress: 512, all: 1_024 },
   signatures: { perAddress: { perSecond: 20, burst: 40 }, all: { perSecond: 300, burst: 300 } },
   perNode: {
     frames: { perSecond: 50, burst: 200 },
@@ -57,7 +57,7 @@ export const HUB_POLICY: HubPolicy = {
   sendQueueBytes: 4_194_304,
   maxSessions: 16_384,
   classes: {},
-  asksForInventory: new Set(),
+  inventoryRequestTypes: new Set(),
   isKnownAddress: () => false,
 }
 

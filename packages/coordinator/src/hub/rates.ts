@@ -2,7 +2,7 @@ import { createTokenBucket } from '@drover/protocol/wire'
 import type { HubPolicy } from './policy.ts'
 
 /** The rate limits of one host's session. Times are in ms on a monotonic clock. */
-export type NodeRates = {
+export type HostRateLimits = {
   takeFrame: (now: number) => boolean
   /** Decides whether to accept a message, drop it (logs only), or close the session. */
   takeMessage: (t: string, bytes: number, now: number) => 'take' | 'drop' | 'close'
@@ -14,7 +14,7 @@ export type NodeRates = {
   droppedLogs: () => number
 }
 
-export const createNodeRates = (policy: HubPolicy): NodeRates => {
+export const createHostRateLimits = (policy: HubPolicy): HostRateLimits => {
   const frames = createTokenBucket(policy.perNode.frames)
   const logBytes = createTokenBucket(policy.perNode.logBytes)
   const inventory = createTokenBucket(policy.perNode.inventory)
@@ -29,7 +29,7 @@ export const createNodeRates = (policy: HubPolicy): NodeRates => {
       return 'drop'
     },
     noteSent: (t, now) => {
-      if (policy.asksForInventory.has(t)) inventory.give(now)
+      if (policy.inventoryRequestTypes.has(t)) inventory.refund(now)
     },
     droppedLogs: () => dropped,
   }

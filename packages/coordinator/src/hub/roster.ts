@@ -1,11 +1,11 @@
-import { CLOSE } from '@drover/protocol/wire'
+import { CLOSE_CODES } from '@drover/protocol/wire'
 import { addressKey } from './address-key.ts'
 import type { Admission } from './admission.ts'
 import type { OpenSession } from './session.ts'
 import type { HubEvents } from './types.ts'
 
 /** Tracks the open sessions, one per host. */
-export type Roster = {
+export type SessionRegistry = {
   /** Adds an authenticated session. An older session of the same host is closed with 4409. */
   add: (open: OpenSession) => void
   /** Removes a session whose socket has closed. Does nothing if it was never added. */
@@ -14,7 +14,7 @@ export type Roster = {
   all: () => OpenSession[]
 }
 
-export const createRoster = (events: HubEvents, admission: Admission): Roster => {
+export const createSessionRegistry = (events: HubEvents, admission: Admission): SessionRegistry => {
   const byNode = new Map<string, OpenSession>()
   const added = new Set<OpenSession>()
   return {
@@ -26,7 +26,7 @@ export const createRoster = (events: HubEvents, admission: Admission): Roster =>
       admission.noteSession(addressKey(session.address), 1)
       if (older !== undefined) {
         events.onDuplicate?.({ older: older.session, newer: session })
-        older.session.close(CLOSE.superseded)
+        older.session.close(CLOSE_CODES.superseded)
       }
       events.onOpen?.(session)
     },

@@ -1,16 +1,14 @@
 /** Runs work from many sessions together in batches. */
-export type Rounds = { add: (work: () => void) => void }
+export type Batcher = { add: (work: () => void) => void }
 
-/**
- * A batch yields for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it delays a request only briefly.
- */
-const [BUSY, PAUSE] = [5, 20]
+/** A batch yields for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it delays a request only briefly. */
+const [MAX_BUSY_MS, PAUSE_MS] = [5, 20]
 
 /**
  * Creates a batcher. A batch starts `everyMs` after its first work item is added, and no timer runs while
  * there is no work.
  */
-export const createRounds = (everyMs: number): Rounds => {
+export const createBatcher = (everyMs: number): Batcher => {
   let waiting: (() => void)[] = []
   const run = (): void => {
     const began = performance.now()
@@ -18,10 +16,10 @@ export const createRounds = (everyMs: number): Rounds => {
     for (const work of waiting) {
       work()
       count += 1
-      if (performance.now() - began > BUSY) break
+      if (performance.now() - began > MAX_BUSY_MS) break
     }
     waiting = waiting.slice(count)
-    if (waiting.length > 0) setTimeout(run, PAUSE).unref()
+    if (waiting.length > 0) setTimeout(run, PAUSE_MS).unref()
   }
   return {
     add: (work) => {

@@ -1,19 +1,19 @@
-import { ackBodySchema, byeBodySchema, CLOSE, type CloseCode } from '@drover/protocol/wire'
+import { ackBodySchema, byeBodySchema, CLOSE_CODES, type CloseCode } from '@drover/protocol/wire'
 import {
   createFrameChannel,
   readJsonAs,
-  type Admitted,
+  type AdmittedHost,
   type FrameContent,
   type SigningKey,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 import { createAcknowledger } from './acknowledger.ts'
 import { createInbox } from './inbox.ts'
-import { createListener } from './listener.ts'
-import { createOutgoing } from './outgoing.ts'
+import { createFrameQueue } from './listener.ts'
+import { createFrameWriter } from './outgoing.ts'
 import { bodyLimitOf, type HubPolicy } from './policy.ts'
-import { createNodeRates, type NodeRates } from './rates.ts'
-import type { Rounds } from './rounds.ts'
+import { createHostRateLimits, type HostRateLimits } from './rates.ts'
+import type { Batcher } from './rounds.ts'
 import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
 
 /**
@@ -25,7 +25,7 @@ export type SessionContext = {
   messages: HubMessages
   handlers: Readonly<Record<string, HubHandler<never>>>
   policy: HubPolicy
-  rounds: Rounds
+  batcher: Batcher
   events: HubEvents
   monotonic: () => number
   onFirstFrame: (session: OpenSession) => void
@@ -42,11 +42,11 @@ export type OpenSession = {
   readonly checkAlive: (now: number) => void
 }
 
-type Running = {
+type SessionState = {
   socket: WebSocket
   session: HubSession
   context: SessionContext
-  rates: NodeRates
+  rates: HostRateLimits
   inbox: ReturnType<typeof createInbox>
   acks: ReturnType<typeof createAcknowledger>
 }
@@ -54,24 +54,24 @@ type Running = {
 /** Creates the session of a host admitted on this socket. It counts as open from its first frame. */
 export const createSession = (
   socket: WebSocket,
-  from: { admitted: Admitted; address: string },
+  from: { admitted: AdmittedHost; address: string },
   context: SessionContext,
 ): OpenSession => {
   const { admitted, address } = from
   const { sessionId, nodeKey, nodeId, state, sealPub, hello } = admitted
   const channel = createFrameChannel({ sends: 'c2a', sessionId, key: context.key, peer: nodeKey })
-  const outgoing = createOutgoing(socket, channel, context.policy.sendQueueBytes)
-  const rates = createNodeRates(context.policy)
-  let isOver = false
+  const outgoing = createFrameWriter(socket, channel, context.policy.sendQueueBytes)
+  const rates = createHostRateLimits(context.policy)
+  let isClosed = false
   const close = (code: CloseCode | 1000 | 1001): void => {
-    isOver = true
+    isClosed = true
     socket.close(code)
   }
-  let lastSpoken = context.monotonic()
-  let lastHeard = lastSpoken
+  let lastSentAt = context.monotonic()
+  let lastReceivedAt = lastSentAt
   const send: HubSession['send'] = (t, body, options) => {
-    lastSpoken = context.monotonic()
-    rates.noteSent(t, lastSpoken)
+    lastSentAt = context.monotonic()
+    rates.noteSent(t, lastSentAt)
     return outgoing.send(t, body, options)
   }
   const session: HubSession = {
@@ -81,71 +81,74 @@ export const createSession = (
     sealPub,
     hello,
     droppedLogs: rates.droppedLogs,
-    silentMs: () => context.monotonic() - lastHeard,
+    idleMs: () => context.monotonic() - lastReceivedAt,
     send,
     close,
   }
   const acks = createAcknowledger(outgoing.acknowledge)
   const flow = { pause: () => socket.pause(), resume: () => socket.resume() }
-  const inbox = createInbox(flow, () => close(CLOSE.internal))
-  const running: Running = { socket, session, context, rates, inbox, acks }
+  const inbox = createInbox(flow, () => close(CLOSE_CODES.internal))
+  const current: SessionState = { socket, session, context, rates, inbox, acks }
   let isOpen = false
-  const hear = (data: Buffer, at: number): void => {
-    if (isOver) return
+  const processFrame = (data: Buffer, at: number): void => {
+    if (isClosed) return
     const result = channel.open(data)
     if (!result.ok) return close(result.close)
-    lastHeard = context.monotonic()
+    lastReceivedAt = context.monotonic()
     if (!isOpen) {
       isOpen = true
       context.onFirstFrame(open)
     }
-    const fault = take(running, result.frame, at)
+    const fault = dispatchFrame(current, result.frame, at)
     if (fault !== null) close(fault)
   }
-  const isQuiet = (): boolean => context.monotonic() - lastSpoken > context.policy.times.quiet
-  const listener = createListener({ rounds: context.rounds, monotonic: context.monotonic, isQuiet, hear })
+  const isIdle = (): boolean => context.monotonic() - lastSentAt > context.policy.times.idle
+  const frameQueue = createFrameQueue({
+    batcher: context.batcher,
+    monotonic: context.monotonic,
+    isIdle,
+    onFrame: processFrame,
+  })
   const open: OpenSession = {
     session,
-    receive: listener.add,
-    finish: listener.hearAll,
+    receive: frameQueue.add,
+    finish: frameQueue.flush,
     ping: () => {
-      if (!rates.takeFrame(context.monotonic())) close(CLOSE.rate)
+      if (!rates.takeFrame(context.monotonic())) close(CLOSE_CODES.rate)
     },
     checkAlive: (now) => {
-      if (now - lastHeard > context.policy.times.dead) close(CLOSE.timeout)
+      if (now - lastReceivedAt > context.policy.times.dead) close(CLOSE_CODES.timeout)
     },
   }
   return open
 }
 
-/**
- * Handles one verified frame that arrived at time `at`. Returns the code to close the session with, or null.
- */
-const take = (running: Running, frame: FrameContent, at: number): CloseCode | 1000 | null => {
-  if (!running.rates.takeFrame(running.context.monotonic())) return CLOSE.rate
-  if (frame.kind === 'data') return takeData(running, frame, at)
-  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE.malformed
+/** Handles one verified frame that arrived at time `at`. Returns the code to close the session with, or null. */
+const dispatchFrame = (current: SessionState, frame: FrameContent, at: number): CloseCode | 1000 | null => {
+  if (!current.rates.takeFrame(current.context.monotonic())) return CLOSE_CODES.rate
+  if (frame.kind === 'data') return dispatchData(current, frame, at)
+  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
   const ack = readJsonAs(ackBodySchema, frame.body)
-  if (!ack.ok) return CLOSE.malformed
-  running.context.events.onAck?.(running.session, ack.value.ids)
+  if (!ack.ok) return CLOSE_CODES.malformed
+  current.context.events.onAck?.(current.session, ack.value.ids)
   return null
 }
 
-const takeData = (running: Running, frame: FrameContent, at: number): CloseCode | null => {
-  const { context, session, inbox, acks, socket } = running
+const dispatchData = (current: SessionState, frame: FrameContent, at: number): CloseCode | null => {
+  const { context, session, inbox, acks, socket } = current
   const { t, id } = frame.header
   const schema = Object.hasOwn(context.messages, t) ? context.messages[t] : undefined
   const handler = Object.hasOwn(context.handlers, t) ? context.handlers[t] : undefined
-  if (schema === undefined || handler === undefined) return CLOSE.malformed
-  if (frame.body.length > bodyLimitOf(context.policy, t)) return CLOSE.tooLarge
-  const rate = running.rates.takeMessage(t, frame.body.length, context.monotonic())
-  if (rate === 'close') return CLOSE.rate
+  if (schema === undefined || handler === undefined) return CLOSE_CODES.malformed
+  if (frame.body.length > bodyLimitOf(context.policy, t)) return CLOSE_CODES.tooLarge
+  const rate = current.rates.takeMessage(t, frame.body.length, context.monotonic())
+  if (rate === 'close') return CLOSE_CODES.rate
   const body = readJsonAs(schema, frame.body)
-  if (!body.ok) return CLOSE.malformed
+  if (!body.ok) return CLOSE_CODES.malformed
   if (rate === 'drop') acks.add(id)
   else
     inbox.add(async () => {
-      await handle(running, t, async () =>
+      await handle(current, t, async () =>
         handler(session, body.value as never, { id, waitedMs: context.monotonic() - at }),
       )
       if (socket.readyState === WebSocket.OPEN) acks.add(id)
@@ -153,11 +156,11 @@ const takeData = (running: Running, frame: FrameContent, at: number): CloseCode 
   return null
 }
 
-const handle = async (running: Running, t: string, work: () => Promise<void>): Promise<void> => {
+const handle = async (current: SessionState, t: string, work: () => Promise<void>): Promise<void> => {
   try {
     await work()
   } catch (error) {
-    running.context.events.onHandlerError?.(running.session, t, error)
+    current.context.events.onHandlerError?.(current.session, t, error)
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import type { CloseCode, HelloBody, NodeState, RefuseCode } from '@drover/protocol/wire'
-import type { Decide, ServerIdentity, SessionOffer } from '@drover/protocol/node'
+import type { AdmissionPolicy, ServerIdentity, SessionOffer } from '@drover/protocol/node'
 import type * as z from 'zod'
 import type { HubPolicy } from './policy.ts'
 
@@ -18,7 +18,7 @@ export type HubSession = {
   /** The number of log messages dropped by the rate limit. */
   readonly droppedLogs: () => number
   /** The time since the host's last frame. A dead host's session stays open until it times out. */
-  readonly silentMs: () => number
+  readonly idleMs: () => number
   /** Sends a message and resolves once it is written. Rejects if the session is closed. */
   readonly send: (t: string, body: unknown, options?: { id?: string; re?: string }) => Promise<void>
   /** Closes the session with the given code. */
@@ -26,10 +26,10 @@ export type HubSession = {
 }
 
 /** A message's metadata: its ID, and the time since its frame arrived. */
-export type Arrival = { readonly id: string; readonly waitedMs: number }
+export type MessageArrival = { readonly id: string; readonly waitedMs: number }
 
 /** Handles a message and resolves once its effect is durable. Only then is the message acknowledged. */
-export type HubHandler<Body> = (session: HubSession, body: Body, arrival: Arrival) => Promise<void>
+export type HubHandler<Body> = (session: HubSession, body: Body, arrival: MessageArrival) => Promise<void>
 
 /** One handler for each message type. */
 export type HubHandlers<M extends HubMessages> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
@@ -38,21 +38,21 @@ export type HubHandlers<M extends HubMessages> = { readonly [T in keyof M]: HubH
  * Two live connections with the same key: a cloned host, or one that reconnected before its old connection
  * timed out.
  */
-export type Duplicate = { older: HubSession; newer: HubSession }
+export type DuplicateSession = { older: HubSession; newer: HubSession }
 
 /**
  * A connection that was rejected or closed before a session opened. `code` is set if a signed refusal was
  * sent.
  */
-export type TurnedAway = { address: string; close: number; reason: string; code: RefuseCode | null }
+export type RejectedConnection = { address: string; close: number; reason: string; code: RefuseCode | null }
 
 /** Callbacks for hub events. None of them may throw. */
 export type HubEvents = {
   onOpen?: (session: HubSession) => void
   onClose?: (session: HubSession, code: number) => void
-  onDuplicate?: (duplicate: Duplicate) => void
+  onDuplicate?: (duplicate: DuplicateSession) => void
   onAck?: (session: HubSession, ids: readonly string[]) => void
-  onTurnedAway?: (turnedAway: TurnedAway) => void
+  onRejected?: (turnedAway: RejectedConnection) => void
   onHandlerError?: (session: HubSession, t: string, error: unknown) => void
 }
 
@@ -60,7 +60,7 @@ export type HubEvents = {
 export type HubOptions<M extends HubMessages> = {
   identity: ServerIdentity & { bootId: string }
   monotonic: () => number
-  decide: Decide
+  decide: AdmissionPolicy
   offer: () => Omit<SessionOffer, 'limits'>
   messages: M
   handlers: HubHandlers<M>

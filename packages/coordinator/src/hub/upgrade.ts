@@ -9,7 +9,7 @@ export type UpgradeRefusal = 400 | 403 | 405 | 426 | 429 | 431 | 503
  * Validates an agent's WebSocket upgrade request. Returns the status to refuse it with, or null. Browsers,
  * which send Origin, are always refused.
  */
-export const upgradeFault = (request: IncomingMessage, head: Uint8Array): UpgradeRefusal | null => {
+export const validateUpgrade = (request: IncomingMessage, head: Uint8Array): UpgradeRefusal | null => {
   const { headers } = request
   if (request.rawHeaders.length >= MAX_HEADERS * 2) return 431
   if (request.method !== 'GET') return 405
@@ -31,7 +31,7 @@ const REASONS: Readonly<Record<UpgradeRefusal, string>> = {
 }
 
 /** Builds the raw HTTP response for a refused upgrade. It echoes nothing from the request. */
-export const upgradeRefusal = (status: UpgradeRefusal): string => {
+export const upgradeRefusalResponse = (status: UpgradeRefusal): string => {
   const extra = status === 426 ? 'Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n' : ''
   return `HTTP/1.1 ${String(status)} ${REASONS[status]}\r\n${extra}Connection: close\r\nContent-Length: 0\r\n\r\n`
 }

@@ -1,32 +1,33 @@
-import { type AuditHead, type AuditWitness, DroverError } from '@drover/protocol'
+import { type AuditHead, type HostAuditHeads, DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HubSession } from '../hub/index.ts'
 import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { askHost } from './ask-host.ts'
+import { queryHost } from './ask-host.ts'
 
 /** Minimum time between two audit log heads sent to one host, because each is a write to its disk. */
 const HEAD_INTERVAL_MS = 300_000
 /** How many hosts are queried for their stored heads. The longest-enrolled ones are chosen. */
-const ASKED = 5
+const MAX_QUERIED_HOSTS = 5
 
-const witnessesOf = ({ world, hub }: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
-  [...world.hosts.values()].flatMap((host) => {
+const auditCapableHosts = ({
+  state,
+  hub,
+}: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
+  [...state.hosts.values()].flatMap((host) => {
     const session = host.state === 'active' ? hub().session(host.id) : undefined
     return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
   })
 
-/**
- * Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet.
- */
-export const createHeadTeller = (context: Context): (() => Promise<void>) => {
-  const told = new WeakMap<HubSession, AuditHead>()
+/** Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet. */
+export const createAuditHeadSender = (context: Context): (() => Promise<void>) => {
+  const lastSent = new WeakMap<HubSession, AuditHead>()
   return async () => {
     const head = { ...(await readAuditHead(context.db)), at: context.now() }
-    for (const { session } of witnessesOf(context)) {
-      const { seq = 0, at = -Infinity } = told.get(session) ?? {}
+    for (const { session } of auditCapableHosts(context)) {
+      const { seq = 0, at = -Infinity } = lastSent.get(session) ?? {}
       if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
-      told.set(session, head)
+      lastSent.set(session, head)
       session.send('audit.keep', head).catch(() => undefined) // If this fails, the host's next session gets the head again.
     }
   }
@@ -34,7 +35,7 @@ export const createHeadTeller = (context: Context): (() => Promise<void>) => {
 
 /** Heads from before the host enrolled belong to another coordinator's log, so they are dropped. */
 const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =>
-  askHost(context, host, {
+  queryHost(context, host, {
     t: 'audit.read',
     body: {},
     take: ({ heads }) => heads.filter(({ at }) => at >= host.enrolledAt),
@@ -44,10 +45,10 @@ const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =
   })
 
 /** Queries a few hosts for the audit log heads that they have stored. */
-export const askAuditWitnesses = (context: Context): Promise<AuditWitness[]> =>
+export const queryAuditWitnesses = (context: Context): Promise<HostAuditHeads[]> =>
   Promise.all(
-    witnessesOf(context)
+    auditCapableHosts(context)
       .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)
-      .slice(0, ASKED)
+      .slice(0, MAX_QUERIED_HOSTS)
       .map(async ({ host }) => ({ host: host.name, heads: await headsOf(context, host) })),
   )

@@ -1,44 +1,46 @@
-import { NetworkCheckSchema, PortsShownSchema, render, type Said } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
-import { letProbe } from '@drover/test/kit/coordinator/probing-host.ts'
+import { NetworkCheckSchema, PortsResponseSchema, formatMessage, type Message } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { isCheckDue } from '../keep-network-checked.ts'
-import { draft } from '../loop/make-forecast.ts'
-import { foundCluster } from '../api/found.ts'
-import { patchWorld } from '../world/patch-world.ts'
+import { isNetworkCheckDue } from '../keep-network-checked.ts'
+import { previewConfig } from '../loop/make-forecast.ts'
+import { requireCluster } from '../api/found.ts'
+import { patchState } from '../world/patch-world.ts'
 import { findBlockedJoins } from './check-network.ts'
 
 /** Simulates a rejecting firewall: k3s reports that it listens, but connections are refused. */
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }
-const WELL = { hasTunnel: async () => true }
+const HEALTHY = { hasTunnel: async () => true }
 
 describe('network check between hosts', () => {
-  const world = useSite()
-  const ask = async (route: Parameters<typeof call>[1]) =>
-    (await call(world.coordinator, route, { token: world.admin })).json
-  const check = async () => NetworkCheckSchema.parse(await ask('POST /api/v1/clusters/home/network-check'))
-  const cluster = () => foundCluster(world.coordinator.context, 'home')
+  const fixture = useSite()
+  const apiRequest = async (route: Parameters<typeof callApi>[1]) =>
+    (await callApi(fixture.coordinator, route, { token: fixture.admin })).json
+  const check = async () =>
+    NetworkCheckSchema.parse(await apiRequest('POST /api/v1/clusters/home/network-check'))
+  const cluster = () => requireCluster(fixture.coordinator.context, 'home')
 
   /** Moves the cluster's nodes to loopback addresses and lets one host per argument probe there. */
-  const probing = (...changes: readonly Parameters<typeof letProbe>[2][]) => {
-    const places = world.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
-    const node = Object.fromEntries(places.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))
-    patchWorld(world.coordinator.context.world, {
+  const enableProbes = (...changes: readonly Parameters<typeof enablePathProbes>[2][]) => {
+    const endpoints = fixture.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
+    const node = Object.fromEntries(endpoints.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))
+    patchState(fixture.coordinator.context.state, {
       clusters: [{ ...cluster(), settled: { ...cluster().settled, node } }],
     })
-    for (const [at, place] of places.entries())
-      if (at < changes.length) onTestFinished(letProbe(world.coordinator, place, changes[at]).close)
+    for (const [at, endpoint] of endpoints.entries())
+      if (at < changes.length)
+        onTestFinished(enablePathProbes(fixture.coordinator, endpoint, changes[at]).close)
   }
-  const running = async (): Promise<void> => {
-    await world.approve(await world.forecast(SMALL))
-    await world.until('done')
+  const createCluster = async (): Promise<void> => {
+    await fixture.approve(await fixture.forecast(SMALL_SPEC))
+    await fixture.until('done')
   }
 
   it('probes the ports of each role, and the ports route shows the measurements', async () => {
-    await running()
-    probing(WELL, WELL)
+    await createCluster()
+    enableProbes(HEALTHY, HEALTHY)
     const { paths, findings } = await check()
     expect(
       paths.map(({ to, ports }) => [to, ...ports.map(({ port, state }) => `${String(port)} ${state}`)]),
@@ -47,23 +49,23 @@ describe('network check between hosts', () => {
       ['node-1', '6443 open', '10250 open', '8472 open'],
     ])
     expect(findings).toEqual([])
-    const { openings } = PortsShownSchema.parse(await ask('GET /api/v1/clusters/home/ports'))
+    const { openings } = PortsResponseSchema.parse(await apiRequest('GET /api/v1/clusters/home/ports'))
     expect(openings.map(({ measured }) => measured?.reached)).toEqual([1, 2, 2])
   })
 
   it('shows a network fault in the status and rechecks it after a minute', async () => {
     const isDueAfter = (ms: number): boolean => (
-      world.coordinator.clock.advance(ms),
-      isCheckDue(world.coordinator.context, cluster())
+      fixture.coordinator.clock.advance(ms),
+      isNetworkCheckDue(fixture.coordinator.context, cluster())
     )
-    await running()
+    await createCluster()
     expect([isDueAfter(0), isDueAfter(20_000)]).toEqual([false, true])
-    probing({ ...REJECTING, ...WELL }, {})
+    enableProbes({ ...REJECTING, ...HEALTHY }, {})
     await check()
-    const { findings } = (await ask('GET /api/v1/clusters/home')) as {
-      findings: { level: string; said: Said }[]
+    const { findings } = (await apiRequest('GET /api/v1/clusters/home')) as {
+      findings: { level: string; said: Message }[]
     }
-    expect(findings.map(({ level, said }) => `${level} ${render(said)}`)).toEqual(
+    expect(findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}`)).toEqual(
       expect.arrayContaining([
         'asks 6443/tcp (Kubernetes API) on node-1 is closed to node-2: something on the way rejects it',
         expect.stringMatching(/^asks k3s-agent on node-2 has lost flannel's interface/),
@@ -73,8 +75,8 @@ describe('network check between hosts', () => {
   })
 
   it('skips a host whose Drover agent is too old, with a note', async () => {
-    await running()
-    probing(WELL)
+    await createCluster()
+    enableProbes(HEALTHY)
     expect(await check()).toMatchObject({
       paths: [],
       findings: [{ level: 'note', said: { code: 'finding.unprobed.old' }, on: ['node-2'] }],
@@ -82,14 +84,14 @@ describe('network check between hosts', () => {
   })
 
   it("adds a fatal finding to a plan when a host couldn't join", async () => {
-    await world.approve(await world.forecast(SMALL))
-    probing(REJECTING, {})
-    const { context } = world.coordinator
+    await fixture.approve(await fixture.forecast(SMALL_SPEC))
+    enableProbes(REJECTING, {})
+    const { context } = fixture.coordinator
     const found = await findBlockedJoins(context, cluster().spec, {
-      ...draft(context, cluster().spec),
+      ...previewConfig(context, cluster().spec),
       node: cluster().settled.node,
     })
-    expect(found.map(({ level, said }) => [level, said.args['port']])).toEqual([
+    expect(found.map(({ level, said: message }) => [level, message.args['port']])).toEqual([
       ['fatal', '6443/tcp'],
       ['asks', '10250/tcp'],
     ])

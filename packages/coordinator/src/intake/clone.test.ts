@@ -1,52 +1,52 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
   connectSite,
   driveUntil,
   enrolSite,
-  runState,
-  type Site,
-  SMALL,
-  step,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
+  tickSite,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 
 const ORIGINAL = '00000000-0000-4000-8000-00000000000a'
-const COPY = '00000000-0000-4000-8000-00000000000b'
+const CLONE = '00000000-0000-4000-8000-00000000000b'
 
 describe('two machines with the same host key', () => {
   let coordinator: TestCoordinator
-  let site: Site
+  let site: ScriptedSite
   let admin: string
 
-  const at = (): Site['hosts'][1] => site.hosts[1]
-  const post = (path: string, body: unknown = {}): Promise<TestAnswer> =>
-    call(coordinator, `POST ${path}`, { token: admin, body })
-  const approve = (): Promise<TestAnswer> => post('/api/v1/hosts/node-2/approve')
-  const get = async (path: string): Promise<TestAnswer['json']> =>
-    (await call(coordinator, `GET ${path}`, { token: admin })).json
+  const at = (): ScriptedSite['hosts'][1] => site.hosts[1]
+  const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
+    callApi(coordinator, `POST ${path}`, { token: admin, body })
+  const approve = (): Promise<TestResponse> => post('/api/v1/hosts/node-2/approve')
+  const get = async (path: string): Promise<TestResponse['json']> =>
+    (await callApi(coordinator, `GET ${path}`, { token: admin })).json
   const open = async (bootId: string): Promise<void> => {
     coordinator.events.onOpen?.(coordinator.hub.connect(at().id, { bootId }))
-    await coordinator.context.turn(() => Promise.resolve())
-    await tellFacts(coordinator, at(), site.nodes)
+    await coordinator.context.withLock(() => Promise.resolve())
+    await reportFacts(coordinator, at(), site.nodes)
   }
   const begin = async (): Promise<void> => {
-    const made = await post('/api/v1/clusters/home/forecast', { spec: SMALL })
+    const made = await post('/api/v1/clusters/home/forecast', { spec: SMALL_SPEC })
     expect(
       await post(`/api/v1/forecasts/${String(made.json['id'])}/approve`, { hash: made.json['hash'] }),
     ).toMatchObject({ status: 201 })
   }
   const seconds = async (count: number): Promise<void> => {
-    for (let second = 0; second < count; second += 1) await step(coordinator, site)
+    for (let second = 0; second < count; second += 1) await tickSite(coordinator, site)
   }
   /** Counts the orders sent to any machine that identifies as node-2. */
-  const given = (): number =>
+  const sentOrderCount = (): number =>
     (coordinator.hub.sent.get(at().id) ?? []).filter(({ t }) => t === 'order').length
   const findings = async (): Promise<string[]> =>
     ((await get('/api/v1/hosts/node-2'))['findings'] as { code: string }[]).map(({ code }) => code)
   const alternate = async (): Promise<void> => {
-    for (const boot of [ORIGINAL, COPY, ORIGINAL]) await open(boot)
+    for (const boot of [ORIGINAL, CLONE, ORIGINAL]) await open(boot)
   }
 
   beforeEach(async () => {
@@ -60,7 +60,7 @@ describe('two machines with the same host key', () => {
     await alternate()
     await begin()
     await seconds(20)
-    expect(given()).toBe(0)
+    expect(sentOrderCount()).toBe(0)
     expect(site.hosts[0].ledger.map(({ kind }) => kind)).toEqual([
       'binary.install',
       'k3s.config',
@@ -87,7 +87,7 @@ describe('two machines with the same host key', () => {
     await begin()
     await seconds(150)
     expect(await approve()).toMatchObject({ status: 200, json: { findings: [] } })
-    await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
+    await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
     expect(at().ledger.map(({ kind }) => kind)).toEqual(['binary.install', 'k3s.config', 'k3s.start'])
   })
 
@@ -103,16 +103,16 @@ describe('two machines with the same host key', () => {
     await open(ORIGINAL)
     await begin()
     await coordinator.plan()
-    const first = given()
+    const first = sentOrderCount()
     expect(first).toBeGreaterThan(0)
-    await open(COPY)
-    const had = given()
+    await open(CLONE)
+    const countBefore = sentOrderCount()
     await alternate()
-    await open(COPY)
-    expect(given()).toBe(had)
+    await open(CLONE)
+    expect(sentOrderCount()).toBe(countBefore)
     coordinator.clock.advance(121_000)
     await approve()
-    expect(given()).toBe(had + first)
+    expect(sentOrderCount()).toBe(countBefore + first)
   })
 
   it('detects a returning clone immediately, even after a coordinator restart', async () => {
@@ -126,18 +126,18 @@ describe('two machines with the same host key', () => {
     await open(ORIGINAL)
     await begin()
     await coordinator.plan()
-    const had = given()
-    expect([had > 0, await findings()]).toEqual([true, []])
-    await open(COPY)
-    expect([given(), await findings()]).toEqual([had, ['host.clone']])
+    const countBefore = sentOrderCount()
+    expect([countBefore > 0, await findings()]).toEqual([true, []])
+    await open(CLONE)
+    expect([sentOrderCount(), await findings()]).toEqual([countBefore, ['host.clone']])
   })
 
   it('sends no orders to a new connection before its boot id is checked', async () => {
     await open(ORIGINAL)
     await begin()
-    coordinator.hub.connect(at().id, { bootId: COPY })
+    coordinator.hub.connect(at().id, { bootId: CLONE })
     await coordinator.plan()
-    expect(given()).toBe(0)
+    expect(sentOrderCount()).toBe(0)
   })
 
   it("doesn't mistake repeated reboots of one machine for a clone", async () => {

@@ -1,17 +1,17 @@
-import { DroverError, type HostId, say, type Time } from '@drover/protocol'
-import { commit, commitTold } from '../commit.ts'
+import { DroverError, type HostId, createMessage, type Time } from '@drover/protocol'
+import { commit, commitHostReport } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { resend } from '../loop/dispatch.ts'
+import { resendOpenOrders } from '../loop/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../world/world.ts'
 
 /** The recent boot ids seen for one host key, newest last, and when the newest one took over. */
-type Boots = { readonly seen: readonly string[]; readonly at: Time }
+type BootHistory = { readonly seen: readonly string[]; readonly at: Time }
 
-const REMEMBERED = 8
+const MAX_BOOTS = 8
 /** An agent reconnects within a minute, so one that hasn't for two minutes is gone. */
-const QUIET_MS = 120_000
+const CLONE_GONE_AFTER_MS = 120_000
 
 const keyOf = (host: HostId): string => `boots/${host}`
 
@@ -20,21 +20,21 @@ const keyOf = (host: HostId): string => `boots/${host}`
  * two machines share the host key and the host is flagged as cloned. The history survives coordinator
  * restarts.
  */
-export const noteBoot = async (context: Context, host: HostRow, boot: string): Promise<void> => {
-  const before = await readSetting<Boots>(context.db, keyOf(host.id))
+export const recordBoot = async (context: Context, host: HostRow, boot: string): Promise<void> => {
+  const before = await readSetting<BootHistory>(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
-  const boots: Boots = {
-    seen: [...seen.filter((one) => one !== boot), boot].slice(-REMEMBERED),
+  const boots: BootHistory = {
+    seen: [...seen.filter((one) => one !== boot), boot].slice(-MAX_BOOTS),
     at: context.now(),
   }
   const settings = [{ key: keyOf(host.id), value: boots }]
-  if (!seen.includes(boot) || isCloned(host)) return commitTold(context, { settings })
-  const said = say('host.clone', { host: host.name })
-  await commitTold(context, {
+  if (!seen.includes(boot) || isCloned(host)) return commitHostReport(context, { settings })
+  const message = createMessage('host.clone', { host: host.name })
+  await commitHostReport(context, {
     settings,
-    hosts: [{ ...host, findings: [...host.findings, said] }],
-    events: [{ at: context.now(), host: host.name, said }],
+    hosts: [{ ...host, findings: [...host.findings, message] }],
+    events: [{ at: context.now(), host: host.name, said: message }],
   })
 }
 
@@ -43,24 +43,24 @@ export const noteBoot = async (context: Context, host: HostRow, boot: string): P
  * orders. Throws `host.offline` if none is connected, and `host.clone` if another machine took over in the
  * last two minutes. The clone's boot ids stay recorded, so it gets no orders if it returns.
  */
-export const endClone = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
+export const clearCloneFlag = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
   if (!isCloned(host)) return host
   if (context.hub().session(host.id) === undefined)
     throw new DroverError(
       'host.offline',
       `${host.name} isn't connected: connect it first, so that it's clear which machine it is`,
     )
-  const boots = await readSetting<Boots>(context.db, keyOf(host.id))
-  const quiet = boots === null ? QUIET_MS : context.now() - boots.at
-  if (quiet < QUIET_MS)
+  const boots = await readSetting<BootHistory>(context.db, keyOf(host.id))
+  const elapsedMs = boots === null ? CLONE_GONE_AFTER_MS : context.now() - boots.at
+  if (elapsedMs < CLONE_GONE_AFTER_MS)
     throw new DroverError(
       'host.clone',
-      `another machine with the key of ${host.name} was still connected ${String(Math.round(quiet / 1000))} s ago`,
+      `another machine with the key of ${host.name} was still connected ${String(Math.round(elapsedMs / 1000))} s ago`,
     )
   const row: HostRow = { ...host, findings: host.findings.filter(({ code }) => code !== 'host.clone') }
-  const said = say('host.clone.gone', { host: host.name, who: by })
-  await commit(context, { hosts: [row], events: [{ at: context.now(), host: host.name, said }] })
-  await resend(context, row.id)
+  const message = createMessage('host.clone.gone', { host: host.name, who: by })
+  await commit(context, { hosts: [row], events: [{ at: context.now(), host: host.name, said: message }] })
+  await resendOpenOrders(context, row.id)
   context.wake(null)
   return row
 }

@@ -1,29 +1,29 @@
-import { type NodeSeen, NODES_LIMITS, type NodesMessage, TO_COORDINATOR } from '@drover/protocol'
+import { type ObservedNode, NODES_LIMITS, type NodesMessage, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { gatherNodes } from './gather-nodes.ts'
+import { createNodeListAssembler } from './gather-nodes.ts'
 
-const node = (name: string): NodeSeen => ({ name, ready: true, cordoned: false, version: '', ip: '' })
+const node = (name: string): ObservedNode => ({ name, ready: true, cordoned: false, version: '', ip: '' })
 const part = (reading: number, at: string, ...names: string[]): NodesMessage => ({
   reading,
   part: Number(at.split('/')[0]),
   parts: Number(at.split('/')[1]),
   nodes: names.map(node),
 })
-const gathered = (...messages: NodesMessage[]): ReturnType<typeof gatherNodes> => {
-  const nodes = gatherNodes()
+const assemble = (...messages: NodesMessage[]): ReturnType<typeof createNodeListAssembler> => {
+  const nodes = createNodeListAssembler()
   for (const message of messages) nodes.take(message)
   return nodes
 }
-const names = (nodes: ReturnType<typeof gatherNodes>, reading: number): string[] | null => {
-  const whole = nodes.whole(reading)
-  return whole === null ? null : Object.keys(whole).toSorted()
+const names = (nodes: ReturnType<typeof createNodeListAssembler>, reading: number): string[] | null => {
+  const complete = nodes.whole(reading)
+  return complete === null ? null : Object.keys(complete).toSorted()
 }
 
 describe('createNodeListAssembler', () => {
   it('returns a reading under its own number once all parts have arrived, in any order', () => {
-    expect(names(gathered(part(1, '0/1', 'a')), 1)).toEqual(['a'])
-    expect(names(gathered(part(1, '1/2', 'b'), part(1, '0/2', 'a')), 1)).toEqual(['a', 'b'])
-    expect(names(gathered(part(1, '0/1', 'a')), 2)).toBeNull()
+    expect(names(assemble(part(1, '0/1', 'a')), 1)).toEqual(['a'])
+    expect(names(assemble(part(1, '1/2', 'b'), part(1, '0/2', 'a')), 1)).toEqual(['a', 'b'])
+    expect(names(assemble(part(1, '0/1', 'a')), 2)).toBeNull()
   })
 
   it.each<[string, NodesMessage[]]>([
@@ -33,19 +33,19 @@ describe('createNodeListAssembler', () => {
     ['another reading came in between', [part(1, '0/2', 'a'), part(2, '0/2', 'x'), part(1, '1/2', 'b')]],
     ['the number of parts changes', [part(1, '0/3', 'a'), part(1, '1/2', 'b'), part(1, '2/3', 'c')]],
   ])('returns no node list when %s', (_, messages) => {
-    const nodes = gathered(...messages)
+    const nodes = assemble(...messages)
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([null, null])
   })
 
   it('keeps the last complete reading until the next one is complete', () => {
-    const nodes = gathered(part(1, '0/1', 'a'), part(2, '0/2', 'b'))
+    const nodes = assemble(part(1, '0/1', 'a'), part(2, '0/2', 'b'))
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([['a'], null])
     nodes.take(part(2, '1/2', 'c'))
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([null, ['b', 'c']])
   })
 
   it('accepts node names such as __proto__ and constructor', () => {
-    expect(names(gathered(part(1, '0/1', '__proto__', 'constructor')), 1)).toEqual([
+    expect(names(assemble(part(1, '0/1', '__proto__', 'constructor')), 1)).toEqual([
       '__proto__',
       'constructor',
     ])
@@ -62,7 +62,7 @@ it.each([
   [{ nodes: Array.from({ length: NODES_LIMITS.perPart + 1 }, (_, index) => node(String(index))) }],
   [{ nodes: [node('')] }],
   [{ nodes: [node('x'.repeat(254))] }],
-])('rejects a nodes message with %o as malformed', (wrong) => {
-  expect(TO_COORDINATOR.nodes.safeParse(part(1, '0/1', 'a')).success).toBe(true)
-  expect(TO_COORDINATOR.nodes.safeParse({ ...part(1, '0/1', 'a'), ...wrong }).success).toBe(false)
+])('rejects a nodes message with %o as malformed', (overrides) => {
+  expect(TO_COORDINATOR_SCHEMAS.nodes.safeParse(part(1, '0/1', 'a')).success).toBe(true)
+  expect(TO_COORDINATOR_SCHEMAS.nodes.safeParse({ ...part(1, '0/1', 'a'), ...overrides }).success).toBe(false)
 })

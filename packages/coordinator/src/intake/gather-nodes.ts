@@ -1,39 +1,41 @@
-import type { NodeSeen, NodesMessage } from '@drover/protocol'
+import type { ObservedNode, NodesMessage } from '@drover/protocol'
 
 /**
  * Reassembles the multi-part list of Kubernetes nodes that one session reports. A part with another reading
  * number or part count starts over.
  */
-export type NodesGathered = {
+export type NodeListAssembler = {
   readonly take: (message: NodesMessage) => void
   /**
    * Returns a reading's nodes by name, always as the same object, or null unless all parts of that reading
    * arrived.
    */
-  readonly whole: (reading: number) => Readonly<Record<string, NodeSeen>> | null
+  readonly whole: (reading: number) => Readonly<Record<string, ObservedNode>> | null
 }
 
-type Partial = {
+type PartialReading = {
   readonly reading: number
   readonly parts: number
-  readonly got: Map<number, readonly NodeSeen[]>
+  readonly got: Map<number, readonly ObservedNode[]>
 }
 
 /** Creates an empty assembler, which holds at most one complete reading and one partial one. */
-export const gatherNodes = (): NodesGathered => {
-  let coming: Partial | null = null
-  let held: { readonly reading: number; readonly nodes: Readonly<Record<string, NodeSeen>> } | null = null
+export const createNodeListAssembler = (): NodeListAssembler => {
+  let pending: PartialReading | null = null
+  let latest: { readonly reading: number; readonly nodes: Readonly<Record<string, ObservedNode>> } | null =
+    null
   return {
     take: ({ reading, part, parts, nodes }) => {
-      if (coming?.reading !== reading || coming.parts !== parts) coming = { reading, parts, got: new Map() }
-      coming.got.set(part, nodes)
-      if (coming.got.size < parts) return
-      held = {
+      if (pending?.reading !== reading || pending.parts !== parts)
+        pending = { reading, parts, got: new Map() }
+      pending.got.set(part, nodes)
+      if (pending.got.size < parts) return
+      latest = {
         reading,
-        nodes: Object.fromEntries([...coming.got.values()].flat().map((node) => [node.name, node])),
+        nodes: Object.fromEntries([...pending.got.values()].flat().map((node) => [node.name, node])),
       }
-      coming = null
+      pending = null
     },
-    whole: (reading) => (held?.reading === reading ? held.nodes : null),
+    whole: (reading) => (latest?.reading === reading ? latest.nodes : null),
   }
 }

@@ -1,89 +1,100 @@
 import {
-  type FromAgent,
+  type ToCoordinatorBody,
   type HostId,
   type NodesMessage,
-  STALE_AFTER,
+  STALE_AFTER_MS,
   type Time,
-  type TO_COORDINATOR,
-  type ToCoordinator,
+  type TO_COORDINATOR_SCHEMAS,
+  type ToCoordinatorName,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import type { Arrival, HubHandlers, HubSession } from '../hub/index.ts'
-import { bootOf } from '../loop/dispatch.ts'
-import { takeDialled } from '../loop/find-used-addresses.ts'
-import { takeRoundTrips } from '../loop/keep-round-trips.ts'
-import { takeTestimony } from '../loop/take-testimony.ts'
+import type { MessageArrival, HubHandlers, HubSession } from '../hub/index.ts'
+import { bootIdOf } from '../loop/dispatch.ts'
+import { handleAddressProbeResult } from '../loop/find-used-addresses.ts'
+import { handleRoundTripResult } from '../loop/keep-round-trips.ts'
+import { handleFirewallProbeResult } from '../loop/take-testimony.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
-import { takeTold } from '../store-told.ts'
-import { forgetOrders, patchWorld } from '../world/patch-world.ts'
-import { clusterOf, isHeard } from '../world/world.ts'
-import { takeAnswer } from './ask-host.ts'
-import { gatherNodes, type NodesGathered } from './gather-nodes.ts'
-import { takeReport } from './take-report.ts'
+import { bufferHostReport } from '../store-told.ts'
+import { evictOrders, patchState } from '../world/patch-world.ts'
+import { clusterOfHost, isHostOnline } from '../world/world.ts'
+import { handleQueryResponse } from './ask-host.ts'
+import { createNodeListAssembler, type NodeListAssembler } from './gather-nodes.ts'
+import { handleOrderReport } from './take-report.ts'
 
 /** The node list that each session has reported. An entry is dropped with its session. */
-type Gathered = WeakMap<HubSession, NodesGathered>
+type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
 
 /**
  * Creates one handler per agent message. The host's identity always comes from the session, never from the
  * message body.
  */
-export const createHandlers = (context: Context): HubHandlers<typeof TO_COORDINATOR> => {
-  const gathered: Gathered = new WeakMap()
+export const createMessageHandlers = (context: Context): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
+  const nodeLists: NodeListsBySession = new WeakMap()
   return {
-    heartbeat: async (session, body, arrival) => takeHeartbeat(context, session, { body, arrival }),
-    nodes: async (session, body) => takeNodes(context, gathered, { session, body }),
+    heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
+    nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
     facts: (session, body, arrival) =>
-      context.turn(() =>
-        takeFacts(context, session, { body, arrival, nodes: nodesOf(gathered, session, body) }),
+      context.withLock(() =>
+        handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
       ),
     inventory: (session, body, arrival) =>
-      context.turn(() => takeInventory(context, session, { body, arrival })),
-    report: (session, body) => takeReport(context, session.nodeId as HostId, body),
+      context.withLock(() => handleInventory(context, session, { body, arrival })),
+    report: (session, body) => handleOrderReport(context, session.nodeId as HostId, body),
     probed: (session, body) =>
-      context.turn(async () => {
-        await takeTestimony(context, session.nodeId as HostId, body)
-        await takeRoundTrips(context, session.nodeId as HostId, body)
-        takeDialled(context, session.nodeId as HostId, body)
+      context.withLock(async () => {
+        await handleFirewallProbeResult(context, session.nodeId as HostId, body)
+        await handleRoundTripResult(context, session.nodeId as HostId, body)
+        handleAddressProbeResult(context, session.nodeId as HostId, body)
       }),
-    'logs.chunk': async (session, part) => takeAnswer(context, session.nodeId, { t: 'logs.chunk', part }),
+    'logs.chunk': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.chunk', part }),
     'paths.listening': async (session, part) =>
-      takeAnswer(context, session.nodeId, { t: 'paths.listening', part }),
-    'paths.probed': async (session, part) => takeAnswer(context, session.nodeId, { t: 'paths.probed', part }),
-    'audit.heads': async (session, part) => takeAnswer(context, session.nodeId, { t: 'audit.heads', part }),
-    'logs.found': async (session, part) => takeAnswer(context, session.nodeId, { t: 'logs.found', part }),
+      handleQueryResponse(context, session.nodeId, { t: 'paths.listening', part }),
+    'paths.probed': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'paths.probed', part }),
+    'audit.heads': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'audit.heads', part }),
+    'logs.found': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.found', part }),
   }
 }
 
 /** Only a cluster's servers report its nodes, so the message is ignored from any other host. */
-const takeNodes = (
+const handleNodes = (
   context: Context,
-  gathered: Gathered,
-  about: { readonly session: HubSession; readonly body: NodesMessage },
+  nodeLists: NodeListsBySession,
+  options: { readonly session: HubSession; readonly body: NodesMessage },
 ): void => {
-  const id = about.session.nodeId as HostId
-  if (clusterOf(context.world, id)?.settled.roles[id] !== 'server') return
-  const nodes = gathered.get(about.session) ?? gatherNodes()
-  gathered.set(about.session, nodes)
-  nodes.take(about.body)
+  const id = options.session.nodeId as HostId
+  if (clusterOfHost(context.state, id)?.settled.roles[id] !== 'server') return
+  const nodes = nodeLists.get(options.session) ?? createNodeListAssembler()
+  nodeLists.set(options.session, nodes)
+  nodes.take(options.body)
 }
 
 const nodesOf = (
-  gathered: Gathered,
+  nodeLists: NodeListsBySession,
   session: HubSession,
-  { cluster }: FromAgent<'facts'>,
-): ReturnType<NodesGathered['whole']> => {
+  { cluster }: ToCoordinatorBody<'facts'>,
+): ReturnType<NodeListAssembler['whole']> => {
   const reading = cluster?.nodes ?? null
-  return reading === null ? null : (gathered.get(session)?.whole(reading) ?? null)
+  return reading === null ? null : (nodeLists.get(session)?.whole(reading) ?? null)
 }
 
 /** A message and how long it was queued. Times in the body refer to the moment it was sent. */
-type Told<T extends ToCoordinator> = { readonly body: FromAgent<T>; readonly arrival: Arrival }
+type Received<T extends ToCoordinatorName> = {
+  readonly body: ToCoordinatorBody<T>
+  readonly arrival: MessageArrival
+}
 
-const takeHeartbeat = (context: Context, session: HubSession, { body, arrival }: Told<'heartbeat'>): void => {
+const handleHeartbeat = (
+  context: Context,
+  session: HubSession,
+  { body, arrival }: Received<'heartbeat'>,
+): void => {
   const id = session.nodeId as HostId
-  const live = context.world.live.get(id)
-  context.world.live.set(id, {
+  const live = context.state.live.get(id)
+  context.state.live.set(id, {
     ...live,
     online: true,
     onlineAt: live?.onlineAt ?? context.now(),
@@ -91,44 +102,45 @@ const takeHeartbeat = (context: Context, session: HubSession, { body, arrival }:
   })
 }
 
-const arrivedAt = (context: Context, { waitedMs }: Arrival): Time => context.now() - Math.round(waitedMs)
+const arrivedAt = (context: Context, { waitedMs }: MessageArrival): Time =>
+  context.now() - Math.round(waitedMs)
 
-type ToldFacts = Told<'facts'> & { readonly nodes: ReturnType<NodesGathered['whole']> }
+type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['whole']> }
 
-const takeFacts = async (
+const handleFacts = async (
   context: Context,
   session: HubSession,
-  { body, arrival, nodes }: ToldFacts,
+  { body, arrival, nodes }: ReceivedFacts,
 ): Promise<void> => {
-  const host = context.world.hosts.get(session.nodeId as HostId)
+  const host = context.state.hosts.get(session.nodeId as HostId)
   if (host === undefined) return
   const cluster = body.cluster === null ? null : { ready: body.cluster.ready, nodes }
-  const value = wordOf(host, { facts: body.facts, cluster })
+  const value = reuseIfUnchanged(host, { facts: body.facts, cluster })
   const changed = value !== host.facts?.value
   const facts: StoredFacts = {
     value,
     seenAt: arrivedAt(context, arrival) - body.ageMs,
-    boot: bootOf(session),
+    boot: bootIdOf(session),
   }
   const wasStale = isStale(context, host)
   const row: HostRow = { ...host, facts, lastSeen: context.now() }
-  if (changed) takeTold(context, row)
-  else patchWorld(context.world, { hosts: [row] })
-  const member = clusterOf(context.world, row.id)
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  const member = clusterOfHost(context.state, row.id)
   if (member !== null && (changed || wasStale || hasEndedOrder(context, row.id))) context.wake(member.name)
-  forgetEnded(context, row)
+  evictEndedOrders(context, row)
 }
 
 /**
  * Whether a host's facts are missing, from before its last boot, or too old. Its next report then counts as a
  * change, whatever it contains.
  */
-const isStale = ({ world, now }: Context, host: HostRow): boolean =>
-  host.facts === null || !isHeard(world, host) || now() - host.facts.seenAt > STALE_AFTER.host
+const isStale = ({ state, now }: Context, host: HostRow): boolean =>
+  host.facts === null || !isHostOnline(state, host) || now() - host.facts.seenAt > STALE_AFTER_MS.host
 
 /** Reuses the stored object if the report is unchanged, so that results cached for it stay valid. */
-const wordOf = ({ facts }: HostRow, told: StoredFacts['value']): StoredFacts['value'] =>
-  facts !== null && isSame(facts.value, told) ? facts.value : told
+const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): StoredFacts['value'] =>
+  facts !== null && isSame(facts.value, reported) ? facts.value : reported
 
 /**
  * The nodes of one reading are a single object, so an identity check avoids comparing a thousand nodes every
@@ -142,25 +154,25 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
 }
 
 const hasEndedOrder = (context: Context, host: HostId): boolean =>
-  [...context.world.orders.values()].some((order) => order.host === host && order.endedAt !== null)
+  [...context.state.orders.values()].some((order) => order.host === host && order.endedAt !== null)
 
 /** An ended order stays in memory only until its host has reported newer facts and its run is over. */
-const forgetEnded = (context: Context, host: HostRow): void => {
-  const { world } = context
+const evictEndedOrders = (context: Context, host: HostRow): void => {
+  const { state } = context
   const seenAt = host.facts?.seenAt ?? 0
-  forgetOrders(world, (order) => {
+  evictOrders(state, (order) => {
     if (order.host !== host.id || order.endedAt === null || order.endedAt >= seenAt) return false
-    const run = world.runs.get(order.cluster)
+    const run = state.runs.get(order.cluster)
     return run === undefined || run.id !== order.run || run.endedAt !== null
   })
 }
 
-const takeInventory = async (
+const handleInventory = async (
   context: Context,
   session: HubSession,
-  { body, arrival }: Told<'inventory'>,
+  { body, arrival }: Received<'inventory'>,
 ): Promise<void> => {
-  const host = context.world.hosts.get(session.nodeId as HostId)
+  const host = context.state.hosts.get(session.nodeId as HostId)
   if (host === undefined) return
   const now = context.now()
   const ages = Object.entries(body.ageMs).map(([name, age]): [string, Time] => [
@@ -178,8 +190,8 @@ const takeInventory = async (
   }
   const first = host.inventory.sections.state === undefined
   const changed = first || JSON.stringify(host.inventory.sections) !== JSON.stringify(row.inventory.sections)
-  if (changed) takeTold(context, row)
-  else patchWorld(context.world, { hosts: [row] })
-  const cluster = clusterOf(context.world, row.id)
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  const cluster = clusterOfHost(context.state, row.id)
   if (cluster !== null) context.wake(cluster.name)
 }

@@ -1,23 +1,23 @@
-import type { FromAgent } from '@drover/protocol'
+import type { ToCoordinatorBody } from '@drover/protocol'
 
 /** Maps each host query to the message type of its response, which may arrive in several parts. */
-export const ANSWERS = {
+export const QUERY_RESPONSE_TYPES = {
   'logs.read': 'logs.chunk',
   'logs.search': 'logs.found',
   'paths.listen': 'paths.listening',
   'paths.probe': 'paths.probed',
   'audit.read': 'audit.heads',
 } as const
-export type Question = keyof typeof ANSWERS
+export type HostQueryType = keyof typeof QUERY_RESPONSE_TYPES
 /** The message type with which a host responds to a query. */
-export type Answer<Q extends Question = Question> = (typeof ANSWERS)[Q]
+export type QueryResponseType<Q extends HostQueryType = HostQueryType> = (typeof QUERY_RESPONSE_TYPES)[Q]
 
 /** A query that awaits a host's response. `take` receives each part. */
-type Pending = {
+type PendingQuery = {
   readonly host: string
-  readonly answer: Answer
-  readonly take: (part: FromAgent<Answer>) => void
+  readonly answer: QueryResponseType
+  readonly take: (part: ToCoordinatorBody<QueryResponseType>) => void
 }
 
 /** The queries that await a host's response, by id. */
-export type Questions = Map<string, Pending>
+export type PendingQueries = Map<string, PendingQuery>

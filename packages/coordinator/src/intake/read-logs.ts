@@ -1,15 +1,15 @@
-import type { ForAgent } from '@drover/protocol'
+import type { ToAgentBody } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { askHost } from './ask-host.ts'
+import { queryHost } from './ask-host.ts'
 
 /** Queries a host for the last log lines of a systemd unit, with a 10 s timeout. */
-export const readLogs = async (
+export const readUnitLogs = async (
   context: Context,
-  { host, ...body }: { readonly host: HostRow } & Omit<ForAgent<'logs.read'>, 'id'>,
+  { host, ...body }: { readonly host: HostRow } & Omit<ToAgentBody<'logs.read'>, 'id'>,
 ): Promise<string[]> => {
   const lines: string[] = []
-  return askHost(context, host, {
+  return queryHost(context, host, {
     t: 'logs.read',
     body,
     take: (part) => {

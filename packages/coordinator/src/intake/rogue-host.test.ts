@@ -1,12 +1,17 @@
-import { OWN_FACTS, TO_COORDINATOR, type ToCoordinator } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { OWN_FACT_NAMES, TO_COORDINATOR_SCHEMAS, type ToCoordinatorName } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { driveUntil, enrolSite, runState, SMALL } from '@drover/test/kit/coordinator/drive.ts'
-import { LYING_FACTS, LYING_MESSAGES, type Rogue, tellLie } from '@drover/test/kit/coordinator/rogue-host.ts'
-import { enrolHost, makeScriptedHost, tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { driveUntil, enrolSite, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  FORGED_FACTS,
+  FORGED_MESSAGES,
+  type RoguePair,
+  reportForgedFacts,
+} from '@drover/test/kit/coordinator/rogue-host.ts'
+import { enrolHost, makeScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readLogs } from './read-logs.ts'
-import { viewOf } from '../world/view.ts'
+import { readUnitLogs } from './read-logs.ts'
+import { buildPlannerView } from '../world/view.ts'
 
 /** Sets up a running cluster and a host, inside or outside it, that sends false reports. */
 const rogueSite = async (who: 'agent' | 'free host') => {
@@ -16,89 +21,93 @@ const rogueSite = async (who: 'agent' | 'free host') => {
   const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
   await enrolHost(coordinator, spare)
   const token = await coordinator.token('admin')
-  const made = await call(coordinator, 'POST /api/v1/clusters/home/forecast', {
+  const made = await callApi(coordinator, 'POST /api/v1/clusters/home/forecast', {
     token,
-    body: { spec: SMALL },
+    body: { spec: SMALL_SPEC },
   })
   const body = { hash: made.json['hash'] }
-  await call(coordinator, `POST /api/v1/forecasts/${String(made.json['id'])}/approve`, { token, body })
-  await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
-  const rogue: Rogue = { host: who === 'agent' ? worker : spare, victim: server }
+  await callApi(coordinator, `POST /api/v1/forecasts/${String(made.json['id'])}/approve`, { token, body })
+  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  const rogue: RoguePair = { host: who === 'agent' ? worker : spare, victim: server }
   return { coordinator, site, rogue, token }
 }
 
 /** Captures the state of all other hosts, and how many messages they were sent. */
-const pictureOf = ({ context, hub }: TestCoordinator, { host }: Rogue): unknown => {
-  const { hosts, facts } = viewOf(context.world, { cluster: 'home', hosts: 'all', now: context.now() })
+const stateOfOtherHosts = ({ context, hub }: TestCoordinator, { host }: RoguePair): unknown => {
+  const { hosts, facts } = buildPlannerView(context.state, {
+    cluster: 'home',
+    hosts: 'all',
+    now: context.now(),
+  })
   const rest = Object.entries(hosts).filter(([id]) => id !== host.id)
-  const orders = [...context.world.orders.values()].filter((order) => order.host !== host.id)
+  const orders = [...context.state.orders.values()].filter((order) => order.host !== host.id)
   return structuredClone({
     hosts: rest,
     facts,
-    cluster: context.world.clusters.get('home'),
-    run: runState({ context } as TestCoordinator),
+    cluster: context.state.clusters.get('home'),
+    run: runStateOf({ context } as TestCoordinator),
     orders: orders.map(({ id, state }) => [id, state.kind]),
     sent: rest.map(([id]) => (hub.sent.get(id as never) ?? []).length),
-    copies: [...context.world.copies.keys()],
+    backups: [...context.state.backups.keys()],
   })
 }
 
 describe.each(['agent', 'free host'] as const)('when a compromised %s sends false reports', (who) => {
-  const held: { at?: Awaited<ReturnType<typeof rogueSite>> } = {}
+  const fixture: { at?: Awaited<ReturnType<typeof rogueSite>> } = {}
   const at = () => {
-    if (held.at === undefined) throw new Error('not there yet')
-    return held.at
+    if (fixture.at === undefined) throw new Error('not there yet')
+    return fixture.at
   }
   beforeAll(async () => {
-    held.at = await rogueSite(who)
+    fixture.at = await rogueSite(who)
   })
-  afterAll(() => held.at?.coordinator.remove())
+  afterAll(() => fixture.at?.coordinator.remove())
 
   /**
    * Returns the other hosts' state before and after a false report, and which of them a plan's fatal findings
    * name.
    */
-  const after = async (lie: () => Promise<void>) => {
+  const observeLie = async (lie: () => Promise<void>) => {
     const { coordinator, site, rogue, token } = at()
-    const before = pictureOf(coordinator, rogue)
+    const before = stateOfOtherHosts(coordinator, rogue)
     await lie()
     for (let round = 0; round < 3; round += 1) await coordinator.plan()
-    const afterwards = pictureOf(coordinator, rogue)
-    const planned = await call(coordinator, 'POST /api/v1/clusters/home/forecast', {
+    const afterwards = stateOfOtherHosts(coordinator, rogue)
+    const planned = await callApi(coordinator, 'POST /api/v1/clusters/home/forecast', {
       token,
-      body: { spec: SMALL },
+      body: { spec: SMALL_SPEC },
     })
     const findings = planned.json['findings'] as readonly { level: string; on: readonly string[] }[]
-    await tellFacts(coordinator, rogue.host, site.nodes)
+    await reportFacts(coordinator, rogue.host, site.nodes)
     const blocking = findings.filter(({ level }) => level === 'fatal').flatMap(({ on }) => on)
     return { before, afterwards, others: blocking.filter((name) => name !== rogue.host.name) }
   }
 
-  it.each(OWN_FACTS)("a false %s fact doesn't affect other hosts", async (name) => {
+  it.each(OWN_FACT_NAMES)("a false %s fact doesn't affect other hosts", async (name) => {
     const { coordinator, rogue } = at()
     const {
       before,
       afterwards,
       others: named,
-    } = await after(() => tellLie(coordinator, rogue, { [name]: LYING_FACTS[name](rogue) }))
+    } = await observeLie(() => reportForgedFacts(coordinator, rogue, { [name]: FORGED_FACTS[name](rogue) }))
     expect(afterwards).toEqual(before)
     expect(named).toEqual([])
   })
 
-  it.each(Object.keys(TO_COORDINATOR) as ToCoordinator[])(
+  it.each(Object.keys(TO_COORDINATOR_SCHEMAS) as ToCoordinatorName[])(
     "a false %s message doesn't affect other hosts",
     async (name) => {
       const { coordinator, rogue, token } = at()
-      await call(coordinator, 'POST /api/v1/clusters/home/snapshots', { token, body: {} })
+      await callApi(coordinator, 'POST /api/v1/clusters/home/snapshots', { token, body: {} })
       await coordinator.plan()
-      const host = coordinator.context.world.hosts.get(rogue.victim.id)
+      const host = coordinator.context.state.hosts.get(rogue.victim.id)
       if (host === undefined) throw new Error('no victim')
-      const logs = readLogs(coordinator.context, { host, unit: 'k3s', lines: 1 })
+      const logs = readUnitLogs(coordinator.context, { host, unit: 'k3s', lines: 1 })
       const {
         before,
         afterwards,
         others: named,
-      } = await after(() => LYING_MESSAGES[name](coordinator, rogue))
+      } = await observeLie(() => FORGED_MESSAGES[name](coordinator, rogue))
       expect(afterwards).toEqual(before)
       expect(named).toEqual([])
       const [re = ''] = coordinator.context.questions.keys()

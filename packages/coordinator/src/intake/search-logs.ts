@@ -3,22 +3,22 @@ import {
   DroverError,
   type LogComponent,
   type LogLine,
-  type RouteAsked,
-  type Said,
-  say,
+  type ParsedRouteInput,
+  type Message,
+  createMessage,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { type HostLogs, type LogsAsked, mergeLogs } from '../core/logs/merge-logs.ts'
+import { type HostLogs, type LogsQuery, mergeLogs } from '../core/logs/merge-logs.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { membersOf } from '../world/world.ts'
-import { askHost, ANSWER_LIMIT_S } from './ask-host.ts'
+import { memberHostsOf } from '../world/world.ts'
+import { queryHost, QUERY_TIMEOUT_S } from './ask-host.ts'
 
 /**
  * Size limits for all hosts together and for each host, because the responses are held in memory until the
  * last one arrives.
  */
-const [BYTES, BYTES_OF_ONE] = [33_554_432, 1_048_576]
+const [MAX_TOTAL_BYTES, MAX_HOST_BYTES] = [33_554_432, 1_048_576]
 
 /**
  * Fetches a component's log lines from all the hosts in parallel. A host that is offline or times out doesn't
@@ -27,62 +27,67 @@ const [BYTES, BYTES_OF_ONE] = [33_554_432, 1_048_576]
 export const searchLogs = async (
   context: Context,
   hosts: readonly HostRow[],
-  asked: LogsAsked,
+  query: LogsQuery,
 ): Promise<ComponentLogs> => {
-  const bytes = Math.min(BYTES_OF_ONE, Math.ceil(BYTES / Math.max(1, hosts.length)))
-  return mergeLogs(await Promise.all(hosts.map((host) => ofHost(context, host, { ...asked, bytes }))), asked)
+  const bytes = Math.min(MAX_HOST_BYTES, Math.ceil(MAX_TOTAL_BYTES / Math.max(1, hosts.length)))
+  return mergeLogs(
+    await Promise.all(hosts.map((host) => searchHostLogs(context, host, { ...query, bytes }))),
+    query,
+  )
 }
 
-const ofHost = async (
+const searchHostLogs = async (
   context: Context,
   host: HostRow,
-  { component, lines: most, since, bytes }: LogsAsked & { readonly bytes: number },
+  { component, lines: max, since, bytes }: LogsQuery & { readonly bytes: number },
 ): Promise<HostLogs> => {
   const session = context.hub().session(host.id)
   if (session !== undefined && session.hello.takes?.includes('logs.search') !== true)
-    return { host: host.name, missing: say('log.old', { host: host.name }) }
+    return { host: host.name, missing: createMessage('log.old', { host: host.name }) }
   const lines: LogLine[] = []
   try {
-    return await askHost(context, host, {
+    return await queryHost(context, host, {
       t: 'logs.search',
-      body: { component, sinceS: since, lines: most, bytes },
+      body: { component, sinceS: since, lines: max, bytes },
       take: (part): HostLogs | null => {
-        if (lines.length <= most) lines.push(...part.lines)
+        if (lines.length <= max) lines.push(...part.lines)
         return part.end === null ? null : { host: host.name, lines, ...part.end }
       },
     })
   } catch (error) {
-    return { host: host.name, missing: whyNone(error) }
+    return { host: host.name, missing: missingLogsReason(error) }
   }
 }
 
-const whyNone = (error: unknown): Said => {
+const missingLogsReason = (error: unknown): Message => {
   const code = error instanceof DroverError ? error.code : null
-  if (code === 'host.offline') return say('log.silent')
-  if (code === 'step.timeout') return say('log.late', { seconds: ANSWER_LIMIT_S })
+  if (code === 'host.offline') return createMessage('log.silent')
+  if (code === 'step.timeout') return createMessage('log.late', { seconds: QUERY_TIMEOUT_S })
   throw error
 }
 
 /** Components that only servers run. */
-const ON_SERVERS: readonly LogComponent[] = ['etcd', 'apiserver', 'scheduler', 'controller-manager']
+const SERVER_COMPONENTS: readonly LogComponent[] = ['etcd', 'apiserver', 'scheduler', 'controller-manager']
 
 /** The hosts of a cluster that run a component. */
-export const membersWith = (
-  { world }: Context,
+export const hostsRunningComponent = (
+  { state }: Context,
   { settled: { roles } }: ClusterRow,
   component: LogComponent,
 ): readonly HostRow[] =>
-  membersOf(world, roles).filter(({ id }) => roles[id] === 'server' || !ON_SERVERS.includes(component))
+  memberHostsOf(state, roles).filter(
+    ({ id }) => roles[id] === 'server' || !SERVER_COMPONENTS.includes(component),
+  )
 
 /** Converts the query parameters of an API request into a log query. */
-export const logsAsked = (
+export const toLogsQuery = (
   { now }: Context,
   {
     component,
     lines,
     since,
-  }: { readonly component: LogComponent } & RouteAsked<'cluster.component'>['query'],
-): LogsAsked => ({
+  }: { readonly component: LogComponent } & ParsedRouteInput<'cluster.component'>['query'],
+): LogsQuery => ({
   component,
   lines: Number(lines),
   since: since === undefined ? null : Number(since),

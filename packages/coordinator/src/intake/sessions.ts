@@ -1,33 +1,33 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { type HostId, say } from '@drover/protocol'
-import { CLOSE } from '@drover/protocol/wire'
-import { commitTold } from '../commit.ts'
+import { type HostId, createMessage } from '@drover/protocol'
+import { CLOSE_CODES } from '@drover/protocol/wire'
+import { commitHostReport } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { noteEpoch } from '../enrol/note-epoch.ts'
+import { recordNewerEpoch } from '../enrol/note-epoch.ts'
 import type { HubEvents, HubSession } from '../hub/index.ts'
-import { bootOf, resend } from '../loop/dispatch.ts'
+import { bootIdOf, resendOpenOrders } from '../loop/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
-import { noteGone } from '../world/flapping.ts'
-import { clusterOf } from '../world/world.ts'
-import { noteBoot } from './clone.ts'
+import { recordDisconnect } from '../world/flapping.ts'
+import { clusterOfHost } from '../world/world.ts'
+import { recordBoot } from './clone.ts'
 
 /** Creates the handlers for hosts connecting and disconnecting. */
 export const createSessionEvents = (context: Context): HubEvents => {
   // A session may be closed while the lock is held, so the handler must leave that async context to acquire
   // the lock itself.
-  const outside = AsyncLocalStorage.snapshot()
-  const follow = (work: () => Promise<void>): void => {
-    outside(() => context.turn(work)).catch((error: unknown) =>
+  const runOutsideLock = AsyncLocalStorage.snapshot()
+  const enqueue = (work: () => Promise<void>): void => {
+    runOutsideLock(() => context.withLock(work)).catch((error: unknown) =>
       context.log.error({ error }, 'session event failed'),
     )
   }
   return {
-    onOpen: (session) => follow(() => opened(context, session)),
-    onClose: (session, code) => follow(() => closed(context, session, code)),
-    onTurnedAway: (away) =>
+    onOpen: (session) => enqueue(() => handleOpen(context, session)),
+    onClose: (session, code) => enqueue(() => handleClose(context, session, code)),
+    onRejected: (refusal) =>
       context.log.warn(
-        { address: away.address, code: away.code ?? away.close, reason: away.reason },
+        { address: refusal.address, code: refusal.code ?? refusal.close, reason: refusal.reason },
         'connection refused',
       ),
     onHandlerError: (session, t, error) =>
@@ -35,61 +35,61 @@ export const createSessionEvents = (context: Context): HubEvents => {
   }
 }
 
-const opened = async (context: Context, session: HubSession): Promise<void> => {
+const handleOpen = async (context: Context, session: HubSession): Promise<void> => {
   const id = session.nodeId as HostId
   const now = context.now()
-  const host = context.world.hosts.get(id)
-  const boot = bootOf(session)
+  const host = context.state.hosts.get(id)
+  const boot = bootIdOf(session)
   // The host was removed or approved between its handshake and now. It must reconnect to learn that.
-  if (host === undefined) return session.close(CLOSE.refused)
-  if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE.superseded)
-  await noteBoot(context, host, boot)
-  context.world.live.set(id, {
+  if (host === undefined) return session.close(CLOSE_CODES.refused)
+  if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE_CODES.superseded)
+  await recordBoot(context, host, boot)
+  context.state.live.set(id, {
     online: false,
     onlineAt: now,
     clockOffsetMs: null,
-    ...context.world.live.get(id),
+    ...context.state.live.get(id),
     boot,
   })
   // Send pending orders before the host counts as online, so that newer ones never overtake them. On a full
   // disk, queued ones stay queued, and `expireOrders` sends them once there is room.
-  await resend(context, id).catch((error: unknown) => {
+  await resendOpenOrders(context, id).catch((error: unknown) => {
     if (!isDiskFault(error)) throw error
   })
-  context.world.live.set(id, {
+  context.state.live.set(id, {
     online: true,
     onlineAt: now,
     clockOffsetMs: session.hello.wallTime - context.wallTime(),
     boot,
   })
-  await noteEpoch(context, host, session.hello.maxEpochSeen)
-  const said = say('host.online', { host: host.name })
-  await commitTold(context, { events: [{ at: now, host: host.name, said }] })
+  await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
+  const message = createMessage('host.online', { host: host.name })
+  await commitHostReport(context, { events: [{ at: now, host: host.name, said: message }] })
   wakeFor(context, id)
 }
 
-const closed = async (context: Context, session: HubSession, code: number): Promise<void> => {
+const handleClose = async (context: Context, session: HubSession, code: number): Promise<void> => {
   const id = session.nodeId as HostId
-  const host = context.world.hosts.get(id)
+  const host = context.state.hosts.get(id)
   const replaced = context.hub().session(id)
   if (host === undefined || (replaced !== undefined && replaced !== session)) return
   const now = context.now()
-  const heardAt = now - Math.round(session.silentMs())
-  noteGone(context.world, id, now)
-  context.world.live.set(id, {
+  const heardAt = now - Math.round(session.idleMs())
+  recordDisconnect(context.state, id, now)
+  context.state.live.set(id, {
     online: false,
     onlineAt: now,
-    heardAt,
-    clockOffsetMs: context.world.live.get(id)?.clockOffsetMs ?? null,
+    lastMessageAt: heardAt,
+    clockOffsetMs: context.state.live.get(id)?.clockOffsetMs ?? null,
   })
   const row: HostRow = { ...host, lastSeen: heardAt }
-  const said = say('host.offline', { host: host.name })
-  await commitTold(context, { hosts: [row], events: [{ at: now, host: host.name, said }] })
+  const message = createMessage('host.offline', { host: host.name })
+  await commitHostReport(context, { hosts: [row], events: [{ at: now, host: host.name, said: message }] })
   context.log.info({ host: host.name, code }, 'host disconnected')
   wakeFor(context, id)
 }
 
 const wakeFor = (context: Context, id: HostId): void => {
-  const cluster = clusterOf(context.world, id)
+  const cluster = clusterOfHost(context.state, id)
   if (cluster !== null) context.wake(cluster.name)
 }

@@ -1,32 +1,32 @@
 import {
-  ClusterSchema,
-  firingId,
-  FiringShownSchema,
+  ClusterResponseSchema,
+  scheduledJobId,
+  ScheduledJobResponseSchema,
   OrderIdSchema,
   type OrderReport,
-  render,
-  timeName,
+  formatMessage,
+  formatCompactTime,
 } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
   connectSite,
   driveUntil,
   enrolSite,
-  runState,
-  type Site,
-  SMALL,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
-import { readFirings } from '../store/firings.ts'
+import { readScheduledJobs } from '../store/firings.ts'
 import { readOrder } from '../store/orders.ts'
 
-type Held = { coordinator: TestCoordinator; site: Site }
-const held: { now: Held | null } = { now: null }
-const world = (): Held => {
-  if (held.now === null) throw new Error('no test runs')
-  return held.now
+type Fixture = { coordinator: TestCoordinator; site: ScriptedSite }
+const current: { now: Fixture | null } = { now: null }
+const fixture = (): Fixture => {
+  if (current.now === null) throw new Error('no test runs')
+  return current.now
 }
 
 const ORDER = OrderIdSchema.parse('sched-snapshot-20261121t1800z')
@@ -46,52 +46,52 @@ const failed = {
   elapsedMs: 1,
 } as const
 
-const tell = async (report: OrderReport, place: 0 | 1 = 0): Promise<void> => {
-  const { coordinator, site } = world()
-  const session = coordinator.hub.session(site.hosts[place].id)
+const sendReport = async (report: OrderReport, hostIndex: 0 | 1 = 0): Promise<void> => {
+  const { coordinator, site } = fixture()
+  const session = coordinator.hub.session(site.hosts[hostIndex].id)
   if (session === undefined) throw new Error('not connected')
   await coordinator.handlers.report(session, report, { id: `r-${report.order}`, waitedMs: 0 })
 }
-const said = async (): Promise<readonly string[]> =>
-  (await readEvents(world().coordinator.context.db, 0, 1000))
+const eventTexts = async (): Promise<readonly string[]> =>
+  (await readEvents(fixture().coordinator.context.db, 0, 1000))
     .filter(({ said: { code } }) => code.startsWith('schedule.'))
-    .map((event) => `${String(event.cluster)}: ${render(event.said)}`)
+    .map((event) => `${String(event.cluster)}: ${formatMessage(event.said)}`)
 
 beforeEach(async () => {
   const coordinator = await startTestCoordinator()
   const site = await enrolSite(coordinator)
-  held.now = { coordinator, site }
+  current.now = { coordinator, site }
   await connectSite(coordinator, site)
 })
-afterEach(() => world().coordinator.remove())
+afterEach(() => fixture().coordinator.remove())
 
 const bringUp = async (): Promise<void> => {
-  const { coordinator, site } = world()
+  const { coordinator, site } = fixture()
   const token = await coordinator.token('admin')
-  const { json } = await call(coordinator, 'POST /api/v1/clusters/home/forecast', {
+  const { json } = await callApi(coordinator, 'POST /api/v1/clusters/home/forecast', {
     token,
-    body: { spec: SMALL.replace('snapshots: false\n', '') },
+    body: { spec: SMALL_SPEC.replace('snapshots: false\n', '') },
   })
-  await call(coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
+  await callApi(coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
     token,
     body: { hash: json['hash'] },
   })
-  await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
+  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
 }
 
 describe("results of a host's scheduled jobs", () => {
   it('stores a result once and emits an event, although no order was sent', async () => {
     await bringUp()
-    await tell({ order: ORDER, attempt: 1, state: 'received' })
-    expect(await said()).toEqual([])
-    await tell(done)
-    await tell(done)
-    await tell({ ...done, order: OrderIdSchema.parse('prune-snapshot-20261120t0000z') })
-    expect(await said()).toEqual([
+    await sendReport({ order: ORDER, attempt: 1, state: 'received' })
+    expect(await eventTexts()).toEqual([])
+    await sendReport(done)
+    await sendReport(done)
+    await sendReport({ ...done, order: OrderIdSchema.parse('prune-snapshot-20261120t0000z') })
+    expect(await eventTexts()).toEqual([
       'home: on node-1, schedule snapshot took the snapshot planned for 2026-11-21T18:00Z',
       'home: on node-1, schedule snapshot removed its snapshot of 2026-11-20T00:00Z: there are newer good ones',
     ])
-    const { coordinator, site } = world()
+    const { coordinator, site } = fixture()
     expect(await readOrder(coordinator.context.db, `${site.hosts[0].id}/${ORDER}/1`)).toMatchObject({
       cluster: 'home',
       kind: 'snapshot.take',
@@ -99,13 +99,13 @@ describe("results of a host's scheduled jobs", () => {
       run: null,
     })
     await coordinator.plan()
-    expect(runState(coordinator)).toBe('done')
+    expect(runStateOf(coordinator)).toBe('done')
   })
 
   it('emits a separate failure event for each attempt and each host', async () => {
     await bringUp()
-    await tell({ ...failed, order: ORDER, attempt: 1, state: 'failed' })
-    await tell(
+    await sendReport({ ...failed, order: ORDER, attempt: 1, state: 'failed' })
+    await sendReport(
       {
         order: ORDER,
         attempt: 1,
@@ -115,19 +115,19 @@ describe("results of a host's scheduled jobs", () => {
       },
       1,
     )
-    await tell({
+    await sendReport({
       ...failed,
       order: OrderIdSchema.parse('prune-snapshot-20261120t0000z'),
       attempt: 1,
       state: 'failed',
     })
-    await tell({
+    await sendReport({
       ...failed,
       order: OrderIdSchema.parse('prune-snapshot-20261120t0000z'),
       attempt: 2,
       state: 'failed',
     })
-    expect(await said()).toEqual([
+    expect(await eventTexts()).toEqual([
       "home: on node-1, schedule snapshot didn't take the snapshot planned for 2026-11-21T18:00Z: the disk is full",
       "home: on node-2, schedule snapshot didn't take the snapshot planned for 2026-11-21T18:00Z: the file /etc/drover/VETO exists",
       "home: on node-1, schedule snapshot couldn't remove its snapshot of 2026-11-20T00:00Z: the disk is full",
@@ -138,18 +138,18 @@ describe("results of a host's scheduled jobs", () => {
   it('names the old snapshots and folders that a cleanup job removed', async () => {
     await bringUp()
     const tidy = OrderIdSchema.parse('tidy-kept-20261121t1801z')
-    await tell({
+    await sendReport({
       ...done,
       order: tidy,
       result: { snapshots: ['before-v1.35.1-k3s1-1'], folders: ['db.before-2'], bytes: 28 },
     })
-    await tell({
+    await sendReport({
       ...failed,
       order: OrderIdSchema.parse('tidy-kept-20261121t1802z'),
       attempt: 1,
       state: 'failed',
     })
-    expect(await said()).toEqual([
+    expect(await eventTexts()).toEqual([
       'home: on node-1, removed old data that Drover had kept from earlier changes: before-v1.35.1-k3s1-1, db.before-2',
       "home: on node-1, couldn't remove old data that Drover had kept from earlier changes: the disk is full",
     ])
@@ -157,11 +157,11 @@ describe("results of a host's scheduled jobs", () => {
 
   it('lists jobs with their attempts and next time, and reports a missed snapshot until one succeeds', async () => {
     await bringUp()
-    const { coordinator } = world()
+    const { coordinator } = fixture()
     const token = await coordinator.token('viewer')
     const listed = async (): Promise<readonly string[]> => {
-      const all = FiringShownSchema.array().parse(
-        JSON.parse((await call(coordinator, 'GET /api/v1/firings', { token })).text),
+      const all = ScheduledJobResponseSchema.array().parse(
+        JSON.parse((await callApi(coordinator, 'GET /api/v1/firings', { token })).text),
       )
       return all.map(({ host, state, planned, attempts, snapshot, message }) =>
         [
@@ -175,18 +175,18 @@ describe("results of a host's scheduled jobs", () => {
       )
     }
     const found = async (): Promise<readonly string[]> => {
-      const { findings } = ClusterSchema.parse(
-        (await call(coordinator, 'GET /api/v1/clusters/home', { token })).json,
+      const { findings } = ClusterResponseSchema.parse(
+        (await callApi(coordinator, 'GET /api/v1/clusters/home', { token })).json,
       )
       return findings
         .filter(({ said: { code } }) => code === 'finding.no-snapshot')
-        .map(({ said: one }) => render(one))
+        .map(({ said: one }) => formatMessage(one))
     }
     const [due] = await listed()
     expect([due, await found()]).toEqual([expect.stringMatching(/^node-1 due \d\d:00 0 t\d{4}z -$/), []])
     const planned = coordinator.clock.now() + 60_000 - (coordinator.clock.now() % 60_000)
     const [first, second] = [planned, planned + 60_000].map((at) =>
-      firingId({ what: 'sched', schedule: 'snapshot', at }),
+      scheduledJobId({ what: 'sched', schedule: 'snapshot', at }),
     )
     if (first === undefined || second === undefined) throw new Error('no ids')
     const snapshot = {
@@ -202,19 +202,21 @@ describe("results of a host's scheduled jobs", () => {
       version: 'v1.36.2+k3s1',
       token: '0123456789ab',
     }
-    await tell({ ...failed, order: first, attempt: 1, state: 'failed' })
-    await tell({ ...failed, order: first, attempt: 2, state: 'failed', message: 'still full' })
+    await sendReport({ ...failed, order: first, attempt: 1, state: 'failed' })
+    await sendReport({ ...failed, order: first, attempt: 2, state: 'failed', message: 'still full' })
     const time = new Date(planned).toISOString().slice(11, 16)
-    expect(await listed()).toContain(`node-1 failed ${time} 2 ${timeName(planned).slice(-6)} still full`)
+    expect(await listed()).toContain(
+      `node-1 failed ${time} 2 ${formatCompactTime(planned).slice(-6)} still full`,
+    )
     expect(await found()).toEqual([
       `node-1 didn't take the snapshot of home planned for ${new Date(planned).toISOString().slice(0, 16)}Z (tries: 2): still full`,
     ])
-    await tell({ ...done, order: first, attempt: 3, result: snapshot })
+    await sendReport({ ...done, order: first, attempt: 3, result: snapshot })
     expect([(await listed()).filter((line) => !line.includes(' due ')), await found()]).toEqual([
-      [`node-1 done ${time} 3 ${timeName(planned).slice(-6)} -`],
+      [`node-1 done ${time} 3 ${formatCompactTime(planned).slice(-6)} -`],
       [],
     ])
-    await tell({
+    await sendReport({
       order: second,
       attempt: 1,
       state: 'refused',
@@ -222,23 +224,23 @@ describe("results of a host's scheduled jobs", () => {
       message: 'the file /etc/drover/VETO exists',
     })
     expect(await found()).toHaveLength(1)
-    const known = coordinator.context.world.firings.get(world().site.hosts[0].id)
-    expect(await readFirings(coordinator.context.db, world().site.hosts[0].id)).toEqual(known)
+    const known = coordinator.context.state.scheduledJobs.get(fixture().site.hosts[0].id)
+    expect(await readScheduledJobs(coordinator.context.db, fixture().site.hosts[0].id)).toEqual(known)
     expect(known).toHaveLength(4)
   })
 
   it('acknowledges and drops a result from a host without a cluster', async () => {
-    await tell(done)
-    expect(await said()).toEqual([])
+    await sendReport(done)
+    expect(await eventTexts()).toEqual([])
   })
 
   it("shows the host's schedule in the cluster response", async () => {
     await bringUp()
-    const { coordinator } = world()
-    const { json } = await call(coordinator, 'GET /api/v1/clusters/home', {
+    const { coordinator } = fixture()
+    const { json } = await callApi(coordinator, 'GET /api/v1/clusters/home', {
       token: await coordinator.token('viewer'),
     })
-    const { schedules } = ClusterSchema.parse(json)
+    const { schedules } = ClusterResponseSchema.parse(json)
     expect(schedules).toMatchObject([
       { host: 'node-1', name: 'snapshot', cron: '0 */6 * * *', timeZone: 'UTC', keep: 8, lastAt: null },
     ])

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Live, LiveChange } from '@drover/protocol'
-import type { Looked } from './look.ts'
+import type { Overview, OverviewChange } from '@drover/protocol'
+import type { OverviewEntries } from './look.ts'
 
 type Named = { readonly name: string }
 
-const between = <T extends Named>(before: readonly T[], after: readonly T[]) => {
+const diffByName = <T extends Named>(before: readonly T[], after: readonly T[]) => {
   if (before === after) return { changed: [], gone: [] }
   const left = new Map(before.map((one) => [one.name, one]))
   const changed = after.filter((one) => {
@@ -16,11 +16,14 @@ const between = <T extends Named>(before: readonly T[], after: readonly T[]) => 
 }
 
 /** Returns the changed and removed entries between two overview refreshes, or null if nothing changed. */
-export const differ = (
-  before: Looked,
-  after: Looked,
-): Pick<LiveChange, 'clusters' | 'hosts' | 'gone'> | null => {
-  const [clusters, hosts] = [between(before.clusters, after.clusters), between(before.hosts, after.hosts)]
+export const diffOverview = (
+  before: OverviewEntries,
+  after: OverviewEntries,
+): Pick<OverviewChange, 'clusters' | 'hosts' | 'gone'> | null => {
+  const [clusters, hosts] = [
+    diffByName(before.clusters, after.clusters),
+    diffByName(before.hosts, after.hosts),
+  ]
   const gone = clusters.gone.length + hosts.gone.length
   if (clusters.changed.length + hosts.changed.length + gone === 0) return null
   return {
@@ -31,9 +34,9 @@ export const differ = (
 }
 
 /** Returns the clusters that lose a host in a change. */
-export const leftIn = (
-  before: Looked,
-  { hosts = [], gone }: Pick<LiveChange, 'hosts' | 'gone'>,
+export const clustersLosingHosts = (
+  before: OverviewEntries,
+  { hosts = [], gone }: Pick<OverviewChange, 'hosts' | 'gone'>,
 ): ReadonlySet<string> => {
   const now = new Map([
     ...hosts.map(({ name, cluster }) => [name, cluster] as const),
@@ -47,8 +50,8 @@ export const leftIn = (
 }
 
 /** Filters the overview to what a cluster-scoped token may see. */
-export const liveWithin = (live: Live, cluster: string): Live => ({
-  ...live,
-  clusters: live.clusters.filter(({ name }) => name === cluster),
-  hosts: live.hosts.filter((host) => host.cluster === cluster),
+export const overviewForCluster = (overview: Overview, cluster: string): Overview => ({
+  ...overview,
+  clusters: overview.clusters.filter(({ name }) => name === cluster),
+  hosts: overview.hosts.filter((host) => host.cluster === cluster),
 })

@@ -1,14 +1,17 @@
-import type { Inventory, LiveHost } from '@drover/protocol'
-import { onceFor } from '../once-for.ts'
+import type { Inventory, HostOverview } from '@drover/protocol'
+import { memoizeByIdentity } from '../once-for.ts'
 import type { HostRow } from '../store/hosts.ts'
-import type { World } from '../world/world.ts'
+import type { FleetState } from '../world/world.ts'
 
 /** The fields of a host's overview entry that come from its cluster. */
-export type Part = Pick<LiveHost, 'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does'> & {
+export type HostMembership = Pick<
+  HostOverview,
+  'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does'
+> & {
   readonly ip?: string
 }
 
-const FREE: Part = {
+const NO_MEMBERSHIP: HostMembership = {
   cluster: null,
   role: null,
   member: null,
@@ -28,13 +31,13 @@ const hardwareOf = ({ hardware }: Inventory) =>
         arch: hardware.os.arch,
       }
 
-const machineOf = onceFor((inventory: Inventory) => {
+const machineOf = memoizeByIdentity((inventory: Inventory) => {
   const { via = null, source = null } = inventory.network?.defaultRoute ?? {}
   const { freeMb = 0, fsyncP99Us = null } = inventory.state?.data ?? {}
   return { ...hardwareOf(inventory), via, ip: source ?? '', freeMb, fsyncUs: fsyncP99Us }
 })
 
-const k3sOf = ({ facts }: HostRow): Pick<LiveHost, 'k3s' | 'fatal' | 'version'> => {
+const k3sOf = ({ facts }: HostRow): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
   if (facts === null) return { k3s: null, fatal: null, version: null }
   const { k3s, binary } = facts.value.facts
   const version = k3s?.runs ?? binary?.version ?? null
@@ -49,15 +52,21 @@ const k3sOf = ({ facts }: HostRow): Pick<LiveHost, 'k3s' | 'fatal' | 'version'> 
  * Every heartbeat remeasures the clock offset. Small offsets are ignored and the rest rounded, so that jitter
  * doesn't cause a change each time.
  */
-const CLOCK = { least: 500, step: 100 } as const
+const CLOCK_OFFSET_MS = { least: 500, step: 100 } as const
 
-const clockOf = (ms: number | null): number | null => {
+const roundedClockOffset = (ms: number | null): number | null => {
   if (ms === null) return null
-  return Math.abs(ms) < CLOCK.least ? 0 : Math.round(ms / CLOCK.step) * CLOCK.step
+  return Math.abs(ms) < CLOCK_OFFSET_MS.least
+    ? 0
+    : Math.round(ms / CLOCK_OFFSET_MS.step) * CLOCK_OFFSET_MS.step
 }
 
 /** Builds a host's entry in the live overview. It contains no ages, so it changes only when the host does. */
-export const liveHost = ({ live }: World, row: HostRow, part: Part = FREE): LiveHost => {
+export const buildHostEntry = (
+  { live }: FleetState,
+  row: HostRow,
+  membership: HostMembership = NO_MEMBERSHIP,
+): HostOverview => {
   const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
   return {
     name: row.name,
@@ -69,9 +78,9 @@ export const liveHost = ({ live }: World, row: HostRow, part: Part = FREE): Live
     from: row.address,
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,
-    clockMs: clockOf(clockOffsetMs),
+    clockMs: roundedClockOffset(clockOffsetMs),
     ...k3sOf(row),
     ...machineOf(row.inventory.sections),
-    ...part,
+    ...membership,
   }
 }

@@ -1,40 +1,50 @@
-import type { Cluster, HostId, LiveCluster, LiveHost } from '@drover/protocol'
+import type { ClusterResponse, HostId, ClusterOverview, HostOverview } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { showKnownCluster } from '../show/known-clusters.ts'
-import { readPendingForecasts } from '../store/forecasts.ts'
-import { createHostEntries } from './host-entries.ts'
-import { liveCluster, livePlan } from './live-cluster.ts'
-import type { Part } from './live-host.ts'
-import { partsOf, stepsAtWork } from './live-members.ts'
+import { cachedClusterView } from '../show/known-clusters.ts'
+import { readPendingPlans } from '../store/forecasts.ts'
+import { createHostEntryCache } from './host-entries.ts'
+import { buildClusterEntry, pendingPlanEntry } from './live-cluster.ts'
+import type { HostMembership } from './live-host.ts'
+import { hostMembershipsOf, runningStepsByHost } from './live-members.ts'
 
 /** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
-export type Looked = { readonly clusters: readonly LiveCluster[]; readonly hosts: readonly LiveHost[] }
-
-type OfCluster = {
-  readonly shown: Cluster
-  readonly entry: LiveCluster
-  readonly parts: ReadonlyMap<HostId, Part>
+export type OverviewEntries = {
+  readonly clusters: readonly ClusterOverview[]
+  readonly hosts: readonly HostOverview[]
 }
 
-const lookAtClusters = async (
+type CachedCluster = {
+  readonly view: ClusterResponse
+  readonly entry: ClusterOverview
+  readonly memberships: ReadonlyMap<HostId, HostMembership>
+}
+
+const refreshClusters = async (
   context: Context,
-  before: ReadonlyMap<string, OfCluster>,
-): Promise<ReadonlyMap<string, OfCluster>> => {
-  const { world } = context
-  const plans = new Map<string, LiveCluster['pending']>()
-  const pending = await readPendingForecasts(context.db)
+  before: ReadonlyMap<string, CachedCluster>,
+): Promise<ReadonlyMap<string, CachedCluster>> => {
+  const { state } = context
+  const plans = new Map<string, ClusterOverview['pending']>()
+  const pending = await readPendingPlans(context.db)
   for (const [name, id] of pending) {
-    const known = before.get(name)
-    plans.set(name, known?.shown.pending === id ? known.entry.pending : await livePlan(context, id))
+    const cached = before.get(name)
+    plans.set(name, cached?.view.pending === id ? cached.entry.pending : await pendingPlanEntry(context, id))
   }
-  const [now, steps] = [context.now(), stepsAtWork(world)]
-  const entries = [...world.clusters].map(async ([name, row]): Promise<readonly [string, OfCluster]> => {
-    const shown = showKnownCluster(world, row, { now, pending: pending.get(name) ?? null })
-    const known = before.get(name)
-    if (known?.shown === shown) return [name, known]
-    const seen = { world, row, shown, now }
-    const parts = partsOf(seen, steps)
-    return [name, { shown, parts, entry: await liveCluster(context, seen, plans.get(name) ?? null) }]
+  const [now, steps] = [context.now(), runningStepsByHost(state)]
+  const entries = [...state.clusters].map(async ([name, row]): Promise<readonly [string, CachedCluster]> => {
+    const shown = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
+    const cached = before.get(name)
+    if (cached?.view === shown) return [name, cached]
+    const observed = { state, row, view: shown, now }
+    const parts = hostMembershipsOf(observed, steps)
+    return [
+      name,
+      {
+        view: shown,
+        memberships: parts,
+        entry: await buildClusterEntry(context, observed, plans.get(name) ?? null),
+      },
+    ]
   })
   return new Map(await Promise.all(entries))
 }
@@ -43,15 +53,17 @@ const lookAtClusters = async (
  * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
  * entries and is cheap.
  */
-export const createLook = (context: Context): ((only?: ReadonlySet<HostId>) => Promise<Looked>) => {
-  const hostsWith = createHostEntries(context.world)
-  let clusters: ReadonlyMap<string, OfCluster> = new Map()
-  let parts: ReadonlyMap<HostId, Part> = new Map()
-  let entries: readonly LiveCluster[] = []
+export const createEntryReader = (
+  context: Context,
+): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
+  const hostsWith = createHostEntryCache(context.state)
+  let clusters: ReadonlyMap<string, CachedCluster> = new Map()
+  let parts: ReadonlyMap<HostId, HostMembership> = new Map()
+  let entries: readonly ClusterOverview[] = []
   return async (only) => {
     if (only === undefined) {
-      clusters = await lookAtClusters(context, clusters)
-      parts = new Map([...clusters.values()].flatMap((one) => [...one.parts]))
+      clusters = await refreshClusters(context, clusters)
+      parts = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
       entries = [...clusters.values()].map(({ entry }) => entry)
     }
     return { clusters: entries, hosts: hostsWith(parts, only) }

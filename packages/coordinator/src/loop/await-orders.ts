@@ -1,7 +1,7 @@
 import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { isActive } from '../core/run/run.ts'
-import { nameOf } from '../world/name-of.ts'
+import { isRunActive } from '../core/run/run.ts'
+import { hostNameOf } from '../world/name-of.ts'
 import { openOrders } from '../world/world.ts'
 import { waitUntil } from './wait-until.ts'
 
@@ -10,9 +10,9 @@ import { waitUntil } from './wait-until.ts'
  * facts to arrive, because a plan made earlier would be wrong. Returns false on timeout. An active run isn't
  * waited for.
  */
-export const awaitOrders = async (context: Context, cluster: string): Promise<boolean> => {
-  const run = context.world.runs.get(cluster)
-  if (run === undefined || isActive(run)) return true
+export const waitForLeftoverOrders = async (context: Context, cluster: string): Promise<boolean> => {
+  const run = context.state.runs.get(cluster)
+  if (run === undefined || isRunActive(run)) return true
   return waitUntil(context, () => stillOpen(context, cluster).length === 0)
 }
 
@@ -20,18 +20,18 @@ export const awaitOrders = async (context: Context, cluster: string): Promise<bo
  * Like {@link waitForLeftoverOrders}, but throws if a step is still running. A deletion needs this, because
  * the step could still put something on a host.
  */
-export const requireQuiet = async (context: Context, cluster: string): Promise<void> => {
-  if (await awaitOrders(context, cluster)) return
+export const requireNoRunningOrders = async (context: Context, cluster: string): Promise<void> => {
+  if (await waitForLeftoverOrders(context, cluster)) return
   const [order] = stillOpen(context, cluster).filter(({ endedAt }) => endedAt === null)
   if (order === undefined) return
   const kind = order.key.slice(0, order.key.indexOf('@'))
   throw new DroverError(
     'resource.conflict',
-    `${nameOf(context.world, order.host)} is still running ${kind} from the last run: try again once that has ended (drover status ${cluster})`,
+    `${hostNameOf(context.state, order.host)} is still running ${kind} from the last run: try again once that has ended (drover status ${cluster})`,
   )
 }
 
-const isConnected = ({ world }: Context, id: HostId): boolean => world.live.get(id)?.online === true
+const isConnected = ({ state }: Context, id: HostId): boolean => state.live.get(id)?.online === true
 
 const stillOpen = (context: Context, cluster: string): ReturnType<typeof openOrders> =>
-  openOrders(context.world, cluster).filter(({ host }) => isConnected(context, host))
+  openOrders(context.state, cluster).filter(({ host }) => isConnected(context, host))

@@ -1,34 +1,34 @@
-import { type Forecast, type HostId, say } from '@drover/protocol'
+import { type Plan, type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import { leftBy } from '../core/run/run.ts'
+import { agentsSkippedBy } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'
-import { nameOf } from '../world/name-of.ts'
-import { isHeard } from '../world/world.ts'
-import { awaitOrders } from './await-orders.ts'
-import { doAlone } from './do-alone.ts'
-import { forecastRequest, type StoredForecast } from './make-forecast.ts'
+import { hostNameOf } from '../world/name-of.ts'
+import { isHostOnline } from '../world/world.ts'
+import { waitForLeftoverOrders } from './await-orders.ts'
+import { planAndAutoApprove } from './do-alone.ts'
+import { createRequestPlan, type StoredPlan } from './make-forecast.ts'
 
 /** A catch-up needs no new approval, because it is the remainder of an approved plan. */
-const BY = 'catch-up'
+const APPROVER = 'catch-up'
 
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */
-const backFrom = ({ world }: Context, run: RunRow): readonly HostId[] =>
-  leftBy(run).filter((id) => {
-    const host = world.hosts.get(id)
-    return host === undefined || isHeard(world, host)
+const returnedHosts = ({ state }: Context, run: RunRow): readonly HostId[] =>
+  agentsSkippedBy(run).filter((id) => {
+    const host = state.hosts.get(id)
+    return host === undefined || isHostOnline(state, host)
   })
 
-const isQuiet = ({ phases }: Forecast): boolean => phases.every(({ lines }) => lines.length === 0)
+const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => lines.length === 0)
 
 /**
  * Only the changes that the skipped hosts missed were approved. Changes to any other host need the operator's
  * review.
  */
-const against =
+const checkOnlySkippedHosts =
   (left: readonly HostId[]) =>
-  ({ phases }: Forecast): string | null => {
+  ({ phases }: Plan): string | null => {
     const others = phases
       .flatMap(({ lines }) => lines)
       .some(({ action: { change, host } }) => !left.includes(change ?? host))
@@ -36,43 +36,43 @@ const against =
   }
 
 /** Removes hosts that need no changes from the run's list of skipped hosts. */
-const settle = (context: Context, run: RunRow, back: readonly HostId[]): Promise<void> =>
-  context.turn(async () => {
-    const left = leftBy(run).filter((id) => !back.includes(id))
-    if (context.world.runs.get(run.cluster) !== run) return
+const markCaughtUp = (context: Context, run: RunRow, back: readonly HostId[]): Promise<void> =>
+  context.withLock(async () => {
+    const left = agentsSkippedBy(run).filter((id) => !back.includes(id))
+    if (context.state.runs.get(run.cluster) !== run) return
     await commit(context, {
       runs: [{ ...run, state: left.length === 0 ? { kind: 'done' } : { kind: 'done', left } }],
     })
-    context.world.known.steps.delete(run.id)
+    context.state.cache.steps.delete(run.id)
   })
 
-const predict = async (context: Context, cluster: ClusterRow): Promise<StoredForecast> => {
-  await awaitOrders(context, cluster.name)
-  return forecastRequest(context, { cluster, requests: [], by: BY })
+const planCatchUp = async (context: Context, cluster: ClusterRow): Promise<StoredPlan> => {
+  await waitForLeftoverOrders(context, cluster.name)
+  return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
 }
 
 /** Whether a host that the cluster's last run skipped is back online or was removed. */
 export const isCatchUpDue = (context: Context, { name }: ClusterRow): boolean => {
-  const run = context.world.runs.get(name)
-  return run !== undefined && backFrom(context, run).length > 0
+  const run = context.state.runs.get(name)
+  return run !== undefined && returnedHosts(context, run).length > 0
 }
 
 /**
  * Applies the changes that hosts missed while they were offline. It starts a separate run, which waits for
  * the upgrade window like any other.
  */
-export const catchUp = async (context: Context, cluster: ClusterRow): Promise<void> => {
-  const run = context.world.runs.get(cluster.name)
+export const catchUpSkippedHosts = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const run = context.state.runs.get(cluster.name)
   if (run === undefined) return
-  const back = backFrom(context, run)
-  const made = await predict(context, cluster)
-  if (isQuiet(made.forecast)) return settle(context, run, back)
-  const hosts = back.map((id) => nameOf(context.world, id)).join(', ')
-  await doAlone(context, cluster, {
+  const back = returnedHosts(context, run)
+  const stored = await planCatchUp(context, cluster)
+  if (hasNoActions(stored.forecast)) return markCaughtUp(context, run, back)
+  const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
+  await planAndAutoApprove(context, cluster, {
     task: 'catch-up',
-    by: BY,
-    begun: say('run.catches-up', { hosts, run: run.id }),
-    plan: async () => Promise.resolve(made),
-    against: against(leftBy(run)),
+    by: APPROVER,
+    startedMessage: createMessage('run.catches-up', { hosts, run: run.id }),
+    plan: async () => Promise.resolve(stored),
+    precondition: checkOnlySkippedHosts(agentsSkippedBy(run)),
   })
 }

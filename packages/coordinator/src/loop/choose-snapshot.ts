@@ -1,22 +1,29 @@
 import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { wordOf } from '../copies/word-of.ts'
+import { snapshotProvenanceOf } from '../copies/word-of.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { EarlierCopy } from '../store/copies.ts'
-import { type Candidate, type Flaw, fromCopy, judgeSnapshots, seedsOf, serversOf } from './judge-snapshots.ts'
+import type { EarlierClusterBackup } from '../store/copies.ts'
+import {
+  type RestoreCandidate,
+  type SnapshotFlaw,
+  candidatesFromBackup,
+  listRestoreCandidates,
+  restoreHostsOf,
+  serverIdsOf,
+} from './judge-snapshots.ts'
 
 /** A snapshot that is dated later than the chosen one, and why it wasn't chosen. */
-export type PassedOver = Candidate & { readonly flaw: Flaw }
+export type SkippedSnapshot = RestoreCandidate & { readonly flaw: SnapshotFlaw }
 
 /** The snapshot to restore. `passedOver` is empty if it was chosen by name. */
-export type Chosen = Candidate & { readonly passedOver: readonly PassedOver[] }
+export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly SkippedSnapshot[] }
 
-const UNCONFIRMED: Flaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
+const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
 
 /** Servers that a restore has left behind take no snapshots, so they can't confirm any. */
-const hasSeveralServers = ({ world }: Context, cluster: ClusterRow): boolean => {
-  const incarnations = serversOf(cluster).map(
-    (id) => world.hosts.get(id)?.facts?.value.facts.claim?.incarnation ?? 0,
+const hasSeveralServers = ({ state }: Context, cluster: ClusterRow): boolean => {
+  const incarnations = serverIdsOf(cluster).map(
+    (id) => state.hosts.get(id)?.facts?.value.facts.claim?.incarnation ?? 0,
   )
   return incarnations.filter((one) => one === Math.max(...incarnations)).length > 1
 }
@@ -24,11 +31,11 @@ const hasSeveralServers = ({ world }: Context, cluster: ClusterRow): boolean => 
 const newestGood = async (
   context: Context,
   cluster: ClusterRow,
-  all: readonly Candidate[],
-): Promise<Candidate | undefined> => {
+  all: readonly RestoreCandidate[],
+): Promise<RestoreCandidate | undefined> => {
   const good = all.filter(({ flaw }) => flaw === null)
   if (hasSeveralServers(context, cluster))
-    for (const one of good) if ((await wordOf(context, one.snapshot)) !== 'alone') return one
+    for (const one of good) if ((await snapshotProvenanceOf(context, one.snapshot)) !== 'alone') return one
   return good[0] ?? all.find(({ flaw }) => flaw?.kind === 'misdated')
 }
 
@@ -41,9 +48,9 @@ const newestGood = async (
 export const restorePointOf = async (
   context: Context,
   cluster: ClusterRow,
-  seeds?: readonly HostId[],
-): Promise<Chosen | null> => {
-  const all = judgeSnapshots(context, cluster, seeds)
+  restoreHosts?: readonly HostId[],
+): Promise<ChosenSnapshot | null> => {
+  const all = listRestoreCandidates(context, cluster, restoreHosts)
   const chosen = await newestGood(context, cluster, all)
   if (chosen === undefined) return null
   const passedOver = all
@@ -56,18 +63,21 @@ export const restorePointOf = async (
  * Selects the snapshot to restore. `earlier` is set if `name` refers to a backup of an earlier cluster with
  * the same name.
  */
-export type Wanted = {
+export type SnapshotSelector = {
   readonly name: string | null
   readonly onto?: HostId
-  readonly earlier?: EarlierCopy | undefined
+  readonly earlier?: EarlierClusterBackup | undefined
 }
 
 const chooseEarlier = (
   context: Context,
   cluster: ClusterRow,
-  { earlier, seeds }: { readonly earlier: EarlierCopy; readonly seeds: readonly HostId[] },
-): Chosen => {
-  const [found] = fromCopy(context, { cluster, seeds }, earlier)
+  {
+    earlier,
+    seeds: restoreHosts,
+  }: { readonly earlier: EarlierClusterBackup; readonly seeds: readonly HostId[] },
+): ChosenSnapshot => {
+  const [found] = candidatesFromBackup(context, { cluster, seeds: restoreHosts }, earlier)
   if (found === undefined)
     throw new DroverError(
       'resource.conflict',
@@ -84,13 +94,13 @@ const chooseEarlier = (
 export const chooseSnapshot = async (
   context: Context,
   cluster: ClusterRow,
-  { name, onto, earlier }: Wanted,
-): Promise<Chosen> => {
-  const seeds = onto === undefined ? seedsOf(context, cluster) : [onto]
-  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds })
-  const point = name === null ? await restorePointOf(context, cluster, seeds) : null
+  { name, onto, earlier }: SnapshotSelector,
+): Promise<ChosenSnapshot> => {
+  const restoreHosts = onto === undefined ? restoreHostsOf(context, cluster) : [onto]
+  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds: restoreHosts })
+  const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
   if (point !== null) return point
-  const all = judgeSnapshots(context, cluster, seeds)
+  const all = listRestoreCandidates(context, cluster, restoreHosts)
   const what = onto === undefined ? 'snapshot' : 'copy of a snapshot'
   if (name === null) {
     const why = all
@@ -105,7 +115,7 @@ export const chooseSnapshot = async (
   return { ...found, passedOver: [] }
 }
 
-const requireRestorable = ({ snapshot, flaw }: Candidate): void => {
+const requireRestorable = ({ snapshot, flaw }: RestoreCandidate): void => {
   if (flaw?.kind === 'refused') throw new DroverError(flaw.code, `snapshot ${snapshot.name} ${flaw.reason}`)
   if (flaw?.kind === 'unavailable')
     throw new DroverError('snapshot.unknown', `snapshot ${snapshot.name} ${flaw.reason}`)

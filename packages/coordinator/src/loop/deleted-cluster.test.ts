@@ -1,34 +1,34 @@
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
 import { newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { expect, it } from 'vitest'
 import { commit } from '../commit.ts'
-import { takeReport } from '../intake/take-report.ts'
+import { handleOrderReport } from '../intake/take-report.ts'
 import { readOrder } from '../store/orders.ts'
 import { readSecretIds } from '../store/secrets.ts'
-import { tokensSealTo } from './adopted-tokens.ts'
+import { tokenSealingPublicKey } from './adopted-tokens.ts'
 
-const world = useSite()
+const fixture = useSite()
 const deleteCluster = async (): Promise<void> => {
   const body = { confirm: 'home', without: [] }
-  await world.approve(
-    await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', { token: world.admin, body }),
+  await fixture.approve(
+    await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', { token: fixture.admin, body }),
   )
-  await world.until('done')
+  await fixture.until('done')
 }
 
 it("clears a deleted cluster's errors, so that a new cluster with its name doesn't inherit them", async () => {
-  await world.begin()
-  await world.until('done')
-  const { copyErrors, recovery, tasks } = world.coordinator.context.world
+  await fixture.startRun()
+  await fixture.until('done')
+  const { backupErrors: copyErrors, recovery, tasks } = fixture.coordinator.context.state
   const failures = new Map([['home', { message: 'no spare', since: 0, count: 1, retryAt: Infinity }]])
-  const about = { summary: '', everyMs: 1, nextRunAt: 0, lastRun: null, lastError: null }
-  tasks.set('repair', { ...about, state: 'idle', failures })
+  const task = { summary: '', everyMs: 1, nextRunAt: 0, lastRun: null, lastError: null }
+  tasks.set('repair', { ...task, state: 'idle', failures })
   copyErrors.set('home', 'no room')
   recovery.tokenReads.set('home', {
     order: '',
-    host: world.site.hosts[0].id,
+    host: fixture.site.hosts[0].id,
     at: 0,
     count: 1,
     result: 'taken',
@@ -38,9 +38,9 @@ it("clears a deleted cluster's errors, so that a new cluster with its name doesn
 })
 
 it("records an adoption result that arrives after the cluster's deletion, but stores no tokens", async () => {
-  const [{ coordinator }, [host]] = [world, world.site.hosts]
+  const [{ coordinator }, [host]] = [fixture, fixture.site.hosts]
   const { db, keys } = coordinator.context
-  await world.begin()
+  await fixture.startRun()
   await coordinator.plan()
   const [sent] = newOrders(coordinator, host)
   const row = await readOrder(db, sent?.id ?? '')
@@ -48,12 +48,12 @@ it("records an adoption result that arrives after the cluster's deletion, but st
   const id = 'ord-aaaaaaaaaaaaaaaa' as typeof sent.id
   const state = { kind: 'abandoned', at: 0, reason: 'lost' } as const
   await commit(coordinator.context, { orders: [{ ...row, id, kind: 'k3s.adopt', state, endedAt: 0 }] })
-  await world.until('done')
+  await fixture.until('done')
   await deleteCluster()
-  const order = { ...sent, id, answerTo: tokensSealTo(keys.kek, id) }
+  const order = { ...sent, id, answerTo: tokenSealingPublicKey(keys.kek, id) }
   const result = { sealed: await sealTokens(order, { server: 'theirs', agent: 'theirs' }) }
   const report = { order: id, attempt: 1, state: 'done', result, recovered: false, elapsedMs: 1 } as const
-  await takeReport(coordinator.context, host.id, report)
+  await handleOrderReport(coordinator.context, host.id, report)
   expect(await readOrder(db, id)).toMatchObject({ state: { kind: 'done' } })
   expect((await readSecretIds(db)).filter((one) => one.endsWith('-token'))).toEqual([])
 })

@@ -1,29 +1,38 @@
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
-import { driveUntil, enrolLarge, LARGE, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
-import { cutHost, tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
+import {
+  driveUntil,
+  enrolLargeSite,
+  LARGE_SPEC,
+  runStateOf,
+  SMALL_SPEC,
+  tickSite,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
-const world = useSite(enrolLarge)
-const { approve, forecast, until } = world
-const get = (path: string): Promise<TestAnswer> =>
-  call(world.coordinator, `GET /api/v1/${path}`, { token: world.admin })
+const fixture = useSite(enrolLargeSite)
+const { approve, forecast: plan, until } = fixture
+const get = (path: string): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `GET /api/v1/${path}`, { token: fixture.admin })
 const sent = (kind: string): string[] =>
-  world.site.hosts.flatMap((host) => host.ledger.filter((order) => order.kind === kind).map(() => host.name))
-const begin = async (spec = LARGE): Promise<void> =>
-  expect((await approve(await forecast(spec))).status).toBe(201)
+  fixture.site.hosts.flatMap((host) =>
+    host.ledger.filter((order) => order.kind === kind).map(() => host.name),
+  )
+const begin = async (spec = LARGE_SPEC): Promise<void> =>
+  expect((await approve(await plan(spec))).status).toBe(201)
 
 /** Drives the run to a state, and collects the voter and learner counts seen after each step. */
 const watch = async (state: string): Promise<Set<string>> => {
   const seen = new Set<string>()
-  for (let second = 0; second < 60 && runState(world.coordinator) !== state; second += 1) {
-    await step(world.coordinator, world.site)
-    const members = world.site.hosts.map(({ facts }) => facts.etcd)
+  for (let second = 0; second < 60 && runStateOf(fixture.coordinator) !== state; second += 1) {
+    await tickSite(fixture.coordinator, fixture.site)
+    const members = fixture.site.hosts.map(({ facts }) => facts.etcd)
     seen.add(
       `${String(members.filter((member) => member === 'voter').length)} voters, ${String(members.filter((member) => member === 'learner').length)} learners`,
     )
   }
-  expect(runState(world.coordinator)).toBe(state)
+  expect(runStateOf(fixture.coordinator)).toBe(state)
   return seen
 }
 
@@ -39,21 +48,21 @@ describe('a cluster with three etcd servers', () => {
       '3 voters, 0 learners',
     ])
     expect(sent('etcd.promote')).toEqual(['node-1', 'node-1'])
-    const starts = world.site.hosts.map((host) => host.ledger.find((order) => order.kind === 'k3s.start'))
+    const starts = fixture.site.hosts.map((host) => host.ledger.find((order) => order.kind === 'k3s.start'))
     const times = starts.map((order) => order?.createdAt ?? 0)
     expect(times).toEqual(times.toSorted((a, b) => a - b))
     expect(new Set(times).size).toBe(4)
-    expect((await forecast(LARGE)).json['quiet']).toBe(true)
+    expect((await plan(LARGE_SPEC)).json['quiet']).toBe(true)
   })
 
   it('shows the etcd leader and how many servers may fail', async () => {
     await begin()
     await until('done')
     for (const node of ['node-1', 'node-3'])
-      world.site.nodes[node] = { ...world.site.nodes[node], etcdIsVoter: node === 'node-1' } as never
-    await step(world.coordinator, world.site)
-    const shown = (await get('clusters/home/members')).json
-    expect(shown).toMatchObject({
+      fixture.site.nodes[node] = { ...fixture.site.nodes[node], etcdIsVoter: node === 'node-1' } as never
+    await tickSite(fixture.coordinator, fixture.site)
+    const members = (await get('clusters/home/members')).json
+    expect(members).toMatchObject({
       voters: 3,
       healthy: 3,
       quorum: 2,
@@ -61,29 +70,29 @@ describe('a cluster with three etcd servers', () => {
       heartbeatMs: 500,
       electionMs: 5000,
     })
-    expect(shown['members']).toMatchObject([
+    expect(members['members']).toMatchObject([
       { host: 'node-1', member: 'voter', leader: true, healthy: true, etcdIsVoter: true },
       { host: 'node-3', member: 'voter', leader: false, healthy: true, etcdIsVoter: false },
       { host: 'node-4', member: 'voter', leader: false, healthy: true, etcdIsVoter: null },
     ])
-    expect((await get('clusters/home')).json['etcd']).toEqual(shown)
+    expect((await get('clusters/home')).json['etcd']).toEqual(members)
     expect((await get('hosts/node-3')).json['etcd']).toEqual({
       id: '100013',
       member: 'voter',
       healthy: true,
       leads: false,
     })
-    const [, , third] = world.site.hosts
-    if (third !== undefined) await cutHost(world.coordinator, third)
+    const [, , third] = fixture.site.hosts
+    if (third !== undefined) await disconnectHost(fixture.coordinator, third)
     expect((await get('clusters/home/members')).json).toMatchObject({ voters: 3, healthy: 2, tolerates: 0 })
   })
 
   it('reports the API as up while the first server is offline', async () => {
     await begin()
     await until('done')
-    const [first] = world.site.hosts
-    await cutHost(world.coordinator, first)
-    for (let second = 0; second < 60; second += 1) await step(world.coordinator, world.site)
+    const [first] = fixture.site.hosts
+    await disconnectHost(fixture.coordinator, first)
+    for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
     expect((await get('clusters/home')).json).toMatchObject({
       api: 'up',
       members: expect.arrayContaining([
@@ -95,16 +104,16 @@ describe('a cluster with three etcd servers', () => {
   it('gets a kubeconfig from another server while the first is offline', async () => {
     await begin()
     await until('done')
-    const [first] = world.site.hosts
-    await cutHost(world.coordinator, first)
-    const ask = (server?: string): Promise<TestAnswer> =>
-      call(world.coordinator, 'POST /api/v1/clusters/home/kubeconfig', {
-        token: world.admin,
+    const [first] = fixture.site.hosts
+    await disconnectHost(fixture.coordinator, first)
+    const ask = (server?: string): Promise<TestResponse> =>
+      callApi(fixture.coordinator, 'POST /api/v1/clusters/home/kubeconfig', {
+        token: fixture.admin,
         body: { sealTo: `${'A'.repeat(42)}E`, ...(server === undefined ? {} : { server }) },
       })
     expect(await ask('node-2')).toMatchObject({ status: 400, json: { code: 'request.invalid' } })
     const asked = [await ask(), await ask('node-4')]
-    for (let second = 0; second < 5; second += 1) await step(world.coordinator, world.site)
+    for (let second = 0; second < 5; second += 1) await tickSite(fixture.coordinator, fixture.site)
     for (const { json } of asked)
       expect((await get(`requests/${String(json['id'])}`)).json).toMatchObject({
         state: 'done',
@@ -114,7 +123,7 @@ describe('a cluster with three etcd servers', () => {
   })
 
   it('sets the snapshot schedule on each server, with staggered offsets', async () => {
-    await begin(LARGE.replace('snapshots: false\n', ''))
+    await begin(LARGE_SPEC.replace('snapshots: false\n', ''))
     await until('done')
     expect(sent('schedule.set')).toEqual(['node-1', 'node-3', 'node-4'])
     const { schedules } = (await get('clusters/home')).json as {
@@ -130,14 +139,14 @@ describe('a cluster with three etcd servers', () => {
   const ask = async (): Promise<string> =>
     String(
       (
-        await call(world.coordinator, 'POST /api/v1/clusters/home/snapshots', {
-          token: world.admin,
+        await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/snapshots', {
+          token: fixture.admin,
           body: {},
         })
       ).json['id'],
     )
   const steps = async (times: number): Promise<void> => {
-    for (let second = 0; second < times; second += 1) await step(world.coordinator, world.site)
+    for (let second = 0; second < times; second += 1) await tickSite(fixture.coordinator, fixture.site)
   }
 
   it("takes a requested snapshot once, on a server that isn't the leader", async () => {
@@ -152,14 +161,14 @@ describe('a cluster with three etcd servers', () => {
   it('retries a failed snapshot on another server, and reports the last error when all fail', async () => {
     await begin()
     await until('done')
-    const [, , third, fourth] = world.site.hosts
+    const [, , third, fourth] = fixture.site.hosts
     if (third === undefined || fourth === undefined) throw new Error('there are too few hosts')
     third.script = () => ({ code: 'step.space', message: '3 MB are free' })
     const id = await ask()
     await steps(4)
     expect(sent('snapshot.take')).toEqual(['node-3', 'node-4'])
     expect((await get(`requests/${id}`)).json).toMatchObject({ state: 'done', message: null })
-    for (const host of world.site.hosts)
+    for (const host of fixture.site.hosts)
       host.script = () => ({ code: 'step.space', message: `${host.name} is full` })
     const again = await ask()
     await steps(6)
@@ -172,8 +181,8 @@ describe('a cluster with three etcd servers', () => {
   it('takes a snapshot on an online server when another is offline', async () => {
     await begin()
     await until('done')
-    const [, , third] = world.site.hosts
-    if (third !== undefined) await cutHost(world.coordinator, third)
+    const [, , third] = fixture.site.hosts
+    if (third !== undefined) await disconnectHost(fixture.coordinator, third)
     const id = await ask()
     await steps(3)
     expect((await get(`requests/${id}`)).json).toMatchObject({ state: 'done' })
@@ -183,30 +192,30 @@ describe('a cluster with three etcd servers', () => {
   it('uninstalls all servers and the agent node when the cluster is deleted', async () => {
     await begin()
     await until('done')
-    const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {
-      token: world.admin,
+    const asked = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
+      token: fixture.admin,
       body: { confirm: 'home' },
     })
     expect((await approve(asked)).status).toBe(201)
-    for (let second = 0; second < 60 && world.coordinator.context.world.clusters.has('home'); second += 1)
-      await step(world.coordinator, world.site)
+    for (let second = 0; second < 60 && fixture.coordinator.context.state.clusters.has('home'); second += 1)
+      await tickSite(fixture.coordinator, fixture.site)
     expect(sent('k3s.uninstall')).toEqual(['node-1', 'node-2', 'node-3', 'node-4'])
-    expect(world.coordinator.context.world.clusters.has('home')).toBe(false)
+    expect(fixture.coordinator.context.state.clusters.has('home')).toBe(false)
   })
 })
 
 describe('one server on SQLite', () => {
   it('returns etcd.none when etcd members are requested', async () => {
-    await begin(SMALL.replace('{ select: { role: server } }', '{ names: [node-1] }'))
+    await begin(SMALL_SPEC.replace('{ select: { role: server } }', '{ names: [node-1] }'))
     await until('done')
     expect(await get('clusters/home/members')).toMatchObject({ status: 409, json: { code: 'etcd.none' } })
     expect((await get('clusters/home')).json['etcd']).toBeNull()
   })
 
   it('takes a snapshot, migrates to etcd once and joins the others when the spec grows to three servers', async () => {
-    await begin(LARGE.replace('[node-1, node-3, node-4]', '[node-1]'))
+    await begin(LARGE_SPEC.replace('[node-1, node-3, node-4]', '[node-1]'))
     await until('done')
-    await begin(LARGE)
+    await begin(LARGE_SPEC)
     expect(await get('clusters/home/members')).toMatchObject({ status: 409, json: { code: 'etcd.none' } })
     await until('done')
     expect([sent('snapshot.take'), sent('k3s.to-etcd')]).toEqual([['node-1'], ['node-1']])
@@ -217,15 +226,15 @@ describe('one server on SQLite', () => {
 it('continues a deletion when k3s fails on a server after approval', async () => {
   await begin()
   await until('done')
-  const deletion = { token: world.admin, body: { confirm: 'home' } }
-  const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', deletion)
+  const deletion = { token: fixture.admin, body: { confirm: 'home' } }
+  const asked = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', deletion)
   expect((await approve(asked)).status).toBe(201)
-  const [first] = world.site.hosts
+  const [first] = fixture.site.hosts
   Object.assign(first.facts.k3s ?? {}, { state: 'failed' })
-  await tellFacts(world.coordinator, first, world.site.nodes)
-  const { clusters } = world.coordinator.context.world
-  await driveUntil(world.coordinator, world.site, {
-    until: () => !clusters.has('home') || runState(world.coordinator) === 'asking',
+  await reportFacts(fixture.coordinator, first, fixture.site.nodes)
+  const { clusters } = fixture.coordinator.context.state
+  await driveUntil(fixture.coordinator, fixture.site, {
+    until: () => !clusters.has('home') || runStateOf(fixture.coordinator) === 'asking',
   })
   expect([clusters.has('home'), sent('k3s.uninstall').length]).toEqual([false, 4])
 })

@@ -1,4 +1,4 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { expect, it } from 'vitest'
@@ -17,7 +17,7 @@ it('reports image archives missing from the cache, only for the architectures in
   const found = async (origin: 'cache' | 'release', ...archs: string[]): Promise<unknown> => {
     const spec = buildSpec({ k3s: { ...k3s, origin } })
     const { findings } = await findArtifacts(coordinator.context, spec, new Set(archs))
-    return findings.map(({ level, said }) => `${level} ${render(said)}`)
+    return findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
   }
   expect(await found('cache', 'arm64')).toEqual([
     "fatal the coordinator's cache doesn't have k3s-airgap-images-arm64.tar.zst for arm64, as k3s.images names it",

@@ -1,12 +1,12 @@
 import {
   type Artifact,
   type Artifacts,
-  cachedChart,
+  cachedChartHash,
   type ClusterSpec,
   type Finding,
-  releaseFile,
-  say,
-  type Settled,
+  releaseBinaryName,
+  createMessage,
+  type ResolvedConfig,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
@@ -20,7 +20,7 @@ const ARCHS: readonly Arch[] = ['amd64', 'arm64']
  * the cache.
  */
 export type FoundArtifacts = {
-  readonly artifacts: Settled['artifacts']
+  readonly artifacts: ResolvedConfig['artifacts']
   readonly findings: readonly Finding[]
 }
 
@@ -37,30 +37,35 @@ export const findArtifacts = async (
   const cached = await readArtifacts(context.db)
   const artifacts: Partial<Record<Arch, Artifacts>> = {}
   const archs = ARCHS.filter((one) => needed.has(one))
-  const answers = await Promise.all(
+  const results = await Promise.all(
     archs.map(async (arch) => ({ arch, ...(await hashOf(context, spec, { arch, cached })) })),
   )
-  for (const { arch, binary } of answers) {
-    const isThere = spec.k3s.origin !== 'cache' || cached.some((artifact) => artifact.sha256 === binary)
-    if (binary !== null && isThere) artifacts[arch] = { binary, images: spec.k3s.images?.[arch] ?? [] }
+  for (const { arch, binary } of results) {
+    const isAvailable = spec.k3s.origin !== 'cache' || cached.some((artifact) => artifact.sha256 === binary)
+    if (binary !== null && isAvailable) artifacts[arch] = { binary, images: spec.k3s.images?.[arch] ?? [] }
   }
-  const absent = spec.k3s.origin === 'cache' ? absentImages(spec, archs, cached) : []
+  const missingImages = spec.k3s.origin === 'cache' ? findUncachedImages(spec, archs, cached) : []
   return {
     artifacts,
-    findings: [...answers.flatMap(({ found }) => found ?? []), ...absent, ...absentCharts(spec, cached)],
+    findings: [
+      ...results.flatMap(({ found }) => found ?? []),
+      ...missingImages,
+      ...findUncachedCharts(spec, cached),
+    ],
   }
 }
 
-const absentCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
+const findUncachedCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
   addons
     .filter(
       (addon) =>
-        cachedChart(addon) !== undefined && !cached.some(({ sha256 }) => sha256 === cachedChart(addon)),
+        cachedChartHash(addon) !== undefined &&
+        !cached.some(({ sha256 }) => sha256 === cachedChartHash(addon)),
     )
-    .map(({ name }) => finding('fatal', say('finding.chart-not-cached', { name })))
+    .map(({ name }) => finding('fatal', createMessage('finding.chart-not-cached', { name })))
 
 /** Returns a fatal finding for each image archive that the spec needs and the cache lacks. */
-const absentImages = (
+const findUncachedImages = (
   { k3s }: ClusterSpec,
   archs: readonly Arch[],
   cached: readonly Artifact[],
@@ -68,7 +73,7 @@ const absentImages = (
   archs.flatMap((arch) =>
     (k3s.images?.[arch] ?? [])
       .filter(({ sha256 }) => !cached.some((artifact) => artifact.sha256 === sha256))
-      .map(({ name }) => finding('fatal', say('finding.image-not-cached', { name, arch }), [])),
+      .map(({ name }) => finding('fatal', createMessage('finding.image-not-cached', { name, arch }), [])),
   )
 
 type Hash = { readonly binary: string | null; readonly found: Finding | null }
@@ -82,8 +87,9 @@ const hashOf = async (
   if (known !== null || spec.k3s.origin !== 'release') return { binary: known, found: null }
   const { url, text, failure } = await context.releases.read(spec.k3s.version, arch)
   return {
-    binary: hashIn(text ?? '', arch),
-    found: failure === null ? null : finding('note', say('finding.no-sums', { url, reason: failure })),
+    binary: binaryHashFromChecksums(text ?? '', arch),
+    found:
+      failure === null ? null : finding('note', createMessage('finding.no-sums', { url, reason: failure })),
   }
 }
 
@@ -92,9 +98,9 @@ const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): s
     ?.sha256 ?? null
 
 /** Extracts the k3s binary's hash from a release's checksum list. */
-export const hashIn = (sums: string, arch: Arch): string | null => {
-  const name = releaseFile(arch)
-  const line = sums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))
+export const binaryHashFromChecksums = (checksums: string, arch: Arch): string | null => {
+  const name = releaseBinaryName(arch)
+  const line = checksums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))
   const hash = line?.slice(0, 64) ?? ''
   return /^[0-9a-f]{64}$/.test(hash) ? hash : null
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { type Plan, render } from '@drover/protocol'
+import { type Round, formatMessage } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { createLoop } from './loop.ts'
+import { createReconcileLoop } from './loop.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -16,7 +16,9 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
     seen.push(Date.now())
     return Promise.resolve()
   }
-  const loop = createLoop(() => ({ world: { clusters, runs, requests }, turn }) as unknown as Context)
+  const loop = createReconcileLoop(
+    () => ({ state: { clusters, runs, requests }, withLock: turn }) as unknown as Context,
+  )
   await vi.advanceTimersByTimeAsync(30_100)
   await loop.stop()
   expect(seen).toHaveLength(40 * 6 + 80 * 2)
@@ -26,17 +28,17 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
 })
 
 it('shows a planning failure in the status, and logs it only when the reason changes', async () => {
-  const plans = new Map<string, Plan>()
+  const plans = new Map<string, Round>()
   const logged: unknown[] = []
   const reasons = ['no members', 'no members', 'no CA']
   const turn = (): Promise<void> => Promise.reject(new Error(reasons.shift() ?? 'no CA'))
-  const log = { error: (about: unknown) => void logged.push(about) }
-  const world = { clusters: new Map([['home', {}]]), runs: new Map(), requests: new Map(), plans }
-  const loop = createLoop(() => ({ world, turn, log }) as unknown as Context)
+  const log = { error: (fields: unknown) => void logged.push(fields) }
+  const state = { clusters: new Map([['home', {}]]), runs: new Map(), requests: new Map(), plans }
+  const loop = createReconcileLoop(() => ({ state, withLock: turn, log }) as unknown as Context)
   await vi.advanceTimersByTimeAsync(61_000)
   await loop.stop()
   expect(logged).toHaveLength(2)
-  expect(plans.get('home')?.findings.map(({ said }) => render(said))).toEqual([
+  expect(plans.get('home')?.findings.map(({ said: message }) => formatMessage(message))).toEqual([
     "Drover can't plan cluster home: Error: no CA",
   ])
 })

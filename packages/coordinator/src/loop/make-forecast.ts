@@ -3,59 +3,55 @@ import {
   canonicalJson,
   type ClusterSpec,
   type Finding,
-  type Forecast,
-  type ForecastId,
+  type Plan,
+  type PlanId,
   type HostId,
   type Json,
-  type PlanInput,
+  type PlannerInput,
   type Request,
-  say,
-  type Settled,
+  createMessage,
+  type ResolvedConfig,
   type View,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { forecast } from '../core/loop/forecast.ts'
+import { buildPlan } from '../core/loop/forecast.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
-import { selectorText } from '../core/planner/settle/roles/candidate.ts'
-import { settle, type SettleResult } from '../core/planner/settle/settle.ts'
-import type { Caller } from '../core/planner/settle/settle-input.ts'
+import { formatSelector } from '../core/planner/settle/roles/candidate.ts'
+import { resolveConfig, type ResolveResult } from '../core/planner/settle/settle.ts'
+import type { HostConnection } from '../core/planner/settle/settle-input.ts'
 import { newId } from '../new-id.ts'
-import { isQuiet } from '../world/is-quiet.ts'
+import { isNoOpPlan } from '../world/is-quiet.ts'
 import { withHostIncarnation } from '../world/later-incarnation.ts'
-import { baseOf, type ClusterRow } from '../store/clusters.ts'
-import { type ForecastRow, insertForecast, readPlan } from '../store/forecasts.ts'
+import { planBaseOf, type ClusterRow } from '../store/clusters.ts'
+import { type PlanRow, insertPlan, parsePlanRow } from '../store/forecasts.ts'
 import { openOrders } from '../world/world.ts'
-import { unmapped } from '../unmapped.ts'
-import { viewOf } from '../world/view.ts'
-import { withHostHistory, withTokenFinding } from './check-plan-tokens.ts'
+import { unmapIpv4 } from '../unmapped.ts'
+import { buildPlannerView } from '../world/view.ts'
+import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
 import { findArtifacts } from './find-artifacts.ts'
 
 /** A plan's database row and its parsed content. */
-export type StoredForecast = { readonly row: ForecastRow; readonly forecast: Forecast }
+export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }
 
 /** Which hosts a plan may use: the cluster's members and all free hosts, or only its members. */
-export type Among = 'all' | 'members'
+export type HostScope = 'all' | 'members'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
-export type ForecastAsked = {
+export type PlanOptions = {
   readonly spec: ClusterSpec
   readonly by: string
   /** The cluster as it was when the spec was taken from it. Defaults to the cluster as it is now. */
   readonly base?: ClusterRow
   readonly from?: string
-  readonly among?: Among
+  readonly among?: HostScope
   /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
-  /**
-   * Set when the operator applies the spec, which allows a member that lost its address to get another one.
-   */
+  /** Set when the operator applies the spec, which allows a member that lost its address to get another one. */
   readonly followsAddresses?: true
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
-  /**
-   * The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag.
-   */
+  /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
   readonly versionWord?: string | null | undefined
 }
 
@@ -63,86 +59,90 @@ export type ForecastAsked = {
  * Resolves a spec against the current state, and returns the config with its findings. `previous` overrides
  * the cluster's stored config as the starting point.
  */
-export const settleNow = async (
+export const resolveSpec = async (
   context: Context,
-  about: ForecastAsked,
-  previous?: Settled,
-): Promise<SettleResult & { readonly input: Omit<PlanInput, 'settled'> }> => {
-  const cluster = context.world.clusters.get(about.spec.cluster)
-  const { input, unread } = await inputFor(context, about.spec, about.among)
-  const result = settle({
+  options: PlanOptions,
+  previous?: ResolvedConfig,
+): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
+  const cluster = context.state.clusters.get(options.spec.cluster)
+  const { input, unread } = await inputFor(context, options.spec, options.among)
+  const result = resolveConfig({
     ...input,
-    coordinator: context.place,
+    coordinator: context.location,
     callers: callersOf(context),
-    ...(about.from === undefined ? {} : { operator: unmapped(about.from) }),
+    ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
     ...startingPoint(context, cluster, previous),
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
-    ...(about.isAdoption === true ? { isAdoption: true } : {}),
-    followsAddresses: about.followsAddresses,
+    ...(options.isAdoption === true ? { isAdoption: true } : {}),
+    followsAddresses: options.followsAddresses,
   })
   return {
     ...result,
-    settled: withWord(withHostHistory(context, about.spec.cluster, result.settled), about.versionWord),
+    settled: withVersionAlias(
+      withHostHistory(context, options.spec.cluster, result.settled),
+      options.versionWord,
+    ),
     input,
     findings: [
       ...result.findings,
       ...unread,
-      ...findNoAgents(about.spec, result.settled),
-      ...(about.notes ?? []),
+      ...findNoAgents(options.spec, result.settled),
+      ...(options.notes ?? []),
     ],
   }
 }
 
-/**
- * Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in.
- */
+/** Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in. */
 const startingPoint = (
-  { world }: Context,
+  { state }: Context,
   cluster: ClusterRow | undefined,
-  previous: Settled | undefined,
-): { readonly incarnation: number; readonly previous: Settled | null } => {
+  previous: ResolvedConfig | undefined,
+): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
   if (cluster === undefined) return { incarnation: 1, previous: null }
-  const { incarnation } = withHostIncarnation(world, cluster)
+  const { incarnation } = withHostIncarnation(state, cluster)
   return { incarnation, previous: { ...(previous ?? cluster.settled), incarnation } }
 }
 
 /** Warns about an agent selector that matches no host, because it may be misspelt. */
-const findNoAgents = ({ agents }: ClusterSpec, { roles }: Settled): readonly Finding[] =>
+const findNoAgents = ({ agents }: ClusterSpec, { roles }: ResolvedConfig): readonly Finding[] =>
   agents?.select === undefined || Object.values(roles).includes('agent')
     ? []
-    : [finding('asks', say('finding.no-agents', { selector: selectorText(agents.select) }))]
+    : [finding('asks', createMessage('finding.no-agents', { selector: formatSelector(agents.select) }))]
 
-const withWord = (settled: Settled, word: ForecastAsked['versionWord']): Settled =>
-  typeof word === 'string' ? { ...settled, versionWord: word } : settled
+const withVersionAlias = (resolved: ResolvedConfig, alias: PlanOptions['versionWord']): ResolvedConfig =>
+  typeof alias === 'string' ? { ...resolved, versionWord: alias } : resolved
 
 /**
- * Predicts the whole run for a spec, stores the plan's exact bytes and returns it. `previous` is as in {@link
- * resolveSpec}.
+ * Predicts the whole run for a spec, stores the plan's exact bytes and returns it. `previous` is as in
+ * {@link resolveSpec}.
  */
-export const makeForecast = async (
+export const createPlan = async (
   context: Context,
-  about: ForecastAsked,
-  previous?: Settled,
-): Promise<StoredForecast> => {
-  const base = about.base ?? context.world.clusters.get(about.spec.cluster)
-  const { input, settled, runnersUp, findings } = await settleNow(context, about, previous)
-  await context.specThread.renderCharts({ spec: about.spec, settled })
-  return store(context, forecast({ ...input, settled }, { runnersUp, findings }), { by: about.by, base })
+  options: PlanOptions,
+  previous?: ResolvedConfig,
+): Promise<StoredPlan> => {
+  const base = options.base ?? context.state.clusters.get(options.spec.cluster)
+  const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
+  await context.specThread.renderCharts({ spec: options.spec, settled: resolved })
+  return storePlan(context, buildPlan({ ...input, settled: resolved }, { runnersUp, findings }), {
+    by: options.by,
+    base,
+  })
 }
 
-const callersOf = ({ world }: Context): readonly Caller[] =>
-  [...world.hosts.values()].flatMap(({ id, name, state, address }) => {
-    const isHeard = state === 'active' || state === 'pending'
-    return address === null || !isHeard
+const callersOf = ({ state: fleet }: Context): readonly HostConnection[] =>
+  [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
+    const isAdmitted = state === 'active' || state === 'pending'
+    return address === null || !isAdmitted
       ? []
-      : [{ id, name, address: unmapped(address), online: world.live.get(id)?.online === true }]
+      : [{ id, name, address: unmapIpv4(address), online: fleet.live.get(id)?.online === true }]
   })
 
 /**
  * Options for planning requests. `cluster` has the spec and resolved config that apply while they are
  * executed.
  */
-export type RequestForecast = {
+export type RequestPlanOptions = {
   readonly cluster: ClusterRow
   readonly requests: readonly Request[]
   readonly by: string
@@ -152,22 +152,29 @@ export type RequestForecast = {
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
-export const forecastRequest = async (context: Context, about: RequestForecast): Promise<StoredForecast> => {
-  const { cluster, requests, by, hosts = 'members', findings = [] } = about
-  const input = planInput(context, cluster.name, {
+export const createRequestPlan = async (
+  context: Context,
+  options: RequestPlanOptions,
+): Promise<StoredPlan> => {
+  const { cluster, requests, by, hosts = 'members', findings = [] } = options
+  const input = buildPlannerInput(context, cluster.name, {
     spec: cluster.spec,
     settled: cluster.settled,
     hosts,
     requests,
   })
-  return store(context, forecast(input, { runnersUp: [], findings }), { by, base: cluster })
+  return storePlan(context, buildPlan(input, { runnersUp: [], findings }), { by, base: cluster })
 }
 
 /** Resolves a spec against the current state without storing anything. */
-export const draft = (context: Context, spec: ClusterSpec, among: Among = 'all'): Settled => {
-  const cluster = context.world.clusters.get(spec.cluster)
-  return settle({
-    ...unsettled(context, { spec, among, artifacts: {} }),
+export const previewConfig = (
+  context: Context,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): ResolvedConfig => {
+  const cluster = context.state.clusters.get(spec.cluster)
+  return resolveConfig({
+    ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
     followsAddresses: true,
     incarnation: cluster?.settled.incarnation ?? 1,
     previous: cluster?.settled ?? null,
@@ -176,91 +183,95 @@ export const draft = (context: Context, spec: ClusterSpec, among: Among = 'all')
 }
 
 /** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
-export const draftMembers = (context: Context, spec: ClusterSpec, among: Among = 'all'): HostId[] =>
-  (Object.keys(draft(context, spec, among).roles) as HostId[]).filter(
-    (id) => (context.world.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
+export const previewNewMembers = (context: Context, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
+  (Object.keys(previewConfig(context, spec, scope).roles) as HostId[]).filter(
+    (id) => (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
   )
 
-type Unsettled = Omit<PlanInput, 'settled'> & { readonly artifacts: Settled['artifacts'] }
+type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 
 const inputFor = async (
   context: Context,
   spec: ClusterSpec,
-  among: Among = 'all',
-): Promise<{ readonly input: Unsettled; readonly unread: readonly Finding[] }> => {
-  const { hosts } = candidates(context, spec.cluster, among)
+  scope: HostScope = 'all',
+): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
+  const { hosts } = candidates(context, spec.cluster, scope)
   const needed = new Set(Object.values(hosts).map((host) => host.arch))
   const { artifacts, findings } = await findArtifacts(context, spec, needed)
-  return { input: unsettled(context, { spec, among, artifacts }), unread: findings }
+  return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
 }
 
-const candidates = ({ world, now }: Context, cluster: string, among: Among): View => {
-  const view = viewOf(world, { cluster, hosts: 'all', now: now() })
-  if (among === 'all') return view
+const candidates = ({ state, now }: Context, cluster: string, scope: HostScope): View => {
+  const view = buildPlannerView(state, { cluster, hosts: 'all', now: now() })
+  if (scope === 'all') return view
   const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
   return { ...view, hosts: Object.fromEntries(members) }
 }
 
-const unsettled = (
+const unresolvedInput = (
   context: Context,
-  { spec, among, artifacts }: Pick<Unsettled, 'spec' | 'artifacts'> & { readonly among: Among },
-): Unsettled => ({
+  {
+    spec,
+    among: scope,
+    artifacts,
+  }: Pick<UnresolvedInput, 'spec' | 'artifacts'> & { readonly among: HostScope },
+): UnresolvedInput => ({
   now: context.now(),
   spec,
-  view: candidates(context, spec.cluster, among),
+  view: candidates(context, spec.cluster, scope),
   requests: [],
-  open: openOrders(context.world, spec.cluster),
+  open: openOrders(context.state, spec.cluster),
   waiting: {},
   artifacts,
 })
 
 /** Builds the planner's input for a resolved cluster from the current state. */
-export const planInput = (
+export const buildPlannerInput = (
   context: Context,
   cluster: string,
-  about: {
+  options: {
     readonly spec: ClusterSpec
-    readonly settled: Settled
+    readonly settled: ResolvedConfig
     readonly hosts: 'all' | 'members'
     readonly requests: readonly Request[]
   },
-): PlanInput => {
-  const { world, now } = context
+): PlannerInput => {
+  const { state, now } = context
   return {
     now: now(),
-    spec: about.spec,
-    settled: about.settled,
-    view: viewOf(world, { cluster, hosts: about.hosts, now: now() }),
-    requests: about.requests,
-    open: awaitedOrders(openOrders(world, cluster), about.requests),
-    waiting: Object.fromEntries(world.waiting.get(cluster) ?? []),
+    spec: options.spec,
+    settled: options.settled,
+    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
+    requests: options.requests,
+    open: awaitedOrders(openOrders(state, cluster), options.requests),
+    waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
   }
 }
 
-const store = async (
+const storePlan = async (
   context: Context,
-  planned: Forecast,
+  planned: Plan,
   { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
-): Promise<StoredForecast> => {
-  const content = await withTokenFinding(context, planned)
-  const bytes = Buffer.from(canonicalJson(content as unknown as Json))
-  const row: ForecastRow = {
-    id: newId('fc') as ForecastId,
-    cluster: content.cluster,
+): Promise<StoredPlan> => {
+  const plan = await withTokenFindings(context, planned)
+  const bytes = Buffer.from(canonicalJson(plan as unknown as Json))
+  const row: PlanRow = {
+    id: newId('fc') as PlanId,
+    cluster: plan.cluster,
     hash: createHash('sha256').update(bytes).digest('hex'),
     bytes,
     created_at: context.now(),
     created_by: by,
     approved_at: null,
     approved_by: null,
-    base: baseOf(base),
-    quiet: isQuiet(context.world, content) ? 1 : 0,
+    base: planBaseOf(base),
+    quiet: isNoOpPlan(context.state, plan) ? 1 : 0,
   }
-  await insertForecast(context.db, row)
-  return { row, forecast: content }
+  await insertPlan(context.db, row)
+  return { row, forecast: plan }
 }
 
-export const readContent = (row: ForecastRow): Forecast => readPlan(row)
+export const parseStoredPlan = (row: PlanRow): Plan => parsePlanRow(row)
 
 /** Returns the hosts that have a role in a plan. */
-export const hostsOf = (content: Forecast): HostId[] => Object.keys(content.settled.roles) as HostId[]
+export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.settled.roles) as HostId[]

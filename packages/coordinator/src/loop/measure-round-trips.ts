@@ -1,8 +1,14 @@
 import { randomUUID } from 'node:crypto'
-import { type ClusterSpec, datastoreOf, type ForAgent, type HostId, type Settled } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  datastoreOf,
+  type ToAgentBody,
+  type HostId,
+  type ResolvedConfig,
+} from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { RTT_MS } from '../core/planner/settle/servers-fit.ts'
-import { type Among, draft } from './make-forecast.ts'
+import { SERVER_RTT_LIMITS_MS } from '../core/planner/settle/servers-fit.ts'
+import { type HostScope, previewConfig } from './make-forecast.ts'
 import { waitUntil } from './wait-until.ts'
 
 /** SSH is open nearly everywhere, and a closed port responds just as quickly. */
@@ -15,10 +21,10 @@ const TRIES = 10
  * A longer round trip may have been measured on a busy machine, so it is measured again before it causes a
  * finding.
  */
-const KNOWN_BELOW_US = RTT_MS.note * 1000
+const REMEASURE_ABOVE_US = SERVER_RTT_LIMITS_MS.note * 1000
 
-type Target = ForAgent<'probe'>['targets'][number]
-type Question = { readonly host: HostId; readonly from: string; readonly targets: readonly Target[] }
+type Target = ToAgentBody<'probe'>['targets'][number]
+type ProbeRequest = { readonly host: HostId; readonly from: string; readonly targets: readonly Target[] }
 
 /**
  * Has a spec's etcd servers measure their round-trip times to each other where those are unknown or high,
@@ -27,26 +33,28 @@ type Question = { readonly host: HostId; readonly from: string; readonly targets
 export const measureRoundTrips = async (
   context: Context,
   spec: ClusterSpec,
-  among?: Among,
+  among?: HostScope,
 ): Promise<void> => {
   if (datastoreOf(spec) !== 'etcd') return
-  const { roundTrips } = context.world
-  const asked = await Promise.all(
-    questionsFor(context, draft(context, spec, among)).map((question) => ask(context, question)),
+  const { roundTrips } = context.state
+  const sent = await Promise.all(
+    probeRequestsFor(context, previewConfig(context, spec, among)).map((request) =>
+      sendProbe(context, request),
+    ),
   )
-  const ids = asked.flatMap((id) => (id === null ? [] : [id]))
+  const ids = sent.flatMap((id) => (id === null ? [] : [id]))
   await waitUntil(context, () => ids.every((id) => !roundTrips.has(id)))
   for (const id of ids) roundTrips.delete(id)
 }
 
-const questionsFor = (context: Context, { roles, node }: Settled): readonly Question[] => {
+const probeRequestsFor = (context: Context, { roles, node }: ResolvedConfig): readonly ProbeRequest[] => {
   const servers = (Object.keys(roles) as HostId[]).flatMap((host) =>
     roles[host] === 'server' && node[host] !== undefined ? [{ host, ip: node[host].ip }] : [],
   )
   return servers.flatMap(({ host, ip: from }) => {
-    const known = context.world.hosts.get(host)?.inventory.rttUs ?? {}
+    const known = context.state.hosts.get(host)?.inventory.rttUs ?? {}
     const unknown = servers.filter(
-      (other) => other.host !== host && (known[other.host] ?? Number.POSITIVE_INFINITY) > KNOWN_BELOW_US,
+      (other) => other.host !== host && (known[other.host] ?? Number.POSITIVE_INFINITY) > REMEASURE_ABOVE_US,
     )
     return unknown.length === 0
       ? []
@@ -55,15 +63,18 @@ const questionsFor = (context: Context, { roles, node }: Settled): readonly Ques
 }
 
 /** Sends a probe request to a connected host. Returns its id, or null if it couldn't be sent. */
-const ask = async ({ hub, world }: Context, { host, from, targets }: Question): Promise<string | null> => {
+const sendProbe = async (
+  { hub, state }: Context,
+  { host, from, targets }: ProbeRequest,
+): Promise<string | null> => {
   const session = hub().session(host)
   if (session?.state !== 'active') return null
   const id = randomUUID()
-  world.roundTrips.set(id, host)
+  state.roundTrips.set(id, host)
   return session.send('probe', { id, from, targets: [...targets], tries: TRIES }).then(
     () => id,
     () => {
-      world.roundTrips.delete(id)
+      state.roundTrips.delete(id)
       return null
     },
   )

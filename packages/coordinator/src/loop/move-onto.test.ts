@@ -1,16 +1,23 @@
 import type { Snapshot } from '@drover/protocol'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
-import { enrolLarge, enrolSite, LARGE, type Site, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
-import { cutHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
+import {
+  enrolLargeSite,
+  enrolSite,
+  LARGE_SPEC,
+  type ScriptedSite,
+  SMALL_SPEC,
+  tickSite,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
-import { patchWorld } from '../world/patch-world.ts'
+import { patchState } from '../world/patch-world.ts'
 
 /** Adds one spare host, which belongs to no cluster, to a site. */
 const withSpare =
-  (enrol: (coordinator: TestCoordinator) => Promise<Site>) =>
-  async (coordinator: TestCoordinator): Promise<Site> => {
+  (enrol: (coordinator: TestCoordinator) => Promise<ScriptedSite>) =>
+  async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
     const { hosts, nodes } = await enrol(coordinator)
     const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
     await enrolHost(coordinator, spare)
@@ -18,20 +25,20 @@ const withSpare =
   }
 
 describe.each([
-  ['the only server', { enrol: enrolSite, spec: SMALL, datastore: 'sqlite' }],
-  ['all three servers', { enrol: enrolLarge, spec: LARGE, datastore: 'etcd' }],
+  ['the only server', { enrol: enrolSite, spec: SMALL_SPEC, datastore: 'sqlite' }],
+  ['all three servers', { enrol: enrolLargeSite, spec: LARGE_SPEC, datastore: 'etcd' }],
 ] as const)('after losing %s of a cluster', (_which, { enrol, spec, datastore }) => {
-  const world = useSite(withSpare(enrol))
-  const restore = (body: object): Promise<TestAnswer> =>
-    call(world.coordinator, 'POST /api/v1/clusters/home/restoration', {
-      token: world.admin,
+  const fixture = useSite(withSpare(enrol))
+  const restore = (body: object): Promise<TestResponse> =>
+    callApi(fixture.coordinator, 'POST /api/v1/clusters/home/restoration', {
+      token: fixture.admin,
       body: { snapshot: null, ...body },
     })
-  const told = (name: string): readonly string[] =>
-    world.site.hosts.find((host) => host.name === name)?.ledger.map(({ kind }) => kind) ?? []
+  const stepsOn = (name: string): readonly string[] =>
+    fixture.site.hosts.find((host) => host.name === name)?.ledger.map(({ kind }) => kind) ?? []
 
-  const copy = (): void => {
-    const { context } = world.coordinator
+  const addBackup = (): void => {
+    const { context } = fixture.coordinator
     const taken = { name: 'snapshot-1', cluster: 'home', incarnation: 1, at: context.now() + 1, objects: 7 }
     const file = {
       datastore,
@@ -41,62 +48,57 @@ describe.each([
       token: '0123456789ab',
     }
     const snapshot = { ...taken, ...file, version: 'v1.36.2+k3s1' } as Snapshot
-    patchWorld(context.world, { copies: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
+    patchState(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
   }
-  const lose = async (): Promise<void> => {
-    for (const host of world.site.hosts)
-      if (host.labels['role'] === 'server') await cutHost(world.coordinator, host)
-    for (let second = 0; second < 60; second += 1) await step(world.coordinator, world.site)
+  const loseServers = async (): Promise<void> => {
+    for (const host of fixture.site.hosts)
+      if (host.labels['role'] === 'server') await disconnectHost(fixture.coordinator, host)
+    for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
   }
 
   it('planning holds no lock while it fetches release checksums, and fails if the backup is deleted meanwhile', async () => {
-    await world.approve(await world.forecast(spec))
-    await world.until('done')
-    copy()
-    await lose()
-    const { context } = world.coordinator
-    const clusters = [...context.world.clusters.values()].map((cluster) => ({
+    await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+    addBackup()
+    await loseServers()
+    const { context } = fixture.coordinator
+    const clusters = [...context.state.clusters.values()].map((cluster) => ({
       ...cluster,
       spec: { ...cluster.spec, k3s: { version: cluster.spec.k3s.version, origin: 'release' as const } },
     }))
-    patchWorld(context.world, { clusters })
+    patchState(context.state, { clusters })
     const sums = Promise.withResolvers<Awaited<ReturnType<typeof context.releases.read>>>()
     const read = vi.spyOn(context.releases, 'read').mockReturnValue(sums.promise)
     const planned = restore({ onto: 'node-9' })
     await vi.waitUntil(() => read.mock.calls.length > 0, { timeout: 30_000 })
     const deletedCopies = [{ cluster: 'home', name: 'snapshot-1' }]
-    const dropped = context.turn(async () => patchWorld(context.world, { deletedCopies }))
+    const dropped = context.withLock(async () => patchState(context.state, { deletedCopies }))
     sums.resolve({ url: '', text: '', failure: null })
     await dropped
     expect((await planned).json).toMatchObject({ code: 'snapshot.unknown' })
   })
 
   it('restores a backup onto another host and reconnects the agent nodes', async () => {
-    await world.approve(await world.forecast(spec))
-    await world.until('done')
-    copy()
+    await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+    addBackup()
     expect(await restore({ onto: 'node-9' })).toMatchObject({ status: 409 })
-    await lose()
+    await loseServers()
     const planned = await restore({ onto: 'node-9' })
     expect(planned).toMatchObject({ status: 201 })
     expect(planned.text).toContain('finding.restore-onto')
-    expect(await world.approve(planned)).toMatchObject({ status: 201 })
-    await world.until('done')
-    expect(told('node-9').filter((kind) => !kind.startsWith('schedule') && kind !== 'node.delete')).toEqual([
-      'binary.install',
-      'k3s.config',
-      'snapshot.fetch',
-      'k3s.restore',
-      'k3s.start',
-      'snapshot.take',
-    ])
-    expect(Object.keys(world.site.nodes).toSorted()).toEqual(['node-2', 'node-9'])
-    expect(told('node-2').slice(-2)).toEqual(['k3s.config', 'k3s.start'])
-    const cluster = world.coordinator.context.world.clusters.get('home')
+    expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    expect(
+      stepsOn('node-9').filter((kind) => !kind.startsWith('schedule') && kind !== 'node.delete'),
+    ).toEqual(['binary.install', 'k3s.config', 'snapshot.fetch', 'k3s.restore', 'k3s.start', 'snapshot.take'])
+    expect(Object.keys(fixture.site.nodes).toSorted()).toEqual(['node-2', 'node-9'])
+    expect(stepsOn('node-2').slice(-2)).toEqual(['k3s.config', 'k3s.start'])
+    const cluster = fixture.coordinator.context.state.clusters.get('home')
     expect(cluster?.spec.servers.names).toEqual(['node-9'])
     expect(Object.values(cluster?.settled.roles ?? {}).toSorted()).toEqual(['agent', 'server'])
-    const again = await call(world.coordinator, 'POST /api/v1/clusters/home/forecast', {
-      token: world.admin,
+    const again = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+      token: fixture.admin,
       body: {
         spec: spec.replace(
           /servers: .*/,
@@ -111,10 +113,10 @@ describe.each([
     ['node-2', 'host.in-cluster'],
     ['nobody', 'resource.unknown'],
   ])('refuses to restore onto %s with %s', async (onto, code) => {
-    await world.approve(await world.forecast(spec))
-    await world.until('done')
-    copy()
-    await lose()
+    await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+    addBackup()
+    await loseServers()
     expect((await restore({ onto })).text).toContain(code)
     expect((await restore({ onto: 'node-9', snapshot: 'snapshot-2' })).text).toContain(
       'no copy of a snapshot',

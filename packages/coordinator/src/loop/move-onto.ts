@@ -5,38 +5,38 @@ import {
   type Finding,
   type HostId,
   type RequestParams,
-  say,
-  type Settled,
+  createMessage,
+  type ResolvedConfig,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { clusterOf, hostByName } from '../world/world.ts'
-import { chooseSnapshot, type Chosen, type Wanted } from './choose-snapshot.ts'
-import { withTokenOf } from './cluster-tokens.ts'
-import { datastoreIn } from './judge-snapshots.ts'
-import { settleNow } from './make-forecast.ts'
+import { clusterOfHost, hostByName } from '../world/world.ts'
+import { chooseSnapshot, type ChosenSnapshot, type SnapshotSelector } from './choose-snapshot.ts'
+import { withSnapshotToken } from './cluster-tokens.ts'
+import { currentDatastoreOf } from './judge-snapshots.ts'
+import { resolveSpec } from './make-forecast.ts'
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
-export type Moved = {
-  readonly chosen: Chosen
+export type RestoreOntoResult = {
+  readonly chosen: ChosenSnapshot
   readonly params: RequestParams<'restore'>
   readonly spec: ClusterSpec
-  readonly settled: Settled
+  readonly settled: ResolvedConfig
   readonly findings: readonly Finding[]
 }
 
 /** Returns the target host's id. Throws unless it is connected and belongs to no cluster. */
-const freeHost = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(world, name)
+const requireFreeHost = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
-  const owner = clusterOf(world, host.id)
+  const owner = clusterOfHost(state, host.id)
   if (owner !== null)
     throw new DroverError(
       'host.in-cluster',
       `${name} belongs to cluster ${owner.name}: restore onto a host that belongs to none`,
     )
-  if (world.live.get(host.id)?.online !== true)
+  if (state.live.get(host.id)?.online !== true)
     throw new DroverError('host.offline', `${name} isn't connected`)
   if (cluster.settled.roles[host.id] !== undefined)
     throw new DroverError('resource.conflict', `${name} is a member of cluster ${cluster.name}`)
@@ -47,27 +47,27 @@ const freeHost = ({ world }: Context, cluster: ClusterRow, name: string): HostId
  * Returns the cluster's servers, all of which must be offline. If one is connected, the restore has to happen
  * there.
  */
-const lostServers = ({ world }: Context, { name, settled }: ClusterRow): readonly HostId[] => {
-  const servers = (Object.keys(settled.roles) as HostId[]).filter((id) => settled.roles[id] === 'server')
-  const there = servers.find((id) => world.live.get(id)?.online === true)
-  if (there !== undefined)
+const lostServers = ({ state }: Context, { name, settled: resolved }: ClusterRow): readonly HostId[] => {
+  const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
+  const online = servers.find((id) => state.live.get(id)?.online === true)
+  if (online !== undefined)
     throw new DroverError(
       'resource.conflict',
-      `${world.hosts.get(there)?.name ?? there}, a server of cluster ${name}, is connected: restore there, without --onto`,
+      `${state.hosts.get(online)?.name ?? online}, a server of cluster ${name}, is connected: restore there, without --onto`,
     )
   return servers.toSorted()
 }
 
 /** Returns the resolved config without the given hosts. */
-const withoutHosts = (settled: Settled, gone: readonly HostId[]): Settled => {
+const withoutHosts = (resolved: ResolvedConfig, lost: readonly HostId[]): ResolvedConfig => {
   const rest = <T>(of: Readonly<Record<HostId, T>>): Record<HostId, T> =>
-    Object.fromEntries(Object.entries(of).filter(([id]) => !gone.includes(id as HostId)))
-  const { leaving, ...others } = settled
-  const left = leaving?.filter((id) => !gone.includes(id)) ?? []
+    Object.fromEntries(Object.entries(of).filter(([id]) => !lost.includes(id as HostId)))
+  const { leaving, ...others } = resolved
+  const left = leaving?.filter((id) => !lost.includes(id)) ?? []
   return {
     ...others,
-    roles: rest(settled.roles),
-    node: rest(settled.node),
+    roles: rest(resolved.roles),
+    node: rest(resolved.node),
     ...(left.length === 0 ? {} : { leaving: left }),
   }
 }
@@ -76,55 +76,55 @@ const withoutHosts = (settled: Settled, gone: readonly HostId[]): Settled => {
  * Prepares the restore of a cluster that has lost all its servers onto a new host, which becomes its only
  * server. The agent nodes restart, because they still point at the old servers.
  */
-export const moveOnto = async (
+export const prepareRestoreOntoHost = async (
   context: Context,
   cluster: ClusterRow,
-  about: Pick<Wanted, 'earlier'> & {
+  options: Pick<SnapshotSelector, 'earlier'> & {
     readonly onto: string
     readonly snapshot: string | null
     readonly by: string
   },
-): Promise<Moved> => {
-  const onto = freeHost(context, cluster, about.onto)
-  const gone = lostServers(context, cluster)
+): Promise<RestoreOntoResult> => {
+  const onto = requireFreeHost(context, cluster, options.onto)
+  const lost = lostServers(context, cluster)
   const chosen = await chooseSnapshot(context, cluster, {
-    name: about.snapshot,
+    name: options.snapshot,
     onto,
-    earlier: about.earlier,
+    earlier: options.earlier,
   })
   const { snapshot, fetch } = chosen
   const { accept } = cluster.spec.servers
-  const servers = { names: [about.onto], count: 1, ...(accept === undefined ? {} : { accept }) }
-  const datastore = datastoreIn(context, cluster)
+  const servers = { names: [options.onto], count: 1, ...(accept === undefined ? {} : { accept }) }
+  const datastore = currentDatastoreOf(context, cluster)
   const spec: ClusterSpec = {
     ...cluster.spec,
     servers,
     // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
     ...(datastoreOf({ ...cluster.spec, servers }) === datastore ? {} : { datastore }),
   }
-  const previous = withoutHosts(cluster.settled, gone)
-  const { settled, findings } = await settleNow(
+  const previous = withoutHosts(cluster.settled, lost)
+  const { settled: resolved, findings } = await resolveSpec(
     context,
-    { spec, by: about.by, versionWord: previous.versionWord },
+    { spec, by: options.by, versionWord: previous.versionWord },
     previous,
   )
-  const names = gone.map((id) => context.world.hosts.get(id)?.name ?? id).join(', ')
+  const names = lost.map((id) => context.state.hosts.get(id)?.name ?? id).join(', ')
   return {
     chosen,
     spec,
-    settled: await withTokenOf(context, cluster.name, {
-      settled: { ...settled, shared: (cluster.settled.shared ?? 0) + 1 },
+    settled: await withSnapshotToken(context, cluster.name, {
+      settled: { ...resolved, shared: (cluster.settled.shared ?? 0) + 1 },
       print: snapshot.token,
     }),
     findings: [
       ...findings,
-      finding('note', say('finding.restore-onto', { host: about.onto, gone: names }), [onto]),
+      finding('note', createMessage('finding.restore-onto', { host: options.onto, gone: names }), [onto]),
     ],
     params: {
       snapshot: snapshot.name,
       sha256: snapshot.sha256,
       ...(fetch === null ? {} : { fetch }),
-      without: [...gone],
+      without: [...lost],
       onto,
     },
   }

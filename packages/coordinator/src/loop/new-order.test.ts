@@ -4,12 +4,12 @@ import type { Order } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { readRecentOrders } from '../store/orders.ts'
 
-const world = useSite(enrolSite)
+const fixture = useSite(enrolSite)
 
 it('orders that restart k3s expire after 2 minutes, and install orders after 15', async () => {
-  await world.begin()
-  await world.until('done')
-  const orders = (await readRecentOrders(world.coordinator.context.db, 0)).map(
+  await fixture.startRun()
+  await fixture.until('done')
+  const orders = (await readRecentOrders(fixture.coordinator.context.db, 0)).map(
     ({ bytes }) => JSON.parse(Buffer.from(bytes).toString()) as Order,
   )
   const minutes = (kind: Order['kind']): number[] =>

@@ -1,29 +1,33 @@
 import type { Context } from '../context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { emptyWorld } from '../world/world.ts'
+import { emptyFleetState } from '../world/world.ts'
 import { expect, it } from 'vitest'
-import { newestReleases } from './newest-releases.ts'
+import { fetchNewestReleases } from './newest-releases.ts'
 
-const HOUR = 3_600_000
+const HOUR_MS = 3_600_000
 
 /**
  * Sets up clusters with these versions, and a channel server that always gives the same answer, or fails if
  * it is null.
  */
 const siteOf = (clusters: readonly (readonly [version: string, origin: string])[], answer: string | null) => {
-  const [asked, world, clock] = [[] as string[], emptyWorld(), { now: 0 }]
+  const [requested, state, clock] = [[] as string[], emptyFleetState(), { now: 0 }]
   for (const [index, [version, origin]] of clusters.entries())
-    world.clusters.set(String(index), { spec: { k3s: { version, origin } } } as unknown as ClusterRow)
-  const read = async (line: string) => {
-    asked.push(line)
+    state.clusters.set(String(index), { spec: { k3s: { version, origin } } } as unknown as ClusterRow)
+  const read = async (minor: string) => {
+    requested.push(minor)
     return answer === null ? { url: '', version: null, failure: 'refused' } : { url: '', version: answer }
   }
-  const context = { world, channels: { read }, now: () => clock.now } as unknown as Context
-  return { asked, clock, look: () => newestReleases(context) }
+  const context = { state, channels: { read }, now: () => clock.now } as unknown as Context
+  return { asked: requested, clock, look: () => fetchNewestReleases(context) }
 }
 
 it('looks up each minor version once an hour, only for clusters with origin release', async () => {
-  const { asked, clock, look } = siteOf(
+  const {
+    asked: requested,
+    clock,
+    look: lookUp,
+  } = siteOf(
     [
       ['v1.36.2+k3s1', 'release'],
       ['v1.36.1+k3s1', 'release'],
@@ -31,20 +35,20 @@ it('looks up each minor version once an hour, only for clusters with origin rele
     ],
     'v1.36.4+k3s1',
   )
-  expect([...(await look())]).toEqual([['v1.36', 'v1.36.4+k3s1']])
-  clock.now = HOUR - 1
-  await look()
-  expect(asked).toEqual(['v1.36'])
-  clock.now = HOUR
-  await look()
-  expect(asked).toEqual(['v1.36', 'v1.36'])
+  expect([...(await lookUp())]).toEqual([['v1.36', 'v1.36.4+k3s1']])
+  clock.now = HOUR_MS - 1
+  await lookUp()
+  expect(requested).toEqual(['v1.36'])
+  clock.now = HOUR_MS
+  await lookUp()
+  expect(requested).toEqual(['v1.36', 'v1.36'])
 })
 
 it("returns null for a failed lookup and doesn't cache it", async () => {
-  const { asked, look } = siteOf([['v1.36.2+k3s1', 'release']], null)
-  expect([...(await look()), ...(await look())]).toEqual([
+  const { asked: requested, look: lookUp } = siteOf([['v1.36.2+k3s1', 'release']], null)
+  expect([...(await lookUp()), ...(await lookUp())]).toEqual([
     ['v1.36', null],
     ['v1.36', null],
   ])
-  expect(asked).toHaveLength(2)
+  expect(requested).toHaveLength(2)
 })

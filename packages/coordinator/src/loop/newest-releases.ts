@@ -1,37 +1,41 @@
 import type { Context } from '../context.ts'
-import { onceFor } from '../once-for.ts'
+import { memoizeByIdentity } from '../once-for.ts'
 import type { ReleaseChannels } from './release-channels.ts'
 
-const HOUR = 3_600_000
+const HOUR_MS = 3_600_000
 
 /** Returns a release's minor version in the form that channels use, such as `v1.36`. */
-export const lineOf = (version: string): string => version.split('.', 2).join('.')
+export const minorVersionOf = (version: string): string => version.split('.', 2).join('.')
 
 /** The newest known k3s release for each minor version. */
-export type NewestOf = ReadonlyMap<string, string | null>
+export type NewestByMinorVersion = ReadonlyMap<string, string | null>
 
-type Answer = { readonly at: number; readonly version: string }
+type CacheEntry = { readonly at: number; readonly version: string }
 
 /** Caches the newest release of each minor version for an hour. */
-const answersOf = onceFor((_channels: ReleaseChannels) => new Map<string, Answer>())
+const cacheOf = memoizeByIdentity((_channels: ReleaseChannels) => new Map<string, CacheEntry>())
 
 /**
  * Looks up the newest release of each minor version that clusters run, or null if the lookup fails. Clusters
  * whose origin isn't `release` are skipped, because their coordinator may have no Internet access.
  */
-export const newestReleases = async ({ world, channels, now }: Context): Promise<NewestOf> => {
-  const known = answersOf(channels)
-  const read = async (line: string): Promise<string | null> => {
-    const before = known.get(line)
-    if (before !== undefined && now() - before.at < HOUR) return before.version
-    const { version } = await channels.read(line)
-    if (version !== null) known.set(line, { at: now(), version })
+export const fetchNewestReleases = async ({
+  state,
+  channels,
+  now,
+}: Context): Promise<NewestByMinorVersion> => {
+  const cache = cacheOf(channels)
+  const read = async (minor: string): Promise<string | null> => {
+    const cached = cache.get(minor)
+    if (cached !== undefined && now() - cached.at < HOUR_MS) return cached.version
+    const { version } = await channels.read(minor)
+    if (version !== null) cache.set(minor, { at: now(), version })
     return version
   }
-  const lines = [...world.clusters.values()].flatMap(({ spec }) =>
-    spec.k3s.origin === 'release' ? [lineOf(spec.k3s.version)] : [],
+  const minors = [...state.clusters.values()].flatMap(({ spec }) =>
+    spec.k3s.origin === 'release' ? [minorVersionOf(spec.k3s.version)] : [],
   )
   return new Map(
-    await Promise.all([...new Set(lines)].map(async (line) => [line, await read(line)] as const)),
+    await Promise.all([...new Set(minors)].map(async (minor) => [minor, await read(minor)] as const)),
   )
 }

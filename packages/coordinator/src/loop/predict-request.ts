@@ -10,11 +10,11 @@ import type { Context } from '../context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RequestRow } from '../store/requests.ts'
 import { openRequests } from '../world/world.ts'
-import { forecastRequest, type StoredForecast } from './make-forecast.ts'
+import { createRequestPlan, type StoredPlan } from './make-forecast.ts'
 import { newRequest } from './requests.ts'
 
 /** A request, its author and the findings to add to its plan. `hosts` is as in RequestPlanOptions. */
-export type Asked<K extends RequestKind> = {
+export type RequestToPlan<K extends RequestKind> = {
   readonly kind: K
   readonly params: RequestParams<K>
   readonly by: string
@@ -23,18 +23,18 @@ export type Asked<K extends RequestKind> = {
 }
 
 /** Stores a request and creates its plan. An identical open request is reused. */
-export const predictRequest = async <K extends RequestKind>(
+export const storeAndPlanRequest = async <K extends RequestKind>(
   context: Context,
   cluster: ClusterRow,
-  { kind, params, by, findings = [], hosts = 'members' }: Asked<K>,
-): Promise<StoredForecast> => {
-  const same = (row: RequestRow): boolean =>
+  { kind, params, by, findings = [], hosts = 'members' }: RequestToPlan<K>,
+): Promise<StoredPlan> => {
+  const isSame = (row: RequestRow): boolean =>
     row.kind === kind && canonicalJson(row.params as Json) === canonicalJson(params as Json)
   const row =
-    openRequests(context.world, cluster.name).find(same) ??
+    openRequests(context.state, cluster.name).find(isSame) ??
     newRequest(kind, cluster, { params, by, now: context.now() })
-  if (!context.world.requests.has(row.id)) await commit(context, { requests: [row] })
-  return forecastRequest(context, {
+  if (!context.state.requests.has(row.id)) await commit(context, { requests: [row] })
+  return createRequestPlan(context, {
     cluster,
     requests: [row],
     by,

@@ -1,72 +1,81 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { driveUntil, enrolSite, runState, type Site, SMALL } from '@drover/test/kit/coordinator/drive.ts'
-import { type ForecastShown, render } from '@drover/protocol'
+import {
+  driveUntil,
+  enrolSite,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { type PlanResponse, formatMessage } from '@drover/protocol'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { writeArtifact } from '../store/artifacts.ts'
 import { createReleaseChannels } from './release-channels.ts'
-import { createReleaseSums } from './release-sums.ts'
+import { createReleaseChecksums } from './release-sums.ts'
 
 // A local HTTP server stands in for upstream and serves the channels and checksum lists.
-const held = {} as {
+const fixture = {} as {
   server: Server
   files: Record<string, string>
   asked: string[]
   coordinator: TestCoordinator
   token: string
-  site: Site
+  site: ScriptedSite
 }
 beforeEach(async () => {
-  Object.assign(held, { files: {}, asked: [] })
-  held.server = createServer(({ url = '' }, response) => {
-    held.asked.push(url)
-    const file = held.files[decodeURIComponent(url)]
+  Object.assign(fixture, { files: {}, asked: [] })
+  fixture.server = createServer(({ url = '' }, response) => {
+    fixture.asked.push(url)
+    const file = fixture.files[decodeURIComponent(url)]
     response.writeHead(file === undefined ? 404 : 200).end(file)
   })
-  await new Promise<void>((resolve) => void held.server.listen(0, '127.0.0.1', resolve))
-  const base = `http://127.0.0.1:${String((held.server.address() as AddressInfo).port)}`
+  await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
+  const base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}`
   const coordinator = await startTestCoordinator()
   const { now } = coordinator.context
   Object.assign(coordinator.context, {
     channels: createReleaseChannels({ base: `${base}/channels`, now, limitMs: 30_000 }),
-    releases: createReleaseSums({ base, now, limitMs: 30_000 }),
+    releases: createReleaseChecksums({ base, now, limitMs: 30_000 }),
   })
-  Object.assign(held, {
+  Object.assign(fixture, {
     coordinator,
     token: await coordinator.token('admin'),
     site: await enrolSite(coordinator),
   })
 })
 afterEach(async () => {
-  await held.coordinator.remove()
-  held.server.closeAllConnections()
-  await new Promise((resolve) => void held.server.close(resolve))
+  await fixture.coordinator.remove()
+  fixture.server.closeAllConnections()
+  await new Promise((resolve) => void fixture.server.close(resolve))
 })
 
 /** Publishes a release and points the `stable` channel at it. */
 const publish = (version: string, hash: string): void => {
-  held.files['/channels/stable'] = version
-  held.files[`/${version}/sha256sum-amd64.txt`] = `${hash.repeat(64)}  k3s\n`
+  fixture.files['/channels/stable'] = version
+  fixture.files[`/${version}/sha256sum-amd64.txt`] = `${hash.repeat(64)}  k3s\n`
 }
-const spec = (word: string, origin = 'release'): string =>
-  SMALL.replace(/k3s: .*/, `k3s: { version: ${word}, origin: ${origin} }`)
+const spec = (alias: string, origin = 'release'): string =>
+  SMALL_SPEC.replace(/k3s: .*/, `k3s: { version: ${alias}, origin: ${origin} }`)
 
-const post = (path: string, body: object): Promise<TestAnswer> =>
-  call(held.coordinator, `POST /api/v1/${path}`, { token: held.token, body })
+const post = (path: string, body: object): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `POST /api/v1/${path}`, { token: fixture.token, body })
 
-const plan = async (text: string, query = ''): Promise<ForecastShown> => {
+const plan = async (text: string, query = ''): Promise<PlanResponse> => {
   const { status, json } = await post(`clusters/home/forecast${query}`, { spec: text })
   expect([status, json['message']]).toEqual([201, undefined])
-  return json as unknown as ForecastShown
+  return json as unknown as PlanResponse
 }
-const apply = async (forecast: ForecastShown): Promise<void> => {
-  expect((await post(`forecasts/${forecast.id}/approve`, { hash: forecast.hash })).status).toBe(201)
-  await driveUntil(held.coordinator, held.site, { until: () => runState(held.coordinator) === 'done' })
+const apply = async (created: PlanResponse): Promise<void> => {
+  expect((await post(`forecasts/${created.id}/approve`, { hash: created.hash })).status).toBe(201)
+  await driveUntil(fixture.coordinator, fixture.site, {
+    until: () => runStateOf(fixture.coordinator) === 'done',
+  })
 }
-const notes = ({ findings }: ForecastShown): string => findings.map(({ said }) => render(said)).join('\n')
-const version = (): unknown => held.coordinator.context.world.clusters.get('home')?.spec.k3s.version
+const notes = ({ findings }: PlanResponse): string =>
+  findings.map(({ said: message }) => formatMessage(message)).join('\n')
+const version = (): unknown => fixture.coordinator.context.state.clusters.get('home')?.spec.k3s.version
 
 it('resolves a version alias once, and keeps that release until an upgrade is requested', async () => {
   publish('v1.36.2+k3s1', 'a')
@@ -76,9 +85,9 @@ it('resolves a version alias once, and keeps that release until an upgrade is re
   expect(version()).toBe('v1.36.2+k3s1')
 
   publish('v1.36.3+k3s1', 'b')
-  held.asked = []
+  fixture.asked = []
   const again = await plan(spec('Stable'))
-  expect([again.quiet, held.asked]).toEqual([true, []])
+  expect([again.quiet, fixture.asked]).toEqual([true, []])
   expect(notes(again)).toContain('k3s v1.36.2+k3s1, as approved for stable')
 
   const newer = await plan(spec('stable'), '?upgrade=yes')
@@ -91,9 +100,9 @@ it('resolves a version alias once, and keeps that release until an upgrade is re
 it('needs approval to replace a tag with an alias for the same release, which then stays pinned', async () => {
   publish('v1.36.2+k3s1', 'a')
   await apply(await plan(spec('v1.36.2+k3s1')))
-  const worded = await plan(spec('stable'))
-  expect([worded.phases, worded.quiet]).toEqual([[], false])
-  await apply(worded)
+  const aliased = await plan(spec('stable'))
+  expect([aliased.phases, aliased.quiet]).toEqual([[], false])
+  await apply(aliased)
   publish('v1.36.3+k3s1', 'b')
   expect((await plan(spec('stable'))).quiet).toBe(true)
   expect((await plan(spec('v1.36.2+k3s1'))).quiet).toBe(false)
@@ -121,7 +130,7 @@ it('falls back to the newest cached release when upstream fails, or reports the 
     ],
   ])
   const file = { name: 'k3s', kind: 'k3s', arch: 'amd64', size: 1, addedAt: 1 } as const
-  await writeArtifact(held.coordinator.context.db, {
+  await writeArtifact(fixture.coordinator.context.db, {
     ...file,
     version: 'v1.36.1+k3s1',
     sha256: 'c'.repeat(64),
@@ -129,9 +138,9 @@ it('falls back to the newest cached release when upstream fails, or reports the 
   expect(notes(await plan(spec('1.36')))).toContain(
     "k3s v1.36.1+k3s1, the newest in the coordinator's cache: what v1.36",
   )
-  held.asked = []
+  fixture.asked = []
   expect(notes(await plan(spec('latest', 'cache')))).toContain(
     "k3s v1.36.1+k3s1, the newest in the coordinator's cache",
   )
-  expect(held.asked).toEqual([])
+  expect(fixture.asked).toEqual([])
 })

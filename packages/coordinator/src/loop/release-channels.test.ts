@@ -5,32 +5,36 @@ import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { channelBaseOf, createReleaseChannels, type ReleaseChannels } from './release-channels.ts'
 
 /** The fake channel server's response for a path: a redirect target, or a status and body. */
-type Answer = string | readonly [status: number, text: string]
+type FakeResponse = string | readonly [status: number, text: string]
 
-const held = {} as {
+const fixture = {} as {
   server: Server
   asked: string[]
-  answers: Record<string, Answer>
+  answers: Record<string, FakeResponse>
   now: number
   base: string
   channels: ReleaseChannels
 }
 beforeEach(async () => {
-  Object.assign(held, { asked: [], answers: {}, now: 0 })
-  held.server = createServer((request, response) => {
+  Object.assign(fixture, { asked: [], answers: {}, now: 0 })
+  fixture.server = createServer((request, response) => {
     const path = request.url ?? ''
-    held.asked.push(path)
-    const answer = held.answers[path] ?? [404, 'no such channel']
+    fixture.asked.push(path)
+    const answer = fixture.answers[path] ?? [404, 'no such channel']
     if (typeof answer === 'string') response.writeHead(302, { location: answer }).end()
     else if (answer[0] !== 0) response.writeHead(answer[0]).end(answer[1])
   })
-  await new Promise<void>((resolve) => void held.server.listen(0, '127.0.0.1', resolve))
-  held.base = `http://127.0.0.1:${String((held.server.address() as AddressInfo).port)}/channels`
-  held.channels = createReleaseChannels({ base: `${held.base}/`, now: () => held.now, limitMs: 30_000 })
+  await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
+  fixture.base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}/channels`
+  fixture.channels = createReleaseChannels({
+    base: `${fixture.base}/`,
+    now: () => fixture.now,
+    limitMs: 30_000,
+  })
 })
 afterEach(async () => {
-  held.server.closeAllConnections()
-  await new Promise((resolve) => void held.server.close(resolve))
+  fixture.server.closeAllConnections()
+  await new Promise((resolve) => void fixture.server.close(resolve))
 })
 
 it.each([
@@ -39,22 +43,25 @@ it.each([
   ['the tag itself, from a mirror', [200, 'v1.36.2+k3s1\n']],
   ['the tag as mirrors of images write it', [200, 'v1.36.2-k3s1']],
 ] as const)('resolves a channel from %s with a single request', async (_, answer) => {
-  held.answers['/channels/stable'] = answer
-  expect(await held.channels.read('stable')).toEqual({ url: `${held.base}/stable`, version: 'v1.36.2+k3s1' })
-  expect(held.asked).toEqual(['/channels/stable'])
+  fixture.answers['/channels/stable'] = answer
+  expect(await fixture.channels.read('stable')).toEqual({
+    url: `${fixture.base}/stable`,
+    version: 'v1.36.2+k3s1',
+  })
+  expect(fixture.asked).toEqual(['/channels/stable'])
 })
 
 it('follows redirects but stops in a redirect loop', async () => {
-  held.answers = { '/channels/latest': '/moved/latest', '/moved/latest': [200, 'v1.36.2+k3s1'] }
-  expect(await held.channels.read('latest')).toMatchObject({ version: 'v1.36.2+k3s1' })
-  held.answers['/moved/latest'] = '/channels/latest'
-  expect(await held.channels.read('latest')).toMatchObject({ failure: 'it returned 302' })
+  fixture.answers = { '/channels/latest': '/moved/latest', '/moved/latest': [200, 'v1.36.2+k3s1'] }
+  expect(await fixture.channels.read('latest')).toMatchObject({ version: 'v1.36.2+k3s1' })
+  fixture.answers['/moved/latest'] = '/channels/latest'
+  expect(await fixture.channels.read('latest')).toMatchObject({ failure: 'it returned 302' })
 })
 
 it("includes the stable release when the channel doesn't exist", async () => {
-  held.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
-  expect(await held.channels.read('v1.99')).toEqual({
-    url: `${held.base}/v1.99`,
+  fixture.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
+  expect(await fixture.channels.read('v1.99')).toEqual({
+    url: `${fixture.base}/v1.99`,
     version: null,
     failure: 'it returned 404',
     stable: 'v1.36.2+k3s1',
@@ -66,45 +73,45 @@ it.each([
   ['a pre-release', '/releases/tag/v1.37.0-rc1+k3s1', 'it returned 404'],
   ['a fault', [500, ''], 'it returned 500'],
 ] as const)('fails to resolve a channel on %s', async (_, answer, failure) => {
-  held.answers['/channels/latest'] = answer
-  expect(await held.channels.read('latest')).toMatchObject({
+  fixture.answers['/channels/latest'] = answer
+  expect(await fixture.channels.read('latest')).toMatchObject({
     version: null,
     failure,
   })
 })
 
 it("times out when the channel server doesn't respond", async () => {
-  held.answers['/channels/stable'] = [0, '']
-  const channels = createReleaseChannels({ base: held.base, now: () => 0, limitMs: 50 })
+  fixture.answers['/channels/stable'] = [0, '']
+  const channels = createReleaseChannels({ base: fixture.base, now: () => 0, limitMs: 50 })
   expect(await channels.read('stable')).toMatchObject({ failure: 'no answer within 0.05 s' })
 })
 
 it('caches failed lookups for 30 s, but never successful ones', async () => {
-  held.answers['/channels/stable'] = [503, '']
-  expect(await held.channels.read('stable')).toMatchObject({ failure: 'it returned 503' })
-  held.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
-  held.now = 30_000
-  expect(await held.channels.read('stable')).toMatchObject({ version: null })
-  held.now = 30_001
-  expect(await held.channels.read('stable')).toMatchObject({ version: 'v1.36.2+k3s1' })
-  held.answers['/channels/stable'] = [200, 'v1.36.3+k3s1']
-  expect(await held.channels.read('stable')).toMatchObject({ version: 'v1.36.3+k3s1' })
+  fixture.answers['/channels/stable'] = [503, '']
+  expect(await fixture.channels.read('stable')).toMatchObject({ failure: 'it returned 503' })
+  fixture.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
+  fixture.now = 30_000
+  expect(await fixture.channels.read('stable')).toMatchObject({ version: null })
+  fixture.now = 30_001
+  expect(await fixture.channels.read('stable')).toMatchObject({ version: 'v1.36.2+k3s1' })
+  fixture.answers['/channels/stable'] = [200, 'v1.36.3+k3s1']
+  expect(await fixture.channels.read('stable')).toMatchObject({ version: 'v1.36.3+k3s1' })
 })
 
 it('rejects plain HTTP from a remote host, including after a redirect', async () => {
-  held.answers['/channels/stable'] = 'http://mirror.invalid/stable'
-  expect(await held.channels.read('stable')).toMatchObject({
+  fixture.answers['/channels/stable'] = 'http://mirror.invalid/stable'
+  expect(await fixture.channels.read('stable')).toMatchObject({
     failure: 'it redirects to mirror.invalid without HTTPS',
   })
   const failure = "it isn't believed over plain http"
-  const far = createReleaseChannels({ base: 'http://mirror.invalid/k3s', now: () => 0 })
-  expect(await far.read('stable')).toMatchObject({ failure })
+  const remote = createReleaseChannels({ base: 'http://mirror.invalid/k3s', now: () => 0 })
+  expect(await remote.read('stable')).toMatchObject({ failure })
 })
 
 it('uses the configured proxy', async () => {
   const proxy = await startProxy()
   const proxies = { http: '', https: proxy.url, except: '' }
-  const host = `update.test:${new URL(held.base).port}`
+  const host = `update.test:${new URL(fixture.base).port}`
   const channels = createReleaseChannels({ base: `https://${host}`, now: () => 0, limitMs: 30_000, proxies })
   // The test server doesn't speak TLS, so only the proxy's CONNECT is checked.
   expect(await channels.read('stable')).toMatchObject({ version: null })

@@ -4,45 +4,45 @@ import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
-import { createReleaseSums, type ReleaseSums } from './release-sums.ts'
+import { createReleaseChecksums, type ReleaseChecksums } from './release-sums.ts'
 
-const held = {} as {
+const fixture = {} as {
   server: Server
   asked: string[]
   answer: number | null
   now: number
-  sums: ReleaseSums
+  sums: ReleaseChecksums
   base: string
   location: string
 }
 beforeEach(async () => {
-  Object.assign(held, { asked: [], answer: 200, now: 0, location: '' })
-  held.server = createServer((request, response) => {
-    held.asked.push(request.url ?? '')
-    const status = request.url === '/there' ? 200 : held.answer
-    if (status !== null) response.writeHead(status, { location: held.location }).end('sums')
+  Object.assign(fixture, { asked: [], answer: 200, now: 0, location: '' })
+  fixture.server = createServer((request, response) => {
+    fixture.asked.push(request.url ?? '')
+    const status = request.url === '/there' ? 200 : fixture.answer
+    if (status !== null) response.writeHead(status, { location: fixture.location }).end('sums')
   })
-  await new Promise<void>((resolve) => void held.server.listen(0, '127.0.0.1', resolve))
-  held.base = `http://127.0.0.1:${String((held.server.address() as AddressInfo).port)}/mirror/`
-  held.sums = createReleaseSums({ base: held.base, now: () => held.now, limitMs: 30_000 })
+  await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
+  fixture.base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}/mirror/`
+  fixture.sums = createReleaseChecksums({ base: fixture.base, now: () => fixture.now, limitMs: 30_000 })
 })
 afterEach(async () => {
-  held.server.closeAllConnections()
-  await new Promise((resolve) => void held.server.close(resolve))
+  fixture.server.closeAllConnections()
+  await new Promise((resolve) => void fixture.server.close(resolve))
 })
 
-const read = (): ReturnType<ReleaseSums['read']> => held.sums.read('v1.36.2+k3s1', 'amd64')
+const read = (): ReturnType<ReleaseChecksums['read']> => fixture.sums.read('v1.36.2+k3s1', 'amd64')
 
 it('fetches a checksum list from the configured mirror only once', async () => {
   expect((await Promise.all([read(), read()])).map(({ text }) => text)).toEqual(['sums', 'sums'])
-  held.now = 1_000_000
+  fixture.now = 1_000_000
   expect(await read()).toMatchObject({ text: 'sums', failure: null })
-  expect(held.asked).toEqual(['/mirror/v1.36.2%2Bk3s1/sha256sum-amd64.txt'])
+  expect(fixture.asked).toEqual(['/mirror/v1.36.2%2Bk3s1/sha256sum-amd64.txt'])
 })
 
 it("reports a timeout when the mirror doesn't respond", async () => {
-  held.answer = null
-  held.sums = createReleaseSums({ base: held.base, now: () => held.now, limitMs: 50 })
+  fixture.answer = null
+  fixture.sums = createReleaseChecksums({ base: fixture.base, now: () => fixture.now, limitMs: 50 })
   expect(await read()).toMatchObject({
     url: expect.stringContaining('/mirror/v1.36.2%2Bk3s1/') as string,
     text: null,
@@ -51,30 +51,30 @@ it("reports a timeout when the mirror doesn't respond", async () => {
 })
 
 it('retries a failed checksum download only after 30 s', async () => {
-  held.answer = 404
+  fixture.answer = 404
   expect(await read()).toMatchObject({ text: null, failure: 'it returned 404' })
-  held.answer = 200
-  held.now = 30_000
+  fixture.answer = 200
+  fixture.now = 30_000
   expect(await read()).toMatchObject({ failure: 'it returned 404' })
-  held.now = 30_001
+  fixture.now = 30_001
   expect(await read()).toMatchObject({ text: 'sums' })
-  expect(held.asked).toHaveLength(2)
+  expect(fixture.asked).toHaveLength(2)
 })
 
 it('rejects checksums over plain HTTP from a remote host, including after a redirect', async () => {
   const plain = "checksums aren't believed over plain http"
-  const sums = createReleaseSums({ base: 'http://mirror.invalid/k3s', now: () => 0 })
+  const sums = createReleaseChecksums({ base: 'http://mirror.invalid/k3s', now: () => 0 })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({ text: null, failure: plain })
-  held.answer = 302
-  held.location = 'http://mirror.invalid/sums'
+  fixture.answer = 302
+  fixture.location = 'http://mirror.invalid/sums'
   expect(await read()).toMatchObject({ text: null, failure: 'it redirects to mirror.invalid without HTTPS' })
 })
 
 it('follows a redirect to the checksum list', async () => {
-  held.answer = 302
-  held.location = '/there'
+  fixture.answer = 302
+  fixture.location = '/there'
   expect(await read()).toMatchObject({ text: 'sums', failure: null })
-  expect(held.asked.at(-1)).toBe('/there')
+  expect(fixture.asked.at(-1)).toBe('/there')
 })
 
 it('fetches checksums through the configured proxy', async () => {
@@ -84,7 +84,7 @@ it('fetches checksums through the configured proxy', async () => {
   const mirror = createHttps({ key, cert })
   await new Promise<void>((resolve) => void mirror.listen(0, '127.0.0.1', resolve))
   const host = `mirror.test:${String((mirror.address() as AddressInfo).port)}`
-  const sums = createReleaseSums({ base: `https://${host}/k3s`, now: () => 0, limitMs: 30_000, proxies })
+  const sums = createReleaseChecksums({ base: `https://${host}/k3s`, now: () => 0, limitMs: 30_000, proxies })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({
     failure: expect.stringContaining('self-signed certificate') as string,
   })

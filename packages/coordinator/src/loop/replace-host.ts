@@ -1,21 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DroverError, type HostId, type Lost, say } from '@drover/protocol'
+import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
-import { withOtherHost } from '../core/spec/with-other-host.ts'
+import { replaceHostInSpec } from '../core/spec/with-other-host.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { clusterOf } from '../world/world.ts'
-import { awaitOrders } from './await-orders.ts'
-import { lookAgain } from './look-again.ts'
-import { type ForecastAsked, makeForecast, type StoredForecast } from './make-forecast.ts'
+import { clusterOfHost } from '../world/world.ts'
+import { waitForLeftoverOrders } from './await-orders.ts'
+import { refreshHostsForSpec } from './look-again.ts'
+import { type PlanOptions, createPlan, type StoredPlan } from './make-forecast.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
-import { refuseActive } from './requests.ts'
+import { assertNoActiveRun } from './requests.ts'
 
-/**
- * Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name.
- */
-export type ReplacementAsked = Omit<ForecastAsked, 'spec'> & {
+/** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
+export type ReplaceHostOptions = Omit<PlanOptions, 'spec'> & {
   readonly other?: string | undefined
   /** Set for an automatic repair, whose plan no operator reviews. */
   readonly unasked?: true
@@ -26,29 +24,31 @@ export type ReplacementAsked = Omit<ForecastAsked, 'spec'> & {
  * selects takes its place. The host counts as lost once the plan is approved. The caller must check that it
  * is really unreachable.
  */
-export const replaceHost = async (
+export const planHostReplacement = async (
   context: Context,
   host: HostRow,
-  { other, unasked, ...about }: ReplacementAsked,
-): Promise<StoredForecast> => {
-  const cluster = clusterOf(context.world, host.id)
+  { other, unasked, ...options }: ReplaceHostOptions,
+): Promise<StoredPlan> => {
+  const cluster = clusterOfHost(context.state, host.id)
   if (cluster === null)
     throw new DroverError(
       'resource.conflict',
       `${host.name} isn't in a cluster; if it's gone, run drover remove host ${host.name}`,
     )
-  refuseActive(context, cluster)
-  const spec = withOtherHost(cluster.spec, host.name, other)
+  assertNoActiveRun(context, cluster)
+  const spec = replaceHostInSpec(cluster.spec, host.name, other)
   await Promise.all([
-    lookAgain(context, spec, about.among),
-    measureRoundTrips(context, spec, about.among),
-    awaitOrders(context, cluster.name),
+    refreshHostsForSpec(context, spec, options.among),
+    measureRoundTrips(context, spec, options.among),
+    waitForLeftoverOrders(context, cluster.name),
   ])
-  const isOther = !isDeepStrictEqual(spec, cluster.spec)
-  const notes = isOther ? [finding('note', say('finding.spec-names', { host: host.name }), [host.id])] : []
-  return makeForecast(
+  const isSpecChanged = !isDeepStrictEqual(spec, cluster.spec)
+  const notes = isSpecChanged
+    ? [finding('note', createMessage('finding.spec-names', { host: host.name }), [host.id])]
+    : []
+  return createPlan(
     context,
-    { ...about, spec, notes, base: cluster },
+    { ...options, spec, notes, base: cluster },
     withLost(cluster, host.id, {
       role: cluster.settled.roles[host.id] ?? 'agent',
       at: context.now(),
@@ -57,7 +57,7 @@ export const replaceHost = async (
   )
 }
 
-const withLost = ({ settled }: ClusterRow, id: HostId, lost: Lost): ClusterRow['settled'] => ({
-  ...settled,
-  lost: { ...settled.lost, [id]: lost },
+const withLost = ({ settled: resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['settled'] => ({
+  ...resolved,
+  lost: { ...resolved.lost, [id]: lost },
 })

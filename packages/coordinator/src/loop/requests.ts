@@ -6,29 +6,29 @@ import {
   type Json,
   type RequestKind,
   type RequestParams,
-  type RequestShown,
-  say,
+  type RequestResponse,
+  createMessage,
 } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import { needsApproval } from '../core/planner/requests.ts'
-import { isActive } from '../core/run/run.ts'
+import { isRunActive } from '../core/run/run.ts'
 import { newId } from '../new-id.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RequestRow } from '../store/requests.ts'
-import { awaitsWindow } from '../world/awaits-window.ts'
+import { isWaitingForUpgradeWindow } from '../world/awaits-window.ts'
 import { hostByName, openRequests } from '../world/world.ts'
-import { requireQuiet } from './await-orders.ts'
-import { forecastRequest, type StoredForecast } from './make-forecast.ts'
+import { requireNoRunningOrders } from './await-orders.ts'
+import { createRequestPlan, type StoredPlan } from './make-forecast.ts'
 
-const PATIENCE = 600_000
+const REQUEST_TIMEOUT_MS = 600_000
 
 /**
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
  * at.
  */
-export type KubeconfigAsked = {
+export type KubeconfigOptions = {
   readonly sealTo: string
   readonly by: string
   readonly server?: string | undefined
@@ -38,26 +38,27 @@ export type KubeconfigAsked = {
  * Stores a request for a kubeconfig sealed to the requester's key. The next round serves it. Throws
  * `request.invalid` if the named host isn't a server.
  */
-export const askKubeconfig = (
+export const requestKubeconfig = (
   context: Context,
   cluster: ClusterRow,
-  about: KubeconfigAsked,
+  options: KubeconfigOptions,
 ): Promise<RequestRow> =>
-  context.turn(async () => {
-    const server = about.server === undefined ? {} : { server: serverIn(context, cluster, about.server) }
+  context.withLock(async () => {
+    const server =
+      options.server === undefined ? {} : { server: requireServerId(context, cluster, options.server) }
     const row = newRequest('kubeconfig', cluster, {
-      params: { sealTo: about.sealTo, ...server },
-      by: about.by,
+      params: { sealTo: options.sealTo, ...server },
+      by: options.by,
       now: context.now(),
     })
     await commit(context, { requests: [row] })
-    context.log.info({ cluster: cluster.name, reason: about.by }, 'kubeconfig requested')
+    context.log.info({ cluster: cluster.name, reason: options.by }, 'kubeconfig requested')
     context.wake(cluster.name)
     return row
   })
 
-const serverIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(world, name)
+const requireServerId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
     throw new DroverError('request.invalid', `${name} isn't a server in cluster ${cluster.name}`)
   return host.id
@@ -67,20 +68,20 @@ const serverIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId
  * Stores a request to delete a cluster, reusing an identical open one, and creates the plan that must be
  * approved to execute it. It waits for a finished run's leftover orders, but not for an active run.
  */
-export const askDeletion = async (
+export const planClusterDeletion = async (
   context: Context,
   cluster: ClusterRow,
-  asked: DeletionAsked,
-): Promise<StoredForecast> => {
-  await requireQuiet(context, cluster.name)
-  return context.turn(() => storeDeletion(context, cluster, asked))
+  asked: ClusterDeletionOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(() => storeDeletion(context, cluster, asked))
 }
 
 /**
  * Who requests the deletion, and the names of the hosts to skip. With `release`, only Drover forgets the
  * cluster.
  */
-export type DeletionAsked = {
+export type ClusterDeletionOptions = {
   readonly by: string
   readonly without: readonly string[]
   readonly release?: boolean
@@ -89,44 +90,49 @@ export type DeletionAsked = {
 const storeDeletion = async (
   context: Context,
   cluster: ClusterRow,
-  { by, without, release }: DeletionAsked,
-): Promise<StoredForecast> => {
-  const { world } = context
-  refuseActive(context, cluster)
+  { by, without, release }: ClusterDeletionOptions,
+): Promise<StoredPlan> => {
+  const { state } = context
+  assertNoActiveRun(context, cluster)
   const params = {
-    without: without.map((name) => awayIn(context, cluster, name)).toSorted(),
+    without: without.map((name) => requireOfflineMemberId(context, cluster, name)).toSorted(),
     ...(release === true ? { release } : {}),
   }
-  const asked = openRequests(world, cluster.name).find(({ kind }) => kind === 'delete-cluster')
+  const asked = openRequests(state, cluster.name).find(({ kind }) => kind === 'delete-cluster')
   if (asked === undefined || canonicalJson(asked.params as Json) !== canonicalJson(params as Json)) {
-    const before = asked === undefined ? [] : [withdrawn(asked, 'replaced by a newer request')]
+    const before = asked === undefined ? [] : [withdrawRequest(asked, 'replaced by a newer request')]
     const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
     await commit(context, { requests: [...before, row] })
   }
-  const requests = openRequests(world, cluster.name).filter((asked) => asked.kind === 'delete-cluster')
-  return forecastRequest(context, {
+  const requests = openRequests(state, cluster.name).filter((asked) => asked.kind === 'delete-cluster')
+  return createRequestPlan(context, {
     cluster,
     requests,
     by,
-    findings: copiesStay(context, cluster.name),
+    findings: findRemainingBackups(context, cluster.name),
   })
 }
 
 /** Backups outlive their cluster, in case it was deleted by mistake. */
-const copiesStay = ({ world, copies }: Context, cluster: string): readonly Finding[] => {
-  const count = [...world.copies.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
+const findRemainingBackups = ({ state, backups: copies }: Context, cluster: string): readonly Finding[] => {
+  const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
   return count === 0
     ? []
-    : [finding('note', say('finding.copies-stay', { cluster, count, folder: copies.placeOf(cluster) }))]
+    : [
+        finding(
+          'note',
+          createMessage('finding.copies-stay', { cluster, count, folder: copies.locationOf(cluster) }),
+        ),
+      ]
 }
 
 /**
  * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
  * for it. A run that is only waiting for its upgrade window doesn't count.
  */
-export const refuseActive = ({ world }: Context, cluster: ClusterRow): void => {
-  const running = world.runs.get(cluster.name)
-  if (running === undefined || !isActive(running) || awaitsWindow(world, cluster.name)) return
+export const assertNoActiveRun = ({ state }: Context, cluster: ClusterRow): void => {
+  const running = state.runs.get(cluster.name)
+  if (running === undefined || !isRunActive(running) || isWaitingForUpgradeWindow(state, cluster.name)) return
   throw new DroverError(
     'resource.conflict',
     `run ${running.id} is still in progress on this cluster: stop it first with drover cancel ${running.id}`,
@@ -137,11 +143,11 @@ export const refuseActive = ({ world }: Context, cluster: ClusterRow): void => {
  * Returns the id of an offline member. A connected one can't be skipped, because it is uninstalled with the
  * others.
  */
-const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(world, name)
+const requireOfflineMemberId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] === undefined)
     throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
-  if (world.live.get(host.id)?.online === true)
+  if (state.live.get(host.id)?.online === true)
     throw new DroverError(
       'resource.conflict',
       `${name} is connected, so k3s is uninstalled there like on the others`,
@@ -149,38 +155,41 @@ const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId =
   return host.id
 }
 
-export type RequestEnd = {
+export type RequestOutcome = {
   readonly state: Exclude<RequestRow['state'], 'open'>
   readonly message: string | null
   readonly answer: string | null
 }
 
-export type ClosedRequest = RequestRow & RequestEnd
+export type ClosedRequest = RequestRow & RequestOutcome
 
-export const closed = (row: RequestRow, end: RequestEnd): ClosedRequest => ({ ...row, ...end })
+export const closeRequest = (row: RequestRow, outcome: RequestOutcome): ClosedRequest => ({
+  ...row,
+  ...outcome,
+})
 
 /** Returns the request closed as withdrawn, with the reason. */
-export const withdrawn = (row: RequestRow, message: string): ClosedRequest =>
-  closed(row, { state: 'withdrawn', message, answer: null })
+export const withdrawRequest = (row: RequestRow, message: string): ClosedRequest =>
+  closeRequest(row, { state: 'withdrawn', message, answer: null })
 
 /**
  * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
  * requester has given up by then.
  */
-export const withdrawUnanswered = async (context: Context, cluster: string): Promise<void> => {
-  const before = context.now() - PATIENCE
-  const { world } = context
+export const withdrawUnansweredRequests = async (context: Context, cluster: string): Promise<void> => {
+  const before = context.now() - REQUEST_TIMEOUT_MS
+  const { state } = context
   const inFlight = new Set(
-    [...world.orders.values()].filter((order) => order.endedAt === null).map((order) => order.request),
+    [...state.orders.values()].filter((order) => order.endedAt === null).map((order) => order.request),
   )
-  const unanswered = openRequests(world, cluster).filter(
+  const unanswered = openRequests(state, cluster).filter(
     (row) => !needsApproval(row) && row.askedAt <= before && !inFlight.has(row.id),
   )
   const message = 'no server has answered within 10 minutes'
-  await commit(context, { requests: unanswered.map((row) => withdrawn(row, message)) })
+  await commit(context, { requests: unanswered.map((row) => withdrawRequest(row, message)) })
 }
 
-export const showRequest = (row: RequestRow): RequestShown => ({
+export const toRequestResponse = (row: RequestRow): RequestResponse => ({
   id: row.id,
   kind: row.kind,
   cluster: row.cluster,
@@ -195,15 +204,15 @@ export const showRequest = (row: RequestRow): RequestShown => ({
 export const newRequest = <K extends RequestKind>(
   kind: K,
   cluster: ClusterRow,
-  about: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
+  options: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
 ): RequestRow =>
   ({
     id: newId('req'),
     kind,
     cluster: cluster.name,
-    params: about.params,
-    askedBy: about.by,
-    askedAt: about.now,
+    params: options.params,
+    askedBy: options.by,
+    askedAt: options.now,
     state: 'open',
     message: null,
     answer: null,

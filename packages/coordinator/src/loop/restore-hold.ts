@@ -1,4 +1,4 @@
-import { say } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { isDisruptive } from '../core/planner/actions/action.ts'
@@ -6,21 +6,21 @@ import { orderDeadline } from '../core/run/order-deadline.ts'
 import type { Changes } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
 import { readSetting } from '../store/settings.ts'
-import { IS_BACKUP } from '../store/sqlite/backup.ts'
+import { IS_BACKUP_SETTING } from '../store/sqlite/backup.ts'
 import { summarizeHost } from '../world/host-summary.ts'
 import { RESTORE_SETTING, type RestoreRecord } from '../world/recovery.ts'
 
-type Holding = Pick<Context, 'db' | 'world' | 'removals' | 'announce' | 'now' | 'log'>
+type HoldContext = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent' | 'now' | 'log'>
 
 /** Commits the database restore record together with other changes. Call it while holding the lock. */
-export const saveRestore = async (
-  context: Holding,
+export const saveRestoreRecord = async (
+  context: HoldContext,
   record: RestoreRecord,
-  along: Changes = {},
+  otherChanges: Changes = {},
 ): Promise<void> => {
-  const settings = [{ key: RESTORE_SETTING, value: record }, ...(along.settings ?? [])]
-  await commit(context, { ...along, settings })
-  context.world.recovery.restore = record
+  const settings = [{ key: RESTORE_SETTING, value: record }, ...(otherChanges.settings ?? [])]
+  await commit(context, { ...otherChanges, settings })
+  context.state.recovery.restore = record
 }
 
 const isExpiredChange = (order: OrderRow, now: number): boolean =>
@@ -31,15 +31,15 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
  * open in the backup may have been cancelled or finished long ago. An expired disruptive order that was sent
  * is kept: no host will start it any more, and it blocks other changes until its host reports.
  */
-const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
-  const [at, said] = [now(), say('run.paused.restore')]
-  const runs = [...world.runs.values()].filter(({ endedAt }) => endedAt === null)
-  const orders = [...world.orders.values()].filter(
+const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
+  const [at, message] = [now(), createMessage('run.paused.restore')]
+  const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
+  const orders = [...state.orders.values()].filter(
     (order) =>
-      order.endedAt === null && world.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
+      order.endedAt === null && state.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
   )
   return {
-    runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said } })),
+    runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said: message } })),
     orders: orders.map((order) => ({
       ...order,
       state: { kind: 'superseded', at, by: order.run ?? 'restore' },
@@ -49,7 +49,7 @@ const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 
       at,
       cluster,
       run: id,
-      said: say('run.paused', { who: 'Drover' }),
+      said: createMessage('run.paused', { who: 'Drover' }),
     })),
   }
 }
@@ -58,19 +58,24 @@ const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 
  * Begins the hold that follows a database restore: stops open work and records the hosts as the database has
  * them.
  */
-export const beginHold = async (
-  context: Holding,
+export const beginRestoreHold = async (
+  context: HoldContext,
   cause: Pick<RestoreRecord, 'detectedBy' | 'epochSeen'>,
 ): Promise<void> => {
   const { detectedBy: host } = cause
   const since = context.now()
-  const hosts = Object.fromEntries([...context.world.hosts].map(([id, row]) => [id, summarizeHost(row)]))
-  const said = host === null ? say('recovery.restored') : say('recovery.detected', { host })
+  const hosts = Object.fromEntries([...context.state.hosts].map(([id, row]) => [id, summarizeHost(row)]))
+  const message =
+    host === null ? createMessage('recovery.restored') : createMessage('recovery.detected', { host })
   const { events, ...work } = stopOpenWork(context)
-  await saveRestore(
+  await saveRestoreRecord(
     context,
     { ...cause, since, hosts, confirmed: null },
-    { ...work, settings: [{ key: IS_BACKUP, value: false }], events: [{ at: since, said }, ...events] },
+    {
+      ...work,
+      settings: [{ key: IS_BACKUP_SETTING, value: false }],
+      events: [{ at: since, said: message }, ...events],
+    },
   )
   context.log.warn(
     host === null ? {} : { host },
@@ -82,8 +87,8 @@ export const beginHold = async (
  * Loads the restore record at startup, before any host connects, and begins a hold if the database file is a
  * backup.
  */
-export const loadRestore = async (context: Holding): Promise<void> => {
-  context.world.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
-  if ((await readSetting<boolean>(context.db, IS_BACKUP)) === true)
-    await beginHold(context, { detectedBy: null, epochSeen: 0 })
+export const loadRestoreHold = async (context: HoldContext): Promise<void> => {
+  context.state.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
+  if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
+    await beginRestoreHold(context, { detectedBy: null, epochSeen: 0 })
 }

@@ -1,34 +1,34 @@
-import { render } from '@drover/protocol'
-import { driveUntil, enrolLarge, LARGE, runState } from '@drover/test/kit/coordinator/drive.ts'
+import { formatMessage } from '@drover/protocol'
+import { driveUntil, enrolLargeSite, LARGE_SPEC, runStateOf } from '@drover/test/kit/coordinator/drive.ts'
 import {
-  cutHost,
+  disconnectHost,
   enrolHost,
   makeScriptedHost,
   type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { findingsIn, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
+import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 
-const world = useSite(enrolLarge)
-const { take, pass, api, live } = useBackups(world)
+const fixture = useSite(enrolLargeSite)
+const { takeSnapshot: take, advanceSeconds: pass, api, live } = useBackups(fixture)
 const hosts = (...names: readonly string[]): ScriptedHost[] =>
-  world.site.hosts.filter(({ name }) => names.includes(name))
+  fixture.site.hosts.filter(({ name }) => names.includes(name))
 const restore = (body: object) => api('POST /api/v1/clusters/home/restoration', { snapshot: null, ...body })
 const minutesLater = (minutes: number): number => {
-  world.coordinator.clock.advance(minutes * 60_000)
-  return world.coordinator.clock.now()
+  fixture.coordinator.clock.advance(minutes * 60_000)
+  return fixture.coordinator.clock.now()
 }
 const lose = async (...names: readonly string[]): Promise<void> => {
-  for (const host of hosts(...names)) await cutHost(world.coordinator, host)
+  for (const host of hosts(...names)) await disconnectHost(fixture.coordinator, host)
   minutesLater(1)
   await pass(1)
 }
 const shared = { at: 0 }
 
 beforeEach(async () => {
-  await world.approve(await world.forecast(LARGE))
-  await world.until('done')
+  await fixture.approve(await fixture.forecast(LARGE_SPEC))
+  await fixture.until('done')
   shared.at = minutesLater(1)
   take('shared', hosts('node-1', 'node-3', 'node-4'))
   await pass(3)
@@ -43,8 +43,8 @@ describe('restore --latest with three servers', () => {
     await pass(1)
     await lose('node-3', 'node-4')
     const without = ['node-3', 'node-4']
-    const text = findingsIn(await restore({ without }))
-      .map(render)
+    const text = planFindingsOf(await restore({ without }))
+      .map(formatMessage)
       .join('\n')
     expect(text).toContain('snapshot shared is 21 min old')
     expect(text).toMatch(
@@ -60,7 +60,7 @@ describe('restore --latest with three servers', () => {
   it('uses the same restore point that the web page and the metrics show', async () => {
     take('unconfirmed', hosts('node-1'), minutesLater(3))
     await pass(3)
-    expect(findingsIn(await restore({}))).toContainEqual({
+    expect(planFindingsOf(await restore({}))).toContainEqual({
       code: 'finding.restore-age',
       args: expect.objectContaining({ snapshot: 'shared' }) as unknown,
     })
@@ -78,8 +78,8 @@ describe('restore --latest with three servers', () => {
     }
     await pass(1)
     expect(
-      findingsIn(await restore({}))
-        .map(render)
+      planFindingsOf(await restore({}))
+        .map(formatMessage)
         .join('\n'),
     ).toMatch(/snapshot newer is .*node-3 has the snapshot/s)
   })
@@ -99,8 +99,8 @@ describe('restore --latest with three servers', () => {
 
   it('accepts a snapshot reported by one server once a restore has left only that server', async () => {
     await lose('node-3', 'node-4')
-    await world.approve(await restore({ without: ['node-3', 'node-4'] }))
-    await world.until('done')
+    await fixture.approve(await restore({ without: ['node-3', 'node-4'] }))
+    await fixture.until('done')
     const at = minutesLater(3)
     take('later', hosts('node-1'), at)
     await pass(1)
@@ -109,7 +109,7 @@ describe('restore --latest with three servers', () => {
 })
 
 it('a restore deletes the Nodes of former and removed members, but no Node that Drover never knew', async () => {
-  const { coordinator, site } = world
+  const { coordinator, site } = fixture
   for (const [index, name] of ['left', 'removed'].entries())
     await enrolHost(coordinator, makeScriptedHost({ name, ip: `10.0.0.2${String(index)}` }))
   expect((await api('DELETE /api/v1/hosts/removed')).status).toBe(200)
@@ -119,7 +119,7 @@ it('a restore deletes the Nodes of former and removed members, but no Node that 
         site.nodes[name] = { ready: true, cordoned: false, version: '', ip: '' }
     return null
   }
-  await world.approve(await restore({}))
-  await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
+  await fixture.approve(await restore({}))
+  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
   expect(Object.keys(site.nodes).toSorted()).toEqual(['by-hand', 'node-1', 'node-2', 'node-3', 'node-4'])
 })

@@ -1,12 +1,12 @@
-import { type Action, type Finding, say } from '@drover/protocol'
+import { type Action, type Finding, createMessage } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import type { Round } from '../core/loop/decide-round.ts'
+import type { RoundDecision } from '../core/loop/decide-round.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isHeldAfterRestore } from '../world/recovery.ts'
 import { canReportTokens, type TokenHolder, tokenHolders } from '../world/token-holders.ts'
-import { dispatch } from './dispatch.ts'
-import { explainTokenGap, findTokenGap } from './token-gap.ts'
+import { dispatchOrders } from './dispatch.ts'
+import { explainUnknownToken, findHostWithUnknownToken } from './token-gap.ts'
 
 const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
 const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
@@ -19,21 +19,25 @@ const revisions = ({ held }: TokenHolder): number =>
  * fails.
  */
 const requestTokens = async (context: Context, cluster: ClusterRow): Promise<void> => {
-  const { world, now } = context
-  const servers = tokenHolders(world, cluster)
+  const { state, now } = context
+  const servers = tokenHolders(state, cluster)
     .filter((holder) => canReportTokens(holder) && holder.isRunning)
     .toSorted((a, b) => revisions(b) - revisions(a))
-  const { at = -Infinity, count = 0 } = world.recovery.tokenReads.get(cluster.name) ?? {}
+  const { at = -Infinity, count = 0 } = state.recovery.tokenReads.get(cluster.name) ?? {}
   // A server that has reconnected may have been fixed.
-  const reconnected = servers.find(({ host }) => (world.live.get(host.id)?.onlineAt ?? 0) > at)
+  const reconnected = servers.find(({ host }) => (state.live.get(host.id)?.onlineAt ?? 0) > at)
   const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
   const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
   if (host === undefined) return
   const params = { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation }
-  const action = makeAction(['tokens.read', host.id], params, say('why.tokens.read', { host: host.name }))
-  const { orders } = await dispatch(context, { cluster, run: null, actions: [action], by: 'recovery' })
+  const action = makeAction(
+    ['tokens.read', host.id],
+    params,
+    createMessage('why.tokens.read', { host: host.name }),
+  )
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
   for (const { id } of orders)
-    world.recovery.tokenReads.set(cluster.name, {
+    state.recovery.tokenReads.set(cluster.name, {
       order: id,
       host: host.id,
       at: now(),
@@ -42,19 +46,19 @@ const requestTokens = async (context: Context, cluster: ClusterRow): Promise<voi
     })
 }
 
-const withFinding = (round: Round, said: Finding['said']): Round => ({
+const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecision => ({
   ...round,
-  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said, on: [] }] },
+  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said: message, on: [] }] },
 })
 
 /**
  * Even without a run, the reconciler wipes a lost host when it returns. After a database restore that host
  * may be a member again, so only orders for an operator's requests are sent.
  */
-const whileHeld = (round: Round): Round =>
+const restrictDuringHold = (round: RoundDecision): RoundDecision =>
   withFinding(
     round.run === null ? { ...round, send: round.send.filter(({ params }) => 'request' in params) } : round,
-    say('finding.restore-unconfirmed'),
+    createMessage('finding.restore-unconfirmed'),
   )
 
 /**
@@ -62,18 +66,18 @@ const whileHeld = (round: Round): Round =>
  * tokens that it lacks, it requests them from a server and skips rounds that would write tokens, so the run
  * waits.
  */
-export const restrainRound = async (
+export const restrictRoundAfterRestore = async (
   context: Context,
   cluster: ClusterRow,
-  decided: Round,
-): Promise<Round> => {
-  const round = isHeldAfterRestore(context.world) ? whileHeld(decided) : decided
-  const host = await findTokenGap(context, cluster)
+  decided: RoundDecision,
+): Promise<RoundDecision> => {
+  const round = isHeldAfterRestore(context.state) ? restrictDuringHold(decided) : decided
+  const host = await findHostWithUnknownToken(context, cluster)
   if (host === null) return round
   await requestTokens(context, cluster)
   const isSkipped = round.plan.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && round.run !== null
   return withFinding(
     isSkipped ? { ...round, send: [], run: null, end: null } : round,
-    explainTokenGap(context, cluster, host),
+    explainUnknownToken(context, cluster, host),
   )
 }

@@ -1,26 +1,26 @@
-import { DroverError, type Finding, type HostId, say, type Snapshot } from '@drover/protocol'
+import { DroverError, type Finding, type HostId, createMessage, type Snapshot } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
-import type { HeldSnapshot } from '../core/copies/choose-copies.ts'
+import type { HostSnapshot } from '../core/copies/choose-copies.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RequestRow } from '../store/requests.ts'
-import { backupOf } from '../world/backups.ts'
-import { snapshotsOn } from '../world/told-snapshots.ts'
+import { intactBackupOf } from '../world/backups.ts'
+import { snapshotsOnHost } from '../world/told-snapshots.ts'
 import { hostByName } from '../world/world.ts'
-import { requireQuiet } from './await-orders.ts'
+import { requireNoRunningOrders } from './await-orders.ts'
 import { chooseSnapshot } from './choose-snapshot.ts'
-import { withTokenOf } from './cluster-tokens.ts'
-import type { StoredForecast } from './make-forecast.ts'
-import { moveOnto } from './move-onto.ts'
-import { type Asked, predictRequest } from './predict-request.ts'
+import { withSnapshotToken } from './cluster-tokens.ts'
+import type { StoredPlan } from './make-forecast.ts'
+import { prepareRestoreOntoHost } from './move-onto.ts'
+import { type RequestToPlan, storeAndPlanRequest } from './predict-request.ts'
 import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
-import { withK3sOf } from './with-k3s-of.ts'
-import { newRequest, refuseActive } from './requests.ts'
+import { withSnapshotK3sVersion } from './with-k3s-of.ts'
+import { newRequest, assertNoActiveRun } from './requests.ts'
 
 /** Stores a request for a snapshot. The next round serves it, without approval. */
-export const askSnapshot = (context: Context, cluster: ClusterRow, by: string): Promise<RequestRow> =>
-  context.turn(async () => {
+export const requestSnapshot = (context: Context, cluster: ClusterRow, by: string): Promise<RequestRow> =>
+  context.withLock(async () => {
     const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
     await commit(context, { requests: [row] })
     context.log.info({ cluster: cluster.name, reason: by }, 'snapshot requested')
@@ -29,22 +29,22 @@ export const askSnapshot = (context: Context, cluster: ClusterRow, by: string): 
   })
 
 /** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */
-export const askSnapshotDeletion = async (
+export const planSnapshotDeletion = async (
   context: Context,
   cluster: ClusterRow,
-  about: { readonly snapshot: string; readonly by: string },
-): Promise<StoredForecast> => {
-  await requireQuiet(context, cluster.name)
-  return context.turn(() => {
-    refuseActive(context, cluster)
+  options: { readonly snapshot: string; readonly by: string },
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(() => {
+    assertNoActiveRun(context, cluster)
     // On etcd, every server takes each scheduled snapshot, so several may have this name.
-    const [found, ...others] = held(context, cluster).filter(
-      ({ snapshot }) => snapshot.name === about.snapshot,
+    const [found, ...others] = snapshotsOnHosts(context, cluster).filter(
+      ({ snapshot }) => snapshot.name === options.snapshot,
     )
     if (found === undefined)
-      throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no snapshot ${about.snapshot}`)
-    const params = { snapshot: about.snapshot, ...(others.length === 0 ? { host: found.host } : {}) }
-    return predictRequest(context, cluster, { kind: 'delete-snapshot', params, by: about.by })
+      throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no snapshot ${options.snapshot}`)
+    const params = { snapshot: options.snapshot, ...(others.length === 0 ? { host: found.host } : {}) }
+    return storeAndPlanRequest(context, cluster, { kind: 'delete-snapshot', params, by: options.by })
   })
 }
 
@@ -52,87 +52,97 @@ export const askSnapshotDeletion = async (
  * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
  * names permanently lost servers.
  */
-export type RestoreAsked = RestoreOptions & { readonly by: string }
+export type RestoreRequestOptions = RestoreOptions & { readonly by: string }
 
 /** Stores a request to restore a snapshot and creates its plan, as the next incarnation of the cluster. */
-export const askRestore = async (
+export const planSnapshotRestore = async (
   context: Context,
   cluster: ClusterRow,
-  about: RestoreAsked,
-): Promise<StoredForecast> => {
-  await requireQuiet(context, cluster.name)
-  refuseActive(context, cluster)
+  options: RestoreRequestOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  assertNoActiveRun(context, cluster)
   // Outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a release.
-  const { target, asked } = await (about.onto === undefined
-    ? restoreInPlace(context, cluster, about)
-    : restoreOnto(context, cluster, { ...about, onto: about.onto }))
-  return context.turn(() => {
-    refuseActive(context, cluster)
+  const { target, asked } = await (options.onto === undefined
+    ? restoreInPlace(context, cluster, options)
+    : restoreOnto(context, cluster, { ...options, onto: options.onto }))
+  return context.withLock(() => {
+    assertNoActiveRun(context, cluster)
     requireBackup(context, asked.params.fetch)
-    return predictRequest(context, target, asked)
+    return storeAndPlanRequest(context, target, asked)
   })
 }
 
 /** Throws snapshot.unknown if a backup was removed during planning. A stored request protects it. */
-const requireBackup = ({ world }: Context, backup: Snapshot | undefined): void => {
-  const all = [...world.copies.values(), ...world.earlierCopies.values()]
+const requireBackup = ({ state }: Context, backup: Snapshot | undefined): void => {
+  const all = [...state.backups.values(), ...state.earlierBackups.values()]
   if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))
     throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
 }
 
 /** A restore request, and the cluster's spec and config while it is executed. */
-type Restore = { readonly target: ClusterRow; readonly asked: Asked<'restore'> }
+type PreparedRestore = { readonly target: ClusterRow; readonly asked: RequestToPlan<'restore'> }
 
 const restoreInPlace = async (
   context: Context,
   cluster: ClusterRow,
-  about: RestoreAsked,
-): Promise<Restore> => {
-  const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, earlier: about.earlier })
+  options: RestoreRequestOptions,
+): Promise<PreparedRestore> => {
+  const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, earlier: options.earlier })
   const { snapshot, seed } = chosen
-  const fetch = chosen.fetch ?? backupOf(context.world, snapshot)
-  const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()
+  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const without = (options.without ?? [])
+    .map((name) => requireOfflineServerId(context, cluster, name))
+    .toSorted()
   const params = {
     snapshot: snapshot.name,
     sha256: snapshot.sha256,
     ...(fetch === null ? {} : { fetch }),
     ...(without.length === 0 ? {} : { without }),
   }
-  const back =
-    about.withK3s === true ? await withK3sOf(context, cluster, { snapshot, by: about.by }) : cluster
-  const settled = await withTokenOf(context, cluster.name, {
-    settled: { ...back.settled, incarnation: cluster.settled.incarnation + 1, seed },
+  const base =
+    options.withK3s === true
+      ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
+      : cluster
+  const resolved = await withSnapshotToken(context, cluster.name, {
+    settled: { ...base.settled, incarnation: cluster.settled.incarnation + 1, seed },
     print: snapshot.token,
   })
   const findings = [
-    ...restoreFindings(context, chosen, about),
-    ...otherSeed(context, cluster, seed),
-    ...('findings' in back ? back.findings : []),
+    ...restoreFindings(context, chosen, options),
+    ...findChangedFirstServer(context, cluster, seed),
+    ...('findings' in base ? base.findings : []),
   ]
   return {
-    target: { ...cluster, spec: back.spec, settled },
-    asked: { kind: 'restore', params, by: about.by, findings },
+    target: { ...cluster, spec: base.spec, settled: resolved },
+    asked: { kind: 'restore', params, by: options.by, findings },
   }
 }
 
 /** Returns a note if the restore runs on a server other than the cluster's first server. */
-const otherSeed = ({ world }: Context, { settled }: ClusterRow, seed: HostId): readonly Finding[] => {
-  const nameOf = (id: HostId): string => world.hosts.get(id)?.name ?? id
-  return seed === settled.seed
+const findChangedFirstServer = (
+  { state }: Context,
+  { settled: resolved }: ClusterRow,
+  seed: HostId,
+): readonly Finding[] => {
+  const nameOf = (id: HostId): string => state.hosts.get(id)?.name ?? id
+  return seed === resolved.seed
     ? []
     : [
-        finding('note', say('finding.restore-seed', { host: nameOf(seed), seed: nameOf(settled.seed) }), [
-          seed,
-        ]),
+        finding(
+          'note',
+          createMessage('finding.restore-seed', { host: nameOf(seed), seed: nameOf(resolved.seed) }),
+          [seed],
+        ),
       ]
 }
 
 /** Returns the id of an offline server. A connected one can't be declared lost. */
-const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(world, name)
+const requireOfflineServerId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
     throw new DroverError('resource.unknown', `${name} isn't a server in cluster ${cluster.name}`)
-  if (world.live.get(host.id)?.online === true)
+  if (state.live.get(host.id)?.online === true)
     throw new DroverError(
       'resource.conflict',
       `${name} is connected, so it is stopped and joins again like the others`,
@@ -140,19 +150,19 @@ const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId =
   return host.id
 }
 
-const held = (context: Context, cluster: ClusterRow): readonly HeldSnapshot[] =>
+const snapshotsOnHosts = (context: Context, cluster: ClusterRow): readonly HostSnapshot[] =>
   (Object.keys(cluster.settled.roles) as HostId[])
-    .flatMap((host) => snapshotsOn(context.world, host).map((snapshot) => ({ host, snapshot })))
+    .flatMap((host) => snapshotsOnHost(context.state, host).map((snapshot) => ({ host, snapshot })))
     .filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
 const restoreOnto = async (
   context: Context,
   cluster: ClusterRow,
-  about: RestoreAsked & { readonly onto: string },
-): Promise<Restore> => {
-  const moved = await moveOnto(context, cluster, about)
-  const { params, spec, settled } = moved
-  const findings = [...restoreFindings(context, moved.chosen, about), ...moved.findings]
-  const asked = { kind: 'restore', params, by: about.by, findings, hosts: 'all' } as const
-  return { target: { ...cluster, spec, settled }, asked }
+  options: RestoreRequestOptions & { readonly onto: string },
+): Promise<PreparedRestore> => {
+  const prepared = await prepareRestoreOntoHost(context, cluster, options)
+  const { params, spec, settled: resolved } = prepared
+  const findings = [...restoreFindings(context, prepared.chosen, options), ...prepared.findings]
+  const asked = { kind: 'restore', params, by: options.by, findings, hosts: 'all' } as const
+  return { target: { ...cluster, spec, settled: resolved }, asked }
 }

@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { chartBodies } from '../core/planner/addons/chart.ts'
-import type { Approved } from '../core/planner/addons/part.ts'
+import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
+import type { ApprovedConfig } from '../core/planner/addons/part.ts'
 import { manifestSummaries } from '../core/spec/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
-import { createTurn } from '../turn.ts'
+import { createLock } from '../turn.ts'
 import type { SpecJobs } from './spec-worker.ts'
 
 /** The code of spec-worker.ts, inlined by the bundler. Undefined when running from source. */
@@ -15,7 +15,7 @@ export type SpecThread = {
   /** Like `parseSpec`, and also caches the manifests' summaries. */
   readonly parse: (...input: Parameters<typeof parseSpec>) => Promise<ParsedSpec>
   /** Renders and caches the files of add-ons that have many values. */
-  readonly renderCharts: (approved: Approved) => Promise<void>
+  readonly renderCharts: (approved: ApprovedConfig) => Promise<void>
 }
 
 /**
@@ -31,9 +31,7 @@ const startWorker = (): Worker =>
     ? new Worker(BUNDLED_SPEC_WORKER, { eval: true, execArgv: [] })
     : new Worker(new URL('spec-worker.ts', import.meta.url), { execArgv: [] })
 
-/**
- * Input with a YAML anchor never counts as small, because an anchor can expand a short text into a long one.
- */
+/** Input with a YAML anchor never counts as small, because an anchor can expand a short text into a long one. */
 const isSmall = (spec: string, files: readonly string[]): boolean => {
   const all = [spec, ...files].join('\n')
   if (all.length > MAX_INLINE.withCommentsAndFiles || /&\S/.test(all)) return false
@@ -47,7 +45,7 @@ type RunJob = <K extends keyof SpecJobs>(
 
 /** Runs one job at a time. A thread that fails rejects its job, and the next job starts a new one. */
 const createRunner = (): RunJob => {
-  const lock = createTurn()
+  const lock = createLock()
   let worker: Worker | undefined
   let idle: NodeJS.Timeout | undefined
   const stop = (): void => {
@@ -82,11 +80,11 @@ export const createSpecThread = (): SpecThread => {
       for (const [manifest, summary] of summaries) manifestSummaries.set(manifest, summary)
       return parsed
     },
-    renderCharts: async ({ spec, settled }) => {
+    renderCharts: async ({ spec, settled: resolved }) => {
       const addons = (spec.addons ?? []).filter(({ manifest }) => manifest === undefined)
       if (JSON.stringify(addons).length <= MAX_INLINE.spec) return
-      for (const [chart, body] of await run('render', { spec: { ...spec, addons }, settled }))
-        chartBodies.set(chart, body)
+      for (const [chart, body] of await run('render', { spec: { ...spec, addons }, settled: resolved }))
+        helmChartYamlCache.set(chart, body)
     },
   }
 }

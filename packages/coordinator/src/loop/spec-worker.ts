@@ -1,8 +1,8 @@
 // The entry point of the thread that reads and writes large YAML: see spec-thread.ts.
 import { parentPort } from 'node:worker_threads'
-import { chartBodies } from '../core/planner/addons/chart.ts'
-import { wantedManifests } from '../core/planner/addons/index.ts'
-import type { Approved } from '../core/planner/addons/part.ts'
+import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
+import { desiredManifests } from '../core/planner/addons/index.ts'
+import type { ApprovedConfig } from '../core/planner/addons/part.ts'
 import { checkedManifest, type ManifestSummary } from '../core/spec/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
 
@@ -12,7 +12,7 @@ export type SpecJobs = {
     readonly parsed: ParsedSpec
     readonly summaries: readonly (readonly [string, ManifestSummary])[]
   }
-  readonly render: (input: Approved) => readonly (readonly [string, string])[]
+  readonly render: (input: ApprovedConfig) => readonly (readonly [string, string])[]
 }
 
 const JOBS: SpecJobs = {
@@ -22,8 +22,8 @@ const JOBS: SpecJobs = {
     return { parsed, summaries: manifests.map((text) => [text, checkedManifest(text)]) }
   },
   render: (input) => {
-    wantedManifests(input)
-    return chartBodies.takeAll()
+    desiredManifests(input)
+    return helmChartYamlCache.takeAll()
   },
 }
 

@@ -1,6 +1,6 @@
-import type { PlanInput } from '@drover/protocol'
+import type { PlannerInput } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { isSnapshotInPlace, restoreOf } from '../core/planner/requests.ts'
+import { isSnapshotRestored, restoreRequestOf } from '../core/planner/requests.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
 import { hostlessNodes } from '../world/hostless-nodes.ts'
 import { removedHostName } from '../world/removed-host-name.ts'
@@ -16,17 +16,18 @@ const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
  * Adds to the planner's input the Nodes that a restore brought back for hosts that are no longer members,
  * including removed hosts. Nodes of machines that Drover never knew are left alone.
  */
-export const withStaleNodes = async ({ db, world }: Context, input: PlanInput): Promise<PlanInput> => {
-  const cluster = world.clusters.get(input.spec.cluster)
-  if (cluster === undefined || restoreOf(input) === undefined || !isSnapshotInPlace(input)) return input
-  const nodes = hostlessNodes(world, cluster)
+export const withStaleNodes = async ({ db, state }: Context, input: PlannerInput): Promise<PlannerInput> => {
+  const cluster = state.clusters.get(input.spec.cluster)
+  if (cluster === undefined || restoreRequestOf(input) === undefined || !isSnapshotRestored(input))
+    return input
+  const nodes = hostlessNodes(state, cluster)
   if (nodes.length === 0) return input
   const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
     const stored = hosts.find(
       (host) => host.name === name || host.name === removedHostName({ id: host.id, name }),
     )
-    if (stored === undefined || hasOwnK3s(world.hosts.get(stored.id) ?? stored)) return []
+    if (stored === undefined || hasOwnK3s(state.hosts.get(stored.id) ?? stored)) return []
     return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]
   })
   return { ...input, staleNodes }

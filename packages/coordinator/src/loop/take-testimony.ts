@@ -1,44 +1,51 @@
-import type { FromAgent, HostId, Witness } from '@drover/protocol'
+import type { ToCoordinatorBody, HostId, Prober } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import type { Asked, Trial } from '../world/trial.ts'
-import { keepRoundTrips } from './keep-round-trips.ts'
-import { weighTrial } from './weigh-trial.ts'
+import type { TrialProbe, FirewallTrial } from '../world/trial.ts'
+import { recordRoundTrips } from './keep-round-trips.ts'
+import { concludeFirewallTrial } from './weigh-trial.ts'
 
-type Told = FromAgent<'probed'>
+type ProbeReport = ToCoordinatorBody<'probed'>
 
-const isReached = (result: Told['results'][number]): boolean =>
+const isReached = (result: ProbeReport['results'][number]): boolean =>
   result.outcome === 'open' || result.outcome === 'refused'
 
 /**
  * Records a prober's result. It only counts if it answers the open probe that was sent to this prober for the
  * rules now on trial.
  */
-export const takeTestimony = async (context: Context, witness: Witness, told: Told): Promise<void> => {
-  for (const [host, trial] of context.world.trials) {
-    const asked = trial.asked.get(witness)
-    if (asked?.id !== told.id) continue
-    if (witness !== 'coordinator' && witness !== 'operator')
-      await keepRoundTrips(
+export const handleFirewallProbeResult = async (
+  context: Context,
+  prober: Prober,
+  report: ProbeReport,
+): Promise<void> => {
+  for (const [host, trial] of context.state.trials) {
+    const probe = trial.asked.get(prober)
+    if (probe?.id !== report.id) continue
+    if (prober !== 'coordinator' && prober !== 'operator')
+      await recordRoundTrips(
         context,
-        witness,
-        told.results.filter((result) => result.host === host),
+        prober,
+        report.results.filter((result) => result.host === host),
       )
-    const heard: Trial = {
+    const updated: FirewallTrial = {
       ...trial,
-      asked: new Map([...trial.asked, [witness, answered(asked, { host, told })]]),
+      asked: new Map([...trial.asked, [prober, withResult(probe, { host, told: report })]]),
     }
-    context.world.trials.set(host, heard)
+    context.state.trials.set(host, updated)
     context.wake(trial.cluster)
-    await weighTrial(context, host, heard)
+    await concludeFirewallTrial(context, host, updated)
     return
   }
 }
 
 /** An unreached port is probed once more, because a busy machine occasionally drops a connection. */
-const answered = (asked: Asked, of: { readonly host: HostId; readonly told: Told }): Asked => {
-  const results = of.told.results.filter(
-    (result) => result.host === of.host && result.ip === asked.ip && isReached(result),
+const withResult = (
+  probe: TrialProbe,
+  source: { readonly host: HostId; readonly told: ProbeReport },
+): TrialProbe => {
+  const results = source.told.results.filter(
+    (result) => result.host === source.host && result.ip === probe.ip && isReached(result),
   )
-  const reached = asked.ports.filter((port) => results.some((result) => result.port === port))
-  return reached.length < asked.ports.length && !asked.again ? { ...asked, id: null } : { ...asked, reached }
+  const reached = probe.ports.filter((port) => results.some((result) => result.port === port))
+  return reached.length < probe.ports.length && !probe.again ? { ...probe, id: null } : { ...probe, reached }
 }

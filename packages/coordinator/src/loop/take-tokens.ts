@@ -1,17 +1,17 @@
-import { HeldSchema, say } from '@drover/protocol'
+import { CredentialGenerationsSchema, createMessage } from '@drover/protocol'
 import { fromUtf8, utf8 } from '@drover/protocol/node'
 import * as z from 'zod'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
 import type { Changes } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
-import { boxSecret, readSecret, secretId, type SecretRow } from '../store/secrets.ts'
+import { encryptSecret, readSecret, secretId, type SecretRow } from '../store/secrets.ts'
 import { withRotations } from '../world/token-holders.ts'
-import { openTokens } from './adopted-tokens.ts'
-import { tokensHad } from './cluster-tokens.ts'
-import { tokenName } from './order-secret.ts'
+import { unsealReportedTokens } from './adopted-tokens.ts'
+import { storedTokenRevisions } from './cluster-tokens.ts'
+import { tokenSecretName } from './order-secret.ts'
 
-const ResultSchema = z.object({ held: HeldSchema })
+const ResultSchema = z.object({ held: CredentialGenerationsSchema })
 
 type Token = { readonly kind: string; readonly revision: number; readonly value: string }
 
@@ -25,10 +25,10 @@ const rowsFor = async (
   { kind, revision, value }: Token,
 ): Promise<SecretRow[]> => {
   const { db, keys, now } = context
-  const idOf = (which: number): string => secretId(cluster, tokenName(kind, which))
-  const box = (which: number, bytes: Uint8Array): Promise<SecretRow> =>
-    boxSecret({ id: idOf(which), value: bytes, kek: keys.kek, now: now() })
-  const revisions = await tokensHad(context, cluster, kind)
+  const idOf = (number: number): string => secretId(cluster, tokenSecretName(kind, number))
+  const box = (number: number, bytes: Uint8Array): Promise<SecretRow> =>
+    encryptSecret({ id: idOf(number), value: bytes, kek: keys.kek, now: now() })
+  const revisions = await storedTokenRevisions(context, cluster, kind)
   if (!revisions.includes(revision)) return [await box(revision, utf8(value))]
   const stored = await readSecret(db, idOf(revision), keys.kek)
   if (fromUtf8(stored) === value) return []
@@ -36,22 +36,22 @@ const rowsFor = async (
 }
 
 const changesFor = async (context: Context, order: OrderRow): Promise<Changes | null> => {
-  const cluster = context.world.clusters.get(order.cluster)
+  const cluster = context.state.clusters.get(order.cluster)
   const result = ResultSchema.safeParse(order.state.kind === 'done' ? order.state.result : null)
-  const tokens = await openTokens(context, order)
+  const tokens = await unsealReportedTokens(context, order)
   if (cluster?.settled.roles[order.host] !== 'server' || !result.success || tokens === null) return null
   const { held } = result.data
   const rows = (kind: string, value: string): Promise<SecretRow[]> =>
     rowsFor(context, cluster.name, { kind, revision: held[kind] ?? 0, value })
-  const host = context.world.hosts.get(order.host)?.name ?? order.host
-  const said = say('recovery.tokens-taken', { cluster: cluster.name, host })
+  const host = context.state.hosts.get(order.host)?.name ?? order.host
+  const message = createMessage('recovery.tokens-taken', { cluster: cluster.name, host })
   return {
     replacedSecrets: [
       ...(await rows('server-token', tokens.server)),
       ...(await rows('agent-token', tokens.agent)),
     ],
     clusters: [{ ...cluster, settled: withRotations(cluster.settled, [held]) }],
-    events: [{ at: context.now(), cluster: cluster.name, host, said }],
+    events: [{ at: context.now(), cluster: cluster.name, host, said: message }],
   }
 }
 
@@ -59,8 +59,8 @@ const changesFor = async (context: Context, order: OrderRow): Promise<Changes | 
  * Stores the tokens from a finished `tokens.read` order, or records why there are none. Other orders are
  * ignored, as are those that this coordinator process isn't waiting for.
  */
-export const takeTokens = async (context: Context, order: OrderRow): Promise<void> => {
-  const { tokenReads } = context.world.recovery
+export const storeReportedTokens = async (context: Context, order: OrderRow): Promise<void> => {
+  const { tokenReads } = context.state.recovery
   const read = tokenReads.get(order.cluster)
   if (read?.order !== order.id) return
   const changes = await changesFor(context, order)

@@ -1,8 +1,8 @@
 import { type Order, sealContextOf } from '@drover/protocol'
-import { fromText, fromUtf8, openSealed, tokenPrint, utf8 } from '@drover/protocol/node'
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { connectSite, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
-import { copyDatabase, restoreBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { fromBase64Url, fromUtf8, openSealed, serverTokenFingerprint, utf8 } from '@drover/protocol/node'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { connectSite, runStateOf, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { copyDatabaseUnmarked, restoreDatabaseBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { connectHost, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -10,23 +10,23 @@ import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it } from 'vitest'
 import { readSecret } from '../store/secrets.ts'
 
-const world = useSite()
-const CHANGED = `${SMALL}options: { disable: [traefik] }\n`
-const api = (line: Parameters<typeof call>[1], body?: object) =>
-  call(world.coordinator, line, { token: world.admin, ...(body && { body }) })
-const carryOut = async (plan: ReturnType<typeof api>): Promise<void> => {
-  expect(await world.approve(await plan)).toMatchObject({ status: 201 })
-  await world.until('done')
+const fixture = useSite()
+const CHANGED = `${SMALL_SPEC}options: { disable: [traefik] }\n`
+const api = (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: fixture.admin, ...(body && { body }) })
+const approveAndRun = async (plan: ReturnType<typeof api>): Promise<void> => {
+  expect(await fixture.approve(await plan)).toMatchObject({ status: 201 })
+  await fixture.until('done')
 }
 const rotation = (what: string) => api('POST /api/v1/clusters/home/rotation', { what })
 
 /** The tokens in the last `k3s.config` that the server got. */
 const written = async (): Promise<{ server: string; agent: string }> => {
-  const [{ ledger, keys }] = world.site.hosts
+  const [{ ledger, keys }] = fixture.site.hosts
   const order = ledger.findLast(({ kind }) => kind === 'k3s.config') as Order
   const open = async (name: string): Promise<string> => {
     const opened = await openSealed(
-      fromText(order.sealed[name] ?? '') ?? utf8(''),
+      fromBase64Url(order.sealed[name] ?? '') ?? utf8(''),
       sealContextOf(order, name),
       keys.sealSecret,
     )
@@ -35,11 +35,9 @@ const written = async (): Promise<{ server: string; agent: string }> => {
   return { server: await open('server-token'), agent: await open('agent-token') }
 }
 
-/**
- * Has the server answer the `tokens.read` order. With null, it refuses because its policy denies the step.
- */
+/** Has the server answer the `tokens.read` order. With null, it refuses because its policy denies the step. */
 const answerRead = async (tokens: object | null): Promise<void> => {
-  const [{ coordinator }, [server]] = [world, world.site.hosts]
+  const [{ coordinator }, [server]] = [fixture, fixture.site.hosts]
   await coordinator.plan()
   const [order, ...others] = newOrders(coordinator, server).filter(({ kind }) => kind !== 'snapshot.copy')
   if (order === undefined) throw new Error('the server has no new order')
@@ -53,117 +51,117 @@ const answerRead = async (tokens: object | null): Promise<void> => {
       ? { state: 'refused', code: 'order.policy', message: 'deny_types includes tokens.read' }
       : { state: 'done', result, recovered: false, elapsedMs: 1 }),
   })
-  await step(coordinator, world.site)
-  await step(coordinator, world.site)
+  await tickSite(coordinator, fixture.site)
+  await tickSite(coordinator, fixture.site)
 }
 
 /**
  * Takes a database backup, runs `later`, then restores the backup. Returns the tokens that the server then
  * has.
  */
-const forget = async (later: () => Promise<void>) => {
-  const file = await copyDatabase(world)
+const loseChangesByRestore = async (later: () => Promise<void>) => {
+  const file = await copyDatabaseUnmarked(fixture)
   await later()
-  await restoreBackup(world, file)
-  await connectSite(world.coordinator, world.site)
+  await restoreDatabaseBackup(fixture, file)
+  await connectSite(fixture.coordinator, fixture.site)
   return written()
 }
 /** Reconnects the server with these facts in its handshake. */
 const greetAs = async (facts: object): Promise<void> => {
-  const [server] = world.site.hosts
+  const [server] = fixture.site.hosts
   const greeting = greetingOf(server.keys, { facts: { ...server.keys.facts, ...facts } })
-  await world.coordinator.decide.resume({ ...greeting, claimed: null })
-  await connectHost(world.coordinator, server, world.site.nodes)
+  await fixture.coordinator.decide.resume({ ...greeting, claimed: null })
+  await connectHost(fixture.coordinator, server, fixture.site.nodes)
 }
-const RELEASED = { takes: ['order'] }
+const OLD_AGENT = { takes: ['order'] }
 const create = async (): Promise<void> => {
-  await carryOut(world.forecast())
-  world.site.hosts[0].snapshotToken = tokenPrint((await written()).server)
+  await approveAndRun(fixture.forecast())
+  fixture.site.hosts[0].snapshotToken = serverTokenFingerprint((await written()).server)
 }
-const configs = (): number => world.ledger().filter((line) => line.endsWith('k3s.config')).length
+const configs = (): number => fixture.ledger().filter((line) => line.endsWith('k3s.config')).length
 
 describe('with a database backup from before a token rotation', () => {
   it.each(['server-token', 'agent-token'])(
     'refuses plans until the rotated %s is read from a server, then keeps using it',
     async (what) => {
       await create()
-      const tokens = await forget(async () => {
-        await carryOut(rotation(what))
-        await carryOut(world.forecast(CHANGED))
+      const tokens = await loseChangesByRestore(async () => {
+        await approveAndRun(rotation(what))
+        await approveAndRun(fixture.forecast(CHANGED))
       })
-      for (const plan of [await world.forecast(), await rotation(what)]) {
+      for (const plan of [await fixture.forecast(), await rotation(what)]) {
         expect(plan.text).toContain('finding.tokens-unknown')
-        expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+        expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
       }
       await answerRead(tokens)
       const before = configs()
-      await carryOut(world.forecast(CHANGED))
+      await approveAndRun(fixture.forecast(CHANGED))
       expect(configs()).toBe(before)
-      await carryOut(world.forecast())
+      await approveAndRun(fixture.forecast())
       expect([configs() > before, await written()]).toEqual([true, tokens])
     },
   )
 
   it("a plan that was waiting in the backup can't be approved, before or after the tokens are read", async () => {
     await create()
-    const plan = await world.forecast(CHANGED)
-    const tokens = await forget(async () => {
-      await carryOut(rotation('agent-token'))
+    const plan = await fixture.forecast(CHANGED)
+    const tokens = await loseChangesByRestore(async () => {
+      await approveAndRun(rotation('agent-token'))
     })
-    expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+    expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
     await answerRead(tokens)
-    expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+    expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
   it("an old Drover agent isn't asked for its tokens, the plan says to update it, and the cluster can still be deleted", async () => {
     await create()
-    await forget(() => carryOut(rotation('server-token')))
-    await greetAs(RELEASED)
-    await step(world.coordinator, world.site)
-    expect((await world.forecast()).text).toContain('finding.tokens-old-agent')
-    expect(world.ledger()).not.toContain('node-1 tokens.read')
-    await carryOut(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))
+    await loseChangesByRestore(() => approveAndRun(rotation('server-token')))
+    await greetAs(OLD_AGENT)
+    await tickSite(fixture.coordinator, fixture.site)
+    expect((await fixture.forecast()).text).toContain('finding.tokens-old-agent')
+    expect(fixture.ledger()).not.toContain('node-1 tokens.read')
+    await approveAndRun(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))
   })
 })
 
 describe('with a database backup from before the cluster was created', () => {
   it('adopt suggests apply, which needs a current Drover agent and waits for the real tokens instead of generating any', async () => {
-    const tokens = await forget(async () => {
+    const tokens = await loseChangesByRestore(async () => {
       await create()
-      await carryOut(rotation('agent-token'))
+      await approveAndRun(rotation('agent-token'))
     })
     expect((await api('GET /api/v1/recovery')).json).toMatchObject({ unknownClusters: ['home'] })
     expect((await api('POST /api/v1/clusters/home/adoption', { from: ['node-1'] })).text).toContain(
       'drover apply',
     )
-    await greetAs(RELEASED)
-    const refused = await world.forecast(CHANGED)
+    await greetAs(OLD_AGENT)
+    const refused = await fixture.forecast(CHANGED)
     expect(refused.text).toContain('finding.tokens-old-agent')
-    expect((await world.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
+    expect((await fixture.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
     await greetAs({})
-    const [plan, before] = [await world.forecast(CHANGED), configs()]
+    const [plan, before] = [await fixture.forecast(CHANGED), configs()]
     expect(plan.text).toContain('finding.tokens-kept')
-    await world.approve(plan)
+    await fixture.approve(plan)
     await answerRead(null)
-    expect([runState(world.coordinator), configs()]).toEqual(['running', before])
+    expect([runStateOf(fixture.coordinator), configs()]).toEqual(['running', before])
     expect((await api('GET /api/v1/clusters/home')).text).toContain('deny_types includes tokens.read')
     await greetAs({})
     await answerRead(tokens)
-    await world.until('done')
+    await fixture.until('done')
     expect([configs() > before, await written()]).toEqual([true, tokens])
   })
 })
 
 it('refuses a rotation with a database backup from before a snapshot restore, because the hosts would reject its orders', async () => {
   await create()
-  const [server] = world.site.hosts
-  await forget(async () => {
+  const [server] = fixture.site.hosts
+  await loseChangesByRestore(async () => {
     const { claim } = server.facts
     server.facts = { ...server.facts, claim: claim && { ...claim, incarnation: 2 } }
   })
   const plan = await rotation('certificates')
   expect(plan.text).toContain('finding.restored-later')
-  expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+  expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
 })
 
 describe('when the server has a different token with the same revision', () => {
@@ -171,29 +169,29 @@ describe('when the server has a different token with the same revision', () => {
 
   it("detects the mismatch from the server's newest snapshot, and keeps the old token too", async () => {
     await create()
-    const [server] = world.site.hosts
-    const old = await forget(async () => {
-      server.snapshotToken = tokenPrint(TOKENS.server)
+    const [server] = fixture.site.hosts
+    const old = await loseChangesByRestore(async () => {
+      server.snapshotToken = serverTokenFingerprint(TOKENS.server)
       server.facts = { ...server.facts, snapshots: { first: { cluster: 'home', incarnation: 1 } } }
     })
-    expect((await world.forecast(CHANGED)).text).toContain('finding.tokens-unknown')
+    expect((await fixture.forecast(CHANGED)).text).toContain('finding.tokens-unknown')
     await answerRead(TOKENS)
-    await carryOut(world.forecast(CHANGED))
-    const { db, keys } = world.coordinator.context
+    await approveAndRun(fixture.forecast(CHANGED))
+    const { db, keys } = fixture.coordinator.context
     expect(await written()).toEqual(TOKENS)
     expect(fromUtf8(await readSecret(db, 'cluster/home/server-token-1', keys.kek))).toBe(old.server)
   })
 
   it('reads the tokens after the Drover agent refuses an order, and a retry uses them', async () => {
     await create()
-    const [server] = world.site.hosts
+    const [server] = fixture.site.hosts
     server.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'k3s.token' } : null)
-    const run = await world.approve(await world.forecast(CHANGED))
-    await world.until('asking')
+    const run = await fixture.approve(await fixture.forecast(CHANGED))
+    await fixture.until('asking')
     server.script = () => null
     await answerRead(TOKENS)
     await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`)
-    await world.until('done')
+    await fixture.until('done')
     expect(await written()).toEqual(TOKENS)
   })
 })

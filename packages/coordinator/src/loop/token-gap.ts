@@ -1,24 +1,24 @@
-import { type Said, say } from '@drover/protocol'
-import { tokenPrint } from '@drover/protocol/node'
+import { type Message, createMessage } from '@drover/protocol'
+import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
-import { onceFor } from '../once-for.ts'
+import { memoizeByIdentity } from '../once-for.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { hasSecret, readSecret, secretId } from '../store/secrets.ts'
 import {
-  type Named,
-  serverToUpdate,
+  type NamedConfig,
+  serverNeedingAgentUpdate,
   type TokenHolder,
   tokenHolders,
   withRotations,
 } from '../world/token-holders.ts'
-import { tokensHad } from './cluster-tokens.ts'
-import { tokenName } from './order-secret.ts'
+import { storedTokenRevisions } from './cluster-tokens.ts'
+import { tokenSecretName } from './order-secret.ts'
 
 /**
  * Caches the checks that passed, so that a round doesn't read the database. Stored secrets are never lost, so
  * they stay valid.
  */
-const passedFor = onceFor((_cluster: ClusterRow) => new Set<string>())
+const passedFor = memoizeByIdentity((_cluster: ClusterRow) => new Set<string>())
 
 const passes = async (cluster: ClusterRow, key: string, check: () => Promise<boolean>): Promise<boolean> => {
   const passed = passedFor(cluster)
@@ -32,31 +32,33 @@ const hasRevisions = async (
   { role, held }: TokenHolder,
 ): Promise<boolean> => {
   for (const kind of role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']) {
-    const id = secretId(cluster.name, tokenName(kind, held[kind] ?? 0))
+    const id = secretId(cluster.name, tokenSecretName(kind, held[kind] ?? 0))
     if (!(await passes(cluster, id, () => hasSecret(db, id)))) return false
   }
   // A snapshot restore goes back to an older server token, so a higher revision of that one proves nothing.
   return withRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
 }
 
-const hasServerToken = async (context: Context, cluster: string, print: string): Promise<boolean> => {
-  for (const revision of await tokensHad(context, cluster, 'server-token')) {
-    const id = secretId(cluster, tokenName('server-token', revision))
-    if (tokenPrint(await readSecret(context.db, id, context.keys.kek)) === print) return true
+const hasServerToken = async (context: Context, cluster: string, fingerprint: string): Promise<boolean> => {
+  for (const revision of await storedTokenRevisions(context, cluster, 'server-token')) {
+    const id = secretId(cluster, tokenSecretName('server-token', revision))
+    if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)
+      return true
   }
   return false
 }
 
 /**
  * Revisions can match while the tokens differ, because the database backup may be of an earlier cluster with
- * this name. A server's newest snapshot carries its token's fingerprint, with Drover agents of every version.
+ * this name. A server's newest snapshot carries its token's fingerprint, with Drover agents of every
+ * version.
  */
 const opensSnapshot = async (
   context: Context,
   cluster: ClusterRow,
   { host }: TokenHolder,
 ): Promise<boolean> => {
-  const { restore, tokenReads } = context.world.recovery
+  const { restore, tokenReads } = context.state.recovery
   if (restore === null || tokenReads.get(cluster.name)?.result === 'taken') return true
   const newest = host.facts?.value.facts.snapshots.find((one) => one.cluster === cluster.name && one.opens)
   return (
@@ -66,26 +68,29 @@ const opensSnapshot = async (
 }
 
 /** A host whose Drover agent has refused the coordinator's token since the tokens were last read. */
-const refusingHost = ({ world }: Context, cluster: string): string | undefined => {
-  const read = world.recovery.tokenReads.get(cluster)
+const refusingHost = ({ state: fleet }: Context, cluster: string): string | undefined => {
+  const read = fleet.recovery.tokenReads.get(cluster)
   const since = read?.result === 'taken' ? read.at : -1
-  for (const { kind, cluster: of, state, host } of world.orders.values()) {
+  for (const { kind, cluster: of, state, host } of fleet.orders.values()) {
     const isRefusal = kind === 'k3s.config' && state.kind === 'failed' && state.code === 'k3s.token'
-    if (isRefusal && of === cluster && state.at > since) return world.hosts.get(host)?.name
+    if (isRefusal && of === cluster && state.at > since) return fleet.hosts.get(host)?.name
   }
   return undefined
 }
 
 /** An adoption stores the tokens with the result of its first order. */
-const isAdopting = ({ world }: Context, cluster: string): boolean =>
-  [...world.orders.values()].some(
+const isAdopting = ({ state }: Context, cluster: string): boolean =>
+  [...state.orders.values()].some(
     (order) => order.kind === 'k3s.adopt' && order.cluster === cluster && order.endedAt === null,
   )
 
 /** The name of a connected host that uses a token or key that the coordinator lacks; null if there is none. */
-export const findTokenGap = async (context: Context, cluster: ClusterRow): Promise<string | null> => {
+export const findHostWithUnknownToken = async (
+  context: Context,
+  cluster: ClusterRow,
+): Promise<string | null> => {
   if (isAdopting(context, cluster.name)) return null
-  for (const holder of tokenHolders(context.world, cluster).filter(({ isOnline }) => isOnline)) {
+  for (const holder of tokenHolders(context.state, cluster).filter(({ isOnline }) => isOnline)) {
     const isKnown =
       (await hasRevisions(context, cluster, holder)) && (await opensSnapshot(context, cluster, holder))
     if (!isKnown) return holder.host.name
@@ -97,13 +102,13 @@ export const findTokenGap = async (context: Context, cluster: ClusterRow): Promi
  * Builds the message for a host that uses a token that the coordinator lacks, with the reason why it can't be
  * read yet.
  */
-export const explainTokenGap = ({ world }: Context, named: Named, host: string): Said => {
-  const about = { host, cluster: named.name }
-  const outdated = serverToUpdate(tokenHolders(world, named))
-  if (outdated !== undefined) return say('finding.tokens-old-agent', { ...about, server: outdated })
-  const read = world.recovery.tokenReads.get(named.name)
+export const explainUnknownToken = ({ state }: Context, named: NamedConfig, host: string): Message => {
+  const args = { host, cluster: named.name }
+  const outdated = serverNeedingAgentUpdate(tokenHolders(state, named))
+  if (outdated !== undefined) return createMessage('finding.tokens-old-agent', { ...args, server: outdated })
+  const read = state.recovery.tokenReads.get(named.name)
   if (read === undefined || read.result === null || read.result === 'taken')
-    return say('finding.tokens-unknown', about)
-  const server = world.hosts.get(read.host)?.name ?? read.host
-  return say('finding.tokens-unreadable', { ...about, server, message: read.result.error })
+    return createMessage('finding.tokens-unknown', args)
+  const server = state.hosts.get(read.host)?.name ?? read.host
+  return createMessage('finding.tokens-unreadable', { ...args, server, message: read.result.error })
 }

@@ -1,64 +1,64 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
   connectSite,
   driveUntil,
   enrolSite,
-  runState,
-  type Site,
-  SMALL,
-  step,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
+  tickSite,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
   enrolHost,
   makeScriptedHost,
   type ScriptedHost,
-  work,
+  processOrders,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 
-type World = { coordinator: TestCoordinator; site: Site; third: ScriptedHost; admin: string }
-const world = {} as World
-const GUARDED = `${SMALL}firewall: { admins: [198.51.100.0/24], expose: [{ ports: [80, 443], to: anyone, on: agents }] }\n`
+type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; third: ScriptedHost; admin: string }
+const fixture = {} as Fixture
+const WITH_FIREWALL = `${SMALL_SPEC}firewall: { admins: [198.51.100.0/24], expose: [{ ports: [80, 443], to: anyone, on: agents }] }\n`
 
 beforeEach(async () => {
-  world.coordinator = await startTestCoordinator()
-  world.site = await enrolSite(world.coordinator)
-  world.third = makeScriptedHost({ name: 'node-3', ip: '10.0.0.13', labels: { role: 'worker' } })
-  await enrolHost(world.coordinator, world.third)
-  world.admin = await world.coordinator.token('admin')
+  fixture.coordinator = await startTestCoordinator()
+  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.third = makeScriptedHost({ name: 'node-3', ip: '10.0.0.13', labels: { role: 'worker' } })
+  await enrolHost(fixture.coordinator, fixture.third)
+  fixture.admin = await fixture.coordinator.token('admin')
 })
-afterEach(() => world.coordinator.remove())
+afterEach(() => fixture.coordinator.remove())
 
-const post = (path: string, body: unknown): Promise<TestAnswer> =>
-  call(world.coordinator, `POST /api/v1/${path}`, { token: world.admin, body })
-const begin = async (spec = GUARDED): Promise<string> => {
+const post = (path: string, body: unknown): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `POST /api/v1/${path}`, { token: fixture.admin, body })
+const begin = async (spec = WITH_FIREWALL): Promise<string> => {
   const { json } = await post('clusters/home/forecast', { spec })
   const run = await post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
   expect(run).toMatchObject({ status: 201 })
   return String(run.json['id'])
 }
-const all = (): readonly ScriptedHost[] => [...world.site.hosts, world.third]
+const all = (): readonly ScriptedHost[] => [...fixture.site.hosts, fixture.third]
 const ledger = (kind: RegExp): string[] =>
   all()
     .flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`))
     .filter((line) => kind.test(line))
-const second = async (): Promise<void> => {
-  await step(world.coordinator, world.site)
-  await work(world.coordinator, world.third, world.site.nodes)
+const advanceSecond = async (): Promise<void> => {
+  await tickSite(fixture.coordinator, fixture.site)
+  await processOrders(fixture.coordinator, fixture.third, fixture.site.nodes)
 }
-const until = async (isTrue: () => boolean, most = 60): Promise<void> => {
-  for (let count = 0; count < most && !isTrue(); count += 1) await second()
+const until = async (isTrue: () => boolean, maxSeconds = 60): Promise<void> => {
+  for (let count = 0; count < maxSeconds && !isTrue(); count += 1) await advanceSecond()
   if (!isTrue())
     throw new Error(
-      `not so after ${String(most)} s: ${runState(world.coordinator)} ${JSON.stringify(world.coordinator.context.world.plans.get('home')?.waits.map((wait) => render(wait.reason)))}`,
+      `not so after ${String(maxSeconds)} s: ${runStateOf(fixture.coordinator)} ${JSON.stringify(fixture.coordinator.context.state.plans.get('home')?.waits.map((wait) => formatMessage(wait.reason)))}`,
     )
 }
-const isDone = (): boolean => runState(world.coordinator) === 'done'
+const isDone = (): boolean => runStateOf(fixture.coordinator) === 'done'
 const probesTo = (host: ScriptedHost): readonly { from: string; targets: { ip: string; port: number }[] }[] =>
-  (world.coordinator.hub.sent.get(host.id) ?? [])
+  (fixture.coordinator.hub.sent.get(host.id) ?? [])
     .filter(({ t }) => t === 'probe')
     .map(({ body }) => body as never)
 const isStaged = (host: ScriptedHost): boolean => host.facts.firewall.staged !== null
@@ -69,14 +69,14 @@ const canary = async (): Promise<ScriptedHost> => {
   if (first === undefined || more.length > 0) throw new Error('not one host')
   return first
 }
-const goBack = (host: ScriptedHost): void =>
+const rollBack = (host: ScriptedHost): void =>
   void (host.facts = { ...host.facts, firewall: { ...host.facts.firewall, staged: null } })
 
 describe('firewall trial probes', () => {
   it("commits each host's rules only after other members reach it, with one canary host first and k3s started last", async () => {
     await begin()
     const first = await canary()
-    expect(first).not.toBe(world.site.hosts[0])
+    expect(first).not.toBe(fixture.site.hosts[0])
     expect([ledger(/firewall\.stage/), ledger(/k3s\.start|commit/)]).toEqual([
       [`${first.name} firewall.stage`],
       [],
@@ -85,7 +85,7 @@ describe('firewall trial probes', () => {
     expect(ledger(/firewall/).toSorted()).toEqual(
       ['node-1', 'node-2', 'node-3'].flatMap((host) => [`${host} firewall.commit`, `${host} firewall.stage`]),
     )
-    const [server, worker] = world.site.hosts
+    const [server, worker] = fixture.site.hosts
     expect(probesTo(server)[0]).toMatchObject({
       from: '10.0.0.11',
       targets: [{ ip: first.ip, port: 10_250 }],
@@ -105,14 +105,14 @@ describe('firewall trial probes', () => {
   it('stores the measured connect times in the inventory', async () => {
     await begin()
     await until(isDone)
-    const [server, worker] = world.site.hosts
-    expect(world.coordinator.context.world.hosts.get(server.id)?.inventory.rttUs).toMatchObject({
+    const [server, worker] = fixture.site.hosts
+    expect(fixture.coordinator.context.state.hosts.get(server.id)?.inventory.rttUs).toMatchObject({
       [worker.id]: 400,
     })
-    await world.coordinator.stop()
-    const { root, clock } = world.coordinator
-    world.coordinator = await startTestCoordinator({ root, clock })
-    expect(world.coordinator.context.world.hosts.get(server.id)?.inventory.rttUs).toMatchObject({
+    await fixture.coordinator.stop()
+    const { root, clock } = fixture.coordinator
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    expect(fixture.coordinator.context.state.hosts.get(server.id)?.inventory.rttUs).toMatchObject({
       [worker.id]: 400,
     })
   })
@@ -126,9 +126,9 @@ describe('firewall trial probes', () => {
       }),
     )
     const silent = new Set<string>()
-    for (const host of more) await enrolHost(world.coordinator, host)
+    for (const host of more) await enrolHost(fixture.coordinator, host)
     for (const host of [...all(), ...more]) {
-      host.witness = () => {
+      host.probeOutcome = () => {
         if (silent.size < 3) silent.add(host.name)
         return silent.has(host.name) ? null : 'open'
       }
@@ -136,8 +136,8 @@ describe('firewall trial probes', () => {
     await begin()
     const kept = (): boolean => [...all(), ...more].some((host) => host.facts.firewall.active !== null)
     for (let count = 0; count < 30 && !kept(); count += 1) {
-      await second()
-      for (const host of more) await work(world.coordinator, host, world.site.nodes)
+      await advanceSecond()
+      for (const host of more) await processOrders(fixture.coordinator, host, fixture.site.nodes)
     }
     expect([silent.size, kept()]).toEqual([3, true])
   })
@@ -145,31 +145,31 @@ describe('firewall trial probes', () => {
   it('needs attention when probers disagree, and can be retried', async () => {
     const run = await begin()
     const first = await canary()
-    const liar = all().find((host) => host !== first && host !== world.site.hosts[0])
+    const liar = all().find((host) => host !== first && host !== fixture.site.hosts[0])
     if (liar === undefined) throw new Error('no third host')
-    liar.witness = () => 'timeout'
-    await until(() => runState(world.coordinator) === 'asking')
+    liar.probeOutcome = () => 'timeout'
+    await until(() => runStateOf(fixture.coordinator) === 'asking')
     expect(ledger(/commit/)).toEqual([])
-    const shown = await call(world.coordinator, `GET /api/v1/runs/${run}`, { token: world.admin })
+    const shown = await callApi(fixture.coordinator, `GET /api/v1/runs/${run}`, { token: fixture.admin })
     expect(JSON.stringify(shown.json['said'])).toContain(
       `${first.name}: ${liar.name} couldn't reach 10250, although the new rules allow it`,
     )
     expect(probesTo(liar)).toHaveLength(2)
-    liar.witness = () => 'open'
-    goBack(first)
-    await second()
+    liar.probeOutcome = () => 'open'
+    rollBack(first)
+    await advanceSecond()
     await post(`runs/${run}/retry`, {})
     await until(isDone)
   })
 
   it('accepts a probe result only from the requested prober while those rules are on trial', async () => {
-    for (const host of all()) host.witness = () => null
+    for (const host of all()) host.probeOutcome = () => null
     await begin()
     const worker = await canary()
-    const [server] = world.site.hosts
-    const third = worker === world.third ? world.site.hosts[1] : world.third
+    const [server] = fixture.site.hosts
+    const third = worker === fixture.third ? fixture.site.hosts[1] : fixture.third
     await until(() => probesTo(third).length > 0)
-    const { handlers, hub, context } = world.coordinator
+    const { handlers, hub, context } = fixture.coordinator
     const lie = async (from: ScriptedHost, id: string): Promise<void> => {
       const session = hub.session(from.id)
       if (session === undefined) throw new Error('not connected')
@@ -183,25 +183,25 @@ describe('firewall trial probes', () => {
     await lie(server, asked.id)
     await lie(third, 'made-up')
     expect(
-      [...(context.world.trials.get(worker.id)?.asked.values() ?? [])].map(({ reached }) => reached),
+      [...(context.state.trials.get(worker.id)?.asked.values() ?? [])].map(({ reached }) => reached),
     ).toEqual([null, null])
-    goBack(worker)
-    await second()
+    rollBack(worker)
+    await advanceSecond()
     await lie(third, asked.id)
-    expect(context.world.trials.get(worker.id)?.witnessed ?? false).toBe(false)
+    expect(context.state.trials.get(worker.id)?.witnessed ?? false).toBe(false)
   })
 
   it('probes again after a coordinator restart between staging and committing the rules', async () => {
-    for (const host of all()) host.witness = () => null
+    for (const host of all()) host.probeOutcome = () => null
     await begin()
     const first = await canary()
-    await world.coordinator.stop()
-    const { root, clock } = world.coordinator
-    world.coordinator = await startTestCoordinator({ root, clock })
-    world.admin = await world.coordinator.token('admin', { owner: 'again' })
-    for (const host of all()) host.witness = () => 'refused'
-    await connectSite(world.coordinator, world.site)
-    await connectHost(world.coordinator, world.third, world.site.nodes)
+    await fixture.coordinator.stop()
+    const { root, clock } = fixture.coordinator
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    fixture.admin = await fixture.coordinator.token('admin', { owner: 'again' })
+    for (const host of all()) host.probeOutcome = () => 'refused'
+    await connectSite(fixture.coordinator, fixture.site)
+    await connectHost(fixture.coordinator, fixture.third, fixture.site.nodes)
     await until(isDone)
     expect(first.ledger.map(({ kind }) => kind).filter((kind) => kind.startsWith('firewall'))).toEqual([
       'firewall.stage',
@@ -211,9 +211,9 @@ describe('firewall trial probes', () => {
 })
 
 describe('the CLI as a prober', () => {
-  const ALONE = `${SMALL}firewall: { admins: [127.0.0.0/8] }\n`
-  const shown = (run: string): Promise<TestAnswer> =>
-    call(world.coordinator, `GET /api/v1/runs/${run}`, { token: world.admin })
+  const ALONE = `${SMALL_SPEC}firewall: { admins: [127.0.0.0/8] }\n`
+  const shown = (run: string): Promise<TestResponse> =>
+    callApi(fixture.coordinator, `GET /api/v1/runs/${run}`, { token: fixture.admin })
   type Dials = readonly {
     readonly id: string
     readonly host: string
@@ -222,13 +222,13 @@ describe('the CLI as a prober', () => {
   }[]
 
   it("commits a single host's rules only after the CLI reports that it can reach the host", async () => {
-    const [server] = world.site.hosts
+    const [server] = fixture.site.hosts
     const run = await begin(ALONE.replace(/agents:.*\n/, ''))
     await until(() => isStaged(server))
-    await second()
+    await advanceSecond()
     const [asked] = (await shown(run)).json['dials'] as Dials
     expect(asked).toMatchObject({ ip: server.ip, ports: [22] })
-    await second()
+    await advanceSecond()
     expect(server.ledger.map(({ kind }) => kind)).not.toContain('firewall.commit')
     const results = asked?.ports.map((port) => ({
       host: asked.host,
@@ -257,19 +257,19 @@ describe('firewall lifecycle', () => {
     await until(isDone)
     const { json } = await post('clusters/home/deletion', { confirm: 'home' })
     await post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
-    await until(() => !world.coordinator.context.world.clusters.has('home'))
+    await until(() => !fixture.coordinator.context.state.clusters.has('home'))
     for (const host of all())
       expect(host.ledger.slice(-2).map(({ kind }) => kind)).toEqual(['k3s.uninstall', 'firewall.remove'])
   })
 
   it('refuses the plan when another firewall such as ufw is active', async () => {
-    const [server] = world.site.hosts
+    const [server] = fixture.site.hosts
     server.facts = {
       ...server.facts,
       firewall: { ...server.facts.firewall, inCharge: 'ufw: ENABLED=yes in /etc/ufw/ufw.conf' },
     }
-    await connectSite(world.coordinator, world.site)
-    const { json } = await post('clusters/home/forecast', { spec: GUARDED })
+    await connectSite(fixture.coordinator, fixture.site)
+    const { json } = await post('clusters/home/forecast', { spec: WITH_FIREWALL })
     expect(JSON.stringify(json['findings'])).toContain('node-1')
     expect(await post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })).toMatchObject({
       status: 422,
@@ -278,8 +278,8 @@ describe('firewall lifecycle', () => {
   })
 
   it('sends no firewall order when the spec has no firewall', async () => {
-    await begin(SMALL)
-    await driveUntil(world.coordinator, world.site, { until: () => ledger(/k3s\.start/).length >= 2 })
+    await begin(SMALL_SPEC)
+    await driveUntil(fixture.coordinator, fixture.site, { until: () => ledger(/k3s\.start/).length >= 2 })
     expect(ledger(/firewall/)).toEqual([])
   })
 })

@@ -1,16 +1,16 @@
-import type { Live, LiveCluster, LiveHost, Receiver } from '@drover/protocol'
-import { hasFailed, heardOf, isSilent, spareOf } from '@drover/protocol/say'
+import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
+import { hasK3sFailed, describeUnreachableHost, isHostUnreachable, spareVoters } from '@drover/protocol/say'
 import type { Context } from '../context.ts'
-import { judgeSnapshots } from '../loop/judge-snapshots.ts'
-import { showCertificates } from '../show/certificates.ts'
+import { listRestoreCandidates } from '../loop/judge-snapshots.ts'
+import { certificatesView } from '../show/certificates.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { TaskStatus } from '../world/tasks.ts'
-import { membersOf } from '../world/world.ts'
+import { memberHostsOf } from '../world/world.ts'
 
 type Source = {
   readonly context: Context
-  readonly live: Live
-  readonly receivers: readonly Receiver[]
+  readonly live: Overview
+  readonly channels: readonly NotificationChannelResponse[]
   readonly now: number
 }
 type Labels = Readonly<Record<string, string>>
@@ -22,43 +22,43 @@ const MB = 1_048_576
 const scaled = (value: number | null | undefined, by: number): number | null =>
   typeof value === 'number' ? value * by : null
 
-const under = (labels: Labels, values: Values): readonly Sample[] =>
+const withLabels = (labels: Labels, values: Values): readonly Sample[] =>
   typeof values === 'number'
     ? [[labels, values]]
     : (values ?? []).map(([more, value]) => [{ ...labels, ...more }, value])
 
-const ofClusters =
-  (measure: (cluster: LiveCluster, source: Source) => Values): Measure =>
+const perCluster =
+  (measure: (cluster: ClusterOverview, source: Source) => Values): Measure =>
   (source) =>
-    source.live.clusters.flatMap((cluster) => under({ cluster: cluster.name }, measure(cluster, source)))
+    source.live.clusters.flatMap((cluster) => withLabels({ cluster: cluster.name }, measure(cluster, source)))
 
-const serversOf = ({ context: { world } }: Source, cluster: string): readonly HostRow[] => {
-  const { roles = {} } = world.clusters.get(cluster)?.settled ?? {}
-  return membersOf(world, roles).filter(({ id }) => (roles as Record<string, string>)[id] === 'server')
+const serversOf = ({ context: { state } }: Source, cluster: string): readonly HostRow[] => {
+  const { roles = {} } = state.clusters.get(cluster)?.settled ?? {}
+  return memberHostsOf(state, roles).filter(({ id }) => (roles as Record<string, string>)[id] === 'server')
 }
 
-const ofServers = (measure: (host: HostRow) => Values): Measure =>
-  ofClusters(({ name }, source) =>
-    serversOf(source, name).flatMap((host) => under({ host: host.name }, measure(host))),
+const perServer = (measure: (host: HostRow) => Values): Measure =>
+  perCluster(({ name }, source) =>
+    serversOf(source, name).flatMap((host) => withLabels({ host: host.name }, measure(host))),
   )
 
 /**
  * Counts the occurrences of each label value. Values with a count of zero are included, so that alerts never
  * miss a series.
  */
-const counted = (label: string, all: readonly string[], found: readonly string[]): readonly Sample[] =>
+const countByLabel = (label: string, all: readonly string[], found: readonly string[]): readonly Sample[] =>
   all.map((value) => [{ [label]: value }, found.filter((one) => one === value).length])
 
-const STATES = ['connected', 'failed', 'silent', 'down', 'pending'] as const
+const HOST_STATES = ['connected', 'failed', 'silent', 'down', 'pending'] as const
 
-const stateOf = (host: LiveHost, { live, now }: Source): (typeof STATES)[number] => {
+const stateOf = (host: HostOverview, { live, now }: Source): (typeof HOST_STATES)[number] => {
   if (host.state === 'pending') return 'pending'
-  if (isSilent(host, live, now)) return heardOf(host) === 'down' ? 'down' : 'silent'
-  return hasFailed(host) ? 'failed' : 'connected'
+  if (isHostUnreachable(host, live, now)) return describeUnreachableHost(host) === 'down' ? 'down' : 'silent'
+  return hasK3sFailed(host) ? 'failed' : 'connected'
 }
 
 const waitsBy = (measure: (since: readonly number[], now: number) => number): Measure =>
-  ofClusters(({ waits }, { now }) =>
+  perCluster(({ waits }, { now }) =>
     [...Map.groupBy(waits, ({ reason }) => reason.code)].map(([reason, all]) => [
       { reason },
       measure(
@@ -68,36 +68,37 @@ const waitsBy = (measure: (since: readonly number[], now: number) => number): Me
     ]),
   )
 
-const certificates: Measure = ({ context: { world, keys } }) => {
-  const firstToEnd = Map.groupBy(
-    showCertificates(world, keys.tlsCertificate),
+const certificates: Measure = ({ context: { state, keys } }) => {
+  const byUse = Map.groupBy(
+    certificatesView(state, keys.tlsCertificate),
     ({ cluster, use }) => `${use} ${cluster ?? ''}`,
   )
-  return [...firstToEnd.values()].flatMap(([first]) =>
+  return [...byUse.values()].flatMap(([first]) =>
     first === undefined
       ? []
-      : under({ cluster: first.cluster ?? '', use: first.use }, scaled(first.endsAt, 1e-3)),
+      : withLabels({ cluster: first.cluster ?? '', use: first.use }, scaled(first.endsAt, 1e-3)),
   )
 }
 
-const roundTrips = ofClusters(({ name }, source) => {
+const roundTrips = perCluster(({ name }, source) => {
   const servers = new Set(serversOf(source, name).map((host) => host.name))
-  return (source.context.world.networkChecks.get(name)?.paths ?? [])
+  return (source.context.state.networkChecks.get(name)?.paths ?? [])
     .filter(({ from, to }) => servers.has(from) && servers.has(to))
-    .flatMap(({ from, to, rttUs }) => under({ from, to }, scaled(rttUs, 1e-6)))
+    .flatMap(({ from, to, rttUs }) => withLabels({ from, to }, scaled(rttUs, 1e-6)))
 })
 
-const restorePointBytes = ofClusters(({ name, restorePoint }, { context }) => {
-  const row = context.world.clusters.get(name)
+const restorePointBytes = perCluster(({ name, restorePoint }, { context }) => {
+  const row = context.state.clusters.get(name)
   return (
-    row && judgeSnapshots(context, row).find(({ snapshot }) => snapshot.at === restorePoint)?.snapshot.bytes
+    row &&
+    listRestoreCandidates(context, row).find(({ snapshot }) => snapshot.at === restorePoint)?.snapshot.bytes
   )
 })
 
-const ofTasks =
+const perTask =
   (measure: (task: TaskStatus) => Values): Measure =>
   ({ context }) =>
-    [...context.world.tasks].flatMap(([task, status]) => under({ task }, measure(status)))
+    [...context.state.tasks].flatMap(([task, status]) => withLabels({ task }, measure(status)))
 
 /** All Prometheus gauges, each with its help text and the function that measures it. */
 export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Measure]>> = {
@@ -106,26 +107,26 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     'Hosts by state: connected, failed (k3s has stopped), silent, down, pending. Free hosts have no cluster.',
     (source) =>
       [...Map.groupBy(source.live.hosts, ({ cluster }) => cluster ?? '')].flatMap(([cluster, hosts]) =>
-        under(
+        withLabels(
           { cluster },
-          counted(
+          countByLabel(
             'state',
-            STATES,
+            HOST_STATES,
             hosts.map((host) => stateOf(host, source)),
           ),
         ),
       ),
   ],
-  drover_cluster_voters: ['Servers that have a vote; 1 on SQLite.', ofClusters(({ votes }) => votes.of)],
-  drover_cluster_voters_up: ['How many of them vote.', ofClusters(({ votes }) => votes.up)],
+  drover_cluster_voters: ['Servers that have a vote; 1 on SQLite.', perCluster(({ votes }) => votes.of)],
+  drover_cluster_voters_up: ['How many of them vote.', perCluster(({ votes }) => votes.up)],
   drover_cluster_spare_servers: [
     'How many more servers it can lose; below 0, it accepts no writes or nobody is heard from.',
-    ofClusters(spareOf),
+    perCluster(spareVoters),
   ],
   drover_cluster_findings: [
     'What drover status names, by level: fatal, asks, note.',
-    ofClusters(({ findings }) =>
-      counted(
+    perCluster(({ findings }) =>
+      countByLabel(
         'level',
         ['fatal', 'asks', 'note'],
         findings.map(({ level }) => level),
@@ -134,12 +135,16 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   ],
   drover_run_state: [
     '1 for the state of its open run: running, waiting, asking, failed, paused.',
-    ofClusters(({ run }) =>
-      counted('state', ['running', 'waiting', 'asking', 'failed', 'paused'], run === null ? [] : [run.state]),
+    perCluster(({ run }) =>
+      countByLabel(
+        'state',
+        ['running', 'waiting', 'asking', 'failed', 'paused'],
+        run === null ? [] : [run.state],
+      ),
     ),
   ],
-  drover_run_steps_planned: ['Steps of its open run.', ofClusters(({ run }) => run?.planned)],
-  drover_run_steps_done: ['How many of them are done.', ofClusters(({ run }) => run?.done)],
+  drover_run_steps_planned: ['Steps of its open run.', perCluster(({ run }) => run?.planned)],
+  drover_run_steps_done: ['How many of them are done.', perCluster(({ run }) => run?.done)],
   drover_waits: ['What Drover is waiting for, by reason.', waitsBy((since) => since.length)],
   drover_wait_age_seconds: [
     'How long the oldest of them has lasted.',
@@ -147,12 +152,12 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   ],
   drover_restore_point_timestamp_seconds: [
     'When the snapshot was taken that drover restore --latest would choose; 0: there is none. Absent without a schedule.',
-    ofClusters(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
+    perCluster(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_restore_point_size_bytes: ['The size of that snapshot.', restorePointBytes],
   drover_backup_timestamp_seconds: [
     'When the newest intact backup on the coordinator was taken; 0: there is none. Absent without a backup or a schedule.',
-    ofClusters(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
+    perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_certificate_expiry_timestamp_seconds: [
     'When the first certificate of each use ends: k3s, api, ca, coordinator.',
@@ -160,19 +165,19 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   ],
   drover_etcd_file_size_bytes: [
     "The size of etcd's file on a server.",
-    ofServers(({ facts }) => scaled(facts?.value.facts.etcd?.space?.diskMb, MB)),
+    perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.diskMb, MB)),
   ],
   drover_etcd_quota_bytes: [
     'How large it may become.',
-    ofServers(({ facts }) => scaled(facts?.value.facts.etcd?.space?.quotaMb, MB)),
+    perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.quotaMb, MB)),
   ],
   drover_server_disk_free_bytes: [
     "What is free where a server keeps k3s's data.",
-    ofServers(({ inventory }) => scaled(inventory.sections.state?.data.freeMb, MB)),
+    perServer(({ inventory }) => scaled(inventory.sections.state?.data.freeMb, MB)),
   ],
   drover_server_fsync_p99_seconds: [
     'How long a write to that disk takes, as its Drover agent last measured.',
-    ofServers(({ inventory }) => scaled(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
+    perServer(({ inventory }) => scaled(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
   ],
   drover_server_round_trip_seconds: [
     'The round trip between two servers at the last check of the network.',
@@ -180,22 +185,23 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   ],
   drover_task_last_run_timestamp_seconds: [
     'When a background task last ran.',
-    ofTasks(({ lastRun }) => scaled(lastRun?.at, 1e-3)),
+    perTask(({ lastRun }) => scaled(lastRun?.at, 1e-3)),
   ],
   drover_task_last_run_duration_seconds: [
     'How long that run took.',
-    ofTasks(({ lastRun }) => scaled(lastRun?.durationMs, 1e-3)),
+    perTask(({ lastRun }) => scaled(lastRun?.durationMs, 1e-3)),
   ],
   drover_task_last_error_timestamp_seconds: [
     "When it last failed; 0: not since the coordinator's start.",
-    ofTasks(({ lastError }) => scaled(lastError?.at ?? 0, 1e-3)),
+    perTask(({ lastError }) => scaled(lastError?.at ?? 0, 1e-3)),
   ],
   drover_task_failing: [
     "For how many clusters it is failing now; 1 or 0 for a task that doesn't run per cluster.",
-    ofTasks(({ failures }) => failures.size),
+    perTask(({ failures }) => failures.size),
   ],
   drover_receiver_failing: [
     "1 where the last message to a receiver didn't arrive.",
-    ({ receivers }) => receivers.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
+    ({ channels: receivers }) =>
+      receivers.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
   ],
 }

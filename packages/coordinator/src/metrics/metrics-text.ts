@@ -1,17 +1,17 @@
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../context.ts'
-import { feedOf } from '../live/feed.ts'
-import { readReceivers } from '../store/receivers.ts'
+import { overviewFeedOf } from '../live/feed.ts'
+import { readNotificationChannels } from '../store/receivers.ts'
 import { GAUGES } from './gauges.ts'
 
 /**
  * Renders the current value of all gauges in the Prometheus text format. Nothing is cached, so removed
  * resources have no samples.
  */
-export const metricsText = async (context: Context): Promise<string> => {
+export const renderMetrics = async (context: Context): Promise<string> => {
   const registry = new Registry()
-  const receivers = (await readReceivers(context.db)).map(({ shown }) => shown)
-  const source = { context, live: await feedOf(context).picture(), receivers, now: context.now() }
+  const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
+  const source = { context, live: await overviewFeedOf(context).current(), channels, now: context.now() }
   for (const [name, [help, measure]] of Object.entries(GAUGES)) {
     const samples = measure(source)
     const gauge = new Gauge({

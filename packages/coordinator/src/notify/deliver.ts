@@ -1,16 +1,24 @@
 import { spawn } from 'node:child_process'
 import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
-import { proxiesIn } from '@drover/protocol'
-import { askFor } from '@drover/protocol/node'
+import { proxySettingsFromEnv } from '@drover/protocol'
+import { sendHttpRequest } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
-import { type Formed, FORMS, type Message } from '../core/notify/forms.ts'
-import { type Address, openAddress, type ReceiverRow } from '../store/receivers.ts'
+import { type FormattedAlert, ALERT_FORMATTERS, type AlertPayload } from '../core/notify/forms.ts'
+import {
+  type ChannelAddress,
+  decryptChannelAddress,
+  type NotificationChannelRow,
+} from '../store/receivers.ts'
 
-const LIMIT_MS = 10_000
+const TIMEOUT_MS = 10_000
 
 /** Signs a webhook according to the Standard Webhooks spec, so that its libraries can verify it. */
-const signed = ({ secret }: Address, { type, cause, at }: Message, body: string): Formed['headers'] => {
+const signatureHeaders = (
+  { secret }: ChannelAddress,
+  { type, cause, at }: AlertPayload,
+  body: string,
+): FormattedAlert['headers'] => {
   const [id, time] = [`${cause}-${type}`, String(Math.floor(at / 1000))]
   const key = Buffer.from(secret.replace('whsec_', ''), 'base64')
   const signature = createHmac('sha256', key).update(`${id}.${time}.${body}`).digest('base64')
@@ -18,35 +26,35 @@ const signed = ({ secret }: Address, { type, cause, at }: Message, body: string)
 }
 
 const post = async (
-  { proxies = proxiesIn({}), version }: Context,
+  { proxies = proxySettingsFromEnv({}), version }: Context,
   to: string,
-  { headers, body }: Formed,
+  { headers, body }: FormattedAlert,
 ): Promise<void> => {
   const all = {
     ...headers,
     'user-agent': `Drover/${version}`,
     'content-length': String(Buffer.byteLength(body)),
   }
-  const answer = await askFor(new URL(to), {
+  const response = await sendHttpRequest(new URL(to), {
     proxies,
     headers: all,
     body,
-    timeoutMs: LIMIT_MS,
-    signal: AbortSignal.timeout(LIMIT_MS),
+    timeoutMs: TIMEOUT_MS,
+    signal: AbortSignal.timeout(TIMEOUT_MS),
   })
-  answer.destroy()
-  const { statusCode = 0 } = answer
+  response.destroy()
+  const { statusCode = 0 } = response
   if (statusCode < 200 || statusCode > 299) throw new Error(`it answered ${String(statusCode)}`)
 }
 
-const mail = async (to: string, { headers, body }: Formed): Promise<void> => {
+const mail = async (to: string, { headers, body }: FormattedAlert): Promise<void> => {
   const child = spawn('sendmail', ['-i', '--', to], {
     stdio: ['pipe', 'ignore', 'pipe'],
-    timeout: LIMIT_MS,
+    timeout: TIMEOUT_MS,
     killSignal: 'SIGKILL',
   })
-  let said = ''
-  child.stderr.on('data', (text: Buffer) => (said = `${said}${text.toString()}`.slice(0, 200)))
+  let stderr = ''
+  child.stderr.on('data', (text: Buffer) => (stderr = `${stderr}${text.toString()}`.slice(0, 200)))
   child.stdin.on('error', () => undefined)
   child.stdin.end(
     `${Object.entries({ to, ...headers })
@@ -56,18 +64,25 @@ const mail = async (to: string, { headers, body }: Formed): Promise<void> => {
   const [code] = (await once(child, 'close').catch(() => {
     throw new Error("there is no sendmail on the coordinator's machine: install msmtp-mta")
   })) as [number | null]
-  if (code !== 0) throw new Error(`sendmail failed: ${said.trim() || 'it took too long, or said nothing'}`)
+  if (code !== 0) throw new Error(`sendmail failed: ${stderr.trim() || 'it took too long, or said nothing'}`)
 }
 
 /** Makes one attempt to send an alert. Returns the channel's row, updated with the result. */
-export const deliver = async (context: Context, row: ReceiverRow, message: Message): Promise<ReceiverRow> => {
+export const deliverAlert = async (
+  context: Context,
+  row: NotificationChannelRow,
+  message: AlertPayload,
+): Promise<NotificationChannelRow> => {
   const { shown } = row
   try {
-    const [address, formed] = [await openAddress(row, context.keys.kek), FORMS[shown.form](message)]
-    const headers = { ...formed.headers, ...signed(address, message, formed.body) }
+    const [address, payload] = [
+      await decryptChannelAddress(row, context.keys.kek),
+      ALERT_FORMATTERS[shown.form](message),
+    ]
+    const headers = { ...payload.headers, ...signatureHeaders(address, message, payload.body) }
     await (shown.form === 'email'
-      ? mail(address.to, formed)
-      : post(context, address.to, { ...formed, headers }))
+      ? mail(address.to, payload)
+      : post(context, address.to, { ...payload, headers }))
     return { ...row, shown: { ...shown, sentAt: message.at, failure: null } }
   } catch (error) {
     const { name, message: why, code } = error as NodeJS.ErrnoException

@@ -3,17 +3,17 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { connectSite, step } from '@drover/test/kit/coordinator/drive.ts'
-import { connectHost, cutHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { connectSite, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { notify } from './keep-notifying.ts'
+import { sendDueAlerts } from './keep-notifying.ts'
 
-const world = useSite()
-const ask = async (line: Parameters<typeof call>[1], body?: object) =>
-  call(world.coordinator, line, { token: world.admin, body })
+const fixture = useSite()
+const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: fixture.admin, body })
 
 /** Starts a webhook server that responds with these statuses, then with 200. */
 const listen = async (statuses: number[]) => {
@@ -33,25 +33,25 @@ const listen = async (statuses: number[]) => {
 
 const pass = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 10) {
-    world.coordinator.clock.advance(9_000)
-    await step(world.coordinator, world.site)
-    await notify(world.coordinator.context)
+    fixture.coordinator.clock.advance(9_000)
+    await tickSite(fixture.coordinator, fixture.site)
+    await sendDueAlerts(fixture.coordinator.context)
   }
 }
 
 it('sends one signed alert for an unreachable host, despite a 503 and a restart, and one when it is back', async () => {
   const { got, to } = await listen([503])
-  await world.begin()
-  await world.until('done')
-  const { secret } = (await ask('POST /api/v1/receivers', { name: 'hook', to })).json
-  for (const host of world.site.hosts.slice(1)) await cutHost(world.coordinator, host)
+  await fixture.startRun()
+  await fixture.until('done')
+  const { secret } = (await request('POST /api/v1/receivers', { name: 'hook', to })).json
+  for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
   await pass(120)
-  const { root, clock, stop } = world.coordinator
+  const { root, clock, stop } = fixture.coordinator
   await stop()
-  world.coordinator = await startTestCoordinator({ root, clock })
-  await connectHost(world.coordinator, world.site.hosts[0], world.site.nodes)
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
   await pass(180)
-  await connectSite(world.coordinator, world.site)
+  await connectSite(fixture.coordinator, fixture.site)
   await pass(120)
   const messages = got.map(({ body }) => JSON.parse(body) as Record<string, string>)
   expect(messages.map(({ type }) => type)).toEqual(['begun', 'begun', 'over'])
@@ -72,27 +72,27 @@ it('sends one signed alert for an unreachable host, despite a 503 and a restart,
 
 it("reports why a test alert failed, and never exposes or stores the URL's path in plain text", async () => {
   const { to } = await listen([404])
-  await ask('POST /api/v1/receivers', { name: 'chat', form: 'slack', to })
-  expect((await ask('POST /api/v1/receivers/chat/test')).json['failure']).toBe('it answered 404')
-  const stored = await world.coordinator.context.db.selectFrom('receiver').selectAll().execute()
+  await request('POST /api/v1/receivers', { name: 'chat', form: 'slack', to })
+  expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBe('it answered 404')
+  const stored = await fixture.coordinator.context.db.selectFrom('receiver').selectAll().execute()
   const seen = [
-    (await ask('GET /api/v1/receivers')).text,
-    (await ask('GET /api/v1/audit')).text,
+    (await request('GET /api/v1/receivers')).text,
+    (await request('GET /api/v1/audit')).text,
     ...stored.flatMap(({ shown, boxed, notices }) => [shown, boxed, notices]),
   ]
   expect(seen.join()).toMatch(/^(?!.*secret-path).*it answered 404/s)
-  expect((await ask('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
+  expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
 })
 
 it('sends mail through sendmail, or reports that sendmail is missing', async () => {
-  const bin = `${world.coordinator.root}/bin`
+  const bin = `${fixture.coordinator.root}/bin`
   vi.stubEnv('PATH', bin)
   onTestFinished(() => void vi.unstubAllEnvs())
-  await ask('POST /api/v1/receivers', { name: 'mail', form: 'email', to: 'ops@example.com' })
-  expect((await ask('POST /api/v1/receivers/mail/test')).json['failure']).toMatch(/^there is no sendmail/)
+  await request('POST /api/v1/receivers', { name: 'mail', form: 'email', to: 'ops@example.com' })
+  expect((await request('POST /api/v1/receivers/mail/test')).json['failure']).toMatch(/^there is no sendmail/)
   mkdirSync(bin)
   writeFileSync(`${bin}/sendmail`, `#!/bin/sh\n{ echo "$@"; /bin/cat; } >${bin}/mail`, { mode: 0o755 })
-  await ask('POST /api/v1/receivers/mail/test')
+  await request('POST /api/v1/receivers/mail/test')
   expect(readFileSync(`${bin}/mail`, 'utf8')).toMatch(
     /^-i -- ops@example.com\nto: ops@example.com\n.*subject: \[Drover\] This is a test.*\n\nThis is a test/s,
   )

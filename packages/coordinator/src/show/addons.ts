@@ -1,27 +1,43 @@
-import { type Cluster, type Finding, type HostId, knownChart, say, type ToldFacts } from '@drover/protocol'
-import { type Manifest, wantedManifests } from '../core/planner/addons/index.ts'
+import {
+  type ClusterResponse,
+  type Finding,
+  type HostId,
+  knownChart,
+  createMessage,
+  type ReportedFacts,
+} from '@drover/protocol'
+import { type AddonManifest, desiredManifests } from '../core/planner/addons/index.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { nameOf } from '../world/name-of.ts'
-import type { World } from '../world/world.ts'
+import { hostNameOf } from '../world/name-of.ts'
+import type { FleetState } from '../world/world.ts'
 
-type Told = ToldFacts['manifests'][string]
+type ManifestReport = ReportedFacts['manifests'][string]
 /** One server's report on a manifest file. The report is undefined if the server doesn't have the file. */
-type Sight = { readonly host: string; readonly told: Told | undefined }
+type Observation = { readonly host: string; readonly report: ManifestReport | undefined }
 
-const sightsOf = (world: World, { settled: { roles } }: ClusterRow, name: string): readonly Sight[] =>
+const observationsOf = (
+  state: FleetState,
+  { settled: { roles } }: ClusterRow,
+  name: string,
+): readonly Observation[] =>
   Object.keys(roles)
     .filter((id) => roles[id as HostId] === 'server')
     .map((id) => ({
-      host: nameOf(world, id as HostId),
-      told: world.hosts.get(id as HostId)?.facts?.value.facts.manifests[name],
+      host: hostNameOf(state, id as HostId),
+      report: state.hosts.get(id as HostId)?.facts?.value.facts.manifests[name],
     }))
 
 /**
  * Returns the most favourable report on this version of a manifest. All servers see the same objects, so one
  * positive report is enough.
  */
-const bestOf = (sights: readonly Sight[], { sha256 }: Manifest): Told | undefined => {
-  const told = sights.flatMap((sight) => (sight.told?.sha256 === sha256 ? [sight.told] : []))
+const bestReportOf = (
+  sights: readonly Observation[],
+  { sha256 }: AddonManifest,
+): ManifestReport | undefined => {
+  const told = sights.flatMap((observation) =>
+    observation.report?.sha256 === sha256 ? [observation.report] : [],
+  )
   return told.find(({ ready }) => ready) ?? told.find(({ applied }) => applied) ?? told[0]
 }
 
@@ -29,12 +45,12 @@ const bestOf = (sights: readonly Sight[], { sha256 }: Manifest): Told | undefine
  * Builds the view of a cluster's add-ons: those in the spec, with their status from the servers' last
  * reports.
  */
-export const showAddons = (world: World, cluster: ClusterRow): NonNullable<Cluster['addons']> =>
+export const addonsView = (state: FleetState, cluster: ClusterRow): NonNullable<ClusterResponse['addons']> =>
   (cluster.spec.addons ?? []).map((addon) => {
-    const files = wantedManifests(cluster).filter((manifest) => manifest.addon === addon.name)
-    const sights = files.map((file) => ({ file, sights: sightsOf(world, cluster, file.name) }))
-    const told = sights.map(({ file, sights: of }) => bestOf(of, file))
-    const changed = sights.flatMap(({ sights: of }) => of.filter((one) => one.told?.changed === true))
+    const files = desiredManifests(cluster).filter((manifest) => manifest.addon === addon.name)
+    const sights = files.map((file) => ({ file, observations: observationsOf(state, cluster, file.name) }))
+    const told = sights.map(({ file, observations: of }) => bestReportOf(of, file))
+    const changed = sights.flatMap(({ observations: of }) => of.filter((one) => one.report?.changed === true))
     return {
       name: addon.name,
       version: addon.version ?? knownChart(addon)?.version ?? null,
@@ -49,23 +65,25 @@ export const showAddons = (world: World, cluster: ClusterRow): NonNullable<Clust
  * Finds add-ons that need attention while no run is open: those that aren't ready, and those changed by hand,
  * which Drover doesn't revert automatically.
  */
-export const findLateAddons = (world: World, cluster: ClusterRow): readonly Finding[] => {
-  if (world.runs.get(cluster.name)?.endedAt === null) return []
-  return showAddons(world, cluster).flatMap(({ name, ready, said, changedOn }): readonly Finding[] => {
-    const about = { cluster: cluster.name, name }
-    if (changedOn.length > 0)
-      return [
-        {
-          level: 'asks',
-          said: say('finding.addon-changed', { ...about, hosts: changedOn.join(', ') }),
-          on: [],
-        },
-      ]
-    if (ready) return []
-    const why =
-      said === null
-        ? say('finding.addon-late', about)
-        : say('finding.addon-late.why', { ...about, why: said })
-    return [{ level: 'asks', said: why, on: [] }]
-  })
+export const findAddonProblems = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  if (state.runs.get(cluster.name)?.endedAt === null) return []
+  return addonsView(state, cluster).flatMap(
+    ({ name, ready, said: message, changedOn }): readonly Finding[] => {
+      const args = { cluster: cluster.name, name }
+      if (changedOn.length > 0)
+        return [
+          {
+            level: 'asks',
+            said: createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') }),
+            on: [],
+          },
+        ]
+      if (ready) return []
+      const why =
+        message === null
+          ? createMessage('finding.addon-late', args)
+          : createMessage('finding.addon-late.why', { ...args, why: message })
+      return [{ level: 'asks', said: why, on: [] }]
+    },
+  )
 }

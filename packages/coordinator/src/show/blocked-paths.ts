@@ -1,10 +1,10 @@
 import type { Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { World } from '../world/world.ts'
+import type { FleetState } from '../world/world.ts'
 
 /** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
 export const findBlockedPaths = (
-  { networkChecks }: World,
+  { networkChecks }: FleetState,
   { name, createdAt }: ClusterRow,
 ): readonly Finding[] => {
   const { at = 0, findings = [] } = networkChecks.get(name) ?? {}

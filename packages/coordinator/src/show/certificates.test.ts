@@ -1,10 +1,10 @@
-import type { HostCertificates, HostId, Settled } from '@drover/protocol'
+import type { HostCertificates, HostId, ResolvedConfig } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { makeCertificate } from '../hub/certificate.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { emptyWorld, type World } from '../world/world.ts'
-import { showCertificates } from './certificates.ts'
+import { emptyFleetState, type FleetState } from '../world/world.ts'
+import { certificatesView } from './certificates.ts'
 
 const DAY = 86_400_000
 const NOW = Date.parse('2026-11-21T12:00:00Z')
@@ -21,39 +21,39 @@ const SERVER: HostCertificates = {
  * Builds a state with a server and an agent. `null` means that the host hasn't reported yet, and `undefined`
  * that it can't.
  */
-const worldOf = (server: HostCertificates | null | undefined, agent: typeof server): World => {
-  const world = emptyWorld()
-  const settled = { roles: { [ONE]: 'server', [TWO]: 'agent' } } as Partial<Settled>
-  world.clusters.set('home', { name: 'home', settled } as ClusterRow)
+const stateWith = (server: HostCertificates | null | undefined, agent: typeof server): FleetState => {
+  const state = emptyFleetState()
+  const resolved = { roles: { [ONE]: 'server', [TWO]: 'agent' } } as Partial<ResolvedConfig>
+  state.clusters.set('home', { name: 'home', settled: resolved } as ClusterRow)
   for (const [id, name, certificates] of [
     [ONE, 'one', server],
     [TWO, 'two', agent],
   ] as const) {
     const sections = certificates === null ? {} : { state: { certificates } }
-    world.hosts.set(id, { id, name, inventory: { sections } } as unknown as HostRow)
+    state.hosts.set(id, { id, name, inventory: { sections } } as unknown as HostRow)
   }
-  return world
+  return state
 }
 
 it("sorts certificates by earliest expiry and lists each host's files", async () => {
   const agent = { leaves: { 'agent/client-kubelet.crt': NOW + DAY }, authorities: {}, served: null }
-  const shown = showCertificates(worldOf(SERVER, agent), await own())
-  expect(shown.map(({ cluster, host, use }) => [cluster, host, use])).toEqual([
+  const view = certificatesView(stateWith(SERVER, agent), await own())
+  expect(view.map(({ cluster, host, use }) => [cluster, host, use])).toEqual([
     ['home', 'two', 'k3s'],
     ['home', 'one', 'api'],
     ['home', 'one', 'k3s'],
     ['home', null, 'ca'],
     [null, null, 'coordinator'],
   ])
-  expect(shown[2]).toMatchObject({
+  expect(view[2]).toMatchObject({
     endsAt: NOW + 200 * DAY,
     certificates: [{ file: 'agent/client-kubelet.crt' }, { file: 'server/tls/client-admin.crt' }],
   })
 })
 
 it('gives the reason when an expiry date is unknown', async () => {
-  const shown = showCertificates(worldOf(undefined, null), await own())
-  expect(shown.slice(1).map(({ host, use, endsAt, unknown }) => [host, use, endsAt, unknown])).toEqual([
+  const view = certificatesView(stateWith(undefined, null), await own())
+  expect(view.slice(1).map(({ host, use, endsAt, unknown }) => [host, use, endsAt, unknown])).toEqual([
     [null, 'ca', null, 'old-agent'],
     ['one', 'k3s', null, 'old-agent'],
     ['two', 'k3s', null, 'not-told'],

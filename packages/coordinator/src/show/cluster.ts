@@ -1,57 +1,57 @@
-import { type Cluster, type Settled, STALE_AFTER } from '@drover/protocol'
+import { type ClusterResponse, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
 import { apiUrl } from '../core/planner/servers/api-url.ts'
-import { onceFor } from '../once-for.ts'
+import { memoizeByIdentity } from '../once-for.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { seenByServers } from '../world/view.ts'
-import type { World } from '../world/world.ts'
-import { showAddons } from './addons.ts'
-import { showEtcd } from './etcd.ts'
-import { findRefusedCopies } from './refused-copies.ts'
-import { showSchedules } from './schedules.ts'
-import { showMembers } from './members.ts'
-import { showVip } from './vip.ts'
-import { showFinding, showWait } from './wait.ts'
-import { findWhatComes } from './what-comes.ts'
+import { observedClusterOf } from '../world/view.ts'
+import type { FleetState } from '../world/world.ts'
+import { addonsView } from './addons.ts'
+import { etcdView } from './etcd.ts'
+import { findRefusedBackups } from './refused-copies.ts'
+import { schedulesView } from './schedules.ts'
+import { clusterMembersView } from './members.ts'
+import { vipView } from './vip.ts'
+import { findingView, waitView } from './wait.ts'
+import { findClusterProblems } from './what-comes.ts'
 
-const showWhy = onceFor((why: Settled['why']): Cluster['why'] =>
-  why.map((said) => ({ code: said.code, args: { ...said.args } })),
+const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterResponse['why'] =>
+  why.map((message) => ({ code: message.code, args: { ...message.args } })),
 )
 
 /** Builds a cluster's API response as of `now` (ms). `pending` is the ID of a plan that awaits approval. */
-export const showCluster = (
-  world: World,
+export const clusterView = (
+  state: FleetState,
   cluster: ClusterRow,
-  about: { readonly now: number; readonly pending: string | null },
-): Cluster => {
-  const { now, pending } = about
-  const sight = seenByServers(world, cluster)
-  const plan = world.plans.get(cluster.name)
-  const since = world.waiting.get(cluster.name)
-  const { api } = sight
-  const schedules = showSchedules(world, cluster, now)
-  const etcd = showEtcd(world, cluster, now)
-  const fresh = api !== undefined && now - api.seenAt <= STALE_AFTER.host
+  options: { readonly now: number; readonly pending: string | null },
+): ClusterResponse => {
+  const { now, pending } = options
+  const observation = observedClusterOf(state, cluster)
+  const round = state.plans.get(cluster.name)
+  const since = state.waiting.get(cluster.name)
+  const { api } = observation
+  const schedules = schedulesView(state, cluster, now)
+  const etcd = etcdView(state, cluster, now)
+  const fresh = api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host
   return {
-    name: cluster.name as Cluster['name'],
+    name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
     revision: cluster.revision,
     incarnation: cluster.settled.incarnation,
     apiEndpoint: apiUrl(cluster.settled.apiEndpoint),
     api: fresh ? api.value : 'unknown',
-    ...showVip(world, cluster, now),
-    members: showMembers({ world, cluster, sight, now }),
+    ...vipView(state, cluster, now),
+    members: clusterMembersView({ state, cluster, observation, now }),
     etcd,
     schedules,
-    ...(cluster.spec.addons === undefined ? {} : { addons: [...showAddons(world, cluster)] }),
-    why: showWhy(cluster.settled.why),
-    run: (world.runs.get(cluster.name)?.id ?? null) as Cluster['run'],
-    pending: pending as Cluster['pending'],
-    waits: (plan?.waits ?? []).map((wait) => showWait(world, wait, since?.get(wait.key) ?? null)),
+    ...(cluster.spec.addons === undefined ? {} : { addons: [...addonsView(state, cluster)] }),
+    why: reasonsView(cluster.settled.why),
+    run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
+    pending: pending as ClusterResponse['pending'],
+    waits: (round?.waits ?? []).map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
     findings: [
-      ...(plan?.findings ?? []),
-      ...findWhatComes(world, cluster, { schedules, etcd, now }),
-      ...findRefusedCopies(world, cluster),
-    ].map((finding) => showFinding(world, finding)),
+      ...(round?.findings ?? []),
+      ...findClusterProblems(state, cluster, { schedules, etcd, now }),
+      ...findRefusedBackups(state, cluster),
+    ].map((finding) => findingView(state, finding)),
     createdAt: cluster.createdAt,
   }
 }

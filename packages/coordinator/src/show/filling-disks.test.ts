@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { fullAt } from './filling-disks.ts'
+import { predictDiskFullAt } from './filling-disks.ts'
 
 const DAY = 86_400_000
 /** Builds one free-space sample per day, ending on day 0. */
-const days = (...free: readonly number[]): Parameters<typeof fullAt>[0] =>
+const days = (...free: readonly number[]): Parameters<typeof predictDiskFullAt>[0] =>
   free.map((mb, index) => [(index + 1 - free.length) * DAY, mb] as const)
 
 it.each([
@@ -14,5 +14,5 @@ it.each([
   ['is known for too short', days(900, 100, 50), null],
   ['is not known', [], null],
 ])('predicts whether and when a disk will be full if it %s', (_what, known, wanted) =>
-  expect(fullAt(known)).toBe(wanted === null ? null : wanted * DAY),
+  expect(predictDiskFullAt(known)).toBe(wanted === null ? null : wanted * DAY),
 )

@@ -1,15 +1,15 @@
-import { type Finding, say, type Time } from '@drover/protocol'
+import { type Finding, createMessage, type Time } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { FreeSpace } from '../world/free-space.ts'
-import { membersOf, type World } from '../world/world.ts'
-import { dayOf } from '../day-of.ts'
-import { largestOld } from './largest-old.ts'
+import type { FreeSpaceSample } from '../world/free-space.ts'
+import { memberHostsOf, type FleetState } from '../world/world.ts'
+import { formatUtcDate } from '../day-of.ts'
+import { largestReclaimable } from './largest-old.ts'
 
-const DAY = 86_400_000
-const SOON = 30 * DAY
-const URGENT = 7 * DAY
+const DAY_MS = 86_400_000
+const NOTICE_MS = 30 * DAY_MS
+const URGENT_MS = 7 * DAY_MS
 /** Fewer daily samples than this can't show a trend. */
-const FEWEST = 4
+const MIN_SAMPLES = 4
 
 const medianOf = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
@@ -18,11 +18,11 @@ const medianOf = (values: readonly number[]): number =>
  * Predicts when a disk will be full from its median daily change, so that a single large image doesn't count
  * as a trend. Returns null if it isn't filling up or there are too few samples.
  */
-export const fullAt = (known: readonly FreeSpace[]): Time | null => {
-  const last = known.at(-1)
-  if (last === undefined || known.length < FEWEST) return null
-  const perMs = known.slice(1).map(([at, free], index) => {
-    const [before, was] = known[index] ?? [at, free]
+export const predictDiskFullAt = (samples: readonly FreeSpaceSample[]): Time | null => {
+  const last = samples.at(-1)
+  if (last === undefined || samples.length < MIN_SAMPLES) return null
+  const perMs = samples.slice(1).map(([at, free], index) => {
+    const [before, was] = samples[index] ?? [at, free]
     return (free - was) / Math.max(1, at - before)
   })
   const change = medianOf(perMs)
@@ -31,26 +31,26 @@ export const fullAt = (known: readonly FreeSpace[]): Time | null => {
 
 /** Reports each host of a cluster whose disk will be full within 30 days of `now` (ms). */
 export const findFillingDisks = (
-  world: World,
+  state: FleetState,
   { settled: { roles } }: ClusterRow,
   now: Time,
 ): readonly Finding[] =>
-  world.freeSpace.size === 0
+  state.freeSpace.size === 0
     ? []
-    : membersOf(world, roles).flatMap(({ id, name, inventory }) => {
-        const at = fullAt(world.freeSpace.get(id) ?? [])
+    : memberHostsOf(state, roles).flatMap(({ id, name, inventory }) => {
+        const at = predictDiskFullAt(state.freeSpace.get(id) ?? [])
         const { data } = inventory.sections.state ?? {}
-        if (at === null || at > now + SOON || data === undefined) return []
-        const about = {
+        if (at === null || at > now + NOTICE_MS || data === undefined) return []
+        const args = {
           host: name,
           path: data.path,
           free: data.freeMb,
-          date: dayOf(Math.max(at, now)),
+          date: formatUtcDate(Math.max(at, now)),
         }
-        const old = largestOld(inventory.sections.state?.traits?.oldData)
-        const said =
+        const old = largestReclaimable(inventory.sections.state?.traits?.oldData)
+        const message =
           old === null
-            ? say('finding.disk-fills', about)
-            : say('finding.disk-fills-old', { ...about, ...old })
-        return [{ level: at < now + URGENT ? 'asks' : 'note', said, on: [id] }]
+            ? createMessage('finding.disk-fills', args)
+            : createMessage('finding.disk-fills-old', { ...args, ...old })
+        return [{ level: at < now + URGENT_MS ? 'asks' : 'note', said: message, on: [id] }]
       })

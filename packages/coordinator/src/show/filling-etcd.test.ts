@@ -2,15 +2,18 @@ import type { EtcdFact, HostId } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { emptyWorld } from '../world/world.ts'
+import { emptyFleetState } from '../world/world.ts'
 import { findFillingEtcd } from './filling-etcd.ts'
 
 const NOW = 1_000_000
 type Space = EtcdFact['space']
 
 /** Returns the findings for a cluster whose servers reported this etcd space usage `ago` ms earlier. */
-const found = (spaces: readonly Space[], { ago = 0, quotaGb }: { ago?: number; quotaGb?: number } = {}) => {
-  const world = emptyWorld()
+const findingsFor = (
+  spaces: readonly Space[],
+  { ago = 0, quotaGb }: { ago?: number; quotaGb?: number } = {},
+) => {
+  const state = emptyFleetState()
   const roles = Object.fromEntries(
     spaces.map((space, at) => {
       const id = `h-${String(at).repeat(16)}` as HostId
@@ -23,14 +26,17 @@ const found = (spaces: readonly Space[], { ago = 0, quotaGb }: { ago?: number; q
         members: null,
       }
       const facts = { seenAt: NOW - ago, value: { facts: { etcd: { ...etcd, space }, peers: null } } }
-      world.hosts.set(id, { id, name: id, facts } as unknown as HostRow)
-      world.live.set(id, { online: true } as never)
+      state.hosts.set(id, { id, name: id, facts } as unknown as HostRow)
+      state.live.set(id, { online: true } as never)
       return [id, 'server']
     }),
   )
   const spec = quotaGb === undefined ? {} : { etcd: { quotaGb } }
   const cluster = { name: 'home', settled: { roles }, spec } as unknown as ClusterRow
-  return findFillingEtcd(world, cluster, NOW).map(({ level, said }) => [`${level} ${said.code}`, said.args])
+  return findFillingEtcd(state, cluster, NOW).map(({ level, said: message }) => [
+    `${level} ${message.code}`,
+    message.args,
+  ])
 }
 
 const space = (usedMb: number, more: Partial<NonNullable<Space>> = {}): Space => ({
@@ -41,24 +47,26 @@ const space = (usedMb: number, more: Partial<NonNullable<Space>> = {}): Space =>
 })
 
 it('reports a note at 60 % of the quota on the fullest server, and needs attention at 80 %', () => {
-  expect(found([space(1228), space(1000)])).toEqual([])
+  expect(findingsFor([space(1228), space(1000)])).toEqual([])
   const args = { cluster: 'home', used: 1229, quota: 2048, percent: 60 }
-  expect(found([space(900), space(1229)])).toEqual([['note finding.etcd-fills', args]])
-  expect(found([space(1639)])).toEqual([['asks finding.etcd-fills', { ...args, used: 1639, percent: 80 }]])
+  expect(findingsFor([space(900), space(1229)])).toEqual([['note finding.etcd-fills', args]])
+  expect(findingsFor([space(1639)])).toEqual([
+    ['asks finding.etcd-fills', { ...args, used: 1639, percent: 80 }],
+  ])
 })
 
 it("uses the quota that etcd reports, falling back to the spec's", () => {
-  expect(found([space(1639)], { quotaGb: 4 })).toEqual([])
-  expect(found([space(1639, { quotaMb: 2048 })], { quotaGb: 4 })).toHaveLength(1)
+  expect(findingsFor([space(1639)], { quotaGb: 4 })).toEqual([])
+  expect(findingsFor([space(1639, { quotaMb: 2048 })], { quotaGb: 4 })).toHaveLength(1)
 })
 
 it('reports etcd as full when any member says so, regardless of usage', () => {
-  expect(found([space(300, { full: true }), space(1900)])).toEqual([
+  expect(findingsFor([space(300, { full: true }), space(1900)])).toEqual([
     ['asks finding.etcd-full', { cluster: 'home', used: 1900, quota: 2048 }],
   ])
 })
 
 it('reports nothing when the space reports are missing or stale', () => {
-  expect(found([undefined])).toEqual([])
-  expect(found([space(2000)], { ago: 60_000 })).toEqual([])
+  expect(findingsFor([undefined])).toEqual([])
+  expect(findingsFor([space(2000)], { ago: 60_000 })).toEqual([])
 })

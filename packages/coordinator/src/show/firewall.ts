@@ -1,7 +1,7 @@
-import type { FirewallFact, Host } from '@drover/protocol'
+import type { FirewallFact, HostResponse } from '@drover/protocol'
 
 /** Converts a host's firewall fact to its API response. */
-export const showFirewall = (fact: FirewallFact): NonNullable<Host['firewall']> => ({
+export const firewallView = (fact: FirewallFact): NonNullable<HostResponse['firewall']> => ({
   state: stateOf(fact),
   rules: (fact.staged ?? fact.active)?.rules ?? null,
   inCharge: fact.inCharge,
@@ -9,7 +9,11 @@ export const showFirewall = (fact: FirewallFact): NonNullable<Host['firewall']> 
   repairs: fact.repairs,
 })
 
-const stateOf = ({ active, staged, unread }: FirewallFact): NonNullable<Host['firewall']>['state'] => {
+const stateOf = ({
+  active,
+  staged,
+  unread,
+}: FirewallFact): NonNullable<HostResponse['firewall']>['state'] => {
   if (unread !== null) return 'unknown'
   if (staged !== null) return 'on trial'
   return active === null ? 'none' : 'on'

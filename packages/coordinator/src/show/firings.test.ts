@@ -1,13 +1,13 @@
-import { type Finding, type HostId, schedulesText, type Settled } from '@drover/protocol'
+import { type Finding, type HostId, serializeSchedules, type ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { wantedSchedules } from '../core/planner/actions/wanted-schedules.ts'
+import { desiredSchedules } from '../core/planner/actions/wanted-schedules.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { type Firing, firingOf } from '../store/firing.ts'
+import { type Firing, scheduledJobOf } from '../store/firing.ts'
 import type { OrderRow } from '../store/orders.ts'
-import { emptyWorld, type World } from '../world/world.ts'
-import { findMissedFirings, showFirings } from './firings.ts'
-import { showSchedules } from './schedules.ts'
+import { emptyFleetState, type FleetState } from '../world/world.ts'
+import { findFailedScheduledJobs, scheduledJobsView } from './firings.ts'
+import { schedulesView } from './schedules.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const NOON = Date.parse('2026-11-21T12:00:00Z')
@@ -15,7 +15,7 @@ const HOUR = 3_600_000
 const cluster = {
   name: 'home',
   createdAt: NOON - 48 * HOUR,
-  settled: { roles: { [ONE]: 'server' } } as Partial<Settled>,
+  settled: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
 } as unknown as ClusterRow
 const spec = {
   snapshots: { schedule: '0 * * * *', timeZone: 'UTC', keep: 3 },
@@ -36,7 +36,7 @@ const FULL = {
 const row = (hours: number, change: Partial<OrderRow> = {}): Firing => {
   const at = NOON - hours * HOUR
   const time = new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()
-  const firing = firingOf({
+  const job = scheduledJobOf({
     id: `${ONE}/sched-snapshot-${time}z/${String(change.attempt ?? 1)}`,
     cluster: 'home',
     attempt: 1,
@@ -45,26 +45,26 @@ const row = (hours: number, change: Partial<OrderRow> = {}): Firing => {
     endedAt: at + 9,
     ...change,
   })
-  if (firing === null) throw new Error('this has not ended')
-  return firing
+  if (job === null) throw new Error('this has not ended')
+  return job
 }
-const worldOf = (rows: readonly Firing[], facts: object = {}): World => {
-  const world = emptyWorld()
-  world.clusters.set('home', cluster)
-  world.firings.set(ONE, rows)
-  const schedule = { text: schedulesText(wantedSchedules(spec, 0)), fired: {} }
-  world.hosts.set(ONE, {
+const stateWith = (rows: readonly Firing[], facts: object = {}): FleetState => {
+  const state = emptyFleetState()
+  state.clusters.set('home', cluster)
+  state.scheduledJobs.set(ONE, rows)
+  const schedule = { text: serializeSchedules(desiredSchedules(spec, 0)), fired: {} }
+  state.hosts.set(ONE, {
     id: ONE,
     name: 'one',
     facts: { value: { facts: { schedule, ...facts } }, seenAt: 0 },
   } as unknown as HostRow)
-  return world
+  return state
 }
 const done = { kind: 'done', at: NOON, result: {}, recovered: false, elapsedMs: 1 } as const
 
 describe('scheduledJobsView', () => {
   it('lists the next job, then the last attempt of each past job', () => {
-    const shown = showFirings(worldOf([row(1, { attempt: 2, state: done }), row(1), row(2)]), NOON)
+    const shown = scheduledJobsView(stateWith([row(1, { attempt: 2, state: done }), row(1), row(2)]), NOON)
     expect(
       shown.map(({ state, planned, attempts, message }) => [
         state,
@@ -87,30 +87,33 @@ describe('scheduledJobsView', () => {
   })
 
   it('lists at most twenty past jobs, and none from a deleted cluster with the same name', () => {
-    expect(showFirings(worldOf(Array.from({ length: 30 }, (_, index) => row(index))), NOON)).toHaveLength(21)
-    expect(showFirings(worldOf([row(49), row(1, { cluster: 'other' })]), NOON)).toHaveLength(1)
-    expect(showFirings(worldOf([row(1, { id: 'nonsense' })]), NOON)).toHaveLength(1)
+    expect(
+      scheduledJobsView(stateWith(Array.from({ length: 30 }, (_, index) => row(index))), NOON),
+    ).toHaveLength(21)
+    expect(scheduledJobsView(stateWith([row(49), row(1, { cluster: 'other' })]), NOON)).toHaveLength(1)
+    expect(scheduledJobsView(stateWith([row(1, { id: 'nonsense' })]), NOON)).toHaveLength(1)
   })
 })
 
-const missedIn = (world: World): Finding[] =>
-  findMissedFirings(world, cluster, showSchedules(world, cluster, NOON))
+const missedIn = (state: FleetState): Finding[] =>
+  findFailedScheduledJobs(state, cluster, schedulesView(state, cluster, NOON))
 
 describe('findFailedScheduledJobs', () => {
   const SNAPSHOT = { cluster: 'home', opens: true, grade: 'consistent', at: NOON }
-  const found = (rows: readonly Firing[], facts: object = {}): number => missedIn(worldOf(rows, facts)).length
+  const countFindings = (rows: readonly Firing[], facts: object = {}): number =>
+    missedIn(stateWith(rows, facts)).length
 
   it('reports a failed newest job until any good snapshot is taken', () => {
-    expect(missedIn(worldOf([row(1), row(2, { state: done })]))).toMatchObject([
+    expect(missedIn(stateWith([row(1), row(2, { state: done })]))).toMatchObject([
       {
         level: 'note',
         said: { code: 'finding.no-snapshot', args: { host: 'one', tries: 1, planned: '2026-11-21T11:00Z' } },
       },
     ])
     expect([
-      found([]),
-      found([row(1, { state: done }), row(2)]),
-      found([row(1)], { snapshots: [SNAPSHOT] }),
+      countFindings([]),
+      countFindings([row(1, { state: done }), row(2)]),
+      countFindings([row(1)], { snapshots: [SNAPSHOT] }),
     ]).toEqual([0, 0, 0])
   })
 
@@ -120,10 +123,10 @@ describe('findFailedScheduledJobs', () => {
     ['of another token', { opens: false }],
     ['of another cluster', { cluster: 'other' }],
   ])('keeps the finding when the only snapshot is %s', (_name, change) => {
-    expect(found([row(1)], { snapshots: [{ ...SNAPSHOT, ...change }] })).toBe(1)
+    expect(countFindings([row(1)], { snapshots: [{ ...SNAPSHOT, ...change }] })).toBe(1)
   })
 
   it('reports nothing for a schedule that the host no longer has', () => {
-    expect(found([row(1)], { schedule: null })).toBe(0)
+    expect(countFindings([row(1)], { schedule: null })).toBe(0)
   })
 })

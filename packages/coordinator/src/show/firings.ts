@@ -1,39 +1,39 @@
 import {
-  type Cluster,
+  type ClusterResponse,
   ClusterNameSchema,
   type Finding,
-  type FiringShown,
+  type ScheduledJobResponse,
   type HostId,
-  isGoodSnapshot,
-  readFiringId,
-  say,
-  timeName,
+  isRestorableSnapshot,
+  parseScheduledJobId,
+  createMessage,
+  formatCompactTime,
 } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { Firing } from '../store/firing.ts'
-import { toldSnapshots } from '../world/told-snapshots.ts'
-import type { World } from '../world/world.ts'
-import { showSchedules } from './schedules.ts'
-import { nameOf } from '../world/name-of.ts'
+import { reportedSnapshotsOf } from '../world/told-snapshots.ts'
+import type { FleetState } from '../world/world.ts'
+import { schedulesView } from './schedules.ts'
+import { hostNameOf } from '../world/name-of.ts'
 
 /** The length of the scheduled time in a job ID, such as `20261121t1800z`. */
-const TIME_LENGTH = 14
+const ID_TIMESTAMP_LENGTH = 14
 /** At most this many past jobs are listed per host. */
-const MOST = 20
+const MAX_JOBS_PER_HOST = 20
 
 /** Lists the scheduled jobs of all clusters, latest first: each host's next job, then its recent ones. */
-export const showFirings = (world: World, now: number): FiringShown[] =>
-  [...world.clusters.values()]
-    .flatMap((cluster) => [...dueOf(world, cluster, now), ...endedOf(world, cluster)])
+export const scheduledJobsView = (state: FleetState, now: number): ScheduledJobResponse[] =>
+  [...state.clusters.values()]
+    .flatMap((cluster) => [...upcomingJobs(state, cluster, now), ...finishedJobs(state, cluster)])
     .toSorted((a, b) => b.planned - a.planned)
 
-const dueOf = (world: World, cluster: ClusterRow, now: number): readonly FiringShown[] =>
-  showSchedules(world, cluster, now).flatMap(({ host, name, nextAt }) =>
+const upcomingJobs = (state: FleetState, cluster: ClusterRow, now: number): readonly ScheduledJobResponse[] =>
+  schedulesView(state, cluster, now).flatMap(({ host, name, nextAt }) =>
     nextAt === null
       ? []
       : [
           {
-            ...about(cluster, { host, schedule: name, planned: nextAt }),
+            ...identify(cluster, { host, schedule: name, planned: nextAt }),
             state: 'due' as const,
             attempts: 0,
             endedAt: null,
@@ -42,45 +42,56 @@ const dueOf = (world: World, cluster: ClusterRow, now: number): readonly FiringS
         ],
   )
 
-type Named = Pick<FiringShown, 'host' | 'schedule' | 'planned'>
+type JobKey = Pick<ScheduledJobResponse, 'host' | 'schedule' | 'planned'>
 
-const about = (cluster: ClusterRow, named: Named): Named & Pick<FiringShown, 'cluster' | 'snapshot'> => ({
+const identify = (
+  cluster: ClusterRow,
+  named: JobKey,
+): JobKey & Pick<ScheduledJobResponse, 'cluster' | 'snapshot'> => ({
   ...named,
   cluster: ClusterNameSchema.parse(cluster.name),
-  snapshot: `${named.schedule}-${timeName(named.planned)}`,
+  snapshot: `${named.schedule}-${formatCompactTime(named.planned)}`,
 })
 
-const endedOf = (world: World, cluster: ClusterRow): readonly FiringShown[] =>
-  Object.keys(cluster.settled.roles).flatMap((id) => endedOn(world, cluster, id as HostId))
+const finishedJobs = (state: FleetState, cluster: ClusterRow): readonly ScheduledJobResponse[] =>
+  Object.keys(cluster.settled.roles).flatMap((id) => finishedJobsOn(state, cluster, id as HostId))
 
 /** Excludes the jobs of a deleted cluster with the same name. */
-const isOfThis = (cluster: ClusterRow, row: Firing): boolean =>
+const belongsToCluster = (cluster: ClusterRow, row: Firing): boolean =>
   row.cluster === cluster.name && row.createdAt >= cluster.createdAt
 
 /**
  * Returns the last attempt of each scheduled job, newest first. The last attempt determines the job's
  * outcome.
  */
-const lastTries = (world: World, cluster: ClusterRow, id: HostId): readonly Firing[] => {
+const lastAttemptsOn = (state: FleetState, cluster: ClusterRow, id: HostId): readonly Firing[] => {
   const last = new Map<string, Firing>()
-  for (const row of world.firings.get(id) ?? []) {
-    if (last.size === MOST) break
-    if (isOfThis(cluster, row) && !last.has(keyOf(row))) last.set(keyOf(row), row)
+  for (const row of state.scheduledJobs.get(id) ?? []) {
+    if (last.size === MAX_JOBS_PER_HOST) break
+    if (belongsToCluster(cluster, row) && !last.has(keyOf(row))) last.set(keyOf(row), row)
   }
   return [...last.values()]
 }
 
-const endedOn = (world: World, cluster: ClusterRow, id: HostId): readonly FiringShown[] =>
-  lastTries(world, cluster, id).flatMap((row) => endOf(world, cluster, { id, row }) ?? [])
+const finishedJobsOn = (
+  state: FleetState,
+  cluster: ClusterRow,
+  id: HostId,
+): readonly ScheduledJobResponse[] =>
+  lastAttemptsOn(state, cluster, id).flatMap((row) => finishedJobView(state, cluster, { id, row }) ?? [])
 
-type End = { readonly id: HostId; readonly row: Firing }
+type FinishedJob = { readonly id: HostId; readonly row: Firing }
 
-const endOf = (world: World, cluster: ClusterRow, { id, row }: End): FiringShown | null => {
-  const firing = readFiringId(keyOf(row))
-  return firing === null
+const finishedJobView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { id, row }: FinishedJob,
+): ScheduledJobResponse | null => {
+  const job = parseScheduledJobId(keyOf(row))
+  return job === null
     ? null
     : {
-        ...about(cluster, { host: nameOf(world, id), schedule: firing.schedule, planned: firing.at }),
+        ...identify(cluster, { host: hostNameOf(state, id), schedule: job.schedule, planned: job.at }),
         state: row.state,
         attempts: row.attempt,
         endedAt: row.endedAt,
@@ -94,44 +105,54 @@ const keyOf = ({ id }: Firing): string => id.split('/')[1] ?? ''
  * Returns true if the host has taken a good snapshot since the job's scheduled time, whether scheduled or
  * manual.
  */
-const isMadeUp = (world: World, cluster: ClusterRow, { host, planned }: FiringShown): boolean =>
-  toldSnapshots(world, cluster).some(
+const hasLaterSnapshot = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { host, planned }: ScheduledJobResponse,
+): boolean =>
+  reportedSnapshotsOf(state, cluster).some(
     ({ host: id, snapshot }) =>
-      world.hosts.get(id)?.name === host && isGoodSnapshot(snapshot, cluster.name) && snapshot.at >= planned,
+      state.hosts.get(id)?.name === host &&
+      isRestorableSnapshot(snapshot, cluster.name) &&
+      snapshot.at >= planned,
   )
 
 /** Returns the last attempt of a schedule's newest job if it failed, and null otherwise. */
-const failedLast = (
-  world: World,
+const latestJobIfFailed = (
+  state: FleetState,
   cluster: ClusterRow,
   { id, schedule }: { readonly id: HostId; readonly schedule: string },
-): FiringShown | null => {
-  const begin = `${id}/sched-${schedule}-`
+): ScheduledJobResponse | null => {
+  const prefix = `${id}/sched-${schedule}-`
   // Check the length too, so that schedule `a` doesn't match the jobs of schedule `a-b`.
-  const long = begin.length + TIME_LENGTH
-  const row = world.firings
+  const slashIndex = prefix.length + ID_TIMESTAMP_LENGTH
+  const row = state.scheduledJobs
     .get(id)
-    ?.find((one) => one.id.startsWith(begin) && one.id.lastIndexOf('/') === long)
-  return row === undefined || row.state === 'done' || !isOfThis(cluster, row)
+    ?.find((one) => one.id.startsWith(prefix) && one.id.lastIndexOf('/') === slashIndex)
+  return row === undefined || row.state === 'done' || !belongsToCluster(cluster, row)
     ? null
-    : endOf(world, cluster, { id, row })
+    : finishedJobView(state, cluster, { id, row })
 }
 
-/**
- * Reports each schedule whose newest job produced no snapshot. The finding stays until a snapshot is taken.
- */
-export const findMissedFirings = (
-  world: World,
+/** Reports each schedule whose newest job produced no snapshot. The finding stays until a snapshot is taken. */
+export const findFailedScheduledJobs = (
+  state: FleetState,
   cluster: ClusterRow,
-  schedules: Cluster['schedules'],
+  schedules: ClusterResponse['schedules'],
 ): Finding[] => {
-  const ids = new Map(Object.keys(cluster.settled.roles).map((id) => [nameOf(world, id), id as HostId]))
+  const ids = new Map(Object.keys(cluster.settled.roles).map((id) => [hostNameOf(state, id), id as HostId]))
   return schedules.flatMap(({ host, name }) => {
     const id = ids.get(host)
-    const last = id === undefined ? null : failedLast(world, cluster, { id, schedule: name })
-    if (last === null || isMadeUp(world, cluster, last)) return []
+    const last = id === undefined ? null : latestJobIfFailed(state, cluster, { id, schedule: name })
+    if (last === null || hasLaterSnapshot(state, cluster, last)) return []
     const planned = new Date(last.planned).toISOString().replace(':00.000Z', 'Z')
-    const about = { cluster: cluster.name, host, planned, tries: last.attempts, message: last.message ?? '' }
-    return [{ level: 'note', said: say('finding.no-snapshot', about), on: [] }]
+    const identify = {
+      cluster: cluster.name,
+      host,
+      planned,
+      tries: last.attempts,
+      message: last.message ?? '',
+    }
+    return [{ level: 'note', said: createMessage('finding.no-snapshot', identify), on: [] }]
   })
 }

@@ -1,75 +1,78 @@
 import {
-  type Forecast,
-  type ForecastShown,
-  type Line,
-  type Said,
+  type Plan,
+  type PlanResponse,
+  type PlannedAction,
+  type Message,
   STEPS,
   type StepDefinition,
 } from '@drover/protocol'
-import type { ForecastRow } from '../store/forecasts.ts'
-import type { World } from '../world/world.ts'
-import { isQuiet } from '../world/is-quiet.ts'
+import type { PlanRow } from '../store/forecasts.ts'
+import type { FleetState } from '../world/world.ts'
+import { isNoOpPlan } from '../world/is-quiet.ts'
 import { serversFirst } from './servers-first.ts'
-import { showFinding, showWait } from './wait.ts'
-import { nameOf } from '../world/name-of.ts'
+import { findingView, waitView } from './wait.ts'
+import { hostNameOf } from '../world/name-of.ts'
 
 /** Converts a stored plan to its API response. */
-export const showForecast = (
-  world: World,
-  row: ForecastRow,
-  about: { readonly content: Forecast; readonly run: string | null },
-): ForecastShown => {
-  const { content, run } = about
+export const planView = (
+  state: FleetState,
+  row: PlanRow,
+  options: { readonly content: Plan; readonly run: string | null },
+): PlanResponse => {
+  const { content, run } = options
   return {
-    id: row.id as ForecastShown['id'],
+    id: row.id as PlanResponse['id'],
     hash: row.hash,
     cluster: row.cluster,
     createdAt: row.created_at,
     createdBy: row.created_by,
     approvedAt: row.approved_at,
     run,
-    quiet: isQuiet(world, content),
+    quiet: isNoOpPlan(state, content),
     roles: Object.entries(content.settled.roles)
       .map(([id, role]) => ({
-        host: nameOf(world, id),
+        host: hostNameOf(state, id),
         role,
         ip: content.settled.node[id as keyof typeof content.settled.node]?.ip ?? '',
         iface: content.settled.node[id as keyof typeof content.settled.node]?.iface ?? '',
       }))
       .toSorted(serversFirst),
-    why: content.settled.why.map(plain),
-    runnersUp: content.runnersUp.map(plain),
+    why: content.settled.why.map(copyMessage),
+    runnersUp: content.runnersUp.map(copyMessage),
     phases: content.phases.map((phase) => ({
-      lines: phase.lines.map((line) => showLine(world, line)),
-      waits: phase.waits.map((wait) => showWait(world, wait, null)),
+      lines: phase.lines.map((line) => planLineView(state, line)),
+      waits: phase.waits.map((wait) => waitView(state, wait, null)),
     })),
     retries: content.ifItFails.retries,
     removesLearner: content.ifItFails.removesLearner === true,
-    findings: content.findings.map((finding) => showFinding(world, finding)),
+    findings: content.findings.map((finding) => findingView(state, finding)),
   }
 }
 
 /** Returns the message that describes what a step with these params does. */
-export const describe = (kind: string, params: unknown): Said => {
+export const describeStep = (kind: string, params: unknown): Message => {
   const step = (STEPS as unknown as Record<string, StepDefinition<string, unknown, unknown> | undefined>)[
     kind
   ]
   return step === undefined ? { code: 'order.sent', args: { kind, host: '' } } : step.describe(params)
 }
 
-const plain = (said: Said): { code: Said['code']; args: Record<string, string | number> } => ({
-  code: said.code,
-  args: { ...said.args },
+const copyMessage = (message: Message): { code: Message['code']; args: Record<string, string | number> } => ({
+  code: message.code,
+  args: { ...message.args },
 })
 
-const showLine = (world: World, line: Line): ForecastShown['phases'][number]['lines'][number] => ({
+const planLineView = (
+  state: FleetState,
+  line: PlannedAction,
+): PlanResponse['phases'][number]['lines'][number] => ({
   kind: line.action.kind,
-  host: nameOf(world, line.action.host),
+  host: hostNameOf(state, line.action.host),
   class: line.action.class,
-  does: plain(describe(line.action.kind, line.action.params)),
-  why: plain(line.action.why),
+  does: copyMessage(describeStep(line.action.kind, line.action.params)),
+  why: copyMessage(line.action.why),
   touches: line.touches.map((touch) => ({ ...touch })),
-  waits: line.waits.map((wait) => showWait(world, wait, null)),
+  waits: line.waits.map((wait) => waitView(state, wait, null)),
   members: line.members,
   voters: line.voters,
   tolerates: line.tolerates,

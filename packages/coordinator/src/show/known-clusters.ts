@@ -1,40 +1,40 @@
-import { type Cluster, type HostId, STALE_AFTER } from '@drover/protocol'
+import { type ClusterResponse, type HostId, STALE_AFTER_MS } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { POLICY_TASKS, policyFailure } from '../world/tasks.ts'
-import { copiesOf } from '../world/backups.ts'
-import { stillGood } from '../world/kept.ts'
-import type { World } from '../world/world.ts'
-import { showCluster } from './cluster.ts'
+import { backupsOfCluster } from '../world/backups.ts'
+import { validCacheEntry } from '../world/kept.ts'
+import type { FleetState } from '../world/world.ts'
+import { clusterView } from './cluster.ts'
 
-type About = Parameters<typeof showCluster>[2]
+type ViewOptions = Parameters<typeof clusterView>[2]
 
 /**
  * Lists every input of a cluster's view. They are never mutated in place, so they can be compared by
  * identity.
  */
-const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): readonly unknown[] => [
+const sourcesOf = (state: FleetState, cluster: ClusterRow, { pending }: ViewOptions): readonly unknown[] => [
   cluster,
   pending,
-  world.plans.get(cluster.name),
-  world.waiting.get(cluster.name),
-  world.runs.get(cluster.name),
-  world.networkChecks.get(cluster.name),
-  world.copyErrors.get(cluster.name),
-  ...copiesOf(world, cluster),
-  ...POLICY_TASKS.map((task) => policyFailure(world, task, cluster.name)),
+  state.plans.get(cluster.name),
+  state.waiting.get(cluster.name),
+  state.runs.get(cluster.name),
+  state.networkChecks.get(cluster.name),
+  state.backupErrors.get(cluster.name),
+  ...backupsOfCluster(state, cluster),
+  ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
   ...Object.keys(cluster.settled.lost ?? {}).flatMap((id) => [
-    world.hosts.get(id as HostId),
-    world.live.get(id as HostId),
+    state.hosts.get(id as HostId),
+    state.live.get(id as HostId),
   ]),
   ...Object.keys(cluster.settled.roles).flatMap((key) => {
     const id = key as HostId
     return [
-      world.hosts.get(id),
-      world.live.get(id),
-      world.firings.get(id),
-      world.copyRefusals.get(id),
-      world.goneAt.get(id),
-      world.freeSpace.get(id),
+      state.hosts.get(id),
+      state.live.get(id),
+      state.scheduledJobs.get(id),
+      state.backupRefusals.get(id),
+      state.disconnectTimes.get(id),
+      state.freeSpace.get(id),
     ]
   }),
 ]
@@ -43,15 +43,15 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
  * Returns when (ms) the view changes even with the same inputs, because a report goes stale or a schedule
  * comes due.
  */
-const endOf = (
-  world: World,
-  { settled }: ClusterRow,
-  { schedules, now }: { readonly schedules: Cluster['schedules']; readonly now: number },
+const cacheExpiryOf = (
+  state: FleetState,
+  { settled: resolved }: ClusterRow,
+  { schedules, now }: { readonly schedules: ClusterResponse['schedules']; readonly now: number },
 ): number =>
   Math.min(
     ...[
-      ...Object.keys(settled.roles).map(
-        (id) => (world.hosts.get(id as HostId)?.facts?.seenAt ?? 0) + STALE_AFTER.host + 1,
+      ...Object.keys(resolved.roles).map(
+        (id) => (state.hosts.get(id as HostId)?.facts?.seenAt ?? 0) + STALE_AFTER_MS.host + 1,
       ),
       ...schedules.map(({ nextAt }) => nextAt ?? Infinity),
     ].filter((at) => at > now),
@@ -61,14 +61,18 @@ const endOf = (
  * A cached {@link clusterView}. It returns the same object while the cluster is unchanged, so polling a list
  * of hundreds is cheap.
  */
-export const showKnownCluster = (world: World, cluster: ClusterRow, about: About): Cluster => {
-  const { now } = about
-  const { shown: known } = world.known
-  const sources = sourcesOf(world, cluster, about)
-  const before = stillGood(known.get(cluster.name), sources, now)
-  if (before !== null) return before.made
-  const made = showCluster(world, cluster, about)
-  const to = endOf(world, cluster, { schedules: made.schedules, now })
-  known.set(cluster.name, { sources, from: now, to, made })
-  return made
+export const cachedClusterView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  options: ViewOptions,
+): ClusterResponse => {
+  const { now } = options
+  const { view: known } = state.cache
+  const sources = sourcesOf(state, cluster, options)
+  const cached = validCacheEntry(known.get(cluster.name), sources, now)
+  if (cached !== null) return cached.made
+  const view = clusterView(state, cluster, options)
+  const to = cacheExpiryOf(state, cluster, { schedules: view.schedules, now })
+  known.set(cluster.name, { sources, from: now, to, made: view })
+  return view
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { largestOld } from './largest-old.ts'
+import { largestReclaimable } from './largest-old.ts'
 
 const OLD = { releases: { mb: 0, folders: [] }, etcdMb: 0, certificatesMb: 0, imagesMb: 0 }
 const release = 'a'.repeat(64)
@@ -23,4 +23,6 @@ it.each([
     { ...OLD, certificatesMb: 1 },
     "sudo sh -c 'rm -rf /var/lib/rancher/k3s/server/tls-* /var/lib/rancher/k3s/agent/tls-*'",
   ],
-])('picks the cleanup command, if any, when %s', (_what, old, command) => expect(largestOld(old)?.command).toBe(command))
+])('picks the cleanup command, if any, when %s', (_what, old, command) =>
+  expect(largestReclaimable(old)?.command).toBe(command),
+)

@@ -1,16 +1,19 @@
-import { type Finding, say } from '@drover/protocol'
+import { type Finding, createMessage } from '@drover/protocol'
 import { finding } from '../core/planner/findings/finding.ts'
-import { addressesText } from '../core/planner/settle/address.ts'
+import { formatAddresses } from '../core/planner/settle/address.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { membersOf, type World } from '../world/world.ts'
+import { memberHostsOf, type FleetState } from '../world/world.ts'
 
 /** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
-export const findLostAddresses = (world: World, { settled }: ClusterRow): readonly Finding[] =>
-  membersOf(world, settled.roles).flatMap(({ id, name: host, inventory }) => {
-    const [place, nics] = [settled.node[id], inventory.sections.network?.nics]
-    if (place === undefined || nics === undefined) return []
+export const findMissingNodeAddresses = (
+  state: FleetState,
+  { settled: resolved }: ClusterRow,
+): readonly Finding[] =>
+  memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
+    const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
+    if (expected === undefined || nics === undefined) return []
     const addresses = nics.flatMap((nic) => nic.addresses)
-    if (addresses.some(({ ip, iface }) => ip === place.ip && iface === place.iface)) return []
-    const has = addressesText({ addresses, defaultInterface: null })
-    return [finding('asks', say('finding.address-gone', { host, ...place, has }), [id])]
+    if (addresses.some(({ ip, iface }) => ip === expected.ip && iface === expected.iface)) return []
+    const actual = formatAddresses({ addresses, defaultInterface: null })
+    return [finding('asks', createMessage('finding.address-gone', { host, ...expected, has: actual }), [id])]
   })

@@ -1,9 +1,9 @@
-import { type Finding, quorumOf, say } from '@drover/protocol'
-import { isActive } from '../core/run/run.ts'
+import { type Finding, quorumOf, createMessage } from '@drover/protocol'
+import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { isVoting, toldBy } from '../world/etcd-told.ts'
-import { isHeard, membersOf, type World } from '../world/world.ts'
+import { isCurrentVoter, etcdReportsOf } from '../world/etcd-told.ts'
+import { isHostOnline, memberHostsOf, type FleetState } from '../world/world.ts'
 
 const runsK3s = ({ facts }: HostRow): boolean =>
   ['starting', 'active'].includes(facts?.value.facts.k3s?.state ?? '')
@@ -13,25 +13,25 @@ const runsK3s = ({ facts }: HostRow): boolean =>
  * etcd's status, because k3s exits without a quorum and its member stops responding. An unreachable host
  * isn't necessarily down, so at least one online server must be unable to vote.
  */
-export const findLostQuorum = (world: World, cluster: ClusterRow, now: number): readonly Finding[] => {
+export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {
     name,
     settled: { roles },
   } = cluster
-  const servers = membersOf(world, roles).filter(
+  const servers = memberHostsOf(state, roles).filter(
     ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,
   )
-  const gone = servers.filter((host) => !isHeard(world, host) || !runsK3s(host))
-  const [left, quorum] = [servers.length - gone.length, quorumOf(servers.length)]
-  if (left === 0 || left >= quorum || toldBy(world, cluster, now).some(isVoting)) return []
-  const run = world.runs.get(name)
-  if (run !== undefined && isActive(run)) return []
-  const said = say('finding.no-quorum', {
+  const missing = servers.filter((host) => !isHostOnline(state, host) || !runsK3s(host))
+  const [left, quorum] = [servers.length - missing.length, quorumOf(servers.length)]
+  if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
+  const run = state.runs.get(name)
+  if (run !== undefined && isRunActive(run)) return []
+  const message = createMessage('finding.no-quorum', {
     cluster: name,
     left,
     servers: servers.length,
     quorum,
-    hosts: gone.map((host) => host.name).join(', '),
+    hosts: missing.map((host) => host.name).join(', '),
   })
-  return [{ level: 'asks', said, on: gone.map(({ id }) => id) }]
+  return [{ level: 'asks', said: message, on: missing.map(({ id }) => id) }]
 }

@@ -1,47 +1,51 @@
-import type { Cluster, HostFacts, HostId } from '@drover/protocol'
-import { isHeardOf } from '../core/planner/servers/facts.ts'
+import type { ClusterResponse, HostFacts, HostId } from '@drover/protocol'
+import { hasFreshReport } from '../core/planner/servers/facts.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { nameOf } from '../world/name-of.ts'
-import { ownOf, type SeenByServers } from '../world/view.ts'
-import { isHeard, type World } from '../world/world.ts'
-import { showFirewall } from './firewall.ts'
+import { hostNameOf } from '../world/name-of.ts'
+import { plannerFactsOf, type ObservedCluster } from '../world/view.ts'
+import { isHostOnline, type FleetState } from '../world/world.ts'
+import { firewallView } from './firewall.ts'
 import { serversFirst } from './servers-first.ts'
 
-type Member = Cluster['members'][number]
-type About = {
-  readonly world: World
+type Member = ClusterResponse['members'][number]
+type ViewInputs = {
+  readonly state: FleetState
   readonly cluster: ClusterRow
-  readonly sight: SeenByServers
+  readonly observation: ObservedCluster
   readonly now: number
 }
 
 /** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
-export const showMembers = (about: About): Member[] =>
-  Object.entries(about.cluster.settled.roles)
-    .map(([id, role]) => showMember(about, id as HostId, role))
+export const clusterMembersView = (inputs: ViewInputs): Member[] =>
+  Object.entries(inputs.cluster.settled.roles)
+    .map(([id, role]) => memberView(inputs, id as HostId, role))
     .toSorted(serversFirst)
 
-const showMember = ({ world, cluster, sight, now }: About, id: HostId, role: Member['role']): Member => {
-  const host = world.hosts.get(id)
+const memberView = (
+  { state, cluster, observation: sight, now }: ViewInputs,
+  id: HostId,
+  role: Member['role'],
+): Member => {
+  const host = state.hosts.get(id)
   const ip = cluster.settled.node[id]?.ip ?? ''
-  if (host === undefined) return { host: nameOf(world, id), role, ip, ...UNKNOWN }
-  const { own, seenAt } = ownOf(host)
+  if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
+  const { own, seenAt } = plannerFactsOf(host)
   const isKnown = seenAt !== null
   return {
     host: host.name,
     role,
     ip,
-    online: isHeard(world, host),
+    online: isHostOnline(state, host),
     node: sight.nodeOf(host) ?? 'unknown',
     k3s: isKnown ? stateOf(own.k3s) : 'unknown',
     version: own.k3s?.runs ?? versionOf(own.binary),
-    firewall: isKnown ? showFirewall(own.firewall).state : 'unknown',
+    firewall: isKnown ? firewallView(own.firewall).state : 'unknown',
     seenAt,
-    stale: !isHeardOf({ seenAt }, now),
+    stale: !hasFreshReport({ seenAt }, now),
   }
 }
 
-const UNKNOWN = {
+const UNKNOWN_MEMBER = {
   online: false,
   node: 'unknown',
   k3s: 'unknown',

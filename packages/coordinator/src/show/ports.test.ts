@@ -1,11 +1,11 @@
-import { BARE_TOLD, type HostId } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type HostId } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { desiredFirewall } from '../core/planner/firewall/ruleset.ts'
-import { emptyWorld } from '../world/world.ts'
-import { showPorts } from './ports.ts'
+import { emptyFleetState } from '../world/world.ts'
+import { portsView } from './ports.ts'
 
 const hosts = [
   buildHost({ name: 'one' }),
@@ -17,19 +17,19 @@ const firewall = {
 }
 
 /** Builds the ports view for two hosts, of which only the first has its rules in force. */
-const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
-  const { settled } = buildInput({ hosts, spec }).input
-  const world = emptyWorld()
-  for (const [index, id] of (Object.keys(settled.roles) as HostId[]).entries()) {
-    const rules = desiredFirewall({ spec, settled }, id)?.rules ?? ''
+const viewOf = (spec: ReturnType<typeof buildSpec>, from?: string) => {
+  const { settled: resolved } = buildPlannerInput({ hosts, spec }).input
+  const state = emptyFleetState()
+  for (const [index, id] of (Object.keys(resolved.roles) as HostId[]).entries()) {
+    const rules = desiredFirewall({ spec, settled: resolved }, id)?.rules ?? ''
     const active = index === 0 ? { rules, members: '' } : null
-    const facts = { ...BARE_TOLD, firewall: { ...BARE_TOLD.firewall, active } }
+    const facts = { ...DEFAULT_REPORTED_FACTS, firewall: { ...DEFAULT_REPORTED_FACTS.firewall, active } }
     const host = { id, name: `node-${String(index)}`, facts: { value: { facts, cluster: null }, seenAt: 5 } }
-    world.hosts.set(id, host as never)
+    state.hosts.set(id, host as never)
   }
-  const shown = showPorts(
-    world,
-    { name: 'home', uid: 'home.1', revision: 1, generation: 1, createdAt: 0, spec, settled },
+  const shown = portsView(
+    state,
+    { name: 'home', uid: 'home.1', revision: 1, generation: 1, createdAt: 0, spec, settled: resolved },
     from,
   )
   const lines = shown.openings.map(
@@ -41,7 +41,7 @@ const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
 
 describe('portsView', () => {
   it('lists the open ports by role, with their purpose and how many hosts enforce them', () =>
-    expect(show(buildSpec({ firewall })).lines).toEqual([
+    expect(viewOf(buildSpec({ firewall })).lines).toEqual([
       'all 22/tcp admins: SSH (1/2)',
       'servers 6443/tcp nodes: Kubernetes API (1/1)',
       'all 10250/tcp nodes: kubelet: logs, exec and metrics (1/2)',
@@ -50,7 +50,7 @@ describe('portsView', () => {
     ]))
 
   it('lists only the ports open to the given source address', () => {
-    const from = (address: string) => show(buildSpec({ firewall }), address)
+    const from = (address: string) => viewOf(buildSpec({ firewall }), address)
     expect(from('203.0.113.7')).toMatchObject({ asked: { is: ['anyone'] }, openings: [{ ports: [80, 443] }] })
     expect(from('198.51.100.7').lines).toHaveLength(2)
     expect(from('10.0.0.11').asked?.is).toEqual(['anyone', 'nodes', 'servers'])
@@ -58,7 +58,7 @@ describe('portsView', () => {
   })
 
   it('lists the ports that nodes need when the spec has no firewall', () => {
-    const { closed, lines } = show(buildSpec({}))
+    const { closed, lines } = viewOf(buildSpec({}))
     expect([closed, lines[0], lines.length]).toEqual([
       false,
       'servers 6443/tcp nodes: Kubernetes API (null/1)',

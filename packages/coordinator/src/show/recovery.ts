@@ -1,9 +1,9 @@
-import { byName, canonicalJson, type Recovery, textDigest } from '@drover/protocol'
+import { compareNames, canonicalJson, type Recovery, textDigest } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { summarizeHost } from '../world/host-summary.ts'
 import type { RestoreRecord } from '../world/recovery.ts'
-import type { World } from '../world/world.ts'
+import type { FleetState } from '../world/world.ts'
 
 const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['differences'] => {
   const [backup, now] = [hosts[host.id], summarizeHost(host)]
@@ -17,17 +17,17 @@ const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['diffe
 
 type Comparison = Pick<Recovery, 'differences' | 'unreported' | 'unknownClusters'>
 
-const compare = (world: World, restore: RestoreRecord | null): Comparison => {
+const compare = (state: FleetState, restore: RestoreRecord | null): Comparison => {
   if (restore === null || restore.confirmed !== null)
     return { differences: [], unreported: [], unknownClusters: [] }
-  const hosts = [...world.hosts.values()].toSorted((a, b) => byName(a.name, b.name))
+  const hosts = [...state.hosts.values()].toSorted((a, b) => compareNames(a.name, b.name))
   const hasReported = ({ facts }: HostRow): boolean => facts !== null && facts.seenAt >= restore.since
   const reported = hosts.filter(hasReported)
   const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
   return {
     differences: reported.flatMap((host) => differencesOf(host, restore)),
     unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
-    unknownClusters: [...claimed].filter((name) => !world.clusters.has(name)),
+    unknownClusters: [...claimed].filter((name) => !state.clusters.has(name)),
   }
 }
 
@@ -35,16 +35,16 @@ const compare = (world: World, restore: RestoreRecord | null): Comparison => {
  * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
  * hosts differ from the backup.
  */
-export const showRecovery = ({ world, epoch }: Pick<Context, 'world' | 'epoch'>): Recovery => {
-  const { restore } = world.recovery
+export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>): Recovery => {
+  const { restore } = state.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
-  const comparison = compare(world, restore)
+  const comparison = compare(state, restore)
   return {
     held: since !== null && confirmed === null,
     since,
     detectedBy,
     confirmed,
-    pausedRuns: [...world.runs.values()]
+    pausedRuns: [...state.runs.values()]
       .filter(({ state }) => state.kind === 'paused' && state.said.code === 'run.paused.restore')
       .map(({ id, cluster }) => ({ id, cluster })),
     ...comparison,

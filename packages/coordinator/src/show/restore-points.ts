@@ -1,27 +1,27 @@
 import type { RestorePoint } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { judgeSnapshots } from '../loop/judge-snapshots.ts'
+import { listRestoreCandidates } from '../loop/judge-snapshots.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readRequest } from '../store/requests.ts'
-import { showSnapshots } from './snapshots.ts'
+import { snapshotsView } from './snapshots.ts'
 
-const askerOf = async ({ db }: Context, name: string): Promise<string | null> =>
+const requesterOf = async ({ db }: Context, name: string): Promise<string | null> =>
   name.startsWith('manual-')
     ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
     : null
 
 /** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
-export const showRestorePoints = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
-  const own = showSnapshots(context.world).filter((one) => one.cluster === cluster.name)
-  const places = Map.groupBy(own, ({ name }) => name)
+export const restorePointsView = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
+  const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
+  const locations = Map.groupBy(own, ({ name }) => name)
   return Promise.all(
-    judgeSnapshots(context, cluster).map(
+    listRestoreCandidates(context, cluster).map(
       async ({ snapshot: { name, at, objects, bytes, version, grade }, flaw }) => {
-        const all = places.get(name) ?? []
+        const all = locations.get(name) ?? []
         return {
           name,
           at,
-          askedBy: await askerOf(context, name),
+          askedBy: await requesterOf(context, name),
           hosts: all.flatMap(({ host }) => host ?? []),
           copied: all.some(({ copied }) => copied !== null),
           objects,

@@ -1,80 +1,80 @@
-import type { DialShown, RunShown } from '@drover/protocol'
+import type { DialRequest, RunResponse } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { inPieces } from '../in-pieces.ts'
-import { readContent } from '../loop/make-forecast.ts'
-import { leftBy } from '../core/run/run.ts'
-import { readForecast, stepsIn } from '../store/forecasts.ts'
+import { mapYielding } from '../in-pieces.ts'
+import { parseStoredPlan } from '../loop/make-forecast.ts'
+import { agentsSkippedBy } from '../core/run/run.ts'
+import { readPlanRow, countPlanSteps } from '../store/forecasts.ts'
 import type { RunRow } from '../store/runs.ts'
-import { nameOf } from '../world/name-of.ts'
-import type { World } from '../world/world.ts'
-import { showSteps } from './steps.ts'
-import { showWait } from './wait.ts'
-import { wayBack } from './way-back.ts'
+import { hostNameOf } from '../world/name-of.ts'
+import type { FleetState } from '../world/world.ts'
+import { runStepsView } from './steps.ts'
+import { waitView } from './wait.ts'
+import { upgradeRollbackHint } from './way-back.ts'
 
 /** Builds a run's API response: its orders with their latest progress, and its current waits. */
-export const showRun = async (context: Context, run: RunRow): Promise<RunShown> => {
-  const steps = await showSteps(context, [run])
-  return shown(context.world, await counted(context, run), steps.get(run.id) ?? [])
+export const runView = async (context: Context, run: RunRow): Promise<RunResponse> => {
+  const steps = await runStepsView(context, [run])
+  return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
 }
 
 /** Like {@link runView} for many runs, yielding to the event loop in between. */
-export const showRuns = async (context: Context, runs: readonly RunRow[]): Promise<RunShown[]> => {
-  const steps = await showSteps(context, runs)
-  const all: Counted[] = []
-  for (const run of runs) all.push(await counted(context, run))
-  return inPieces(all, (run) => shown(context.world, run, steps.get(run.id) ?? []))
+export const runsView = async (context: Context, runs: readonly RunRow[]): Promise<RunResponse[]> => {
+  const steps = await runStepsView(context, runs)
+  const all: RunWithStepCount[] = []
+  for (const run of runs) all.push(await withStepCount(context, run))
+  return mapYielding(all, (run) => cachedView(context.state, run, steps.get(run.id) ?? []))
 }
 
-type Counted = RunRow & { readonly planned: number }
+type RunWithStepCount = RunRow & { readonly planned: number }
 
 /** Adds the plan's step count to a run, because older versions didn't store it. */
-const counted = async ({ db }: Context, run: RunRow): Promise<Counted> => {
+const withStepCount = async ({ db }: Context, run: RunRow): Promise<RunWithStepCount> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
-  const row = await readForecast(db, run.forecast)
-  return { ...run, planned: row === null ? 0 : stepsIn(readContent(row)) }
+  const row = await readPlanRow(db, run.forecast)
+  return { ...run, planned: row === null ? 0 : countPlanSteps(parseStoredPlan(row)) }
 }
 
 /**
  * Caches run views by their orders array, which is the same object for a finished run and a new one for a run
  * that may still change.
  */
-const SHOWN = new WeakMap<RunShown['orders'], RunShown>()
+const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
 
-const shown = (world: World, run: Counted, orders: RunShown['orders']): RunShown => {
-  const made = SHOWN.get(orders) ?? show(world, run, orders)
-  SHOWN.set(orders, made)
-  return made
+const cachedView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const view = VIEW_CACHE.get(orders) ?? buildView(state, run, orders)
+  VIEW_CACHE.set(orders, view)
+  return view
 }
 
-const show = (world: World, run: Counted, orders: RunShown['orders']): RunShown => {
-  const since = world.waiting.get(run.cluster)
-  const isOpen = world.runs.get(run.cluster)?.id === run.id && run.endedAt === null
-  const back = wayBack(world, run)
-  const left = leftBy(run)
-  const waits = isOpen ? (world.plans.get(run.cluster)?.waits ?? []) : []
+const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const since = state.waiting.get(run.cluster)
+  const isOpen = state.runs.get(run.cluster)?.id === run.id && run.endedAt === null
+  const rollback = upgradeRollbackHint(state, run)
+  const skipped = agentsSkippedBy(run)
+  const waits = isOpen ? (state.plans.get(run.cluster)?.waits ?? []) : []
   return {
-    id: run.id as RunShown['id'],
+    id: run.id as RunResponse['id'],
     cluster: run.cluster,
-    forecast: run.forecast as RunShown['forecast'],
+    forecast: run.forecast as RunResponse['forecast'],
     state: run.state.kind,
     said: 'said' in run.state ? { code: run.state.said.code, args: { ...run.state.said.args } } : null,
-    ...(back === null ? {} : { back: { code: back.code, args: { ...back.args } } }),
-    ...(left.length === 0 ? {} : { left: left.map((id) => nameOf(world, id)) }),
+    ...(rollback === null ? {} : { back: { code: rollback.code, args: { ...rollback.args } } }),
+    ...(skipped.length === 0 ? {} : { left: skipped.map((id) => hostNameOf(state, id)) }),
     approvedBy: run.approvedBy,
     startedAt: run.startedAt,
     endedAt: run.endedAt,
     planned: run.planned,
     orders,
-    waits: waits.map((wait) => showWait(world, wait, since?.get(wait.key) ?? null)),
-    dials: isOpen ? dialsOf(world, run.cluster) : [],
+    waits: waits.map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
+    dials: isOpen ? pendingProbesOf(state, run.cluster) : [],
   }
 }
 
 /** Returns the probes that the CLI hasn't answered yet. A repeated probe request has a new ID. */
-const dialsOf = ({ trials }: World, cluster: string): DialShown[] =>
+const pendingProbesOf = ({ trials }: FleetState, cluster: string): DialRequest[] =>
   [...trials].flatMap(([host, trial]) => {
-    const asked = trial.cluster === cluster ? trial.asked.get('operator') : undefined
-    return asked === undefined || asked.id === null || asked.reached !== null
+    const probe = trial.cluster === cluster ? trial.asked.get('operator') : undefined
+    return probe === undefined || probe.id === null || probe.reached !== null
       ? []
-      : [{ id: asked.id, host, ip: asked.ip, ports: [...asked.ports] }]
+      : [{ id: probe.id, host, ip: probe.ip, ports: [...probe.ports] }]
   })

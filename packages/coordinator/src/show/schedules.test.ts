@@ -1,34 +1,36 @@
-import { type HostId, schedulesText, type Settled } from '@drover/protocol'
+import { type HostId, serializeSchedules, type ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { wantedSchedules } from '../core/planner/actions/wanted-schedules.ts'
+import { desiredSchedules } from '../core/planner/actions/wanted-schedules.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { emptyWorld } from '../world/world.ts'
-import { showSchedules } from './schedules.ts'
+import { emptyFleetState } from '../world/world.ts'
+import { schedulesView } from './schedules.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const NOON = Date.parse('2026-11-21T12:00:00Z')
-const cluster = { settled: { roles: { [ONE]: 'server' } } as Partial<Settled> } as unknown as ClusterRow
+const cluster = {
+  settled: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
+} as unknown as ClusterRow
 const spec = {
   snapshots: { schedule: '30 2 * * *', timeZone: 'Europe/Berlin', keep: 3 },
   datastore: 'sqlite',
   servers: { count: 1 },
 } as const
 
-const shown = (schedule: object | null | undefined): ReturnType<typeof showSchedules> => {
-  const world = emptyWorld()
-  world.hosts.set(ONE, {
+const viewOf = (schedule: object | null | undefined): ReturnType<typeof schedulesView> => {
+  const state = emptyFleetState()
+  state.hosts.set(ONE, {
     id: ONE,
     name: 'one',
     facts: { value: { facts: { schedule } }, seenAt: 0 },
   } as unknown as HostRow)
-  return showSchedules(world, cluster, NOON)
+  return schedulesView(state, cluster, NOON)
 }
 
 describe('schedulesView', () => {
   it("lists a server's reported schedule with its next run time", () => {
-    const text = schedulesText(wantedSchedules(spec, 0))
-    expect(shown({ text, fired: { snapshot: NOON - 1 } })).toEqual([
+    const text = serializeSchedules(desiredSchedules(spec, 0))
+    expect(viewOf({ text, fired: { snapshot: NOON - 1 } })).toEqual([
       {
         host: 'one',
         name: 'snapshot',
@@ -40,7 +42,7 @@ describe('schedulesView', () => {
         nextAt: Date.parse('2026-11-22T01:30:00Z'),
       },
     ])
-    expect(shown({ text: text?.replace('Europe/Berlin', 'Europe/Nowhere'), fired: {} })).toMatchObject([
+    expect(viewOf({ text: text?.replace('Europe/Berlin', 'Europe/Nowhere'), fired: {} })).toMatchObject([
       { lastAt: null, nextAt: null },
     ])
   })
@@ -48,8 +50,8 @@ describe('schedulesView', () => {
   it.each([[undefined], [null], [{ text: '{', fired: {} }], [{ text: '[{}]', fired: {} }]])(
     'lists no schedule for the report %j',
     (schedule) => {
-      expect(shown(schedule)).toEqual([])
-      expect(showSchedules(emptyWorld(), cluster, NOON)).toEqual([])
+      expect(viewOf(schedule)).toEqual([])
+      expect(schedulesView(emptyFleetState(), cluster, NOON)).toEqual([])
     },
   )
 })

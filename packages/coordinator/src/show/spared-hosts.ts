@@ -1,29 +1,34 @@
-import { type Finding, type HostId, say } from '@drover/protocol'
-import { isSpared, VOLUMES_FOLDER, volumesSince, volumesText } from '../core/planner/servers/volumes.ts'
+import { type Finding, type HostId, createMessage } from '@drover/protocol'
+import {
+  isSparedForVolumes,
+  LOCAL_VOLUMES_DIR,
+  volumesReportedSinceLoss,
+  formatVolumes,
+} from '../core/planner/servers/volumes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { viewOf } from '../world/view.ts'
-import type { World } from '../world/world.ts'
+import { buildPlannerView } from '../world/view.ts'
+import type { FleetState } from '../world/world.ts'
 
 /**
  * Reports each host that came back after it was automatically replaced, and has volumes that the operator
  * must decide about.
  */
-export const findSparedHosts = (
-  world: World,
+export const findReturnedHostsWithVolumes = (
+  state: FleetState,
   { name, settled: { lost } }: ClusterRow,
   now: number,
 ): readonly Finding[] => {
   if (lost === undefined) return []
-  const { hosts } = viewOf(world, { cluster: name, hosts: 'members', now })
+  const { hosts } = buildPlannerView(state, { cluster: name, hosts: 'members', now })
   return (Object.keys(lost) as HostId[]).flatMap((id) => {
     const [host, one] = [hosts[id], lost[id]]
-    if (host === undefined || one === undefined || !isSpared(host, one)) return []
-    const said = say('finding.spared', {
+    if (host === undefined || one === undefined || !isSparedForVolumes(host, one)) return []
+    const message = createMessage('finding.spared', {
       host: host.name,
       cluster: name,
-      volumes: volumesText(volumesSince(host, one)),
-      folder: VOLUMES_FOLDER,
+      volumes: formatVolumes(volumesReportedSinceLoss(host, one)),
+      folder: LOCAL_VOLUMES_DIR,
     })
-    return [{ level: 'asks', said, on: [id] }]
+    return [{ level: 'asks', said: message, on: [id] }]
   })
 }

@@ -3,21 +3,21 @@ import type { HostId, Run } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { writeOrder } from '../store/orders.ts'
 import { type RunRow, writeRun } from '../store/runs.ts'
-import { emptyWorld } from '../world/world.ts'
-import { showSteps } from './steps.ts'
+import { emptyFleetState } from '../world/world.ts'
+import { runStepsView } from './steps.ts'
 
 const store = useStore()
 
 it("rereads a run's steps only while they may still change", async () => {
   const { db } = store.opened
-  const world = emptyWorld()
+  const state = emptyFleetState()
   const add = async (id: string, state: Run['state'], orderEndedAt: number | null): Promise<RunRow> => {
-    const forecast = { id: `fc-${id}`, cluster: id, hash: 'f', bytes: Buffer.from('{}'), created_at: 1 }
+    const plan = { id: `fc-${id}`, cluster: id, hash: 'f', bytes: Buffer.from('{}'), created_at: 1 }
     await db
       .insertInto('forecast')
-      .values({ ...forecast, created_by: 'me', approved_at: 1, approved_by: 'me', json_version: 1 })
+      .values({ ...plan, created_by: 'me', approved_at: 1, approved_by: 'me', json_version: 1 })
       .execute()
-    const run = { id, cluster: id, forecast: forecast.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
+    const run = { id, cluster: id, forecast: plan.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
     const row: RunRow = { ...run, state, endedAt: state.kind === 'done' ? 2 : null, planned: 1 }
     await writeRun(db, row)
     await writeOrder(db, {
@@ -45,7 +45,7 @@ it("rereads a run's steps only while they may still change", async () => {
     await add('open', { kind: 'running' }, 2),
   ]
   const detailsOf = async (): Promise<readonly unknown[]> => {
-    const shown = await showSteps({ db, world }, runs)
+    const shown = await runStepsView({ db, state }, runs)
     return runs.map(({ id }) => shown.get(id)?.map(({ attempt }) => attempt))
   }
   expect(await detailsOf()).toEqual([[1], [1], [1]])

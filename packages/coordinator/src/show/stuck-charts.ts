@@ -1,22 +1,22 @@
-import { addonName, type Finding, say } from '@drover/protocol'
+import { k3sAddonName, type Finding, createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { membersOf, type World } from '../world/world.ts'
+import { memberHostsOf, type FleetState } from '../world/world.ts'
 
 /** Reports each Helm chart that k3s can't install, according to the newest server report. */
 export const findStuckCharts = (
-  world: World,
+  state: FleetState,
   { name, settled: { roles } }: ClusterRow,
 ): readonly Finding[] => {
-  const told = membersOf(world, roles).flatMap(({ inventory: { sections, seenAt } }) => {
+  const reports = memberHostsOf(state, roles).flatMap(({ inventory: { sections, seenAt } }) => {
     const charts = sections.state?.traits?.stuckCharts
     return charts === undefined ? [] : [{ charts, at: seenAt['state'] ?? 0 }]
   })
-  const [newest] = told.toSorted((a, b) => b.at - a.at)
+  const [newest] = reports.toSorted((a, b) => b.at - a.at)
   // Skip the charts of add-ons, which get their own finding with a reason.
-  const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(addonName('')))
+  const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(k3sAddonName('')))
   return others.map((chart) => ({
     level: 'asks',
-    said: say('finding.chart-stuck', { cluster: name, chart }),
+    said: createMessage('finding.chart-stuck', { cluster: name, chart }),
     on: [],
   }))
 }

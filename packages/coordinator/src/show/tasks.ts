@@ -1,12 +1,12 @@
-import { type Finding, say, type TaskShown, type Time } from '@drover/protocol'
+import { type Finding, createMessage, type TaskResponse, type Time } from '@drover/protocol'
 import { POLICY_TASKS } from '../world/tasks.ts'
-import type { World } from '../world/world.ts'
+import type { FleetState } from '../world/world.ts'
 
 /** Failures shorter than this aren't reported in `drover status`. */
-const LASTING_MS = 300_000
+const MIN_FAILURE_MS = 300_000
 
 /** Lists the background tasks with their last run and errors. */
-export const showTasks = ({ tasks }: World): TaskShown[] =>
+export const tasksView = ({ tasks }: FleetState): TaskResponse[] =>
   [...tasks].map(([name, { summary, everyMs, state, lastRun, lastError, failures }]) => ({
     name,
     summary,
@@ -21,12 +21,12 @@ export const showTasks = ({ tasks }: World): TaskShown[] =>
  * Reports each background task that keeps failing. Policy tasks are skipped, because their clusters get their
  * own findings.
  */
-export const findFailingTasks = (world: World, now: Time): Finding[] =>
-  showTasks(world)
+export const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
+  tasksView(state)
     .filter(({ name }) => !POLICY_TASKS.some((policy) => policy === name))
     .flatMap(({ name, failures }): Finding[] => {
-      const failure = failures.find(({ since }) => now - since >= LASTING_MS)
+      const failure = failures.find(({ since }) => now - since >= MIN_FAILURE_MS)
       if (failure === undefined) return []
       const message = failure.cluster === null ? failure.message : `${failure.cluster}: ${failure.message}`
-      return [{ level: 'asks', said: say('finding.task-failing', { id: name, message }), on: [] }]
+      return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]
     })

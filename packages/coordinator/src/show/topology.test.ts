@@ -1,16 +1,16 @@
 import { TopologySchema } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
-import { enrolLarge, SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { enrolLargeSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('topologyView', () => {
-  const world = useSite(enrolLarge)
+  const fixture = useSite(enrolLargeSite)
 
   it('lists servers first, each host with the network of its address', async () => {
-    await world.approve(await world.forecast(SMALL))
-    const { json } = await call(world.coordinator, 'GET /api/v1/clusters/home/topology', {
-      token: world.admin,
+    await fixture.approve(await fixture.forecast(SMALL_SPEC))
+    const { json } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/topology', {
+      token: fixture.admin,
     })
     const links = [{ use: 'node', iface: 'eth0', network: '10.0.0.0/24', mtu: 1500 }]
     expect(TopologySchema.parse(json)).toMatchObject({

@@ -1,15 +1,15 @@
-import { BARE_TOLD, type HostId } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type HostId } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { emptyWorld } from '../world/world.ts'
-import { showVersions } from './versions.ts'
+import { emptyFleetState } from '../world/world.ts'
+import { versionsView } from './versions.ts'
 
 const HAVE = 'v1.36.2+k3s1'
 const OLD = 'v1.35.1+k3s1'
 
 it('groups hosts by version, and lists hosts without a cluster separately', () => {
-  const world = emptyWorld()
+  const state = emptyFleetState()
   const roles: Record<string, 'server' | 'agent'> = {}
   for (const [name, version, agentVersion] of [
     ['one', HAVE, '0.2.0'],
@@ -20,14 +20,14 @@ it('groups hosts by version, and lists hosts without a cluster separately', () =
   ] as const) {
     const id = `h-${name}` as HostId
     const binary = version === null ? null : { version, sha256: '' }
-    const facts = { value: { facts: { ...BARE_TOLD, binary }, cluster: null }, seenAt: 1 }
-    world.hosts.set(id, { id, name, agentVersion, facts } as unknown as HostRow)
+    const facts = { value: { facts: { ...DEFAULT_REPORTED_FACTS, binary }, cluster: null }, seenAt: 1 }
+    state.hosts.set(id, { id, name, agentVersion, facts } as unknown as HostRow)
     if (name !== 'free') roles[id] = 'agent'
   }
   const cluster = { name: 'home', settled: { roles }, spec: { k3s: { version: HAVE } } }
-  world.clusters.set('home', cluster as unknown as ClusterRow)
+  state.clusters.set('home', cluster as unknown as ClusterRow)
   const newest = new Map([['v1.36', 'v1.36.4+k3s1']])
-  const shown = showVersions(world, { own: '0.2.0', newest })
+  const shown = versionsView(state, { own: '0.2.0', newest })
   expect(
     shown.map((one) => [one.cluster, one.program, one.version, one.hosts.join(' '), one.newest]),
   ).toEqual([

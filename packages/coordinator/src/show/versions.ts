@@ -1,13 +1,13 @@
-import { byName, type HostId, type VersionShown } from '@drover/protocol'
-import { lineOf, type NewestOf } from '../loop/newest-releases.ts'
+import { compareNames, type HostId, type VersionResponse } from '@drover/protocol'
+import { minorVersionOf, type NewestByMinorVersion } from '../loop/newest-releases.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { missedBy } from './missed-turns.ts'
-import { ownOf } from '../world/view.ts'
-import { clusterOf, membersOf, type World } from '../world/world.ts'
+import { hostsSkippedByLastRun } from './missed-turns.ts'
+import { plannerFactsOf } from '../world/view.ts'
+import { clusterOfHost, memberHostsOf, type FleetState } from '../world/world.ts'
 
 const k3sOn = (host: HostRow): string | null => {
-  const { k3s, binary } = ownOf(host).own
+  const { k3s, binary } = plannerFactsOf(host).own
   return k3s?.runs ?? binary?.version ?? null
 }
 
@@ -16,17 +16,21 @@ type Group = { readonly version: string | null; readonly hosts: string[] }
 /** Groups hosts by version, most common version first. */
 const groupsOf = (hosts: readonly HostRow[], versionOf: (host: HostRow) => string | null): Group[] =>
   [...Map.groupBy(hosts, versionOf)]
-    .map(([version, all]) => ({ version, hosts: all.map(({ name }) => name).toSorted(byName) }))
+    .map(([version, all]) => ({ version, hosts: all.map(({ name }) => name).toSorted(compareNames) }))
     .toSorted((a, b) => b.hosts.length - a.hosts.length)
 
-type About = { readonly own: string; readonly newest: NewestOf }
+type VersionInputs = { readonly own: string; readonly newest: NewestByMinorVersion }
 
-const ofCluster = (world: World, { name, spec, settled }: ClusterRow, about: About): VersionShown[] => {
-  const members = membersOf(world, settled.roles)
-  const left = missedBy(world, name).map(({ name: host }) => host)
-  const cluster = name as VersionShown['cluster']
-  const k3s = groupsOf(members, k3sOn).map(({ version, hosts }): VersionShown => {
-    const later = version === spec.k3s.version ? [] : hosts.filter((host) => left.includes(host))
+const clusterVersions = (
+  state: FleetState,
+  { name, spec, settled: resolved }: ClusterRow,
+  inputs: VersionInputs,
+): VersionResponse[] => {
+  const members = memberHostsOf(state, resolved.roles)
+  const skipped = hostsSkippedByLastRun(state, name).map(({ name: host }) => host)
+  const cluster = name as VersionResponse['cluster']
+  const k3s = groupsOf(members, k3sOn).map(({ version, hosts }): VersionResponse => {
+    const later = version === spec.k3s.version ? [] : hosts.filter((host) => skipped.includes(host))
     return {
       cluster,
       program: 'k3s',
@@ -34,17 +38,17 @@ const ofCluster = (world: World, { name, spec, settled }: ClusterRow, about: Abo
       hosts,
       wanted: spec.k3s.version,
       ...(later.length === 0 ? {} : { later }),
-      newest: version === null ? null : (about.newest.get(lineOf(version)) ?? null),
+      newest: version === null ? null : (inputs.newest.get(minorVersionOf(version)) ?? null),
     }
   })
-  return [...k3s, ...agentsOf(members, cluster, about.own)]
+  return [...k3s, ...agentVersions(members, cluster, inputs.own)]
 }
 
-const agentsOf = (
+const agentVersions = (
   hosts: readonly HostRow[],
-  cluster: VersionShown['cluster'],
+  cluster: VersionResponse['cluster'],
   wanted: string,
-): VersionShown[] =>
+): VersionResponse[] =>
   groupsOf(hosts, ({ agentVersion }) => agentVersion || null).map((group) => ({
     cluster,
     program: 'drover-agent',
@@ -57,11 +61,11 @@ const agentsOf = (
  * Lists the k3s and Drover agent versions of each cluster and of unassigned hosts, and the coordinator's
  * version (`own`).
  */
-export const showVersions = (world: World, about: About): VersionShown[] => {
-  const free = [...world.hosts.values()].filter(({ id }) => clusterOf(world, id as HostId) === null)
+export const versionsView = (state: FleetState, inputs: VersionInputs): VersionResponse[] => {
+  const unassigned = [...state.hosts.values()].filter(({ id }) => clusterOfHost(state, id as HostId) === null)
   return [
-    ...[...world.clusters.values()].flatMap((cluster) => ofCluster(world, cluster, about)),
-    ...agentsOf(free, null, about.own),
-    { cluster: null, program: 'coordinator', version: about.own, hosts: [], wanted: null, newest: null },
+    ...[...state.clusters.values()].flatMap((cluster) => clusterVersions(state, cluster, inputs)),
+    ...agentVersions(unassigned, null, inputs.own),
+    { cluster: null, program: 'coordinator', version: inputs.own, hosts: [], wanted: null, newest: null },
   ]
 }

@@ -1,14 +1,14 @@
-import type { Finding, Wait, WaitShown } from '@drover/protocol'
+import type { Finding, Wait, WaitResponse } from '@drover/protocol'
 import type * as z from 'zod'
-import type { FindingSchema } from '@drover/protocol'
-import { nameOf } from '../world/name-of.ts'
-import type { World } from '../world/world.ts'
+import type { FindingResponseSchema } from '@drover/protocol'
+import { hostNameOf } from '../world/name-of.ts'
+import type { FleetState } from '../world/world.ts'
 
 /** Converts a wait to its API response, replacing host IDs with names. */
-export const showWait = (world: World, wait: Wait, since: number | null): WaitShown => ({
+export const waitView = (state: FleetState, wait: Wait, since: number | null): WaitResponse => ({
   key: wait.key,
   reason: { ...wait.reason, args: { ...wait.reason.args } },
-  on: wait.on.map((id) => nameOf(world, id)),
+  on: wait.on.map((id) => hostNameOf(state, id)),
   endsWhen: { ...wait.endsWhen, args: { ...wait.endsWhen.args } },
   limitMs: wait.limit,
   atLimit: 'ask',
@@ -16,8 +16,8 @@ export const showWait = (world: World, wait: Wait, since: number | null): WaitSh
 })
 
 /** Converts a finding to its API response, replacing host IDs with names. */
-export const showFinding = (world: World, finding: Finding): z.infer<typeof FindingSchema> => ({
+export const findingView = (state: FleetState, finding: Finding): z.infer<typeof FindingResponseSchema> => ({
   level: finding.level,
   said: { ...finding.said, args: { ...finding.said.args } },
-  on: finding.on.map((id) => nameOf(world, id)),
+  on: finding.on.map((id) => hostNameOf(state, id)),
 })

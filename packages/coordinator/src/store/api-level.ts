@@ -9,4 +9,4 @@ export const readDefaultApiLevel = async (db: Db): Promise<number> =>
   (await readSetting<number>(db, KEY)) ?? API_LEVEL
 
 /** Builds the setting that changes the default API level. */
-export const defaultApiLevel = (level: number): Setting => ({ key: KEY, value: level })
+export const defaultApiLevelSetting = (level: number): Setting => ({ key: KEY, value: level })

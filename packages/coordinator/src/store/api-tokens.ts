@@ -60,7 +60,7 @@ export type Principal = {
  * Whether an owner still has a valid API token that may create join tokens. Without one, their earlier join
  * tokens are refused too.
  */
-export const hasAuthority = async (db: Db, owner: string, now: Time): Promise<boolean> => {
+export const canIssueJoinTokens = async (db: Db, owner: string, now: Time): Promise<boolean> => {
   const query = db
     .selectFrom('api_token')
     .select('id')

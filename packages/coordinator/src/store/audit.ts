@@ -1,6 +1,6 @@
 import { auditDigest, type AuditEntry, type Time } from '@drover/protocol'
 import type { Expression, ExpressionBuilder, SqlBool } from 'kysely'
-import { firstLineOf, latestUid } from './cluster-identities.ts'
+import { firstLogSeqOf, latestClusterUid } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
@@ -8,9 +8,7 @@ import { transact } from './transact.ts'
 /** An audit entry before it is added to the hash chain. */
 export type NewAuditEntry = Omit<AuditEntry, 'seq' | 'before' | 'digest'>
 
-/**
- * Reads the newest audit entry's sequence number and digest, or 0 and an empty digest if the log is empty.
- */
+/** Reads the newest audit entry's sequence number and digest, or 0 and an empty digest if the log is empty. */
 export const readAuditHead = async (db: Db): Promise<Pick<AuditEntry, 'seq' | 'digest'>> =>
   (await db
     .selectFrom('audit')
@@ -20,10 +18,10 @@ export const readAuditHead = async (db: Db): Promise<Pick<AuditEntry, 'seq' | 'd
     .executeTakeFirst()) ?? { seq: 0, digest: '' }
 
 /** Appends an audit entry in its own transaction and returns its sequence number. */
-export const appendAudit = (db: Db, line: NewAuditEntry): Promise<number> =>
+export const appendAudit = (db: Db, newEntry: NewAuditEntry): Promise<number> =>
   transact(db, async (trx) => {
     const head = await readAuditHead(trx)
-    const entry = { ...line, seq: head.seq + 1, before: head.digest }
+    const entry = { ...newEntry, seq: head.seq + 1, before: head.digest }
     await trx
       .insertInto('audit')
       .values({ ...entry, digest: auditDigest(entry) })
@@ -48,7 +46,7 @@ export const readAudit = async (
 }
 
 /** A filter for the audit log. A null cluster or host matches any. */
-export type LogWanted = {
+export type AuditFilter = {
   readonly before: number
   readonly cluster: string | null
   readonly host: string | null
@@ -61,12 +59,19 @@ export type LogWanted = {
  */
 const isOwnLine = (by: ExpressionBuilder<Schema, 'audit'>, cluster: string): Expression<SqlBool> =>
   by.or([
-    by('seq', '>=', firstLineOf(cluster, 'first_audit')),
-    by('plan', 'in', by.selectFrom('forecast').select('id').where('cluster_uid', '=', latestUid(cluster))),
+    by('seq', '>=', firstLogSeqOf(cluster, 'first_audit')),
+    by(
+      'plan',
+      'in',
+      by.selectFrom('forecast').select('id').where('cluster_uid', '=', latestClusterUid(cluster)),
+    ),
   ])
 
 /** Reads one audit entry per API request, newest first: its outcome or, if none was recorded, its start. */
-export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): Promise<AuditEntry[]> =>
+export const readAuditedActions = (
+  db: Db,
+  { before, cluster, host, limit }: AuditFilter,
+): Promise<AuditEntry[]> =>
   db
     .selectFrom('audit')
     .selectAll()
@@ -83,12 +88,12 @@ export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): 
     .execute()
 
 /** Deletes up to `max` of the oldest audit entries, but always keeps the last one from before the cutoff. */
-export const forgetAudit = async (db: Db, before: Time, most: number): Promise<number> => {
+export const pruneAuditLog = async (db: Db, before: Time, max: number): Promise<number> => {
   const oldest = await db
     .selectFrom('audit')
     .select(['seq', 'at'])
     .orderBy('seq')
-    .limit(most + 1)
+    .limit(max + 1)
     .execute()
   const firstNew = oldest.findIndex(({ at }) => at >= before)
   const kept = oldest.at(firstNew === -1 ? -1 : Math.max(0, firstNew - 1))?.seq ?? 0

@@ -1,13 +1,19 @@
 import type { Event } from '@drover/protocol'
-import type { KnownCopy } from '../core/copies/choose-copies.ts'
+import type { CachedBackup } from '../core/copies/choose-copies.ts'
 import { type ApiTokenRow, writeApiToken } from './api-tokens.ts'
 import { type ClusterRow, deleteCluster, writeCluster } from './clusters.ts'
-import { type CopyPlace, deleteCopy, deleteEarlierCopy, type EarlierCopy, writeCopy } from './copies.ts'
+import {
+  type BackupName,
+  deleteBackupRow,
+  deleteEarlierBackupRow,
+  type EarlierClusterBackup,
+  writeBackupRow,
+} from './copies.ts'
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
-import { insertFiring } from './firings.ts'
-import { type Discard, discardForecast } from './forecast-notes.ts'
-import { type Approval, approveForecast } from './forecasts.ts'
+import { insertScheduledJob } from './firings.ts'
+import { type PlanDiscard, markPlanDiscarded } from './forecast-notes.ts'
+import { type PlanApproval, markPlanApproved } from './forecasts.ts'
 import { type HostRow, writeHost } from './hosts.ts'
 import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
 import { type OrderRow, writeOrder } from './orders.ts'
@@ -18,12 +24,12 @@ import { type Fence, type Setting, writeFence, writeSetting } from './settings.t
 import { type ClusterWaits, writeWaits } from './waits.ts'
 
 /** The row type for each kind of change. Each row is the complete new value. */
-export type Rows = {
+export type ChangeRows = {
   /** Spends one use of a join token. If it is used up or no longer valid, the whole commit fails. */
   readonly tokenUses: JoinTokenUse
   /** Plan approvals. If a plan was already approved, the whole commit fails. */
-  readonly approvals: Approval
-  readonly discards: Discard
+  readonly approvals: PlanApproval
+  readonly discards: PlanDiscard
   readonly settings: Setting
   /** An existing secret is never overwritten. */
   readonly secrets: SecretRow
@@ -35,28 +41,28 @@ export type Rows = {
   readonly fences: Fence
   readonly orders: OrderRow
   /** Results of the jobs that hosts ran on their own schedule. */
-  readonly firings: OrderRow
+  readonly scheduledJobs: OrderRow
   readonly requests: RequestRow
   readonly waits: ClusterWaits
   /** Complete snapshot backups. */
-  readonly copies: KnownCopy
-  readonly deletedCopies: CopyPlace
-  readonly deletedEarlierCopies: EarlierCopy
+  readonly backups: CachedBackup
+  readonly deletedCopies: BackupName
+  readonly deletedEarlierCopies: EarlierClusterBackup
   readonly apiTokens: ApiTokenRow
   /** The names of clusters to delete. */
   readonly deletedClusters: string
 }
 
 /** The rows to write, by kind, and the events to emit with them. */
-export type Changes = { readonly [N in keyof Rows]?: readonly Rows[N][] } & {
+export type Changes = { readonly [N in keyof ChangeRows]?: readonly ChangeRows[N][] } & {
   readonly events?: readonly NewEvent[]
 }
 
 /** Kinds are written in this order, and their rows in the order given. */
-const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<void> } = {
+const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N]) => Promise<void> } = {
   tokenUses: spendJoinToken,
-  approvals: approveForecast,
-  discards: discardForecast,
+  approvals: markPlanApproved,
+  discards: markPlanDiscarded,
   settings: writeSetting,
   secrets: writeSecret,
   replacedSecrets: replaceSecret,
@@ -65,24 +71,28 @@ const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<
   runs: writeRun,
   fences: writeFence,
   orders: writeOrder,
-  firings: insertFiring,
+  scheduledJobs: insertScheduledJob,
   requests: writeRequest,
   waits: writeWaits,
-  copies: writeCopy,
-  deletedCopies: deleteCopy,
-  deletedEarlierCopies: deleteEarlierCopy,
+  backups: writeBackupRow,
+  deletedCopies: deleteBackupRow,
+  deletedEarlierCopies: deleteEarlierBackupRow,
   apiTokens: writeApiToken,
   deletedClusters: deleteCluster,
 }
-const NOUNS = Object.keys(WRITERS) as readonly (keyof Rows)[]
+const CHANGE_KINDS = Object.keys(WRITERS) as readonly (keyof ChangeRows)[]
 
-const write = async <N extends keyof Rows>(trx: Db, noun: N, rows: readonly Rows[N][]): Promise<void> => {
-  for (const row of rows) await WRITERS[noun](trx, row)
+const write = async <N extends keyof ChangeRows>(
+  trx: Db,
+  kind: N,
+  rows: readonly ChangeRows[N][],
+): Promise<void> => {
+  for (const row of rows) await WRITERS[kind](trx, row)
 }
 
 /** Writes changes inside a transaction, and returns the events with their sequence numbers. */
 export const writeChanges = async (trx: Db, changes: Changes): Promise<readonly Event[]> => {
-  for (const noun of NOUNS) await write(trx, noun, changes[noun] ?? [])
+  for (const kind of CHANGE_KINDS) await write(trx, kind, changes[kind] ?? [])
   const events: Event[] = []
   for (const event of changes.events ?? []) events.push(await appendEvent(trx, event))
   return events

@@ -11,7 +11,7 @@ export type ClusterIdentity = {
 }
 
 /** All clusters that exist or have existed, oldest first. */
-export const readIdentities = (db: Db): Promise<ClusterIdentity[]> =>
+export const readClusterIdentities = (db: Db): Promise<ClusterIdentity[]> =>
   db
     .selectFrom('cluster_identity')
     .select(['uid', 'name', 'deleted_at as deletedAt'])
@@ -22,29 +22,27 @@ const ofLatest = <T>(column: string, name: unknown): RawBuilder<T> =>
   sql<T>`(SELECT ${sql.ref(column)} FROM cluster_identity WHERE name = ${name} ORDER BY seq DESC LIMIT 1)`
 
 /** SQL for the UID of the cluster that has this name, or had it last. */
-export const latestUid = (name: string): RawBuilder<string> => ofLatest('uid', name)
+export const latestClusterUid = (name: string): RawBuilder<string> => ofLatest('uid', name)
 
 /**
  * SQL for the sequence number of the first event or audit entry of the cluster that has this name, or had it
  * last.
  */
-export const firstLineOf = (name: string, column: 'first_event' | 'first_audit'): RawBuilder<number> =>
+export const firstLogSeqOf = (name: string, column: 'first_event' | 'first_audit'): RawBuilder<number> =>
   sql<number>`coalesce(${ofLatest(column, name)}, 0)`
 
 /** The tables whose rows belong to one cluster by its UID. */
 export type OwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
 
-/**
- * A SQL condition that is true unless the row belongs to a deleted cluster whose name has since been reused.
- */
-export const isOfLatest = (table: OwnedTable): RawBuilder<boolean> =>
+/** A SQL condition that is true unless the row belongs to a deleted cluster whose name has since been reused. */
+export const belongsToLatestCluster = (table: OwnedTable): RawBuilder<boolean> =>
   sql<boolean>`coalesce(${sql.ref(`${table}.cluster_uid`)} = ${ofLatest('uid', sql.ref(`${table}.cluster`))}, TRUE)`
 
 /**
  * Reads the name of a row's cluster. Returns null if the row doesn't exist or belongs to an earlier cluster
  * with that name.
  */
-export const readOwner = async (
+export const readOwningCluster = async (
   db: Db,
   table: OwnedTable,
   id: string,
@@ -53,23 +51,23 @@ export const readOwner = async (
     .selectFrom(table)
     .select('cluster')
     .where('id', '=', id)
-    .where(isOfLatest(table))
+    .where(belongsToLatestCluster(table))
     .executeTakeFirst()) ?? null
 
-const nextLine = (table: 'event' | 'audit'): RawBuilder<number> =>
+const nextSeq = (table: 'event' | 'audit'): RawBuilder<number> =>
   sql<number>`(SELECT coalesce(max(seq), 0) + 1 FROM ${sql.table(table)})`
 
 /**
  * Records a cluster the first time that it is stored. It takes over the plans and tokens created for its name
  * in advance, and any API tokens of a predecessor are revoked.
  */
-export const beginIdentity = async (
+export const recordClusterCreation = async (
   db: Db,
   { uid, name, createdAt }: { readonly uid: string; readonly name: string; readonly createdAt: Time },
 ): Promise<void> => {
   const known = await db.selectFrom('cluster_identity').select('uid').where('name', '=', name).execute()
   if (known.some((one) => one.uid === uid)) return
-  const logs = known.length === 0 ? {} : { first_event: nextLine('event'), first_audit: nextLine('audit') }
+  const logs = known.length === 0 ? {} : { first_event: nextSeq('event'), first_audit: nextSeq('audit') }
   await db
     .insertInto('cluster_identity')
     .values({ uid, name, ...logs })
@@ -91,8 +89,8 @@ export const beginIdentity = async (
 }
 
 /** Records that the cluster of this name was deleted by its last run, and revokes its join tokens. */
-export const endIdentity = async (db: Db, name: string): Promise<void> => {
-  const uid = latestUid(name)
+export const recordClusterDeletion = async (db: Db, name: string): Promise<void> => {
+  const uid = latestClusterUid(name)
   const at = sql<number>`(SELECT coalesce(max(ended_at), 0) FROM run WHERE cluster = ${name})`
   await db.updateTable('cluster_identity').set({ deleted_at: at }).where('uid', '=', uid).execute()
   await db

@@ -1,8 +1,8 @@
-import type { ClusterSpec, Settled, Time } from '@drover/protocol'
-import { beginIdentity, endIdentity } from './cluster-identities.ts'
+import type { ClusterSpec, ResolvedConfig, Time } from '@drover/protocol'
+import { recordClusterCreation, recordClusterDeletion } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
-import { secretId, SNAPSHOT_KEY } from './secrets.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
+import { secretId, LEGACY_BACKUP_KEY_NAME } from './secrets.ts'
 
 /** A stored cluster, with its approved spec and resolved config. */
 export type ClusterRow = {
@@ -14,12 +14,12 @@ export type ClusterRow = {
   /** Incremented by every approval, including those that leave the spec unchanged. */
   readonly generation: number
   readonly spec: ClusterSpec
-  readonly settled: Settled
+  readonly settled: ResolvedConfig
   readonly createdAt: Time
 }
 
 /** Returns the cluster version that a plan records as its base. Approval compares it with the current one. */
-export const baseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
+export const planBaseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
   cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
 
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
@@ -30,8 +30,8 @@ export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
       uid: row.uid,
       revision: row.revision,
       generation: row.generation,
-      spec: readJson(DOCUMENTS.spec, row.spec, ref),
-      settled: readJson(DOCUMENTS.choices, row.settled, ref),
+      spec: parseStoredJson(JSON_DOCUMENTS.spec, row.spec, ref),
+      settled: parseStoredJson(JSON_DOCUMENTS.choices, row.settled, ref),
       createdAt: row.created_at,
     }
   })
@@ -48,7 +48,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
     created_at: row.createdAt,
     json_version: JSON_VERSION,
   }
-  await beginIdentity(db, row)
+  await recordClusterCreation(db, row)
   await db
     .insertInto('cluster')
     .values(columns)
@@ -61,12 +61,12 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
  * backups do.
  */
 export const deleteCluster = async (db: Db, name: string): Promise<void> => {
-  await endIdentity(db, name)
+  await recordClusterDeletion(db, name)
   await db.deleteFrom('cluster').where('name', '=', name).execute()
   await db
     .deleteFrom('secret')
     .where('id', 'like', `cluster/${name}/%`)
-    .where('id', '!=', secretId(name, SNAPSHOT_KEY))
+    .where('id', '!=', secretId(name, LEGACY_BACKUP_KEY_NAME))
     .execute()
   await db.deleteFrom('wait').where('cluster', '=', name).execute()
 }

@@ -1,20 +1,20 @@
-import { say } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
-import { appendEvent, lastEvent, readEvents } from './events.ts'
+import { appendEvent, readLastEventSeq, readEvents } from './events.ts'
 
-const world = useStore()
+const fixture = useStore()
 
 describe('events', () => {
   it('numbers events without gaps and reads those after a sequence number', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     for (const host of ['a', 'b', 'c'])
-      await appendEvent(db, { at: 1, host, said: say('host.online', { host }) })
+      await appendEvent(db, { at: 1, host, said: createMessage('host.online', { host }) })
     expect((await readEvents(db, 1, 10)).map(({ seq, host }) => [seq, host])).toEqual([
       [2, 'b'],
       [3, 'c'],
     ])
     expect((await readEvents(db, 0, 1)).map(({ seq }) => seq)).toEqual([1])
-    expect(await lastEvent(db)).toBe(3)
+    expect(await readLastEventSeq(db)).toBe(3)
   })
 })

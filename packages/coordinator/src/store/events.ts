@@ -1,9 +1,9 @@
-import type { Event, Said, Time } from '@drover/protocol'
+import type { Event, Message, Time } from '@drover/protocol'
 import type { Selectable } from 'kysely'
-import type { LogWanted } from './audit.ts'
-import { firstLineOf } from './cluster-identities.ts'
+import type { AuditFilter } from './audit.ts'
+import { firstLogSeqOf } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** An event before it is stored and gets its sequence number. */
@@ -12,14 +12,18 @@ export type NewEvent = {
   readonly cluster?: string | null
   readonly host?: string | null
   readonly run?: string | null
-  readonly said: Said
+  readonly said: Message
 }
 
-const KEEP = 100_000
+const MAX_EVENTS = 100_000
 
-const fromRow = ({ said, json_version, ...row }: Selectable<Schema['event']>): Event => ({
+const fromRow = ({ said: message, json_version, ...row }: Selectable<Schema['event']>): Event => ({
   ...row,
-  said: readJson(DOCUMENTS.message, said, { table: 'event', id: row.seq, version: json_version }),
+  said: parseStoredJson(JSON_DOCUMENTS.message, message, {
+    table: 'event',
+    id: row.seq,
+    version: json_version,
+  }),
 })
 
 /** Appends an event and returns it with its sequence number. */
@@ -38,7 +42,7 @@ export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   if (seq % 1000 === 0)
     await db
       .deleteFrom('event')
-      .where('seq', '<', seq - KEEP)
+      .where('seq', '<', seq - MAX_EVENTS)
       .execute()
   return { seq, ...row, said: event.said }
 }
@@ -47,8 +51,8 @@ export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
  * Reads the sequence number of the first event of the cluster with this name. Earlier events belong to its
  * predecessors.
  */
-export const readFirstEvent = async (db: Db, cluster: string): Promise<number> =>
-  (await db.selectNoFrom(firstLineOf(cluster, 'first_event').as('seq')).executeTakeFirstOrThrow()).seq
+export const readFirstEventSeq = async (db: Db, cluster: string): Promise<number> =>
+  (await db.selectNoFrom(firstLogSeqOf(cluster, 'first_event').as('seq')).executeTakeFirstOrThrow()).seq
 
 /** Reads up to `limit` events after a sequence number, oldest first. */
 export const readEvents = async (db: Db, after: number, limit: number): Promise<Event[]> => {
@@ -63,7 +67,7 @@ export const readEvents = async (db: Db, after: number, limit: number): Promise<
 }
 
 /** Reads the newest event's sequence number, or 0 if there is none. */
-export const lastEvent = async (db: Db): Promise<number> =>
+export const readLastEventSeq = async (db: Db): Promise<number> =>
   (
     await db
       .selectFrom('event')
@@ -75,9 +79,9 @@ export const lastEvent = async (db: Db): Promise<number> =>
  * Reads the events before a sequence number, newest first. A cluster filter also matches the events of the
  * hosts named in `members`.
  */
-export const readEventsBack = async (
+export const readEventsBefore = async (
   db: Db,
-  { before, cluster, host, limit }: LogWanted,
+  { before, cluster, host, limit }: AuditFilter,
   members: readonly string[],
 ): Promise<Event[]> => {
   const rows = await db
@@ -86,7 +90,7 @@ export const readEventsBack = async (
     .where('seq', '<', before)
     .$if(cluster !== null, (query) =>
       query
-        .where('seq', '>=', firstLineOf(cluster ?? '', 'first_event'))
+        .where('seq', '>=', firstLogSeqOf(cluster ?? '', 'first_event'))
         .where((by) =>
           by.or([
             by('cluster', '=', cluster),

@@ -16,7 +16,7 @@ export type Firing = Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt'> 
 const TakenSchema = z.object({ at: TimeSchema })
 
 /** Converts an order row to a scheduled job's result, or null if it hasn't ended. */
-export const firingOf = ({
+export const scheduledJobOf = ({
   id,
   cluster,
   attempt,
@@ -24,12 +24,12 @@ export const firingOf = ({
   endedAt,
   state,
 }: Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt' | 'endedAt' | 'state'>): Firing | null => {
-  const about = { id, cluster, attempt, createdAt }
+  const base = { id, cluster, attempt, createdAt }
   if (state.kind === 'done') {
     const taken = TakenSchema.safeParse(state.result)
-    return { ...about, state: 'done', message: null, endedAt: taken.success ? taken.data.at : endedAt }
+    return { ...base, state: 'done', message: null, endedAt: taken.success ? taken.data.at : endedAt }
   }
   return state.kind === 'failed' || state.kind === 'refused'
-    ? { ...about, state: state.kind, message: state.message, endedAt }
+    ? { ...base, state: state.kind, message: state.message, endedAt }
     : null
 }

@@ -1,7 +1,7 @@
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { expect, it } from 'vitest'
-import { insertFiring, KNOWN_FIRINGS, readFirings } from './firings.ts'
+import { insertScheduledJob, MAX_CACHED_JOBS, readScheduledJobs } from './firings.ts'
 import { type OrderRow, readOrder, writeOrder } from './orders.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
@@ -35,9 +35,9 @@ it("retains each host's newest scheduled jobs and leaves other orders alone", as
   try {
     const { db } = coordinator.context
     await writeOrder(db, { ...row(ONE), id: 'ord-aaaaaaaaaaaaaaaa' })
-    await insertFiring(db, row(TWO))
+    await insertScheduledJob(db, row(TWO))
     for (let index = 0; index < 210; index += 1)
-      await insertFiring(db, row(ONE, index, index % 2 === 0 ? 'sched' : 'prune'))
+      await insertScheduledJob(db, row(ONE, index, index % 2 === 0 ? 'sched' : 'prune'))
     const count = await db
       .selectFrom('orders')
       .select((by) => by.fn.countAll().as('count'))
@@ -47,9 +47,9 @@ it("retains each host's newest scheduled jobs and leaves other orders alone", as
     expect(await readOrder(db, row(ONE, 9, 'prune').id)).toBeNull()
     expect(await readOrder(db, row(ONE, 10).id)).not.toBeNull()
     expect(await readOrder(db, 'ord-aaaaaaaaaaaaaaaa')).not.toBeNull()
-    expect(await readFirings(db, TWO)).toHaveLength(1)
-    const known = await readFirings(db, ONE)
-    expect([known.length, known[0]?.createdAt, known.at(-1)?.createdAt]).toEqual([KNOWN_FIRINGS, 208, 130])
+    expect(await readScheduledJobs(db, TWO)).toHaveLength(1)
+    const known = await readScheduledJobs(db, ONE)
+    expect([known.length, known[0]?.createdAt, known.at(-1)?.createdAt]).toEqual([MAX_CACHED_JOBS, 208, 130])
   } finally {
     await coordinator.remove()
   }

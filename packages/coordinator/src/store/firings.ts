@@ -1,22 +1,20 @@
 import type { HostId } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { type Firing, firingOf } from './firing.ts'
+import { type Firing, scheduledJobOf } from './firing.ts'
 import { fromOrderRow, type OrderRow, writeOrder } from './orders.ts'
 
 /** How many scheduled job results are stored per host. */
-const KEEP = 200
+const MAX_STORED_JOBS = 200
 /** How many of a host's scheduled snapshot results are kept in memory. */
-export const KNOWN_FIRINGS = 40
+export const MAX_CACHED_JOBS = 40
 
-/**
- * Returns the half-open id range that matches a prefix, so that the query can use the index. Ids are ASCII.
- */
-const rangeOf = (start: string): readonly [string, string] => [start, `${start}~`]
+/** Returns the half-open id range that matches a prefix, so that the query can use the index. Ids are ASCII. */
+const prefixRange = (start: string): readonly [string, string] => [start, `${start}~`]
 
 /** Stores a scheduled job's result and deletes that host's oldest ones. */
-export const insertFiring = async (db: Db, row: OrderRow): Promise<void> => {
+export const insertScheduledJob = async (db: Db, row: OrderRow): Promise<void> => {
   await writeOrder(db, row)
-  const [from, to] = rangeOf(`${row.host}/`)
+  const [from, to] = prefixRange(`${row.host}/`)
   const kept = db
     .selectFrom('orders')
     .select('id')
@@ -24,7 +22,7 @@ export const insertFiring = async (db: Db, row: OrderRow): Promise<void> => {
     .where('id', '<', to)
     .orderBy('created_at', 'desc')
     .orderBy('ended_at', 'desc')
-    .limit(KEEP)
+    .limit(MAX_STORED_JOBS)
   await db
     .deleteFrom('orders')
     .where('id', '>=', from)
@@ -34,15 +32,15 @@ export const insertFiring = async (db: Db, row: OrderRow): Promise<void> => {
 }
 
 /** Reads a host's scheduled snapshot results, by scheduled time and then by attempt, newest first. */
-export const readFirings = async (db: Db, host: HostId): Promise<Firing[]> =>
+export const readScheduledJobs = async (db: Db, host: HostId): Promise<Firing[]> =>
   (
     await db
       .selectFrom('orders')
       .selectAll()
-      .where('id', '>=', rangeOf(`${host}/sched-`)[0])
-      .where('id', '<', rangeOf(`${host}/sched-`)[1])
+      .where('id', '>=', prefixRange(`${host}/sched-`)[0])
+      .where('id', '<', prefixRange(`${host}/sched-`)[1])
       .orderBy('created_at', 'desc')
       .orderBy('attempt', 'desc')
-      .limit(KNOWN_FIRINGS)
+      .limit(MAX_CACHED_JOBS)
       .execute()
-  ).flatMap((row) => firingOf(fromOrderRow(row)) ?? [])
+  ).flatMap((row) => scheduledJobOf(fromOrderRow(row)) ?? [])

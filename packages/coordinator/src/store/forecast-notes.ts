@@ -1,25 +1,25 @@
 import type { SpecText } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 
 /** A spec's text and files as the user submitted them. */
-export type Written = Pick<SpecText, 'text' | 'files'>
+export type SubmittedSpec = Pick<SpecText, 'text' | 'files'>
 
 /** A plan's metadata: the submitted spec, and who discarded the plan. */
-export type ForecastNote = { readonly written: Written | null; readonly discardedBy: string | null }
+export type PlanNote = { readonly written: SubmittedSpec | null; readonly discardedBy: string | null }
 
 /** Stores a plan's spec as it was submitted, including comments. */
-export const writeSpecText = async (db: Db, id: string, written: Written): Promise<void> =>
+export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec): Promise<void> =>
   void (await db
     .insertInto('forecast_note')
     .values({ id, spec: JSON.stringify(written), json_version: JSON_VERSION })
     .execute())
 
 /** The id of a plan to discard, and who discards it. */
-export type Discard = { readonly id: string; readonly by: string }
+export type PlanDiscard = { readonly id: string; readonly by: string }
 
 /** Marks a plan as discarded, so that it is no longer pending and can't be approved. */
-export const discardForecast = async (db: Db, { id, by }: Discard): Promise<void> => {
+export const markPlanDiscarded = async (db: Db, { id, by }: PlanDiscard): Promise<void> => {
   await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).execute()
   await db
     .insertInto('forecast_note')
@@ -28,12 +28,12 @@ export const discardForecast = async (db: Db, { id, by }: Discard): Promise<void
     .execute()
 }
 
-export const readNote = async (db: Db, id: string): Promise<ForecastNote> => {
+export const readPlanNote = async (db: Db, id: string): Promise<PlanNote> => {
   const {
     spec = null,
     discarded_by: discardedBy = null,
     json_version: version = JSON_VERSION,
   } = (await db.selectFrom('forecast_note').selectAll().where('id', '=', id).executeTakeFirst()) ?? {}
   const ref = { table: 'forecast_note', id, version }
-  return { written: spec === null ? null : readJson(DOCUMENTS.specText, spec, ref), discardedBy }
+  return { written: spec === null ? null : parseStoredJson(JSON_DOCUMENTS.specText, spec, ref), discardedBy }
 }

@@ -1,14 +1,14 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { DroverError, type Forecast } from '@drover/protocol'
+import { DroverError, type Plan } from '@drover/protocol'
 import { sql } from 'kysely'
-import { isOfLatest } from './cluster-identities.ts'
-import { baseOf } from './clusters.ts'
+import { belongsToLatestCluster } from './cluster-identities.ts'
+import { planBaseOf } from './clusters.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson, rowError, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, invalidRowError, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored plan, with its exact bytes and their SHA-256. */
-export type ForecastRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'> & {
+export type PlanRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'> & {
   /** Omitted in a row that isn't stored yet, which has the current version. */
   readonly json_version?: number
   /** The cluster version that the plan was made from, or null if none was recorded. */
@@ -16,58 +16,58 @@ export type ForecastRow = Omit<Schema['forecast'], 'base_revision' | 'json_versi
 }
 
 /** Plans repeat the same content for each host, so gzip shrinks them to a fifth, and large ones further. */
-const PACKED_FROM = 1_000
+const COMPRESS_FROM_BYTES = 1_000
 
 /** Orders plans by insertion, because two may have the same timestamp and the clock may be set back. */
-const MADE = sql`forecast.rowid`
+const INSERTION_ORDER = sql`forecast.rowid`
 
-const pack = ({ base, bytes, ...row }: ForecastRow): Schema['forecast'] => ({
+const pack = ({ base, bytes, ...row }: PlanRow): Schema['forecast'] => ({
   json_version: JSON_VERSION,
   ...row,
   base_revision: base,
-  bytes: bytes.length < PACKED_FROM ? bytes : gzipSync(bytes),
+  bytes: bytes.length < COMPRESS_FROM_BYTES ? bytes : gzipSync(bytes),
 })
 
-const refOf = ({ id, json_version = JSON_VERSION }: Pick<ForecastRow, 'id' | 'json_version'>): RowRef => ({
+const refOf = ({ id, json_version = JSON_VERSION }: Pick<PlanRow, 'id' | 'json_version'>): RowRef => ({
   table: 'forecast',
   id,
   version: json_version,
 })
 
 /** Detects gzip by its first byte, which JSON never starts with. */
-const unpack = (stored: Schema['forecast'] | undefined): ForecastRow | null => {
+const unpack = (stored: Schema['forecast'] | undefined): PlanRow | null => {
   if (stored === undefined) return null
   const { base_revision: base, bytes, ...row } = stored
   try {
     return { ...row, base, bytes: bytes[0] === 0x1f ? gunzipSync(bytes) : bytes }
   } catch {
-    throw rowError(refOf(row), "is invalid (plan: it can't be decompressed)")
+    throw invalidRowError(refOf(row), "is invalid (plan: it can't be decompressed)")
   }
 }
 
 /** Parses, upgrades and validates the plan in a row. The row's bytes are left unchanged. */
-export const readPlan = (row: ForecastRow): Forecast =>
-  readJson(DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
+export const parsePlanRow = (row: PlanRow): Plan =>
+  parseStoredJson(JSON_DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
 
-export const insertForecast = async (db: Db, row: ForecastRow): Promise<void> => {
+export const insertPlan = async (db: Db, row: PlanRow): Promise<void> => {
   await db.insertInto('forecast').values(pack(row)).execute()
 }
 
-export const readForecast = async (db: Db, id: string): Promise<ForecastRow | null> =>
+export const readPlanRow = async (db: Db, id: string): Promise<PlanRow | null> =>
   unpack(await db.selectFrom('forecast').selectAll().where('id', '=', id).executeTakeFirst())
 
 /** Reads the hash of a plan's bytes, or null if there is no such plan. */
-export const readForecastHash = async (db: Db, id: string): Promise<string | null> =>
+export const readPlanHash = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('forecast').select('hash').where('id', '=', id).executeTakeFirst())?.hash ?? null
 
-export const stepsIn = ({ phases }: Pick<Forecast, 'phases'>): number =>
+export const countPlanSteps = ({ phases }: Pick<Plan, 'phases'>): number =>
   phases.reduce((sum, { lines }) => sum + lines.length, 0)
 
 /**
  * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or only one. That
  * is each cluster's newest plan, unless it is approved, out of date or changes nothing.
  */
-export const readPendingForecasts = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
+export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
   // These columns are all indexed, so the plans themselves, which may be large, aren't read.
   const rows = await db
     .selectFrom('cluster')
@@ -75,7 +75,7 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
       const newest = by
         .selectFrom('forecast')
         .whereRef('forecast.cluster', '=', 'cluster.name')
-        .orderBy(MADE, 'desc')
+        .orderBy(INSERTION_ORDER, 'desc')
         .limit(1)
       return [
         'name',
@@ -91,7 +91,7 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
     .execute()
   return new Map(
     rows.flatMap(({ name, id, approvedAt, quiet, base, ...cluster }) =>
-      id === null || approvedAt !== null || quiet === 1 || (base !== null && base !== baseOf(cluster))
+      id === null || approvedAt !== null || quiet === 1 || (base !== null && base !== planBaseOf(cluster))
         ? []
         : [[name, id] as const],
     ),
@@ -99,14 +99,14 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
 }
 
 /** Reads the id of the run that an approved plan started, or null. */
-export const readRunOfForecast = async (db: Db, id: string): Promise<string | null> =>
+export const readRunIdOfPlan = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('run').select('id').where('forecast_id', '=', id).executeTakeFirst())?.id ?? null
 
 /** A plan's id, who approved it and when. */
-export type Approval = { readonly id: string; readonly by: string; readonly at: number }
+export type PlanApproval = { readonly id: string; readonly by: string; readonly at: number }
 
 /** Marks a plan as approved. Throws `resource.conflict` if it already is. */
-export const approveForecast = async (db: Db, approval: Approval): Promise<void> => {
+export const markPlanApproved = async (db: Db, approval: PlanApproval): Promise<void> => {
   const result = await db
     .updateTable('forecast')
     .set({ approved_at: approval.at, approved_by: approval.by })
@@ -118,7 +118,7 @@ export const approveForecast = async (db: Db, approval: Approval): Promise<void>
 }
 
 /** Filters plans by cluster (null for all), approval and time, with a limit. */
-export type ForecastsWanted = {
+export type PlanFilter = {
   readonly cluster: string | null
   /** Selects among clusters with that name. Defaults to the one that has the name, or had it last. */
   readonly uid?: string | null | undefined
@@ -128,18 +128,18 @@ export type ForecastsWanted = {
 }
 
 /** Reads the ids of matching plans, newest first. Approved plans are ordered by approval time. */
-export const readForecastIds = async (db: Db, wanted: ForecastsWanted): Promise<readonly string[]> => {
-  const { cluster, uid = null, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = wanted
+export const readPlanIds = async (db: Db, filter: PlanFilter): Promise<readonly string[]> => {
+  const { cluster, uid = null, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = filter
   const time = isApproved ? 'approved_at' : 'created_at'
   const rows = await db
     .selectFrom('forecast')
     .select('id')
     .where(time, '<', before)
     .$if(cluster !== null, (query) => query.where('cluster', '=', cluster ?? ''))
-    .$if(cluster !== null && uid === null, (query) => query.where(isOfLatest('forecast')))
+    .$if(cluster !== null && uid === null, (query) => query.where(belongsToLatestCluster('forecast')))
     .$if(uid !== null, (query) => query.where('cluster_uid', '=', uid))
     .$if(isApproved, (query) => query.orderBy(time, 'desc'))
-    .orderBy(MADE, 'desc')
+    .orderBy(INSERTION_ORDER, 'desc')
     .limit(limit)
     .execute()
   return rows.map(({ id }) => id)

@@ -1,6 +1,14 @@
-import type { HostFactsMessage, HostId, Inventory, NodeSeen, Said, SectionName, Time } from '@drover/protocol'
+import type {
+  HostFactsMessage,
+  HostId,
+  Inventory,
+  ObservedNode,
+  Message,
+  SectionName,
+  Time,
+} from '@drover/protocol'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** Hashed hardware identifiers that distinguish one machine from another. */
@@ -30,7 +38,7 @@ export type HostRow = {
   readonly journalCount: number
   readonly enrolledAt: Time
   readonly lastSeen: Time | null
-  readonly findings: readonly Said[]
+  readonly findings: readonly Message[]
   readonly inventory: StoredInventory
   readonly facts: StoredFacts | null
 }
@@ -47,13 +55,16 @@ export type StoredInventory = {
  * What a server observed through the Kubernetes API. `nodes` is keyed by name, and null if the complete list
  * isn't known.
  */
-export type StoredSight = {
+export type StoredClusterObservation = {
   readonly ready: boolean
-  readonly nodes: Readonly<Record<string, NodeSeen>> | null
+  readonly nodes: Readonly<Record<string, ObservedNode>> | null
 }
 /** A host's latest facts and when they were read. */
 export type StoredFacts = {
-  readonly value: { readonly facts: HostFactsMessage['facts']; readonly cluster: StoredSight | null }
+  readonly value: {
+    readonly facts: HostFactsMessage['facts']
+    readonly cluster: StoredClusterObservation | null
+  }
   readonly seenAt: Time
   /** The boot id of the session that reported the facts. */
   readonly boot?: string
@@ -94,7 +105,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   sealKey: new Uint8Array(row.seal_key),
   sealSerial: row.seal_serial,
   state: row.state,
-  labels: readJson(DOCUMENTS.labels, row.labels, refOf(row)),
+  labels: parseStoredJson(JSON_DOCUMENTS.labels, row.labels, refOf(row)),
   role: row.role,
   clusterLimit: row.cluster_limit,
   tokenId: row.token_id,
@@ -102,14 +113,14 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   hostname: row.hostname,
   agentVersion: row.agent_version,
   capability: row.capability,
-  machine: readJson(DOCUMENTS.machine, row.machine, refOf(row)),
+  machine: parseStoredJson(JSON_DOCUMENTS.machine, row.machine, refOf(row)),
   bootCount: row.boot_count,
   journalCount: row.journal_count,
   enrolledAt: row.enrolled_at,
   lastSeen: row.last_seen,
-  findings: readJson(DOCUMENTS.findings, row.findings, refOf(row)),
-  inventory: readJson(DOCUMENTS.inventory, row.inventory, refOf(row)),
-  facts: row.facts === null ? null : readJson(DOCUMENTS.facts, row.facts, refOf(row)),
+  findings: parseStoredJson(JSON_DOCUMENTS.findings, row.findings, refOf(row)),
+  inventory: parseStoredJson(JSON_DOCUMENTS.inventory, row.inventory, refOf(row)),
+  facts: row.facts === null ? null : parseStoredJson(JSON_DOCUMENTS.facts, row.facts, refOf(row)),
 })
 
 /** Reads all hosts, including revoked ones. */

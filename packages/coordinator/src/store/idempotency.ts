@@ -1,12 +1,16 @@
 import type { Db } from './db.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 
 /** The stored response to an earlier request with the same Idempotency-Key. */
-export type Replay = { readonly digest: string; readonly status: number; readonly body: string }
+export type IdempotentResponse = { readonly digest: string; readonly status: number; readonly body: string }
 
 /** Reads the stored response for a principal's Idempotency-Key, or null. */
-export const readReplay = async (db: Db, key: string, principal: string): Promise<Replay | null> =>
+export const readIdempotentResponse = async (
+  db: Db,
+  key: string,
+  principal: string,
+): Promise<IdempotentResponse | null> =>
   (await db
     .selectFrom('idempotency')
     .select(['digest', 'status', 'body'])
@@ -15,13 +19,13 @@ export const readReplay = async (db: Db, key: string, principal: string): Promis
     .executeTakeFirst()) ?? null
 
 /** Stores a response for a day. */
-export const writeReplay = async (
+export const writeIdempotentResponse = async (
   db: Db,
-  row: Replay & { readonly key: string; readonly principal: string; readonly at: number },
+  row: IdempotentResponse & { readonly key: string; readonly principal: string; readonly at: number },
 ): Promise<void> => {
   await db
     .deleteFrom('idempotency')
-    .where('at', '<', row.at - DAY)
+    .where('at', '<', row.at - DAY_MS)
     .execute()
   await db
     .insertInto('idempotency')

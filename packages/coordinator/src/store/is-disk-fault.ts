@@ -1,7 +1,7 @@
-const FULL = /^(?:SQLITE_(?:FULL|READONLY|IOERR)\w*|ENOSPC|EDQUOT|EROFS)$/
+const DISK_ERROR_CODES = /^(?:SQLITE_(?:FULL|READONLY|IOERR)\w*|ENOSPC|EDQUOT|EROFS)$/
 
 /** Whether a SQLite or file system error means that the disk is full, read-only or failing. */
 export const isDiskFault = (error: unknown): boolean =>
   error instanceof Error &&
-  (('code' in error && FULL.test(String(error.code))) ||
+  (('code' in error && DISK_ERROR_CODES.test(String(error.code))) ||
     (error.cause !== undefined && isDiskFault(error.cause)))

@@ -10,7 +10,7 @@ import {
 } from './join-tokens.ts'
 import { transact } from './transact.ts'
 
-const world = useStore()
+const fixture = useStore()
 
 const TOKEN: JoinTokenRow = {
   id: 'aaaaaaaaaa',
@@ -31,15 +31,15 @@ const TOKEN: JoinTokenRow = {
 
 describe('join tokens', () => {
   it('reads a join token back as it was stored', async () => {
-    await insertJoinToken(world.opened.db, TOKEN)
-    await world.reopen()
-    expect(await readJoinToken(world.opened.db, TOKEN.id)).toEqual(TOKEN)
-    expect(await readJoinTokens(world.opened.db)).toEqual([TOKEN])
-    expect(await readJoinToken(world.opened.db, 'bbbbbbbbbb')).toBeNull()
+    await insertJoinToken(fixture.opened.db, TOKEN)
+    await fixture.reopen()
+    expect(await readJoinToken(fixture.opened.db, TOKEN.id)).toEqual(TOKEN)
+    expect(await readJoinTokens(fixture.opened.db)).toEqual([TOKEN])
+    expect(await readJoinToken(fixture.opened.db, 'bbbbbbbbbb')).toBeNull()
   })
 
   it('spends one use at a time, and refuses a used-up, expired or revoked token', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await insertJoinToken(db, TOKEN)
     const spend = (host: string, now = 10): Promise<void> =>
       transact(db, (trx) => spendJoinToken(trx, { id: TOKEN.id, host, now }))

@@ -1,6 +1,6 @@
 import { type ApiRole, DroverError, type Time } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored join token. It holds the public key derived from the token's secret, never the secret itself. */
@@ -98,8 +98,8 @@ const fromRow = (row: Schema['join_token']): JoinTokenRow => ({
   usesLeft: row.uses_left,
   role: row.role,
   cluster: row.cluster,
-  cidrs: readJson(DOCUMENTS.cidrs, row.cidrs, refOf(row)),
-  labels: readJson(DOCUMENTS.labels, row.labels, refOf(row)),
+  cidrs: parseStoredJson(JSON_DOCUMENTS.cidrs, row.cidrs, refOf(row)),
+  labels: parseStoredJson(JSON_DOCUMENTS.labels, row.labels, refOf(row)),
   approve: row.approve,
   replaces: row.replaces,
   createdBy: row.created_by,

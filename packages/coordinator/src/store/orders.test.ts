@@ -2,7 +2,7 @@ import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { type OrderRow, readOrder, readRecentOrders, writeOrder } from './orders.ts'
 
-const world = useStore()
+const fixture = useStore()
 
 const ORDER = {
   id: 'ord-a',
@@ -24,7 +24,7 @@ const ORDER = {
 
 describe('orders', () => {
   it('reads an order back byte for byte, and allows only one open order per action', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await writeOrder(db, ORDER)
     await expect(writeOrder(db, { ...ORDER, id: 'ord-b' })).rejects.toThrow('UNIQUE constraint failed')
     expect(await readOrder(db, 'ord-a')).toEqual(ORDER)

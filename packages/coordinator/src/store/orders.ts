@@ -1,8 +1,8 @@
 import type { HostId, StepClass, Time } from '@drover/protocol'
 import type { OrderState } from '../core/run/order.ts'
-import { isOfLatest } from './cluster-identities.ts'
+import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored order, with its exact signed bytes and its state. */
@@ -69,7 +69,10 @@ export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]>
       .selectFrom('orders')
       .selectAll()
       .where((by) =>
-        by.or([by('ended_at', 'is', null), by.and([by('ended_at', '>', since), isOfLatest('orders')])]),
+        by.or([
+          by('ended_at', 'is', null),
+          by.and([by('ended_at', '>', since), belongsToLatestCluster('orders')]),
+        ]),
       )
       .orderBy('created_at')
       .orderBy('id')
@@ -77,13 +80,13 @@ export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]>
   ).map(fromOrderRow)
 
 /** An order without its signed bytes, which are large, hold sealed secrets and are only read by its host. */
-export type OrderSeen = Omit<OrderRow, 'bytes' | 'signature'>
+export type OrderSummary = Omit<OrderRow, 'bytes' | 'signature'>
 
 /** Reads the orders of the given runs, grouped by run id and oldest first. */
 export const readOrdersOfRuns = async (
   db: Db,
   runs: readonly string[],
-): Promise<ReadonlyMap<string | null, readonly OrderSeen[]>> => {
+): Promise<ReadonlyMap<string | null, readonly OrderSummary[]>> => {
   const rows = await db
     .selectFrom('orders')
     .select(['id', 'run_id', 'request_id', 'cluster', 'host_id', 'kind', 'action_key', 'class'])
@@ -92,15 +95,15 @@ export const readOrdersOfRuns = async (
     .orderBy('created_at')
     .orderBy('id')
     .execute()
-  return Map.groupBy(rows.map(seenIn), ({ run }) => run)
+  return Map.groupBy(rows.map(toOrderSummary), ({ run }) => run)
 }
 
-const NOTHING = new Uint8Array()
+const NO_BYTES = new Uint8Array()
 
 /** Scheduled jobs have no bytes and are numerous, so they share one empty array. */
-const bytesOf = (stored: Buffer): Uint8Array => (stored.length === 0 ? NOTHING : new Uint8Array(stored))
+const bytesOf = (stored: Buffer): Uint8Array => (stored.length === 0 ? NO_BYTES : new Uint8Array(stored))
 
-const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen => ({
+const toOrderSummary = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSummary => ({
   id: row.id,
   run: row.run_id,
   request: row.request_id,
@@ -111,7 +114,7 @@ const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen =
   class: row.class as StepClass,
   change: row.change_host as HostId | null,
   attempt: row.attempt,
-  state: readJson(DOCUMENTS.orderState, row.state, {
+  state: parseStoredJson(JSON_DOCUMENTS.orderState, row.state, {
     table: 'orders',
     id: row.id,
     version: row.json_version,
@@ -121,7 +124,7 @@ const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen =
 })
 
 export const fromOrderRow = (row: Schema['orders']): OrderRow => ({
-  ...seenIn(row),
+  ...toOrderSummary(row),
   bytes: bytesOf(row.bytes),
   signature: bytesOf(row.signature),
 })

@@ -1,59 +1,67 @@
-import { DroverError, type Receiver } from '@drover/protocol'
-import { boxAtRest, openAtRest } from '@drover/protocol/node'
-import type { Notice } from '../core/notify/notices.ts'
+import { DroverError, type NotificationChannelResponse } from '@drover/protocol'
+import { encryptAtRest, decryptAtRest } from '@drover/protocol/node'
+import type { TrackedAlert } from '../core/notify/notices.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
-/**
- * A stored notification channel: its public fields, its encrypted address, and its sent and pending alerts.
- */
-export type ReceiverRow = {
-  readonly shown: Receiver
+/** A stored notification channel: its public fields, its encrypted address, and its sent and pending alerts. */
+export type NotificationChannelRow = {
+  readonly shown: NotificationChannelResponse
   readonly boxed: Buffer
-  readonly notices: readonly Notice[]
+  readonly notices: readonly TrackedAlert[]
 }
 
 /** Where a channel's alerts are sent, and the secret that signs them. */
-export type Address = { readonly to: string; readonly secret: string }
+export type ChannelAddress = { readonly to: string; readonly secret: string }
 
 /** Encrypts a channel's address with the key-encryption key. */
-export const boxAddress = async (name: string, address: Address, kek: Uint8Array): Promise<Buffer> =>
-  Buffer.from(await boxAtRest(Buffer.from(JSON.stringify(address)), `receiver/${name}`, kek))
-
-export const openAddress = async (
-  { shown: { name }, boxed }: ReceiverRow,
+export const encryptChannelAddress = async (
+  name: string,
+  address: ChannelAddress,
   kek: Uint8Array,
-): Promise<Address> => {
-  const opened = await openAtRest(new Uint8Array(boxed), `receiver/${name}`, kek)
+): Promise<Buffer> =>
+  Buffer.from(await encryptAtRest(Buffer.from(JSON.stringify(address)), `receiver/${name}`, kek))
+
+export const decryptChannelAddress = async (
+  { shown: { name }, boxed }: NotificationChannelRow,
+  kek: Uint8Array,
+): Promise<ChannelAddress> => {
+  const opened = await decryptAtRest(new Uint8Array(boxed), `receiver/${name}`, kek)
   if (opened === null)
     throw new Error("the coordinator can't decrypt its address: remove it, and add it again")
   // The address is encrypted once and never rewritten, so it always has JSON version 1.
-  return readJson(DOCUMENTS.address, Buffer.from(opened).toString(), {
+  return parseStoredJson(JSON_DOCUMENTS.address, Buffer.from(opened).toString(), {
     table: 'receiver',
     id: name,
     version: 1,
   })
 }
 
-const fromRow = ({ name, shown, boxed, notices, json_version }: Schema['receiver']): ReceiverRow => {
+const fromRow = ({
+  name,
+  shown,
+  boxed,
+  notices,
+  json_version,
+}: Schema['receiver']): NotificationChannelRow => {
   const ref = { table: 'receiver', id: name, version: json_version }
   return {
-    shown: readJson(DOCUMENTS.receiver, shown, ref),
+    shown: parseStoredJson(JSON_DOCUMENTS.receiver, shown, ref),
     boxed,
-    notices: readJson(DOCUMENTS.notices, notices, ref),
+    notices: parseStoredJson(JSON_DOCUMENTS.notices, notices, ref),
   }
 }
 
 /** Reads all notification channels, sorted by name. */
-export const readReceivers = async (db: Db): Promise<readonly ReceiverRow[]> =>
+export const readNotificationChannels = async (db: Db): Promise<readonly NotificationChannelRow[]> =>
   (await db.selectFrom('receiver').selectAll().orderBy('name').execute()).map(fromRow)
 
 /** Inserts a notification channel. Throws `resource.conflict` if its name is taken. */
-export const insertReceiver = async (
+export const insertNotificationChannel = async (
   db: Db,
-  { shown, boxed }: Omit<ReceiverRow, 'notices'>,
+  { shown, boxed }: Omit<NotificationChannelRow, 'notices'>,
 ): Promise<void> => {
   const { numInsertedOrUpdatedRows } = await db
     .insertInto('receiver')
@@ -71,10 +79,10 @@ export const insertReceiver = async (
 }
 
 /** Updates a channel's delivery status and alerts, unless it has been removed meanwhile. */
-export const updateReceiver = (
+export const updateNotificationChannel = (
   db: Db,
-  { shown, boxed }: ReceiverRow,
-  notices?: readonly Notice[],
+  { shown, boxed }: NotificationChannelRow,
+  notices?: readonly TrackedAlert[],
 ): Promise<void> =>
   transact(db, async (trx) => {
     const row = await trx.selectFrom('receiver').selectAll().where('boxed', '=', boxed).executeTakeFirst()
@@ -88,5 +96,5 @@ export const updateReceiver = (
       .execute()
   })
 
-export const deleteReceiver = async (db: Db, name: string): Promise<void> =>
+export const deleteNotificationChannel = async (db: Db, name: string): Promise<void> =>
   void (await db.deleteFrom('receiver').where('name', '=', name).execute())

@@ -5,7 +5,7 @@ import { type HostRow, readHostByKey, writeHost } from './hosts.ts'
 import { transact } from './transact.ts'
 
 /** Reads the ids of all revoked hosts and tokens. */
-export const readRemoved = async (db: Db): Promise<readonly string[]> => {
+export const readRevokedIds = async (db: Db): Promise<readonly string[]> => {
   const hosts = await db.selectFrom('host').select('id').where('state', '=', 'revoked').execute()
   const api = await db.selectFrom('api_token').select('id').where('revoked_at', 'is not', null).execute()
   const join = await db.selectFrom('join_token').select('id').where('revoked_at', 'is not', null).execute()
@@ -16,14 +16,16 @@ export const readRemoved = async (db: Db): Promise<readonly string[]> => {
  * Revokes again the hosts and tokens that a restored database still considers valid. `gone` returns a host's
  * row in its removed form.
  */
-export const removeAgain = (
+export const reapplyRevocations = (
   db: Db,
-  about: { readonly ids: readonly string[]; readonly now: Time; readonly gone: (host: HostRow) => HostRow },
+  options: { readonly ids: readonly string[]; readonly now: Time; readonly gone: (host: HostRow) => HostRow },
 ): Promise<void> =>
   transact(db, async (trx) => {
-    const ids = new Set(about.ids)
+    const ids = new Set(options.ids)
     // A host with a role in a cluster stays there, unreachable, until a plan removes it.
-    const placed = new Set((await readClusters(trx)).flatMap(({ settled }) => Object.keys(settled.roles)))
+    const placed = new Set(
+      (await readClusters(trx)).flatMap(({ settled: resolved }) => Object.keys(resolved.roles)),
+    )
     const present = await trx
       .selectFrom('host')
       .select(['id', 'public_key'])
@@ -31,10 +33,10 @@ export const removeAgain = (
       .execute()
     for (const { public_key } of present.filter(({ id }) => ids.has(id) && !placed.has(id))) {
       const host = await readHostByKey(trx, public_key)
-      if (host !== null) await writeHost(trx, about.gone(host))
+      if (host !== null) await writeHost(trx, options.gone(host))
     }
     for (const table of ['api_token', 'join_token'] as const)
       for (const { id } of await trx.selectFrom(table).select('id').where('revoked_at', 'is', null).execute())
         if (ids.has(id))
-          await trx.updateTable(table).set({ revoked_at: about.now }).where('id', '=', id).execute()
+          await trx.updateTable(table).set({ revoked_at: options.now }).where('id', '=', id).execute()
   })

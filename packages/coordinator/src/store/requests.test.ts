@@ -1,13 +1,13 @@
 import { RequestIdSchema } from '@drover/protocol'
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
-import { forgetAnswers, readOpenRequests, readRequest, writeRequest } from './requests.ts'
+import { clearOldRequestAnswers, readOpenRequests, readRequest, writeRequest } from './requests.ts'
 
-const world = useStore()
+const fixture = useStore()
 
 describe('requests', () => {
   it('lists a request as open until it ends, and clears its answer once it is old', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     const row = {
       id: RequestIdSchema.parse(`req-${'a'.repeat(16)}`),
       kind: 'kubeconfig',
@@ -23,9 +23,9 @@ describe('requests', () => {
     expect(await readOpenRequests(db)).toEqual([row])
     await writeRequest(db, { ...row, state: 'done', answer: 'sealed' })
     expect(await readOpenRequests(db)).toEqual([])
-    await forgetAnswers(db, 5)
+    await clearOldRequestAnswers(db, 5)
     expect((await readRequest(db, row.id))?.answer).toBe('sealed')
-    await forgetAnswers(db, 6)
+    await clearOldRequestAnswers(db, 6)
     expect(await readRequest(db, row.id)).toEqual({ ...row, state: 'done' })
   })
 })

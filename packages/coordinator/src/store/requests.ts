@@ -1,7 +1,7 @@
 import type { Request, RequestId, Time } from '@drover/protocol'
-import { isOfLatest } from './cluster-identities.ts'
+import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { JSON_VERSION, readJson, REQUEST_DOCUMENTS, rowError } from './json/index.ts'
+import { JSON_VERSION, parseStoredJson, REQUEST_DOCUMENTS, invalidRowError } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored request, with its cluster, its outcome and its sealed answer. */
@@ -13,7 +13,7 @@ export type RequestRow = Request & {
 
 /** Inserts a request, or updates the params and outcome of an existing one. */
 export const writeRequest = async (db: Db, row: RequestRow): Promise<void> => {
-  const later = {
+  const mutable = {
     params: JSON.stringify(row.params),
     state: row.state,
     message: row.message,
@@ -28,9 +28,9 @@ export const writeRequest = async (db: Db, row: RequestRow): Promise<void> => {
       cluster: row.cluster,
       asked_by: row.askedBy,
       asked_at: row.askedAt,
-      ...later,
+      ...mutable,
     })
-    .onConflict((on) => on.column('id').doUpdateSet(later))
+    .onConflict((on) => on.column('id').doUpdateSet(mutable))
     .execute()
 }
 
@@ -40,23 +40,23 @@ export const readRequest = async (db: Db, id: string): Promise<RequestRow | null
 }
 
 /** Returns those of the ids that are stored requests of the given kind for the cluster. */
-export const readKnownRequests = async (
+export const readExistingRequestIds = async (
   db: Db,
-  about: { readonly cluster: string; readonly kind: Request['kind']; readonly ids: readonly RequestId[] },
+  options: { readonly cluster: string; readonly kind: Request['kind']; readonly ids: readonly RequestId[] },
 ): Promise<readonly RequestId[]> => {
   const rows = await db
     .selectFrom('request')
     .select('id')
-    .where('cluster', '=', about.cluster)
-    .where(isOfLatest('request'))
-    .where('kind', '=', about.kind)
-    .where('id', 'in', about.ids)
+    .where('cluster', '=', options.cluster)
+    .where(belongsToLatestCluster('request'))
+    .where('kind', '=', options.kind)
+    .where('id', 'in', options.ids)
     .execute()
   return rows.map(({ id }) => id as RequestId)
 }
 
 /** Reads a cluster's completed requests of one kind that were made after `since`. */
-export const readServed = async (
+export const readCompletedRequests = async (
   db: Db,
   { cluster, kind, since }: Pick<RequestRow, 'cluster' | 'kind'> & { readonly since: Time },
 ): Promise<RequestRow[]> => {
@@ -64,7 +64,7 @@ export const readServed = async (
     .selectFrom('request')
     .selectAll()
     .where('cluster', '=', cluster)
-    .where(isOfLatest('request'))
+    .where(belongsToLatestCluster('request'))
     .where('kind', '=', kind)
     .where('state', '=', 'done')
     .where('asked_at', '>', since)
@@ -79,7 +79,7 @@ export const readOpenRequests = async (db: Db): Promise<RequestRow[]> =>
  * Clears the answers of requests made before `before`. A sealed kubeconfig is either fetched right away or
  * requested again.
  */
-export const forgetAnswers = async (db: Db, before: Time): Promise<void> => {
+export const clearOldRequestAnswers = async (db: Db, before: Time): Promise<void> => {
   await db
     .updateTable('request')
     .set({ answer: null })
@@ -92,8 +92,8 @@ export const forgetAnswers = async (db: Db, before: Time): Promise<void> => {
 const paramsOf = ({ id, kind, params, json_version }: Schema['request']): unknown => {
   const ref = { table: 'request', id, version: json_version }
   const document = REQUEST_DOCUMENTS.get(kind)
-  if (document === undefined) throw rowError(ref, `has the unknown kind ${kind}`)
-  return readJson(document, params, ref)
+  if (document === undefined) throw invalidRowError(ref, `has the unknown kind ${kind}`)
+  return parseStoredJson(document, params, ref)
 }
 
 const fromRow = (row: Schema['request']): RequestRow =>

@@ -1,28 +1,28 @@
-import { AUDIT_DAYS } from '@drover/protocol'
+import { AUDIT_RETENTION_DAYS } from '@drover/protocol'
 import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } from 'kysely'
-import { forgetAudit } from './audit.ts'
-import { isOfLatest } from './cluster-identities.ts'
+import { pruneAuditLog } from './audit.ts'
+import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 
 /**
  * How many days one kind of history is kept, and which rows are exempt (`stays`). `forget` deletes up to
  * `max` rows older than a time in milliseconds and returns the count, which is below `max` once none are
  * left.
  */
-export type Kept = {
+export type RetentionRule = {
   readonly what: string
   readonly days: number
   readonly stays: string
-  readonly forget: (db: Db, before: number, most: number) => Promise<number>
+  readonly forget: (db: Db, before: number, max: number) => Promise<number>
 }
 
-type Is = ExpressionWrapper<Schema, never, SqlBool>
+type Condition = ExpressionWrapper<Schema, never, SqlBool>
 
 /** Matches the last run of an existing cluster, which is kept with its plan and orders. */
-const isLastRun = (by: ExpressionBuilder<Schema, 'run'>): Is =>
+const isLastRun = (by: ExpressionBuilder<Schema, 'run'>): Condition =>
   by.and([
     by('run.cluster', 'in', by.selectFrom('cluster').select('name')),
     by.not(
@@ -36,15 +36,15 @@ const isLastRun = (by: ExpressionBuilder<Schema, 'run'>): Is =>
           ),
       ),
     ),
-  ]) as unknown as Is
+  ]) as unknown as Condition
 
-const forgetRuns: Kept['forget'] = async (db, before, most) => {
+const pruneRuns: RetentionRule['forget'] = async (db, before, max) => {
   const runs = await db
     .selectFrom('run')
     .select(['id', 'forecast_id'])
     .where('ended_at', '<', before)
     .where((by) => by.not(isLastRun(by)))
-    .limit(most)
+    .limit(max)
     .execute()
   if (runs.length === 0) return 0
   const ids = runs.map(({ id }) => id)
@@ -55,7 +55,7 @@ const forgetRuns: Kept['forget'] = async (db, before, most) => {
   return runs.length
 }
 
-const forgetPlans: Kept['forget'] = async (db, before, most) => {
+const prunePlans: RetentionRule['forget'] = async (db, before, max) => {
   const old = db
     .selectFrom('forecast')
     .select('id')
@@ -73,36 +73,36 @@ const forgetPlans: Kept['forget'] = async (db, before, most) => {
         ),
       ]),
     )
-    .limit(most)
+    .limit(max)
   return countOf(await db.deleteFrom('forecast').where('id', 'in', old).executeTakeFirst())
 }
 
-const forgetSteps: Kept['forget'] = async (db, before, most) => {
+const pruneRunOrders: RetentionRule['forget'] = async (db, before, max) => {
   const old = db
     .selectFrom('orders')
     .innerJoin('run', 'run.id', 'orders.run_id')
     .select('orders.id')
     .where('orders.ended_at', '<', before)
     .where((by) => by.not(isLastRun(by as unknown as ExpressionBuilder<Schema, 'run'>)))
-    .limit(most)
+    .limit(max)
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())
 }
 
 /** Scheduled jobs have no signature. They are pruned by count in `scheduled-jobs.ts`. */
-const isOurs = sql<boolean>`signature <> x''`
+const isSigned = sql<boolean>`signature <> x''`
 
-const forgetUpkeep: Kept['forget'] = async (db, before, most) => {
+const pruneStandaloneOrders: RetentionRule['forget'] = async (db, before, max) => {
   const old = db
     .selectFrom('orders')
     .select('id')
     .where('run_id', 'is', null)
-    .where(isOurs)
+    .where(isSigned)
     .where('ended_at', '<', before)
-    .limit(most)
+    .limit(max)
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())
 }
 
-const forgetRequests: Kept['forget'] = async (db, before, most) => {
+const pruneRequests: RetentionRule['forget'] = async (db, before, max) => {
   const old = db
     .selectFrom('request')
     .select('id')
@@ -112,21 +112,21 @@ const forgetRequests: Kept['forget'] = async (db, before, most) => {
       by.or([
         by('kind', '!=', 'snapshot'),
         by('cluster', 'not in', by.selectFrom('cluster').select('name')),
-        by.not(isOfLatest('request')),
+        by.not(belongsToLatestCluster('request')),
       ]),
     )
-    .limit(most)
+    .limit(max)
   return countOf(await db.deleteFrom('request').where('id', 'in', old).executeTakeFirst())
 }
 
-const forgetEvents: Kept['forget'] = async (db, before, most) => {
+const pruneEvents: RetentionRule['forget'] = async (db, before, max) => {
   const first = await db.selectFrom('event').select('seq').orderBy('seq').limit(1).executeTakeFirst()
-  const oldest = db.deleteFrom('event').where('seq', '<', (first?.seq ?? 0) + most)
+  const oldest = db.deleteFrom('event').where('seq', '<', (first?.seq ?? 0) + max)
   return countOf(await oldest.where('at', '<', before).executeTakeFirst())
 }
 
-const forgetReplays: Kept['forget'] = async (db, before, most) => {
-  const old = db.selectFrom('idempotency').select(['key', 'principal']).where('at', '<', before).limit(most)
+const pruneIdempotentResponses: RetentionRule['forget'] = async (db, before, max) => {
+  const old = db.selectFrom('idempotency').select(['key', 'principal']).where('at', '<', before).limit(max)
   const rows = await old.execute()
   for (const { key, principal } of rows)
     await db.deleteFrom('idempotency').where('key', '=', key).where('principal', '=', principal).execute()
@@ -136,41 +136,46 @@ const forgetReplays: Kept['forget'] = async (db, before, most) => {
 const countOf = ({ numDeletedRows }: { readonly numDeletedRows: bigint }): number => Number(numDeletedRows)
 
 /** How long each kind of history is kept. Must match docs/reference/retention.md. */
-export const RETENTION: readonly Kept[] = [
+export const RETENTION_RULES: readonly RetentionRule[] = [
   {
     what: 'runs with the plans that were approved for them',
     days: 365,
     stays: 'the last run of each cluster, and runs that are open',
-    forget: forgetRuns,
+    forget: pruneRuns,
   },
   {
     what: 'steps of runs: what each host was told to do, and how it ended',
     days: 30,
     stays: 'the steps of the last run of each cluster',
-    forget: forgetSteps,
+    forget: pruneRunOrders,
   },
   {
     what: 'steps outside runs: snapshots that you asked for, their copies, kubeconfigs',
     days: 14,
     stays: 'steps that have not ended',
-    forget: forgetUpkeep,
+    forget: pruneStandaloneOrders,
   },
   {
     what: 'plans that nobody approved',
     days: 30,
     stays: 'the newest plan of each cluster',
-    forget: forgetPlans,
+    forget: prunePlans,
   },
   {
     what: 'requests: who asked for a kubeconfig, a snapshot, a restore or a deletion',
     days: 365,
     stays: 'requests that are open, and those for snapshots of clusters that exist',
-    forget: forgetRequests,
+    forget: pruneRequests,
   },
-  { what: 'events', days: 365, stays: 'at most the newest 100,000', forget: forgetEvents },
-  { what: 'the audit log', days: AUDIT_DAYS, stays: 'the newest line from before', forget: forgetAudit },
-  { what: 'answers to an Idempotency-Key', days: 1, stays: '–', forget: forgetReplays },
+  { what: 'events', days: 365, stays: 'at most the newest 100,000', forget: pruneEvents },
+  {
+    what: 'the audit log',
+    days: AUDIT_RETENTION_DAYS,
+    stays: 'the newest line from before',
+    forget: pruneAuditLog,
+  },
+  { what: 'answers to an Idempotency-Key', days: 1, stays: '–', forget: pruneIdempotentResponses },
 ]
 
 /** Returns the time before which a rule's rows are deleted. */
-export const endOf = ({ days }: Kept, now: number): number => now - days * DAY
+export const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS

@@ -1,14 +1,14 @@
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
-import type { ClusterSpec, Settled } from '@drover/protocol'
+import type { ClusterSpec, ResolvedConfig } from '@drover/protocol'
 import { type ClusterRow, writeCluster } from './clusters.ts'
-import { approveForecast, insertForecast, readForecast, readPendingForecasts } from './forecasts.ts'
+import { markPlanApproved, insertPlan, readPlanRow, readPendingPlans } from './forecasts.ts'
 import { JSON_VERSION } from './json/index.ts'
 import { readLastRuns, readRun, readRuns, type RunRow, writeRun } from './runs.ts'
 
-const world = useStore()
+const fixture = useStore()
 
-const FORECAST = {
+const PLAN = {
   id: 'fc-a',
   cluster: 'home',
   hash: 'f',
@@ -25,7 +25,7 @@ const CLUSTER: ClusterRow = {
   revision: 1,
   generation: 3,
   spec: {} as ClusterSpec,
-  settled: {} as Settled,
+  settled: {} as ResolvedConfig,
   createdAt: 0,
 }
 const RUN: RunRow = {
@@ -42,41 +42,41 @@ const RUN: RunRow = {
 
 describe('plans and runs', () => {
   it('approves a plan only once, after which it is no longer pending', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await writeCluster(db, CLUSTER)
-    await insertForecast(db, { ...FORECAST, id: 'fc-0', created_at: 0 })
-    await insertForecast(db, FORECAST)
-    expect([...(await readPendingForecasts(db))]).toEqual([['home', 'fc-a']])
-    expect([...(await readPendingForecasts(db, 'away'))]).toEqual([])
-    await approveForecast(db, { id: 'fc-a', by: 'me', at: 2 })
-    await expect(approveForecast(db, { id: 'fc-a', by: 'you', at: 3 })).rejects.toMatchObject({
+    await insertPlan(db, { ...PLAN, id: 'fc-0', created_at: 0 })
+    await insertPlan(db, PLAN)
+    expect([...(await readPendingPlans(db))]).toEqual([['home', 'fc-a']])
+    expect([...(await readPendingPlans(db, 'away'))]).toEqual([])
+    await markPlanApproved(db, { id: 'fc-a', by: 'me', at: 2 })
+    await expect(markPlanApproved(db, { id: 'fc-a', by: 'you', at: 3 })).rejects.toMatchObject({
       code: 'resource.conflict',
     })
-    expect(await readForecast(db, 'fc-a')).toEqual({
-      ...FORECAST,
+    expect(await readPlanRow(db, 'fc-a')).toEqual({
+      ...PLAN,
       approved_at: 2,
       approved_by: 'me',
       cluster_uid: 'home.1',
       json_version: JSON_VERSION,
       quiet: 0,
     })
-    expect([...(await readPendingForecasts(db, 'home'))]).toEqual([])
+    expect([...(await readPendingPlans(db, 'home'))]).toEqual([])
   })
 
   it('compresses a large plan and reads it back byte for byte', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     const bytes = Buffer.from(
       JSON.stringify(Array.from({ length: 10_000 }, (_, at) => ({ host: at, does: 'the same' }))),
     )
-    await insertForecast(db, { ...FORECAST, bytes })
-    expect((await readForecast(db, 'fc-a'))?.bytes).toEqual(bytes)
+    await insertPlan(db, { ...PLAN, bytes })
+    expect((await readPlanRow(db, 'fc-a'))?.bytes).toEqual(bytes)
     const stored = await db.selectFrom('forecast').select('bytes').executeTakeFirstOrThrow()
     expect(stored.bytes.length).toBeLessThan(bytes.length / 4)
   })
 
   it('reads runs back as stored, and allows only one open run per cluster', async () => {
-    const { db } = world.opened
-    await insertForecast(db, FORECAST)
+    const { db } = fixture.opened
+    await insertPlan(db, PLAN)
     await writeRun(db, RUN)
     await expect(writeRun(db, { ...RUN, id: 'run-b' })).rejects.toThrow(
       'UNIQUE constraint failed: run.cluster',
@@ -84,17 +84,17 @@ describe('plans and runs', () => {
     await writeRun(db, { ...RUN, state: { kind: 'waiting' } as RunRow['state'] })
     await writeRun(db, { ...RUN, state: { kind: 'done' }, endedAt: 9 })
     await writeRun(db, { ...RUN, id: 'run-b', startedAt: 10 })
-    await world.reopen()
-    expect(await readRun(world.opened.db, 'run-a')).toEqual({ ...RUN, state: { kind: 'done' }, endedAt: 9 })
-    expect((await readRuns(world.opened.db)).map((run) => run.id)).toEqual(['run-b', 'run-a'])
+    await fixture.reopen()
+    expect(await readRun(fixture.opened.db, 'run-a')).toEqual({ ...RUN, state: { kind: 'done' }, endedAt: 9 })
+    expect((await readRuns(fixture.opened.db)).map((run) => run.id)).toEqual(['run-b', 'run-a'])
     await expect(
-      writeRun(world.opened.db, { ...RUN, id: 'run-c', cluster: 'away', forecast: 'fc-x' }),
+      writeRun(fixture.opened.db, { ...RUN, id: 'run-c', cluster: 'away', forecast: 'fc-x' }),
     ).rejects.toThrow('FOREIGN KEY')
   })
 
   it('pages through runs with equal start times, and filters by cluster', async () => {
-    const { db } = world.opened
-    await insertForecast(db, FORECAST)
+    const { db } = fixture.opened
+    await insertPlan(db, PLAN)
     for (const [id, cluster, startedAt] of [
       ['run-a', 'home', 1],
       ['run-b', 'away', 2],
@@ -117,8 +117,8 @@ describe('plans and runs', () => {
   })
 
   it("reads each cluster's open or last run, however many runs other clusters have had since", async () => {
-    const { db } = world.opened
-    await insertForecast(db, FORECAST)
+    const { db } = fixture.opened
+    await insertPlan(db, PLAN)
     await writeRun(db, { ...RUN, id: 'run-old', state: { kind: 'done' }, endedAt: 1 })
     await writeRun(db, RUN)
     for (let at = 2; at < 600; at += 1)

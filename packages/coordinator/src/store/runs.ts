@@ -1,7 +1,7 @@
 import type { Run, Time } from '@drover/protocol'
-import { isOfLatest } from './cluster-identities.ts'
+import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored run, with its cluster, its approver, and its start and end times. */
@@ -45,27 +45,27 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
 }
 
 /** Filters runs by cluster (null for all) and pages backwards from `before`, up to 500 at a time. */
-export type RunsWanted = {
+export type RunFilter = {
   readonly cluster?: string | null
   readonly before?: Pick<RunRow, 'id' | 'startedAt'> | null
   readonly limit?: number
 }
 
-const MOST = 500
+const MAX_PAGE_SIZE = 500
 
 /** Reads a page of runs, newest first. */
 export const readRuns = async (
   db: Db,
-  { cluster = null, before = null, limit = MOST }: RunsWanted = {},
+  { cluster = null, before = null, limit = MAX_PAGE_SIZE }: RunFilter = {},
 ): Promise<RunRow[]> => {
   let query = db.selectFrom('run').selectAll()
-  if (cluster !== null) query = query.where('cluster', '=', cluster).where(isOfLatest('run'))
+  if (cluster !== null) query = query.where('cluster', '=', cluster).where(belongsToLatestCluster('run'))
   if (before !== null)
     query = query.where((by) =>
       by(by.refTuple('started_at', 'id'), '<', by.tuple(before.startedAt, before.id)),
     )
   const newest = query.orderBy('started_at', 'desc').orderBy('id', 'desc')
-  return (await newest.limit(Math.min(limit, MOST)).execute()).map(fromRow)
+  return (await newest.limit(Math.min(limit, MAX_PAGE_SIZE)).execute()).map(fromRow)
 }
 
 /** Reads each cluster's open run or, without one, its last finished run, however old. */
@@ -79,7 +79,7 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
         .over((by) => by.partitionBy('cluster').orderBy('ended_at', (ended) => ended.desc().nullsFirst()))
         .as('place'),
     )
-    .where((by) => by.or([by('ended_at', 'is', null), isOfLatest('run')]))
+    .where((by) => by.or([by('ended_at', 'is', null), belongsToLatestCluster('run')]))
   return (await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).execute()).map(fromRow)
 }
 
@@ -94,8 +94,8 @@ const fromRow = (row: Schema['run']): RunRow => ({
   id: row.id,
   cluster: row.cluster,
   forecast: row.forecast_id,
-  state: readJson(DOCUMENTS.runState, row.state, refOf(row)),
-  attempts: readJson(DOCUMENTS.attempts, row.spent, refOf(row)),
+  state: parseStoredJson(JSON_DOCUMENTS.runState, row.state, refOf(row)),
+  attempts: parseStoredJson(JSON_DOCUMENTS.attempts, row.spent, refOf(row)),
   approvedBy: row.approved_by,
   startedAt: row.started_at,
   endedAt: row.ended_at,

@@ -107,9 +107,7 @@ export type Schema = {
     settled: Json
     created_at: number
   }
-  /**
-   * Every cluster that exists or has existed, with the sequence numbers of its first event and audit entry.
-   */
+  /** Every cluster that exists or has existed, with the sequence numbers of its first event and audit entry. */
   cluster_identity: {
     seq: Generated<number>
     uid: string

@@ -2,33 +2,33 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
-import { boxSecret, hasSecret, readSecret, readSecretIds, writeSecret } from './secrets.ts'
+import { encryptSecret, hasSecret, readSecret, readSecretIds, writeSecret } from './secrets.ts'
 import { openSqlite } from './sqlite/open.ts'
 
-const world = useStore()
+const fixture = useStore()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('secrets', () => {
   it('encrypts a secret bound to its id, and never overwrites it', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     const kek = new Uint8Array(32).fill(7)
     const value = new TextEncoder().encode('a very secret thing')
     const id = 'cluster/home/server-token'
     expect(await hasSecret(db, id)).toBe(false)
-    await writeSecret(db, await boxSecret({ id, value, kek, now: 1 }))
-    await writeSecret(db, await boxSecret({ id, value: new Uint8Array([1]), kek, now: 2 }))
+    await writeSecret(db, await encryptSecret({ id, value, kek, now: 1 }))
+    await writeSecret(db, await encryptSecret({ id, value: new Uint8Array([1]), kek, now: 2 }))
     expect(await hasSecret(db, id)).toBe(true)
     expect(await readSecret(db, 'cluster/home/server-token', kek)).toEqual(value)
     expect(await readSecretIds(db)).toEqual(['cluster/home/server-token'])
     await expect(readSecret(db, 'cluster/home/server-token', new Uint8Array(32))).rejects.toThrow(
       "can't decrypt",
     )
-    await world.opened.close()
-    for (const name of readdirSync(world.folder))
-      expect(read(join(world.folder, name))).not.toContain('very secret')
-    world.opened = await openSqlite(world.file, { now: 2 })
-    await world.opened.db.updateTable('secret').set({ id: 'cluster/away/server-token' }).execute()
-    await expect(readSecret(world.opened.db, 'cluster/away/server-token', kek)).rejects.toThrow(
+    await fixture.opened.close()
+    for (const name of readdirSync(fixture.folder))
+      expect(read(join(fixture.folder, name))).not.toContain('very secret')
+    fixture.opened = await openSqlite(fixture.file, { now: 2 })
+    await fixture.opened.db.updateTable('secret').set({ id: 'cluster/away/server-token' }).execute()
+    await expect(readSecret(fixture.opened.db, 'cluster/away/server-token', kek)).rejects.toThrow(
       "can't decrypt",
     )
   })

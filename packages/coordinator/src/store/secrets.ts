@@ -1,4 +1,4 @@
-import { boxAtRest, openAtRest } from '@drover/protocol/node'
+import { encryptAtRest, decryptAtRest } from '@drover/protocol/node'
 import { DroverError } from '@drover/protocol'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
@@ -7,13 +7,13 @@ import type { Schema } from './schema.ts'
 export type SecretRow = Schema['secret']
 
 /** Encrypts a secret with the key-encryption key, bound to its id. `now` is in milliseconds. */
-export const boxSecret = async (secret: {
+export const encryptSecret = async (secret: {
   readonly id: string
   readonly value: Uint8Array
   readonly kek: Uint8Array
   readonly now: number
 }): Promise<SecretRow> => {
-  const boxed = Buffer.from(await boxAtRest(secret.value, secret.id, secret.kek))
+  const boxed = Buffer.from(await encryptAtRest(secret.value, secret.id, secret.kek))
   return { id: secret.id, boxed, created_at: secret.now }
 }
 
@@ -35,12 +35,10 @@ export const replaceSecret = async (db: Db, row: SecretRow): Promise<void> => {
 export const hasSecret = async (db: Db, id: string): Promise<boolean> =>
   (await db.selectFrom('secret').select('id').where('id', '=', id).executeTakeFirst()) !== undefined
 
-/**
- * Reads and decrypts a secret. Throws if it doesn't exist or was encrypted with another key-encryption key.
- */
+/** Reads and decrypts a secret. Throws if it doesn't exist or was encrypted with another key-encryption key. */
 export const readSecret = async (db: Db, id: string, kek: Uint8Array): Promise<Uint8Array> => {
   const row = await db.selectFrom('secret').select('boxed').where('id', '=', id).executeTakeFirst()
-  const opened = row === undefined ? null : await openAtRest(new Uint8Array(row.boxed), id, kek)
+  const opened = row === undefined ? null : await decryptAtRest(new Uint8Array(row.boxed), id, kek)
   if (opened === null) throw new DroverError('step.secret', `the coordinator can't decrypt its secret ${id}`)
   return opened
 }
@@ -52,7 +50,7 @@ export const secretId = (cluster: string, name: string): string => `cluster/${cl
  * The name of the cluster-wide key that encrypted backups before each had its own. It is kept as long as such
  * backups may exist.
  */
-export const SNAPSHOT_KEY = 'snapshot-key'
+export const LEGACY_BACKUP_KEY_NAME = 'snapshot-key'
 
 export const readSecretIds = async (db: Db): Promise<string[]> =>
   (await db.selectFrom('secret').select('id').execute()).map((row) => row.id)

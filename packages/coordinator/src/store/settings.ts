@@ -1,12 +1,12 @@
 import type { Db } from './db.ts'
-import { JSON_VERSION, readJson, settingDocument } from './json/index.ts'
+import { JSON_VERSION, parseStoredJson, settingDocument } from './json/index.ts'
 import { transact } from './transact.ts'
 
 /** A stored setting, or null. `T` is the type that `json/documents.ts` validates for this key. */
 export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => {
   const row = await db.selectFrom('setting').selectAll().where('key', '=', key).executeTakeFirst()
   if (row === undefined) return null
-  return readJson(settingDocument(key), row.value, {
+  return parseStoredJson(settingDocument(key), row.value, {
     table: 'setting',
     id: key,
     version: row.json_version,
@@ -26,7 +26,7 @@ export const writeSetting = async (db: Db, { key, value }: Setting): Promise<voi
 }
 
 /** Increments the epoch for this start of the coordinator and returns it. */
-export const raiseEpoch = async (db: Db): Promise<number> =>
+export const incrementEpoch = async (db: Db): Promise<number> =>
   transact(db, async (trx) => {
     const epoch = ((await readSetting<number>(trx, 'epoch')) ?? 0) + 1
     await writeSetting(trx, { key: 'epoch', value: epoch })

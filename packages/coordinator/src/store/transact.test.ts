@@ -6,12 +6,12 @@ import { readSetting, writeSetting } from './settings.ts'
 import { openSqlite } from './sqlite/open.ts'
 import { transact } from './transact.ts'
 
-const world = useStore()
+const fixture = useStore()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('transact', () => {
   it('rolls back all writes when the work throws', async () => {
-    const { db } = world.opened
+    const { db } = fixture.opened
     await expect(
       transact(db, async (trx) => {
         await writeSetting(trx, { key: 'a', value: 1 })
@@ -22,12 +22,12 @@ describe('transact', () => {
   })
 
   it('rejects a query that bypasses its transaction and would deadlock', async () => {
-    const { db } = world.opened
-    const beside = transact(db, async (trx) => {
+    const { db } = fixture.opened
+    const bypassing = transact(db, async (trx) => {
       await writeSetting(trx, { key: 'a', value: 1 })
       await readSetting(db, 'a')
     })
-    await expect(beside).rejects.toThrow('use trx')
+    await expect(bypassing).rejects.toThrow('use trx')
     await expect(transact(db, () => transact(db, () => Promise.resolve(1)))).rejects.toThrow('use trx')
     expect(await readSetting(db, 'a')).toBeNull()
     await writeSetting(db, { key: 'a', value: 2 })
@@ -45,12 +45,12 @@ describe('transact', () => {
 
   it('calls onCommit before and after each commit, but not for reads', async () => {
     const seen: string[] = []
-    await world.opened.close()
-    world.opened = await openSqlite(world.file, { now: 2, onCommit: (when) => seen.push(when) })
-    await readSetting(world.opened.db, 'a')
+    await fixture.opened.close()
+    fixture.opened = await openSqlite(fixture.file, { now: 2, onCommit: (when) => seen.push(when) })
+    await readSetting(fixture.opened.db, 'a')
     expect(seen).toEqual([])
-    await writeSetting(world.opened.db, { key: 'a', value: 1 })
-    await transact(world.opened.db, async (trx) => {
+    await writeSetting(fixture.opened.db, { key: 'a', value: 1 })
+    await transact(fixture.opened.db, async (trx) => {
       await writeSetting(trx, { key: 'b', value: 1 })
       await writeSetting(trx, { key: 'c', value: 1 })
     })

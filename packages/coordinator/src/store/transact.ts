@@ -10,9 +10,7 @@ const inside = new AsyncLocalStorage<true>()
 export const transact = <T>(db: Db, work: (trx: Db) => Promise<T>): Promise<T> =>
   db.transaction().execute((trx) => inside.run(true, () => work(trx)))
 
-/**
- * Throws if called from inside a transaction's work. The driver calls it before handing out its connection.
- */
-export const refuseInside = (): void => {
+/** Throws if called from inside a transaction's work. The driver calls it before handing out its connection. */
+export const assertOutsideTransaction = (): void => {
   if (inside.getStore() === true) throw new Error('a query beside the transaction that it runs in: use trx')
 }

@@ -3,15 +3,15 @@ import { describe, expect, it } from 'vitest'
 import { transact } from './transact.ts'
 import { readWaits, writeWaits } from './waits.ts'
 
-const world = useStore()
+const fixture = useStore()
 
 describe('waits', () => {
   it("replaces a cluster's waits and keeps their start times", async () => {
-    const { db } = world.opened
-    const keep = (...waits: readonly (readonly [string, number])[]): Promise<void> =>
+    const { db } = fixture.opened
+    const write = (...waits: readonly (readonly [string, number])[]): Promise<void> =>
       transact(db, (trx) => writeWaits(trx, { cluster: 'home', since: new Map(waits) }))
-    await keep(['a', 1], ['b', 2])
-    await keep(['b', 2])
+    await write(['a', 1], ['b', 2])
+    await write(['b', 2])
     expect(await readWaits(db)).toEqual([{ cluster: 'home', key: 'b', since: 2 }])
   })
 })

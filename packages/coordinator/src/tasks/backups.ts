@@ -1,33 +1,33 @@
-import { checkCopies } from '../copies/check-copies.ts'
-import { DELETE_TASK, deleteQueuedCopies } from '../copies/delete-copies.ts'
-import { prunableCopies, PRUNE_TASK, pruneCopies } from '../copies/prune-copies.ts'
+import { verifyBackups } from '../copies/check-copies.ts'
+import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from '../copies/delete-copies.ts'
+import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from '../copies/prune-copies.ts'
 import type { Task } from './task.ts'
 
-const TEN_MINUTES = 600_000
+const TEN_MINUTES_MS = 600_000
 
 /** The tasks that work on the files of snapshot backups. */
 export const BACKUP_TASKS: readonly Task[] = [
   {
     name: 'check-backups',
     summary: 'Checks that each snapshot backup is there, and reads it to its end once a day',
-    everyMs: TEN_MINUTES,
+    everyMs: TEN_MINUTES_MS,
     atStart: true,
-    run: checkCopies,
+    run: verifyBackups,
   },
   {
-    name: PRUNE_TASK,
+    name: PRUNE_BACKUPS_TASK,
     summary: 'Removes snapshot backups that newer ones have replaced',
-    everyMs: TEN_MINUTES,
+    everyMs: TEN_MINUTES_MS,
     heldAfterRestore: true,
-    isDue: (context, cluster) => prunableCopies(context, cluster).length > 0,
-    perCluster: pruneCopies,
+    isDue: (context, cluster) => prunableBackups(context, cluster).length > 0,
+    perCluster: pruneBackups,
   },
   {
-    name: DELETE_TASK,
+    name: DELETE_BACKUPS_TASK,
     summary: 'Removes the backups of snapshots that were deleted',
-    everyMs: TEN_MINUTES,
+    everyMs: TEN_MINUTES_MS,
     atStart: true,
     heldAfterRestore: true,
-    run: deleteQueuedCopies,
+    run: deleteQueuedBackups,
   },
 ]

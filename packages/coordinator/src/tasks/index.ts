@@ -1,67 +1,72 @@
 import type { Context } from '../context.ts'
-import { renewSeals } from '../copies/renew-seals.ts'
-import { createForeteller } from '../foretell.ts'
-import { createHeadTeller } from '../intake/audit-witnesses.ts'
-import { type Backup, backUpHourly } from '../keep-backups.ts'
+import { reencryptLegacyBackups } from '../copies/renew-seals.ts'
+import { createEarlyWarningTask } from '../foretell.ts'
+import { createAuditHeadSender } from '../intake/audit-witnesses.ts'
+import { type WriteDatabaseBackup, backUpDatabaseHourly } from '../keep-backups.ts'
 import { pruneHistory } from '../keep-history.ts'
-import { checkNetworkUntil, isCheckDue } from '../keep-network-checked.ts'
-import { endOrders } from '../loop/end-orders.ts'
-import { notify } from '../notify/keep-notifying.ts'
-import { flushHostReports } from '../store-told.ts'
+import { checkNetworkUntilAborted, isNetworkCheckDue } from '../keep-network-checked.ts'
+import { expireOrders } from '../loop/end-orders.ts'
+import { sendDueAlerts } from '../notify/keep-notifying.ts'
+import { flushHostReportsTask } from '../store-told.ts'
 import { BACKUP_TASKS } from './backups.ts'
-import { POLICIES } from './policies.ts'
+import { AUTO_APPROVING_TASKS } from './policies.ts'
 import type { Task } from './task.ts'
 
-const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000]
+const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 
 /** Every background task of a coordinator. */
-export const createTasks = (context: Context, backup: Backup): readonly Task[] => [
-  ...POLICIES,
+export const createTasks = (context: Context, backup: WriteDatabaseBackup): readonly Task[] => [
+  ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host is gone or whose deadline has passed',
-    everyMs: 5 * SECOND,
+    everyMs: 5 * SECOND_MS,
     atStart: true,
-    run: endOrders,
+    run: expireOrders,
   },
   {
     name: 'flush-host-reports',
     summary: 'Writes the latest reports of hosts to the database',
-    everyMs: 5 * SECOND,
-    run: flushHostReports,
+    everyMs: 5 * SECOND_MS,
+    run: flushHostReportsTask,
   },
-  { name: 'send-alerts', summary: 'Sends the alerts that are due', everyMs: 5 * SECOND, run: notify },
+  {
+    name: 'send-alerts',
+    summary: 'Sends the alerts that are due',
+    everyMs: 5 * SECOND_MS,
+    run: sendDueAlerts,
+  },
   {
     name: 'check-network',
     summary: 'Probes the paths between hosts: after a run, and hourly',
-    everyMs: 10 * SECOND,
-    isDue: isCheckDue,
-    perCluster: checkNetworkUntil,
+    everyMs: 10 * SECOND_MS,
+    isDue: isNetworkCheckDue,
+    perCluster: checkNetworkUntilAborted,
   },
   {
     name: 'share-audit-head',
     summary: 'Sends the head of the audit log to the hosts',
-    everyMs: 10 * SECOND,
-    run: createHeadTeller(context),
+    everyMs: 10 * SECOND_MS,
+    run: createAuditHeadSender(context),
   },
   {
     name: 'back-up-database',
     summary: 'Backs up the database when its newest backup is an hour old',
-    everyMs: MINUTE,
+    everyMs: MINUTE_MS,
     atStart: true,
-    run: () => backUpHourly(context, backup),
+    run: () => backUpDatabaseHourly(context, backup),
   },
   {
     name: 'warn-ahead',
     summary: 'Records an event for what will soon expire or fill up',
-    everyMs: 5 * MINUTE,
-    run: createForeteller(context),
+    everyMs: 5 * MINUTE_MS,
+    run: createEarlyWarningTask(context),
   },
   {
     name: 'prune-history',
     summary: 'Removes old plans, runs and events from the database',
-    everyMs: HOUR,
+    everyMs: HOUR_MS,
     atStart: true,
     heldAfterRestore: true,
     run: pruneHistory,
@@ -69,10 +74,10 @@ export const createTasks = (context: Context, backup: Backup): readonly Task[] =
   {
     name: 'reencrypt-backups',
     summary: 'Gives snapshot backups of the first release a key of their own',
-    everyMs: 24 * HOUR,
+    everyMs: 24 * HOUR_MS,
     atStart: true,
     run: async (_context, signal) => {
-      const count = await renewSeals(context, signal)
+      const count = await reencryptLegacyBackups(context, signal)
       if (count > 0)
         context.log.info({}, `encrypted ${String(count)} snapshot copies again, each with its own key`)
     },

@@ -1,5 +1,5 @@
-import { catchUp, isCatchUpDue } from '../loop/catch-up.ts'
-import { isRenewalDue, renewCertificates } from '../loop/renew-certificates.ts'
+import { catchUpSkippedHosts, isCatchUpDue } from '../loop/catch-up.ts'
+import { isCertificateRenewalDue, renewCertificates } from '../loop/renew-certificates.ts'
 import { isRepairDue, repairCluster } from '../loop/repair.ts'
 import type { PolicyTask } from '../world/tasks.ts'
 import type { Task } from './task.ts'
@@ -10,25 +10,25 @@ const policy = (
 ): Task => ({ name, everyMs: 5_000, heldAfterRestore: true, ...work })
 
 /** Replaces dead servers. */
-export const REPAIR = policy('repair', {
+export const REPAIR_TASK = policy('repair', {
   summary: 'Replaces a dead server, where the spec has repair',
   isDue: isRepairDue,
   perCluster: repairCluster,
 })
 
 /** Finishes runs on hosts that were offline. */
-export const CATCH_UP = policy('catch-up', {
+export const CATCH_UP_TASK = policy('catch-up', {
   summary: 'Finishes a run on hosts that were offline during it',
   isDue: isCatchUpDue,
-  perCluster: catchUp,
+  perCluster: catchUpSkippedHosts,
 })
 
 /** Renews k3s's certificates. */
-export const RENEW_CERTIFICATES = policy('renew-certificates', {
+export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
   summary: "Renews k3s's certificates in the upgrade window",
-  isDue: isRenewalDue,
+  isDue: isCertificateRenewalDue,
   perCluster: renewCertificates,
 })
 
 /** The tasks that approve plans automatically, as the spec or an earlier approval allows. */
-export const POLICIES: readonly Task[] = [REPAIR, CATCH_UP, RENEW_CERTIFICATES]
+export const AUTO_APPROVING_TASKS: readonly Task[] = [REPAIR_TASK, CATCH_UP_TASK, RENEW_CERTIFICATES_TASK]

@@ -1,28 +1,28 @@
 import { DroverError } from '@drover/protocol'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { patchWorld } from '../world/patch-world.ts'
+import { patchState } from '../world/patch-world.ts'
 import { wakeTask } from '../world/tasks.ts'
 import { runTask, startTasks } from './runner.ts'
 import type { Task } from './task.ts'
 
-const world = useSite()
+const fixture = useSite()
 afterEach(() => vi.useRealTimers())
 
-const get = (path: string) => call(world.coordinator, `GET ${path}`, { token: world.admin })
-const ABOUT = { name: 'example', summary: 'An example', everyMs: 3_600_000 }
+const get = (path: string) => callApi(fixture.coordinator, `GET ${path}`, { token: fixture.admin })
+const TASK = { name: 'example', summary: 'An example', everyMs: 3_600_000 }
 
 describe('a task that runs per cluster', () => {
   /** Two clusters, and a task that fails for the first as long as `state.isBroken`. */
   const twoClusters = async () => {
-    await world.begin()
-    const { context } = world.coordinator
-    const copies = [...context.world.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
-    patchWorld(context.world, { clusters: copies })
+    await fixture.startRun()
+    const { context } = fixture.coordinator
+    const copies = [...context.state.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
+    patchState(context.state, { clusters: copies })
     const state = { isBroken: true, isDue: true, ran: [] as string[] }
     const task: Task = {
-      ...ABOUT,
+      ...TASK,
       isDue: () => state.isDue,
       perCluster: async (_context, { name }) => {
         state.ran.push(name)
@@ -46,10 +46,10 @@ describe('a task that runs per cluster', () => {
       state.ran.length = 0
       await run()
       if (state.ran.includes('home')) triedAt.push(second)
-      world.coordinator.clock.advance(15_000)
+      fixture.coordinator.clock.advance(15_000)
     }
     expect(triedAt).toEqual([0, 15, 30, 60, 120, 240, 480, 960, 1_560, 2_160])
-    expect(world.coordinator.lines.filter(({ sentence }) => sentence.includes('no room'))).toHaveLength(1)
+    expect(fixture.coordinator.lines.filter(({ sentence }) => sentence.includes('no room'))).toHaveLength(1)
   })
 
   it('forgets the failure as soon as the work is no longer due', async () => {
@@ -62,7 +62,7 @@ describe('a task that runs per cluster', () => {
 
   it('shows its last run and error in the API, the metrics and, if it lasts, the findings', async () => {
     const { state, run } = await twoClusters()
-    const { clock } = world.coordinator
+    const { clock } = fixture.coordinator
     const since = clock.now()
     await run()
     expect((await get('/api/v1/findings')).text).not.toContain('finding.task-failing')
@@ -70,7 +70,7 @@ describe('a task that runs per cluster', () => {
     await run()
     const lastError = { at: clock.now(), cluster: 'home', message: 'no room' }
     expect((await get('/api/v1/tasks')).json).toMatchObject([
-      { ...ABOUT, lastRun: { at: clock.now() }, lastError, failures: [{ cluster: 'home', since, count: 2 }] },
+      { ...TASK, lastRun: { at: clock.now() }, lastError, failures: [{ cluster: 'home', since, count: 2 }] },
     ])
     expect((await get('/api/v1/findings')).text).toContain('"message":"home: no room"')
     expect((await get('/metrics')).text).toContain('drover_task_failing{task="example"} 1')
@@ -86,25 +86,25 @@ describe('a task that runs per cluster', () => {
 describe('task scheduling', () => {
   const start = (...tasks: Task[]) => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-    return startTasks(world.coordinator.context, tasks)
+    return startTasks(fixture.coordinator.context, tasks)
   }
-  const pass = async (ms: number) => {
-    await expect.poll(() => world.coordinator.context.world.tasks.get('example')?.state).toBe('idle')
-    world.coordinator.clock.advance(ms)
+  const advanceTime = async (ms: number) => {
+    await expect.poll(() => fixture.coordinator.context.state.tasks.get('example')?.state).toBe('idle')
+    fixture.coordinator.clock.advance(ms)
     vi.advanceTimersByTime(1_000)
   }
 
   it('runs a task after each period and when it is woken, and retries a failure before the period ends', async () => {
     const run = vi.fn<() => Promise<void>>().mockRejectedValueOnce(new Error('busy')).mockResolvedValue()
-    const stop = start({ ...ABOUT, run })
+    const stop = start({ ...TASK, run })
     const counts = []
     for (const ms of [3_599_000, 1_000, 14_000, 1_000, 60_000]) {
-      await pass(ms)
+      await advanceTime(ms)
       counts.push(run.mock.calls.length)
     }
     expect(counts).toEqual([0, 1, 1, 2, 2])
-    wakeTask(world.coordinator.context.world, 'example')
-    await pass(0)
+    wakeTask(fixture.coordinator.context.state, 'example')
+    await advanceTime(0)
     expect(run).toHaveBeenCalledTimes(3)
     await stop()
   })
@@ -115,13 +115,13 @@ describe('task scheduling', () => {
     )
     const quick = vi.fn<() => Promise<void>>().mockResolvedValue()
     const stop = start(
-      { ...ABOUT, name: 'slow', atStart: true, run: slow },
-      { ...ABOUT, atStart: true, run: quick },
+      { ...TASK, name: 'slow', atStart: true, run: slow },
+      { ...TASK, atStart: true, run: quick },
     )
-    await pass(3_600_000)
+    await advanceTime(3_600_000)
     expect([slow.mock.calls.length, quick.mock.calls.length]).toEqual([1, 2])
     await stop()
-    expect(world.coordinator.context.world.tasks.get('slow')).toMatchObject({
+    expect(fixture.coordinator.context.state.tasks.get('slow')).toMatchObject({
       state: 'idle',
       lastError: null,
     })

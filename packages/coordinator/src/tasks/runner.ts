@@ -15,8 +15,8 @@ type Job = {
   readonly run: (signal: AbortSignal) => Promise<unknown>
 }
 
-const statusOf = ({ world, now }: Context, { name, summary, everyMs, atStart }: Task): TaskStatus => {
-  const status = world.tasks.get(name) ?? {
+const statusOf = ({ state, now }: Context, { name, summary, everyMs, atStart }: Task): TaskStatus => {
+  const status = state.tasks.get(name) ?? {
     summary,
     everyMs,
     state: 'idle',
@@ -25,7 +25,7 @@ const statusOf = ({ world, now }: Context, { name, summary, everyMs, atStart }: 
     lastError: null,
     failures: new Map(),
   }
-  world.tasks.set(name, status)
+  state.tasks.set(name, status)
   return status
 }
 
@@ -33,7 +33,7 @@ const statusOf = ({ world, now }: Context, { name, summary, everyMs, atStart }: 
 const jobsOf = function* (context: Context, task: Task): Generator<Job> {
   if ('run' in task) yield { cluster: null, isDue: () => true, run: (signal) => task.run(context, signal) }
   else
-    for (const cluster of context.world.clusters.values())
+    for (const cluster of context.state.clusters.values())
       yield {
         cluster: cluster.name,
         isDue: () => task.isDue?.(context, cluster) ?? true,
@@ -48,18 +48,18 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
 }
 
 /** Checked before each job, because a host's handshake can begin a restore hold at any time. */
-const isHeld = ({ world }: Context, task: Task): boolean =>
-  task.heldAfterRestore === true && isHeldAfterRestore(world)
+const isHeld = ({ state }: Context, task: Task): boolean =>
+  task.heldAfterRestore === true && isHeldAfterRestore(state)
 
 /** A job can fail after its cluster was deleted. */
-const forgetDeletedClusters = ({ world }: Context, { failures }: TaskStatus): void => {
-  for (const name of failures.keys()) if (name !== null && !world.clusters.has(name)) failures.delete(name)
+const forgetDeletedClusters = ({ state }: Context, { failures }: TaskStatus): void => {
+  for (const name of failures.keys()) if (name !== null && !state.clusters.has(name)) failures.delete(name)
 }
 
 type RunOptions = { readonly signal?: AbortSignal; readonly retriesOnly?: boolean }
-type Pass = { readonly task: Task; readonly signal: AbortSignal }
+type TaskRun = { readonly task: Task; readonly signal: AbortSignal }
 
-const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promise<void> => {
+const runJob = async (context: Context, { task, signal }: TaskRun, job: Job): Promise<void> => {
   const status = statusOf(context, task)
   const { cluster } = job
   const before = status.failures.get(cluster)
@@ -113,7 +113,7 @@ export const runTask = async (
  * function, which resolves once no task is running.
  */
 export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
-  const end = new AbortController()
+  const abort = new AbortController()
   const running = new Map<Task, Promise<unknown>>()
   const tick = (): void => {
     const now = context.now()
@@ -121,7 +121,7 @@ export const startTasks = (context: Context, tasks: readonly Task[]): (() => Pro
       const { nextRunAt, failures } = statusOf(context, task)
       const retriesOnly = now < nextRunAt
       if (retriesOnly && [...failures.values()].every(({ retryAt }) => now < retryAt)) continue
-      const run = runTask(context, task, { signal: end.signal, retriesOnly })
+      const run = runTask(context, task, { signal: abort.signal, retriesOnly })
       running.set(
         task,
         run.finally(() => running.delete(task)),
@@ -132,7 +132,7 @@ export const startTasks = (context: Context, tasks: readonly Task[]): (() => Pro
   tick()
   return async () => {
     clearInterval(timer)
-    end.abort()
+    abort.abort()
     await Promise.all(running.values())
   }
 }

@@ -1,9 +1,9 @@
 import type { Context } from '../context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
-type ForCoordinator = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }
+type GlobalWork = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }
 
-type ForEachCluster = {
+type PerClusterWork = {
   /** A cheap check. If it is false, the cluster is skipped and its failure and backoff are cleared. */
   readonly isDue?: (context: Context, cluster: ClusterRow) => boolean
   readonly perCluster: (context: Context, cluster: ClusterRow, signal: AbortSignal) => Promise<unknown>
@@ -14,7 +14,7 @@ type ForEachCluster = {
  * takes that only to commit. It reports a failure by throwing, and the signal is aborted when the coordinator
  * stops.
  */
-export type Task = (ForCoordinator | ForEachCluster) & {
+export type Task = (GlobalWork | PerClusterWork) & {
   /** Shown in the API and used as a metric label, so it must not change. */
   readonly name: string
   readonly summary: string

@@ -1,6 +1,12 @@
-import { type HostId, type HostView, saysItVotes, type Settled, type ToldFacts } from '@drover/protocol'
+import {
+  type HostId,
+  type HostView,
+  reportsVoting,
+  type ResolvedConfig,
+  type ReportedFacts,
+} from '@drover/protocol'
 import type { HostRow } from '../store/hosts.ts'
-import { isCloned, isHeard, type World } from './world.ts'
+import { isCloned, isHostOnline, type FleetState } from './world.ts'
 
 /**
  * The hash of a cluster's CA. `other` is a server that reports a different one, and `awaited` is a server
@@ -17,57 +23,57 @@ export type ClusterCa = {
  * On etcd, a server counts as soon as it is a voter, as it does for the next joiners. Its systemd unit may
  * take a few more seconds to become active.
  */
-const servesNow = ({ k3s, etcd }: ToldFacts): boolean => {
+const isServing = ({ k3s, etcd }: ReportedFacts): boolean => {
   if (k3s?.role !== 'server') return false
   if (k3s.datastore !== 'etcd') return k3s.state === 'active'
-  return saysItVotes(etcd) && (k3s.state === 'active' || k3s.state === 'starting')
+  return reportsVoting(etcd) && (k3s.state === 'active' || k3s.state === 'starting')
 }
 
-type Told = {
+type CaReport = {
   readonly id: HostId
   readonly ca: string | null
-  readonly tells: boolean
-  readonly serves: boolean
+  readonly canReport: boolean
+  readonly isServing: boolean
 }
 
 /**
  * Returns the CA that a server of this incarnation reports, whether its Drover agent can report one, and
  * whether it is trusted now.
  */
-const toldBy = (world: World, id: HostId, incarnation: number): readonly Told[] => {
-  const host = world.hosts.get(id)
+const caReportOf = (state: FleetState, id: HostId, incarnation: number): readonly CaReport[] => {
+  const host = state.hosts.get(id)
   if (host === undefined || host.facts === null) return []
   const { facts } = host.facts.value
   const { trust, k3s } = facts
   if (k3s?.role !== 'server' || k3s.incarnation !== incarnation) return []
-  const serves = isHeard(world, host) && !isCloned(host) && servesNow(facts)
-  return [{ id, ca: trust?.ca ?? null, tells: trust !== null, serves }]
+  const serves = isHostOnline(state, host) && !isCloned(host) && isServing(facts)
+  return [{ id, ca: trust?.ca ?? null, canReport: trust !== null, isServing: serves }]
 }
 
 /**
  * Determines a cluster's CA from its servers' reports. Only connected voters count, because the CA decides
  * whom joining hosts send their token to. If two servers disagree, the CA is unknown.
  */
-export const clusterCa = (
-  world: World,
-  { roles, incarnation }: Pick<Settled, 'roles' | 'incarnation'>,
+export const clusterCaOf = (
+  state: FleetState,
+  { roles, incarnation }: Pick<ResolvedConfig, 'roles' | 'incarnation'>,
 ): ClusterCa => {
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
-  const all = servers.flatMap((id) => toldBy(world, id, incarnation))
-  const serving = all.filter(({ serves }) => serves)
-  const told = serving.filter(({ ca }) => ca !== null)
-  const [first] = told
-  const other = told.find(({ ca }) => ca !== first?.ca)?.id ?? null
-  const asked = serving.length === 0 ? all : serving
+  const all = servers.flatMap((id) => caReportOf(state, id, incarnation))
+  const serving = all.filter(({ isServing: serves }) => serves)
+  const reports = serving.filter(({ ca }) => ca !== null)
+  const [first] = reports
+  const other = reports.find(({ ca }) => ca !== first?.ca)?.id ?? null
+  const candidates = serving.length === 0 ? all : serving
   return {
     hash: other === null ? (first?.ca ?? null) : null,
     other,
-    awaited: first === undefined ? (asked.find(({ tells }) => tells)?.id ?? null) : null,
+    awaited: first === undefined ? (candidates.find(({ canReport: tells }) => tells)?.id ?? null) : null,
   }
 }
 
 /** Whether k3s on a host sends its token only to servers with this CA. Empty if that is unknown. */
-export const pinnedTo = (
+export const caPinStatusOf = (
   { hash }: Pick<ClusterCa, 'hash'>,
   { facts }: HostRow,
 ): Pick<HostView['heard'], 'pinned'> => {
@@ -79,5 +85,5 @@ export const pinnedTo = (
  * Returns the CA hash that an order writes into a host's tokens: the cluster's or, while that is unknown, the
  * one already pinned.
  */
-export const caFor = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null =>
+export const caHashForHost = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null =>
   ca.hash ?? facts?.value.facts.trust?.pinned ?? null

@@ -1,22 +1,29 @@
 import type { HostId, Time } from '@drover/protocol'
-import type { World } from './world.ts'
+import type { FleetState } from './world.ts'
 
-const HOUR = 3_600_000
+const HOUR_MS = 3_600_000
 /** Two disconnects in an hour are normal, for example a reboot and a Drover agent upgrade. */
-const OFTEN = 3
+const FLAP_THRESHOLD = 3
 
 const withinHour = (times: readonly Time[], now: Time): readonly Time[] =>
-  times.filter((at) => now - at < HOUR)
+  times.filter((at) => now - at < HOUR_MS)
 
 /** Records that a host disconnected at `now`. */
-export const noteGone = ({ goneAt }: Pick<World, 'goneAt'>, id: HostId, now: Time): void =>
-  void goneAt.set(id, [...withinHour(goneAt.get(id) ?? [], now), now])
+export const recordDisconnect = (
+  { disconnectTimes: goneAt }: Pick<FleetState, 'disconnectTimes'>,
+  id: HostId,
+  now: Time,
+): void => void goneAt.set(id, [...withinHour(goneAt.get(id) ?? [], now), now])
 
 /**
  * Returns a host's disconnect times in the last hour if there were enough to count as flapping, otherwise an
  * empty list.
  */
-export const flapsOf = ({ goneAt }: Pick<World, 'goneAt'>, id: HostId, now: Time): readonly Time[] => {
+export const flapTimesOf = (
+  { disconnectTimes: goneAt }: Pick<FleetState, 'disconnectTimes'>,
+  id: HostId,
+  now: Time,
+): readonly Time[] => {
   const times = withinHour(goneAt.get(id) ?? [], now)
-  return times.length < OFTEN ? [] : times
+  return times.length < FLAP_THRESHOLD ? [] : times
 }

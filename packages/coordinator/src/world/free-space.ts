@@ -3,22 +3,23 @@ import type { Db } from '../store/db.ts'
 import { readSetting, type Setting } from '../store/settings.ts'
 
 /** A sample's time in milliseconds, and the free space on k3s's data disk in MB. */
-export type FreeSpace = readonly [at: Time, freeMb: number]
+export type FreeSpaceSample = readonly [at: Time, freeMb: number]
 
-type Known = ReadonlyMap<HostId, readonly FreeSpace[]>
+type SamplesByHost = ReadonlyMap<HostId, readonly FreeSpaceSample[]>
 
 const KEY = 'free-space'
 
 /** Reads the stored free-space samples of all hosts. */
-export const readFreeSpace = async (db: Db): Promise<Known> =>
+export const readFreeSpaceSamples = async (db: Db): Promise<SamplesByHost> =>
   new Map(
-    Object.entries((await readSetting<Record<string, readonly FreeSpace[]>>(db, KEY)) ?? {}) as [
+    Object.entries((await readSetting<Record<string, readonly FreeSpaceSample[]>>(db, KEY)) ?? {}) as [
       HostId,
-      readonly FreeSpace[],
+      readonly FreeSpaceSample[],
     ][],
   )
 
-/**
- * Builds the one setting that holds all hosts' samples, which is fine because they change only once a day.
- */
-export const settingOf = (known: Known): Setting => ({ key: KEY, value: Object.fromEntries(known) })
+/** Builds the one setting that holds all hosts' samples, which is fine because they change only once a day. */
+export const freeSpaceSetting = (samples: SamplesByHost): Setting => ({
+  key: KEY,
+  value: Object.fromEntries(samples),
+})

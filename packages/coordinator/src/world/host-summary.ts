@@ -1,18 +1,18 @@
-import { canonicalJson, type Json, textDigest, type ToldFacts } from '@drover/protocol'
+import { canonicalJson, type Json, textDigest, type ReportedFacts } from '@drover/protocol'
 import type { HostRow } from '../store/hosts.ts'
 import type { HostSummary } from './recovery.ts'
 
 const digest = (value: Json | undefined): string | undefined =>
   value === undefined ? undefined : `digest ${textDigest(canonicalJson(value)).slice(0, 8)}`
 
-const rotations = ({ config, k3s }: ToldFacts): Record<string, string> =>
+const rotations = ({ config, k3s }: ReportedFacts): Record<string, string> =>
   Object.fromEntries(
     Object.entries({ ...config?.held, certificates: k3s?.certificates ?? 0 })
       .filter(([, count]) => count > 0)
       .map(([kind, count]) => [`${kind} revision`, String(count)]),
   )
 
-const membership = ({ claim, k3s, binary }: ToldFacts): Partial<HostSummary> => ({
+const membership = ({ claim, k3s, binary }: ReportedFacts): Partial<HostSummary> => ({
   cluster: claim?.cluster,
   'snapshot restores': claim === null || claim.incarnation === 1 ? undefined : String(claim.incarnation - 1),
   role: k3s?.role,
@@ -20,7 +20,7 @@ const membership = ({ claim, k3s, binary }: ToldFacts): Partial<HostSummary> => 
   'k3s version': binary?.version,
 })
 
-const settings = ({ config, firewall, schedule, manifests }: ToldFacts): Partial<HostSummary> => ({
+const settings = ({ config, firewall, schedule, manifests }: ReportedFacts): Partial<HostSummary> => ({
   'k3s settings': digest(config?.text),
   firewall: digest(firewall.active?.rules),
   'snapshot schedule': digest(schedule?.text),

@@ -1,24 +1,24 @@
-import { byName, type NodeSeen } from '@drover/protocol'
+import { compareNames, type ObservedNode } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { seenByServers } from './view.ts'
-import { membersOf, type World } from './world.ts'
+import { observedClusterOf } from './view.ts'
+import { memberHostsOf, type FleetState } from './world.ts'
 
 /**
  * Returns the Kubernetes Nodes that match none of a cluster's hosts, sorted by name. Their machines are gone
  * or were added outside Drover.
  */
-export const hostlessNodes = (world: World, cluster: ClusterRow): readonly NodeSeen[] => {
-  const hosts = new Set(membersOf(world, cluster.settled.roles).map(({ name }) => name))
-  return Object.values(seenByServers(world, cluster).nodes)
+export const hostlessNodes = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
+  const hosts = new Set(memberHostsOf(state, cluster.settled.roles).map(({ name }) => name))
+  return Object.values(observedClusterOf(state, cluster).nodes)
     .filter(({ name }) => !hosts.has(name))
-    .toSorted((a, b) => byName(a.name, b.name))
+    .toSorted((a, b) => compareNames(a.name, b.name))
 }
 
 /**
  * Returns the names of the hostless Nodes that are etcd servers. k3s waits for them before it rotates
  * encryption keys.
  */
-export const hostlessServers = (world: World, cluster: ClusterRow): readonly string[] =>
-  hostlessNodes(world, cluster)
+export const hostlessServers = (state: FleetState, cluster: ClusterRow): readonly string[] =>
+  hostlessNodes(state, cluster)
     .filter(({ etcdIsVoter }) => etcdIsVoter !== undefined)
     .map(({ name }) => name)

@@ -4,7 +4,7 @@ import type { Time } from '@drover/protocol'
  * A cached value, the objects that it was computed from, and the period in milliseconds for which it is
  * valid.
  */
-export type Kept<T> = {
+export type CacheEntry<T> = {
   readonly sources: readonly unknown[]
   readonly from: Time
   readonly to: Time
@@ -12,15 +12,15 @@ export type Kept<T> = {
 }
 
 /** Returns the entry if its sources are the same objects and `now` is within its period, otherwise null. */
-export const stillGood = <T>(
-  before: Kept<T> | undefined,
+export const validCacheEntry = <T>(
+  entry: CacheEntry<T> | undefined,
   sources: readonly unknown[],
   now: Time,
-): Kept<T> | null =>
-  before !== undefined &&
-  now >= before.from &&
-  now < before.to &&
-  sources.length === before.sources.length &&
-  sources.every((source, at) => source === before.sources[at])
-    ? before
+): CacheEntry<T> | null =>
+  entry !== undefined &&
+  now >= entry.from &&
+  now < entry.to &&
+  sources.length === entry.sources.length &&
+  sources.every((source, at) => source === entry.sources[at])
+    ? entry
     : null

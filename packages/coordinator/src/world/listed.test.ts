@@ -1,7 +1,13 @@
-import { BARE_TOLD, type EtcdFact, type HostId, type Role, type Settled } from '@drover/protocol'
+import {
+  DEFAULT_REPORTED_FACTS,
+  type EtcdFact,
+  type HostId,
+  type Role,
+  type ResolvedConfig,
+} from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { listedAt, readListing } from './listed.ts'
-import { emptyWorld, type OpenWorld, type World } from './world.ts'
+import { etcdMembershipAt, etcdMemberListOf } from './listed.ts'
+import { emptyFleetState, type MutableFleetState, type FleetState } from './world.ts'
 
 const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
 const MEMBERS = [
@@ -19,34 +25,37 @@ const etcd = (patch: Partial<EtcdFact> = {}): EtcdFact => ({
 })
 const roles = { [ONE]: 'server', [TWO]: 'server' } as Record<HostId, Role>
 
-const worldOf = (told: readonly (readonly [HostId, EtcdFact | null, number, boolean])[]): OpenWorld => {
-  const world = emptyWorld()
-  for (const [id, fact, seenAt, online] of told) {
-    world.hosts.set(id, {
+const stateOf = (
+  reports: readonly (readonly [HostId, EtcdFact | null, number, boolean])[],
+): MutableFleetState => {
+  const state = emptyFleetState()
+  for (const [id, fact, seenAt, online] of reports) {
+    state.hosts.set(id, {
       id,
-      facts: { value: { facts: { ...BARE_TOLD, etcd: fact }, cluster: null }, seenAt },
+      facts: { value: { facts: { ...DEFAULT_REPORTED_FACTS, etcd: fact }, cluster: null }, seenAt },
     } as never)
-    world.live.set(id, { online, onlineAt: 0, clockOffsetMs: null })
+    state.live.set(id, { online, onlineAt: 0, clockOffsetMs: null })
   }
-  return world
+  return state
 }
-const node = { [TWO]: { ip: 'fd00::12', iface: 'eth0' } } as Settled['node']
-const listed = (world: World, ip: string): unknown => listedAt(readListing(world, { roles, node }), ip)
+const node = { [TWO]: { ip: 'fd00::12', iface: 'eth0' } } as ResolvedConfig['node']
+const listed = (state: FleetState, ip: string): unknown =>
+  etcdMembershipAt(etcdMemberListOf(state, { roles, node }), ip)
 
 describe("a host's etcd membership", () => {
   it("matches the host's address in a voter's member list, in any notation", () => {
-    const world = worldOf([[ONE, etcd(), 5, true]])
-    expect(listed(world, '10.0.0.11')).toEqual({ listed: 'voter' })
-    expect(listed(world, 'fd00:0::12')).toEqual({ listed: 'learner' })
-    expect(listed(world, '10.0.0.13')).toEqual({ listed: 'none' })
+    const state = stateOf([[ONE, etcd(), 5, true]])
+    expect(listed(state, '10.0.0.11')).toEqual({ listed: 'voter' })
+    expect(listed(state, 'fd00:0::12')).toEqual({ listed: 'learner' })
+    expect(listed(state, '10.0.0.13')).toEqual({ listed: 'none' })
   })
 
   it('uses the newest member list', () => {
-    const world = worldOf([
+    const state = stateOf([
       [ONE, etcd(), 5, true],
       [TWO, etcd({ members: MEMBERS.slice(0, 1) }), 6, true],
     ])
-    expect(listed(world, 'fd00::12')).toEqual({ listed: 'none' })
+    expect(listed(state, 'fd00::12')).toEqual({ listed: 'none' })
   })
 
   it.each([
@@ -54,9 +63,9 @@ describe("a host's etcd membership", () => {
     ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
     ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
   ] as const)('accounts for a promotion that %s', (_what, order, value) => {
-    const world = worldOf([[ONE, etcd(), 5, true]])
-    world.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
-    expect(listed(world, 'fd00::12')).toEqual({ listed: value })
+    const state = stateOf([[ONE, etcd(), 5, true]])
+    state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
+    expect(listed(state, 'fd00::12')).toEqual({ listed: value })
   })
 
   it.each([
@@ -65,6 +74,6 @@ describe("a host's etcd membership", () => {
     ['knows no leader', etcd({ leader: null }), true],
     ['has no etcd', null, true],
   ] as const)('is unknown when the only server that could report it %s', (_what, fact, online) => {
-    expect(listed(worldOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
+    expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
   })
 })

@@ -4,60 +4,70 @@ import {
   type HostId,
   type HostView,
   parseAddress,
-  saysItVotes,
-  type Settled,
+  reportsVoting,
+  type ResolvedConfig,
 } from '@drover/protocol'
-import { isHeard, type World } from './world.ts'
+import { isHostOnline, type FleetState } from './world.ts'
 
 /** The etcd member list as voters report it, by node address. Null if no voter reports one. */
-export type Listing = ReadonlyMap<string, HostFacts['listed']> | null
+export type EtcdMemberList = ReadonlyMap<string, HostFacts['listed']> | null
 
-const HOST_OF = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
+const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
 const canonical = (text: string): string => {
   const address = parseAddress(text)
   return address === null ? text : `${String(address.family)}/${String(address.value)}`
 }
 
-type Told = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
+type MemberListReport = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
 
 /** Returns the etcd member list that a host reports, if it is a connected voter. */
-const toldBy = (world: World, id: HostId): readonly Told[] => {
-  const host = world.hosts.get(id)
+const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListReport[] => {
+  const host = state.hosts.get(id)
   const facts = host?.facts ?? null
-  if (host === undefined || facts === null || !isHeard(world, host)) return []
+  if (host === undefined || facts === null || !isHostOnline(state, host)) return []
   const { etcd } = facts.value.facts
-  return etcd?.members && saysItVotes(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
+  return etcd?.members && reportsVoting(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
 }
 
-type Listed = readonly (readonly [address: string, HostFacts['listed']])[]
+type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[]
 
 /**
  * Returns the members promoted since a time. A promotion only ends once its server lists the voter, so its
  * result is as reliable as the next facts and arrives sooner.
  */
-const promotedSince = (world: World, { node }: Pick<Settled, 'node'>, time: number): Listed =>
-  [...world.orders.values()].flatMap(({ kind, state, endedAt, change }) => {
+const promotedSince = (
+  state: FleetState,
+  { node }: Pick<ResolvedConfig, 'node'>,
+  time: number,
+): MemberEntries =>
+  [...state.orders.values()].flatMap(({ kind, state, endedAt, change }) => {
     const ip = change === null ? undefined : node[change]?.ip
-    const isNews = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
-    return isNews && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
+    const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
+    return isNewer && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
   })
 
 /** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
-export const readListing = (world: World, settled: Pick<Settled, 'roles' | 'node'>): Listing => {
-  const { roles } = settled
-  const told = (Object.keys(roles) as HostId[]).flatMap((id) =>
-    roles[id] === 'server' ? toldBy(world, id) : [],
+export const etcdMemberListOf = (
+  state: FleetState,
+  resolved: Pick<ResolvedConfig, 'roles' | 'node'>,
+): EtcdMemberList => {
+  const { roles } = resolved
+  const reports = (Object.keys(roles) as HostId[]).flatMap((id) =>
+    roles[id] === 'server' ? memberListReportOf(state, id) : [],
   )
-  const [newest] = told.toSorted((a, b) => b.seenAt - a.seenAt)
+  const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
   if (newest === undefined) return null
-  const at: Listed = newest.members.map(({ peer, learner }) => {
-    const [, six, four] = HOST_OF.exec(peer) ?? []
-    return [canonical(six ?? four ?? ''), learner ? 'learner' : 'voter']
+  const entries: MemberEntries = newest.members.map(({ peer, learner }) => {
+    const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
+    return [canonical(ipv6 ?? ipv4 ?? ''), learner ? 'learner' : 'voter']
   })
-  return new Map([...at, ...promotedSince(world, settled, newest.seenAt)])
+  return new Map([...entries, ...promotedSince(state, resolved, newest.seenAt)])
 }
 
 /** Returns the etcd membership of the host with this node address. Empty if no member list is known. */
-export const listedAt = (listing: Listing, ip: string | undefined): Pick<HostView['heard'], 'listed'> =>
-  listing === null || ip === undefined ? {} : { listed: listing.get(canonical(ip)) ?? 'none' }
+export const etcdMembershipAt = (
+  memberList: EtcdMemberList,
+  ip: string | undefined,
+): Pick<HostView['heard'], 'listed'> =>
+  memberList === null || ip === undefined ? {} : { listed: memberList.get(canonical(ip)) ?? 'none' }

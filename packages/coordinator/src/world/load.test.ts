@@ -1,13 +1,13 @@
-import { enrolLarge } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolLargeSite } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { loadWorld } from './load.ts'
+import { loadFleetState } from './load.ts'
 
-const site = useSite(enrolLarge)
+const site = useSite(enrolLargeSite)
 
 it('loads every host as offline since startup', async () => {
-  const { db, copies } = site.coordinator.context
-  const { hosts, live } = await loadWorld(db, 5_000, copies)
+  const { db, backups: copies } = site.coordinator.context
+  const { hosts, live } = await loadFleetState(db, 5_000, copies)
   expect([...live.keys()].toSorted()).toEqual([...hosts.keys()].toSorted())
   expect(new Set([...live.values()].map((one) => JSON.stringify(one)))).toEqual(
     new Set([JSON.stringify({ online: false, onlineAt: 5_000, clockOffsetMs: null })]),

@@ -1,10 +1,10 @@
-import type { Fact, Measured, NetworkSection, NodeSeen, Time } from '@drover/protocol'
+import type { Fact, HostMeasurements, NetworkSection, ObservedNode, Time } from '@drover/protocol'
 import type { StoredInventory } from '../store/hosts.ts'
 
-const waysOut = ({
+const outboundInterfacesOf = ({
   nics,
   defaultRoute,
-}: NetworkSection): Pick<Measured, 'defaultInterface' | 'defaultEvidence' | 'vpns'> => {
+}: NetworkSection): Pick<HostMeasurements, 'defaultInterface' | 'defaultEvidence' | 'vpns'> => {
   const vpns = nics.flatMap(({ name, vpn }) => (vpn === undefined ? [] : [{ iface: name, ...vpn }]))
   return {
     defaultInterface: defaultRoute?.iface ?? null,
@@ -17,17 +17,20 @@ const waysOut = ({
  * Condenses a host's inventory into the measurements that rules read, dated by its oldest section. Returns
  * null until every section has been reported.
  */
-export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): Fact<Measured> | null => {
+export const measurementsOf = (
+  inventory: StoredInventory,
+  clockOffsetMs: number,
+): Fact<HostMeasurements> | null => {
   const { hardware, network, state } = inventory.sections
   if (hardware === undefined || network === undefined || state === undefined) return null
   const seen: Time[] = Object.values(inventory.seenAt)
-  const value: Measured = {
+  const value: HostMeasurements = {
     cpus: hardware.cpu.cores,
     memoryMb: hardware.memoryMb,
     fsyncP99Us: state.data.fsyncP99Us,
     diskFreeMb: state.data.freeMb,
     addresses: network.nics.flatMap((nic) => nic.addresses),
-    ...waysOut(network),
+    ...outboundInterfacesOf(network),
     cgroup: state.cgroup,
     clockOffsetMs,
     usedPorts: state.usedPorts,
@@ -44,7 +47,7 @@ export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): F
 }
 
 /** Maps a Kubernetes Node to the state that the planner uses. */
-export const nodeState = (node: NodeSeen | undefined): 'absent' | 'notReady' | 'ready' | 'cordoned' => {
+export const nodeStateOf = (node: ObservedNode | undefined): 'absent' | 'notReady' | 'ready' | 'cordoned' => {
   if (node === undefined) return 'absent'
   if (node.cordoned) return 'cordoned'
   return node.ready ? 'ready' : 'notReady'

@@ -1,4 +1,4 @@
-import type { World } from './world.ts'
+import type { FleetState } from './world.ts'
 
 /** Returns a host's display name, or its id if the host has been removed. */
-export const nameOf = (world: World, id: string): string => world.hosts.get(id as never)?.name ?? id
+export const hostNameOf = (state: FleetState, id: string): string => state.hosts.get(id as never)?.name ?? id

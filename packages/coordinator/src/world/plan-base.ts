@@ -1,14 +1,14 @@
-import { baseOf } from '../store/clusters.ts'
-import type { ForecastRow } from '../store/forecasts.ts'
-import type { World } from './world.ts'
+import { planBaseOf } from '../store/clusters.ts'
+import type { PlanRow } from '../store/forecasts.ts'
+import type { FleetState } from './world.ts'
 
 /**
  * Whether another plan for the cluster was approved after this one was created. An approval stores the plan's
  * whole spec and resolved config, so approving this one would undo the other.
  */
-export const isOutOfDate = ({ clusters, runs }: World, plan: ForecastRow): boolean => {
+export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): boolean => {
   const cluster = clusters.get(plan.cluster)
-  if (plan.base !== null && plan.base !== baseOf(cluster)) return true
+  if (plan.base !== null && plan.base !== planBaseOf(cluster)) return true
   // Fall back to timestamps only without a base revision: for plans of 0.1.0, or if the cluster was created
   // and deleted meanwhile.
   return (

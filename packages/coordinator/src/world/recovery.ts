@@ -1,4 +1,4 @@
-import { type Finding, type HostId, say, type Time } from '@drover/protocol'
+import { type Finding, type HostId, createMessage, type Time } from '@drover/protocol'
 
 /** The key of {@link RestoreRecord} in the `setting` table. */
 export const RESTORE_SETTING = 'restore'
@@ -22,7 +22,7 @@ export type RestoreRecord = {
 }
 
 /** The last attempt to read the tokens of a cluster from one of its servers. */
-export type TokenRead = {
+export type TokenReadAttempt = {
   readonly order: string
   readonly host: HostId
   readonly at: Time
@@ -36,7 +36,7 @@ export type TokenRead = {
 export type RecoveryState = {
   restore: RestoreRecord | null
   /** By cluster name. */
-  readonly tokenReads: Map<string, TokenRead>
+  readonly tokenReads: Map<string, TokenReadAttempt>
 }
 
 /** True from a restore of the coordinator's database until an admin confirms it. */
@@ -44,5 +44,7 @@ export const isHeldAfterRestore = ({ recovery }: { readonly recovery: RecoverySt
   recovery.restore?.confirmed === null
 
 /** Returns the finding that names the command to end the restore hold, or none if there is no hold. */
-export const findRestoreHold = (world: { readonly recovery: RecoveryState }): readonly Finding[] =>
-  isHeldAfterRestore(world) ? [{ level: 'asks', said: say('finding.restore-unconfirmed'), on: [] }] : []
+export const findRestoreHold = (state: { readonly recovery: RecoveryState }): readonly Finding[] =>
+  isHeldAfterRestore(state)
+    ? [{ level: 'asks', said: createMessage('finding.restore-unconfirmed'), on: [] }]
+    : []

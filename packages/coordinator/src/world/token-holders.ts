@@ -1,49 +1,59 @@
-import { Capability, type Held, type Rotated, type Settled, type ToldFacts } from '@drover/protocol'
-import { DATASTORE_KINDS, IN_DATASTORE } from '../core/planner/rotations/held.ts'
+import {
+  Capability,
+  type CredentialGenerations,
+  type RotationCounts,
+  type ResolvedConfig,
+  type ReportedFacts,
+} from '@drover/protocol'
+import { DATASTORE_CREDENTIAL_KINDS, DATASTORE_CREDENTIALS } from '../core/planner/rotations/held.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { isCloned, membersOf, type World } from './world.ts'
+import { isCloned, memberHostsOf, type FleetState } from './world.ts'
 
 /** The name and resolved config of a cluster, or of a plan for one. */
-export type Named = { readonly name: string; readonly settled: Settled }
+export type NamedConfig = { readonly name: string; readonly settled: ResolvedConfig }
 
 /** A host on which k3s has run for a cluster, and the revisions of the tokens and keys that it has. */
 export type TokenHolder = {
   readonly host: HostRow
   readonly role: 'server' | 'agent'
-  readonly held: Held
+  readonly held: CredentialGenerations
   readonly isOnline: boolean
   readonly isRunning: boolean
 }
 
-const isOnline = ({ live }: World, { id }: HostRow): boolean => live.get(id)?.online === true
+const isOnline = ({ live }: FleetState, { id }: HostRow): boolean => live.get(id)?.online === true
 
-const heldIn = (config: ToldFacts['config']): Held => config?.held ?? {}
+const revisionsIn = (config: ReportedFacts['config']): CredentialGenerations => config?.held ?? {}
 
-const holderOf = (world: World, host: HostRow, { name, settled }: Named): readonly TokenHolder[] => {
+const holderOf = (
+  state: FleetState,
+  host: HostRow,
+  { name, settled: resolved }: NamedConfig,
+): readonly TokenHolder[] => {
   if (host.facts === null || isCloned(host)) return []
   const { claim, k3s, config } = host.facts.value.facts
   if (claim === null || k3s === null || !k3s.wasActive) return []
-  const isMember = claim.cluster === name && claim.incarnation === settled.incarnation
+  const isMember = claim.cluster === name && claim.incarnation === resolved.incarnation
   const holder = {
     host,
     role: k3s.role,
-    held: heldIn(config),
-    isOnline: isOnline(world, host),
+    held: revisionsIn(config),
+    isOnline: isOnline(state, host),
     isRunning: k3s.state === 'active',
   }
-  return isMember && k3s.role === settled.roles[host.id] ? [holder] : []
+  return isMember && k3s.role === resolved.roles[host.id] ? [holder] : []
 }
 
 /**
  * The members whose reports show which tokens a cluster uses: its servers. Agents count only while no server
  * is connected, because one may be left over from an earlier cluster of the same name.
  */
-export const tokenHolders = (world: World, cluster: Named): readonly TokenHolder[] => {
+export const tokenHolders = (state: FleetState, cluster: NamedConfig): readonly TokenHolder[] => {
   const { roles } = cluster.settled
-  const members = membersOf(world, roles)
+  const members = memberHostsOf(state, roles)
   const servers = members.filter(({ id }) => roles[id] === 'server')
-  const hasServer = servers.some((host) => isOnline(world, host))
-  return (hasServer ? servers : members).flatMap((host) => holderOf(world, host, cluster))
+  const hasServer = servers.some((host) => isOnline(state, host))
+  return (hasServer ? servers : members).flatMap((host) => holderOf(state, host, cluster))
 }
 
 /** Whether a holder is a connected server whose Drover agent has the step `tokens.read`. */
@@ -51,17 +61,18 @@ export const canReportTokens = (holder: TokenHolder): boolean =>
   holder.role === 'server' && holder.isOnline && holder.host.capability >= Capability.tokenRecovery
 
 /** The name of a connected server whose Drover agent must be updated before the tokens can be read. */
-export const serverToUpdate = (holders: readonly TokenHolder[]): string | undefined =>
+export const serverNeedingAgentUpdate = (holders: readonly TokenHolder[]): string | undefined =>
   holders.some(canReportTokens)
     ? undefined
     : holders.find((holder) => holder.role === 'server' && holder.isOnline)?.host.name
 
-/**
- * Returns the resolved config with every rotation that the hosts' revisions show. No count is ever lowered.
- */
-export const withRotations = (settled: Settled, all: readonly Held[]): Settled => {
+/** Returns the resolved config with every rotation that the hosts' revisions show. No count is ever lowered. */
+export const withRotations = (
+  resolved: ResolvedConfig,
+  all: readonly CredentialGenerations[],
+): ResolvedConfig => {
   const kinds = [
-    ...DATASTORE_KINDS.map((kind) => [kind, IN_DATASTORE[kind].stages] as const),
+    ...DATASTORE_CREDENTIAL_KINDS.map((kind) => [kind, DATASTORE_CREDENTIALS[kind].stages] as const),
     ['agent-token', 1] as const,
   ]
   const ahead = kinds
@@ -69,7 +80,7 @@ export const withRotations = (settled: Settled, all: readonly Held[]): Settled =
       ([kind, stages]) =>
         [kind, Math.ceil(Math.max(0, ...all.map((held) => held[kind] ?? 0)) / stages)] as const,
     )
-    .filter(([kind, count]) => count > (settled.rotated?.[kind] ?? 0))
-  const rotated: Rotated = { ...settled.rotated, ...Object.fromEntries(ahead) }
-  return ahead.length === 0 ? settled : { ...settled, rotated }
+    .filter(([kind, count]) => count > (resolved.rotated?.[kind] ?? 0))
+  const rotated: RotationCounts = { ...resolved.rotated, ...Object.fromEntries(ahead) }
+  return ahead.length === 0 ? resolved : { ...resolved, rotated }
 }

@@ -1,9 +1,9 @@
-import { BARE_TOLD, type HostId, type SnapshotFact, STEPS } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type HostId, type SnapshotFact, STEPS } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { serversThatTold, toldSnapshots } from './told-snapshots.ts'
-import { emptyWorld, type World } from './world.ts'
+import { countServersWithSnapshot, reportedSnapshotsOf } from './told-snapshots.ts'
+import { emptyFleetState, type FleetState } from './world.ts'
 
 const [ONE, TWO, AGENT] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccccccccccccc'] as [
   HostId,
@@ -11,21 +11,21 @@ const [ONE, TWO, AGENT] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccc
   HostId,
 ]
 const SNAPSHOT: SnapshotFact = { ...STEPS['snapshot.copy'].example.snapshot, opens: true }
-const settled = { roles: { [ONE]: 'server', [TWO]: 'server', [AGENT]: 'agent' } } as ClusterRow['settled']
+const resolved = { roles: { [ONE]: 'server', [TWO]: 'server', [AGENT]: 'agent' } } as ClusterRow['settled']
 
-const telling = (...told: readonly (readonly [HostId, readonly SnapshotFact[]])[]): World => {
-  const world = emptyWorld()
-  world.clusters.set('home', { name: 'home', settled } as ClusterRow)
-  for (const [id, snapshots] of told) {
-    const facts = { value: { facts: { ...BARE_TOLD, snapshots }, cluster: null }, seenAt: 1 }
-    world.hosts.set(id, { id, facts } as unknown as HostRow)
+const stateWith = (...reports: readonly (readonly [HostId, readonly SnapshotFact[]])[]): FleetState => {
+  const state = emptyFleetState()
+  state.clusters.set('home', { name: 'home', settled: resolved } as ClusterRow)
+  for (const [id, snapshots] of reports) {
+    const facts = { value: { facts: { ...DEFAULT_REPORTED_FACTS, snapshots }, cluster: null }, seenAt: 1 }
+    state.hosts.set(id, { id, facts } as unknown as HostRow)
   }
-  return world
+  return state
 }
 
 it('counts each server that reports a snapshot once, and ignores agent nodes', () => {
   const again = { ...SNAPSHOT, sha256: 'b'.repeat(64) }
-  expect(serversThatTold(telling([ONE, [SNAPSHOT, again]], [AGENT, [SNAPSHOT]]), SNAPSHOT)).toBe(1)
-  expect(serversThatTold(telling([ONE, [SNAPSHOT]], [TWO, [again]]), SNAPSHOT)).toBe(2)
-  expect(toldSnapshots(telling([AGENT, [SNAPSHOT]]), { settled })).toEqual([])
+  expect(countServersWithSnapshot(stateWith([ONE, [SNAPSHOT, again]], [AGENT, [SNAPSHOT]]), SNAPSHOT)).toBe(1)
+  expect(countServersWithSnapshot(stateWith([ONE, [SNAPSHOT]], [TWO, [again]]), SNAPSHOT)).toBe(2)
+  expect(reportedSnapshotsOf(stateWith([AGENT, [SNAPSHOT]]), { settled: resolved })).toEqual([])
 })

@@ -1,10 +1,10 @@
-import type { HostId, Said, Time, Witness } from '@drover/protocol'
+import type { HostId, Message, Time, Prober } from '@drover/protocol'
 
 /**
  * A probe requested from one prober: its time, target address and ports, and the ports reached. A null `id`
  * means that it must be retried.
  */
-export type Asked = {
+export type TrialProbe = {
   readonly id: string | null
   readonly at: Time
   readonly ip: string
@@ -17,26 +17,26 @@ export type Asked = {
  * The firewall rules on trial on a host, and the probe results so far. It is kept only in memory, so probes
  * are repeated after a restart.
  */
-export type Trial = {
+export type FirewallTrial = {
   readonly cluster: string
   readonly rules: string
   readonly required: readonly number[]
-  readonly asked: ReadonlyMap<Witness, Asked>
+  readonly asked: ReadonlyMap<Prober, TrialProbe>
   readonly witnessed: boolean
-  readonly doubt: Said | null
+  readonly doubt: Message | null
 }
 
 /** Firewall trials by host. */
-export type Trials = Map<HostId, Trial>
+export type FirewallTrials = Map<HostId, FirewallTrial>
 
 /** How long a prober may take to respond before another one is used. */
-export const PATIENCE_MS = 10_000
+export const PROBE_TIMEOUT_MS = 10_000
 
 /** Whether a probe's result may still arrive, or the probe still has to be retried. */
-export const isPending = ({ id, at, reached }: Asked, now: Time): boolean =>
-  reached === null && (id === null || now - at < PATIENCE_MS)
+export const isProbePending = ({ id, at, reached }: TrialProbe, now: Time): boolean =>
+  reached === null && (id === null || now - at < PROBE_TIMEOUT_MS)
 
 /** Clears a cluster's firewall trials, including doubted ones, when the operator chooses to continue. */
-export const forgetTrials = (trials: Trials, cluster: string): void => {
+export const clearFirewallTrials = (trials: FirewallTrials, cluster: string): void => {
   for (const [host, trial] of trials) if (trial.cluster === cluster) trials.delete(host)
 }

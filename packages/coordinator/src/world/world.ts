@@ -1,55 +1,53 @@
 import type {
-  Cluster,
+  ClusterResponse,
   Fact,
   Finding,
-  Host,
-  Forecast,
-  FromAgent,
+  HostResponse,
+  Plan,
+  ToCoordinatorBody,
   HostId,
-  Measured,
+  HostMeasurements,
   NetworkCheck,
   OpenOrder,
-  Plan,
-  RunShown,
+  Round,
+  RunResponse,
   Schedule,
-  Settled,
+  ResolvedConfig,
   Time,
 } from '@drover/protocol'
-import type { CopyRefusal, CopyTries, KnownCopy } from '../core/copies/choose-copies.ts'
+import type { BackupRefusal, BackupAttempts, CachedBackup } from '../core/copies/choose-copies.ts'
 import type { PlanChange } from '../core/planner/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { EarlierCopy } from '../store/copies.ts'
+import type { EarlierClusterBackup } from '../store/copies.ts'
 import type { HostRow, StoredInventory } from '../store/hosts.ts'
 import type { Firing } from '../store/firing.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
-import type { FreeSpace } from './free-space.ts'
-import type { Kept } from './kept.ts'
+import type { FreeSpaceSample } from './free-space.ts'
+import type { CacheEntry } from './kept.ts'
 import type { RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
-import type { Trials } from './trial.ts'
+import type { FirewallTrials } from './trial.ts'
 
 /**
  * A host's unstored connection state: whether it is connected, since when that has been so, and its clock
  * offset.
  */
-export type HostLive = {
+export type HostConnection = {
   readonly online: boolean
   readonly onlineAt: Time
   /** When a disconnected host last sent a message, which may be before its session was closed. */
-  readonly heardAt?: Time
+  readonly lastMessageAt?: Time
   readonly clockOffsetMs: number | null
   /** The boot id of the newest session, set once it has been checked for a clone. */
   readonly boot?: string
-  /**
-   * The period for which the host has been asked to report at the faster rate for etcd membership changes.
-   */
-  readonly paced?: { readonly since: Time; readonly until: Time }
+  /** The period for which the host has been asked to report at the faster rate for etcd membership changes. */
+  readonly fastReporting?: { readonly since: Time; readonly until: Time }
 }
 
 /** The result of probing the network paths between a cluster's hosts. */
-export type NetworkChecked = Omit<NetworkCheck, 'cluster' | 'findings'> & {
+export type NetworkCheckResult = Omit<NetworkCheck, 'cluster' | 'findings'> & {
   readonly findings: readonly Finding[]
 }
 
@@ -58,9 +56,9 @@ export type NetworkChecked = Omit<NetworkCheck, 'cluster' | 'findings'> & {
  * are read-only here, and `commit` changes them in both places. The mutable maps last only as long as this
  * process, and any code may write to them.
  */
-export type World = {
+export type FleetState = {
   readonly hosts: ReadonlyMap<HostId, HostRow>
-  readonly live: Map<HostId, HostLive>
+  readonly live: Map<HostId, HostConnection>
   readonly clusters: ReadonlyMap<string, ClusterRow>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
@@ -71,71 +69,71 @@ export type World = {
   /** The start time of each wait, by cluster and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
-  readonly firings: ReadonlyMap<HostId, readonly Firing[]>
+  readonly scheduledJobs: ReadonlyMap<HostId, readonly Firing[]>
   /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
-  readonly copies: ReadonlyMap<string, KnownCopy>
+  readonly backups: ReadonlyMap<string, CachedBackup>
   /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */
-  readonly copyOwners: ReadonlyMap<string, string>
+  readonly backupOwners: ReadonlyMap<string, string>
   /**
    * The backups of earlier clusters whose names were reused, by UID and snapshot name. They are never pruned,
    * and no restore picks them automatically.
    */
-  readonly earlierCopies: ReadonlyMap<string, EarlierCopy>
+  readonly earlierBackups: ReadonlyMap<string, EarlierClusterBackup>
   /** Firewall rules on trial, by host. */
-  readonly trials: Trials
+  readonly trials: FirewallTrials
   /** The host that each open round-trip probe was sent to, by probe id. */
   readonly roundTrips: Map<string, HostId>
   /** Open address conflict probes by id, with the probing host and its results (null until they arrive). */
-  readonly dialled: Map<
+  readonly addressProbes: Map<
     string,
-    { readonly host: HostId; readonly results: FromAgent<'probed'>['results'] | null }
+    { readonly host: HostId; readonly results: ToCoordinatorBody<'probed'>['results'] | null }
   >
   /** Each cluster's latest network check result. */
-  readonly networkChecks: Map<string, NetworkChecked>
+  readonly networkChecks: Map<string, NetworkCheckResult>
   /** Upload attempts for snapshots that aren't backed up yet. */
-  readonly copyTries: Map<string, CopyTries>
+  readonly backupAttempts: Map<string, BackupAttempts>
   /** Why the last upload of a snapshot failed, by cluster. */
-  readonly copyErrors: Map<string, string>
+  readonly backupErrors: Map<string, string>
   /** Hosts whose policy or veto forbids backup uploads. */
-  readonly copyRefusals: Map<HostId, CopyRefusal>
+  readonly backupRefusals: Map<HostId, BackupRefusal>
   /** Each host's disconnect times within the last hour. */
-  readonly goneAt: Map<HostId, readonly Time[]>
+  readonly disconnectTimes: Map<HostId, readonly Time[]>
   /** Each host's daily free disk space samples. */
-  readonly freeSpace: Map<HostId, readonly FreeSpace[]>
+  readonly freeSpace: Map<HostId, readonly FreeSpaceSample[]>
   /** The background tasks, by name. */
   readonly tasks: Map<string, TaskStatus>
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
-  readonly unstored: Set<HostId>
+  readonly unflushedHosts: Set<HostId>
   readonly recovery: RecoveryState
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
   /** Each cluster's last round, for the status. */
-  readonly plans: Map<string, Plan>
+  readonly plans: Map<string, Round>
   /** Callbacks that are called with the id of every host whose row is patched. */
   readonly hostWatchers: Set<(id: HostId) => void>
   /** Caches of derived data, each checked against its source on use. */
-  readonly known: Known
+  readonly cache: StateCaches
 }
 
 /** Caches of frequently derived data. An entry is valid for as long as its source is unchanged. */
-export type Known = {
+export type StateCaches = {
   /** The changes that each plan makes, by plan id. */
   readonly changes: Map<string, PlanChange>
   /** The cluster that each host was last found in. */
   readonly clusterOf: Map<HostId, string>
   /** The member ids of each resolved config, in host order. */
-  readonly members: WeakMap<Settled['roles'], readonly HostId[]>
+  readonly members: WeakMap<ResolvedConfig['roles'], readonly HostId[]>
   /** The parsed plan that each cluster's run is executing. */
-  readonly approved: Map<string, { readonly id: string; readonly content: Forecast }>
+  readonly approved: Map<string, { readonly id: string; readonly content: Plan }>
   /** The measurements derived from each inventory. Most hosts report the same for days. */
-  readonly measured: WeakMap<StoredInventory, Fact<Measured> | null>
+  readonly measured: WeakMap<StoredInventory, Fact<HostMeasurements> | null>
   /** The last API view of each cluster, with its sources and validity period. */
-  readonly shown: Map<string, Kept<Cluster>>
+  readonly view: Map<string, CacheEntry<ClusterResponse>>
   /** The last API view of each host and, in `observations`, the validity of each cluster's Node reports. */
-  readonly hosts: Map<HostId, Kept<Host>>
-  readonly sights: Map<string, Kept<null>>
+  readonly hosts: Map<HostId, CacheEntry<HostResponse>>
+  readonly observations: Map<string, CacheEntry<null>>
   /** The API views of finished runs' steps, by run id. */
-  readonly steps: Map<string, RunShown['orders']>
+  readonly steps: Map<string, RunResponse['orders']>
   /** Parsed schedules, by their text. */
   readonly schedules: Map<string, readonly Schedule[]>
   /** The interval in which no job is due, by cron expression and time zone. */
@@ -143,11 +141,13 @@ export type Known = {
 }
 
 /** The fleet state with all maps writable, for `load.ts`, `patch-state.ts` and tests. */
-export type OpenWorld = {
-  readonly [N in keyof World]: World[N] extends ReadonlyMap<infer K, infer V> ? Map<K, V> : World[N]
+export type MutableFleetState = {
+  readonly [N in keyof FleetState]: FleetState[N] extends ReadonlyMap<infer K, infer V>
+    ? Map<K, V>
+    : FleetState[N]
 }
 
-export const emptyWorld = (): OpenWorld => ({
+export const emptyFleetState = (): MutableFleetState => ({
   hosts: new Map(),
   live: new Map(),
   clusters: new Map(),
@@ -155,34 +155,34 @@ export const emptyWorld = (): OpenWorld => ({
   orders: new Map(),
   requests: new Map(),
   waiting: new Map(),
-  firings: new Map(),
+  scheduledJobs: new Map(),
   trials: new Map(),
   roundTrips: new Map(),
-  dialled: new Map(),
+  addressProbes: new Map(),
   networkChecks: new Map(),
-  copies: new Map(),
-  copyOwners: new Map(),
-  earlierCopies: new Map(),
-  copyTries: new Map(),
-  copyErrors: new Map(),
-  copyRefusals: new Map(),
-  goneAt: new Map(),
+  backups: new Map(),
+  backupOwners: new Map(),
+  earlierBackups: new Map(),
+  backupAttempts: new Map(),
+  backupErrors: new Map(),
+  backupRefusals: new Map(),
+  disconnectTimes: new Map(),
   freeSpace: new Map(),
   tasks: new Map(),
-  unstored: new Set(),
+  unflushedHosts: new Set(),
   recovery: { restore: null, tokenReads: new Map() },
   disk: { isFull: false },
   plans: new Map(),
   hostWatchers: new Set(),
-  known: {
+  cache: {
     changes: new Map(),
     clusterOf: new Map(),
     members: new WeakMap(),
     approved: new Map(),
     measured: new WeakMap(),
-    shown: new Map(),
+    view: new Map(),
     hosts: new Map(),
-    sights: new Map(),
+    observations: new Map(),
     steps: new Map(),
     schedules: new Map(),
     due: new Map(),
@@ -193,13 +193,13 @@ export const emptyWorld = (): OpenWorld => ({
  * Whether a host is connected and has reported facts since its last boot. Facts from before a reboot are out
  * of date.
  */
-export const isHeard = ({ live }: World, { id, facts }: HostRow): boolean => {
+export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): boolean => {
   const { online, boot } = live.get(id) ?? {}
   return online === true && (facts?.boot === undefined || boot === undefined || facts.boot === boot)
 }
 
 /** Returns the cluster in which a host has a role, or null. */
-export const clusterOf = ({ clusters, known }: World, host: HostId): ClusterRow | null => {
+export const clusterOfHost = ({ clusters, cache: known }: FleetState, host: HostId): ClusterRow | null => {
   const before = clusters.get(known.clusterOf.get(host) ?? '')
   if (before !== undefined && Object.hasOwn(before.settled.roles, host)) return before
   for (const cluster of clusters.values())
@@ -211,7 +211,10 @@ export const clusterOf = ({ clusters, known }: World, host: HostId): ClusterRow 
 }
 
 /** Returns the hosts that have a role, in the order of the state's host map. */
-export const membersOf = ({ hosts, known }: World, roles: Settled['roles']): readonly HostRow[] => {
+export const memberHostsOf = (
+  { hosts, cache: known }: FleetState,
+  roles: ResolvedConfig['roles'],
+): readonly HostRow[] => {
   const ids = known.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
   if (ids.length === Object.keys(roles).length) known.members.set(roles, ids)
   return ids.flatMap((id) => hosts.get(id) ?? [])
@@ -224,28 +227,28 @@ export const isCloned = (host: HostRow): boolean => host.findings.some(({ code }
  * Finds a host that isn't revoked by name, or returns null. Its id works too, because a host knows its own id
  * but not the name that it was given here.
  */
-export const hostByName = (world: World, name: string): HostRow | null => {
-  for (const host of world.hosts.values()) if (host.name === name && host.state !== 'revoked') return host
-  const host = world.hosts.get(name as HostId)
+export const hostByName = (state: FleetState, name: string): HostRow | null => {
+  for (const host of state.hosts.values()) if (host.name === name && host.state !== 'revoked') return host
+  const host = state.hosts.get(name as HostId)
   return host === undefined || host.state === 'revoked' ? null : host
 }
 
-/**
- * Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them.
- */
-export const isCopyOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
+/** Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them. */
+export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
 
 /**
  * Returns a cluster's orders that the planner counts as open. An ended one counts until its host has reported
  * newer facts, and an abandoned one only while it may still be running.
  */
-export const openOrders = (world: World, cluster: string): OpenOrder[] =>
-  [...world.orders.values()]
-    .filter((order) => order.cluster === cluster && world.hosts.has(order.host) && !isCopyOrder(order))
+export const openOrders = (fleet: FleetState, cluster: string): OpenOrder[] =>
+  [...fleet.orders.values()]
+    .filter(
+      (order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackupUploadOrder(order),
+    )
     .filter(
       ({ endedAt, state, host }) =>
         endedAt === null ||
-        (state.kind !== 'abandoned' && endedAt >= (world.hosts.get(host)?.facts?.seenAt ?? 0)),
+        (state.kind !== 'abandoned' && endedAt >= (fleet.hosts.get(host)?.facts?.seenAt ?? 0)),
     )
     .map((order) => ({
       key: order.actionKey,
@@ -255,5 +258,5 @@ export const openOrders = (world: World, cluster: string): OpenOrder[] =>
       endedAt: order.endedAt,
     }))
 
-export const openRequests = (world: World, cluster: string): RequestRow[] =>
-  [...world.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')
+export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>
+  [...state.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')

@@ -5,25 +5,23 @@ import {
   fillPath,
   type JsonRoute,
   type PageRoute,
-  type Parts,
+  type UrlParts,
   type Route,
-  type RouteAnswer,
-  type RouteAsk,
+  type RouteResponse,
+  type RouteInput,
 } from '@drover/protocol/routes'
 
 /** The subset of the route table that the page needs, injected by the bundler. */
 declare const PAGE_CALLS: Readonly<
   Record<PageRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
 >
-export const CALLS = PAGE_CALLS
+export const API_ROUTES = PAGE_CALLS
 
 /** The JSON routes that the page can call. */
-export type Called = (PageRoute | 'session.begin') & JsonRoute
+export type CallableRoute = (PageRoute | 'session.begin') & JsonRoute
 
-/**
- * A failed API request. Status 0 means that no response arrived, so the request may still have been executed.
- */
-export class Refusal extends Error {
+/** A failed API request. Status 0 means that no response arrived, so the request may still have been executed. */
+export class RequestError extends Error {
   readonly status: number
   readonly problem: Partial<Problem>
   /** `problem` holds whatever error details the coordinator sent. */
@@ -35,7 +33,7 @@ export class Refusal extends Error {
 }
 
 /** The localStorage key under which all tabs share the session key. */
-export const KEY = 'drover-key'
+export const SESSION_STORAGE_KEY = 'drover-key'
 
 /** A client for the coordinator's API, authenticated with the session key. */
 export type Api = {
@@ -43,14 +41,18 @@ export type Api = {
    * Throws a {@link RequestError} on failure. Repeating a request with the same idempotency key executes it
    * only once.
    */
-  readonly call: <K extends Called>(name: K, ask: RouteAsk<K>, once?: string) => Promise<RouteAnswer<K>>
+  readonly call: <K extends CallableRoute>(
+    name: K,
+    request: RouteInput<K>,
+    idempotencyKey?: string,
+  ) => Promise<RouteResponse<K>>
   readonly follow: (after: number, signal: AbortSignal) => Promise<Response>
 }
 
-const LIMIT_MS = 60_000
+const REQUEST_TIMEOUT_MS = 60_000
 
-const unanswered = (): never => {
-  throw new Refusal(0, {})
+const throwNoResponse = (): never => {
+  throw new RequestError(0, {})
 }
 
 /** `onSignedOut` is called before a request fails because there is no valid session. */
@@ -59,32 +61,32 @@ export const createApi = (onSignedOut: () => void): Api => {
     url: string,
     { headers, ...init }: Omit<RequestInit, 'headers'> & { headers?: object },
   ): Promise<Response> => {
-    const key = localStorage.getItem(KEY) ?? ''
-    const answer = await fetch(url, {
+    const key = localStorage.getItem(SESSION_STORAGE_KEY) ?? ''
+    const response = await fetch(url, {
       ...init,
       cache: 'no-store',
       headers: { ...headers, 'x-drover-key': key, [API_LEVEL_HEADER]: String(API_LEVEL) },
-    }).catch(unanswered)
-    if (answer.ok) return answer
-    if (answer.status === 401 && key === (localStorage.getItem(KEY) ?? '')) onSignedOut()
-    throw new Refusal(answer.status, (await answer.json().catch(() => ({}))) as Partial<Problem>)
+    }).catch(throwNoResponse)
+    if (response.ok) return response
+    if (response.status === 401 && key === (localStorage.getItem(SESSION_STORAGE_KEY) ?? '')) onSignedOut()
+    throw new RequestError(response.status, (await response.json().catch(() => ({}))) as Partial<Problem>)
   }
   return {
-    call: async (name, ask, once) => {
-      const body = 'body' in ask ? JSON.stringify(ask.body) : null
+    call: async (name, request, idempotencyKey) => {
+      const body = 'body' in request ? JSON.stringify(request.body) : null
       const headers = {
         ...(body !== null && { 'content-type': 'application/json' }),
-        ...(once !== undefined && { 'idempotency-key': once }),
+        ...(idempotencyKey !== undefined && { 'idempotency-key': idempotencyKey }),
       }
-      const answer = await send(fillPath(CALLS[name].path, ask as Parts), {
-        method: CALLS[name].method,
+      const response = await send(fillPath(API_ROUTES[name].path, request as UrlParts), {
+        method: API_ROUTES[name].method,
         headers,
         body,
-        signal: AbortSignal.timeout(LIMIT_MS),
+        signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
       })
-      return (await answer.json().catch(unanswered)) as RouteAnswer<typeof name>
+      return (await response.json().catch(throwNoResponse)) as RouteResponse<typeof name>
     },
     follow: (after, signal) =>
-      send(fillPath(CALLS['live.follow'].path, { query: { after: String(after) } }), { signal }),
+      send(fillPath(API_ROUTES['live.follow'].path, { query: { after: String(after) } }), { signal }),
   }
 }

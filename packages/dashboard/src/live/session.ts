@@ -1,17 +1,17 @@
-import { type Api, createApi, KEY, Refusal } from './api.ts'
-import { type Shared, shareLive } from './share.ts'
-import { ageOf, stamp, type Store } from './store.ts'
+import { type Api, createApi, SESSION_STORAGE_KEY, RequestError } from './api.ts'
+import { type SharedStream, shareOverviewStream } from './share.ts'
+import { elapsedMs, readClocks, type Store } from './store.ts'
 
 /**
  * User activity is reported once the session has less than `left` ms to go. A failed report is not retried
  * for `again` ms.
  */
-const INPUT = { left: 25 * 60_000, again: 5_000 } as const
+const ACTIVITY_REPORT_MS = { left: 25 * 60_000, again: 5_000 } as const
 /**
  * The localStorage key for the URL that the user was on when the session ended. It is stored because a
  * sign-in link opens a new tab.
  */
-const BACK = 'drover-back'
+const RETURN_URL_KEY = 'drover-back'
 
 /** A browser tab's connection to the coordinator. */
 export type Connection = {
@@ -21,13 +21,13 @@ export type Connection = {
 }
 
 /** Reports user activity to the coordinator occasionally, so that the session doesn't time out. */
-const reportInput = (store: Store, api: Api): void => {
-  let told = stamp()
+const reportUserActivity = (store: Store, api: Api): void => {
+  let lastReport = readClocks()
   const report = (): void => {
-    const { session, live, heard } = store.get()
-    const left = (session?.idleAt ?? Infinity) - (live?.at ?? 0) - ageOf(heard)
-    if (left > INPUT.left || ageOf(told) < INPUT.again) return
-    told = stamp()
+    const { session, live, lastUpdate: heard } = store.get()
+    const left = (session?.idleAt ?? Infinity) - (live?.at ?? 0) - elapsedMs(heard)
+    if (left > ACTIVITY_REPORT_MS.left || elapsedMs(lastReport) < ACTIVITY_REPORT_MS.again) return
+    lastReport = readClocks()
     api.call('session.input', {}).then(
       (next) => store.set({ session: next }),
       () => undefined,
@@ -38,34 +38,37 @@ const reportInput = (store: Store, api: Api): void => {
 
 /** Signs in with a link, or resumes this browser's session, and then keeps the overview up to date. */
 export const connect = (store: Store, link: string, go: (url: string) => void): Connection => {
-  let shared: Shared | null = null
+  let shared: SharedStream | null = null
   const signedOut = (): void => {
     shared?.stop()
     shared = null
-    if (location.pathname !== '/sign-in') localStorage.setItem(BACK, store.get().url)
-    localStorage.removeItem(KEY)
+    if (location.pathname !== '/sign-in') localStorage.setItem(RETURN_URL_KEY, store.get().url)
+    localStorage.removeItem(SESSION_STORAGE_KEY)
     store.set({ session: null, live: null, retryAt: null })
   }
   const api = createApi(signedOut)
   const resume = (): void => {
-    if (localStorage.getItem(KEY) === null) return signedOut()
-    if (location.pathname === '/sign-in') go(localStorage.getItem(BACK) ?? '/')
-    localStorage.removeItem(BACK)
+    if (localStorage.getItem(SESSION_STORAGE_KEY) === null) return signedOut()
+    if (location.pathname === '/sign-in') go(localStorage.getItem(RETURN_URL_KEY) ?? '/')
+    localStorage.removeItem(RETURN_URL_KEY)
     shared?.stop()
-    shared = shareLive(store, api)
+    shared = shareOverviewStream(store, api)
     api.call('session.read', {}).then(
-      (session) => store.set({ session, linkFault: '' }),
-      (error: unknown) => error instanceof Refusal && error.status !== 401 && setTimeout(resume, 5_000),
+      (session) => store.set({ session, linkError: '' }),
+      (error: unknown) => error instanceof RequestError && error.status !== 401 && setTimeout(resume, 5_000),
     )
   }
   const signIn = async (): Promise<void> =>
-    localStorage.setItem(KEY, (await api.call('session.begin', { body: { link } })).key)
+    localStorage.setItem(SESSION_STORAGE_KEY, (await api.call('session.begin', { body: { link } })).key)
   if (link === '') resume()
   else
     void signIn()
-      .catch((error: Refusal) => store.set({ linkFault: error.message }))
+      .catch((error: RequestError) => store.set({ linkError: error.message }))
       .then(resume)
-  addEventListener('storage', ({ key }) => key === KEY && (store.set({ live: null }), resume()))
-  reportInput(store, api)
+  addEventListener(
+    'storage',
+    ({ key }) => key === SESSION_STORAGE_KEY && (store.set({ live: null }), resume()),
+  )
+  reportUserActivity(store, api)
   return { api, tryNow: () => shared?.tryNow(), signOut: () => api.call('session.end', {}).then(signedOut) }
 }

@@ -1,38 +1,38 @@
-import { applyChange } from '@drover/protocol/say'
+import { applyOverviewChange } from '@drover/protocol/say'
 import type { Api } from './api.ts'
-import { ageOf, STALE_MS, stamp, type Store } from './store.ts'
-import { readStream, type Word } from './stream.ts'
+import { elapsedMs, STALE_AFTER_MS, readClocks, type Store } from './store.ts'
+import { readStream, type StreamUpdate } from './stream.ts'
 
-const NAME = 'drover-live'
+const CHANNEL_NAME = 'drover-live'
 /** How long a hidden tab keeps reading the stream. */
-const HIDDEN_MS = 5 * 60_000
+const HIDDEN_TAB_TIMEOUT_MS = 5 * 60_000
 
 /**
  * Gives the first overview time to render before the stream opens. The stream then delivers any missed
  * changes.
  */
-const DRAW_MS = 100
+const FIRST_RENDER_DELAY_MS = 100
 
 /** `ask` requests the current overview from the reading tab. `nudge` tells that tab to retry immediately. */
-type Message = Word | 'ask' | 'nudge'
+type TabMessage = StreamUpdate | 'ask' | 'nudge'
 
 /** One tab's handle on the overview stream that all tabs share. */
-export type Shared = { readonly tryNow: () => void; readonly stop: () => void }
+export type SharedStream = { readonly tryNow: () => void; readonly stop: () => void }
 
 /** Applies a stream update to the store. Returns false if earlier changes are missing. */
-const take = (store: Store, word: Word): boolean => {
+const applyUpdate = (store: Store, update: StreamUpdate): boolean => {
   const { live } = store.get()
-  if ('retryAt' in word) store.set(word)
+  if ('retryAt' in update) store.set(update)
   else {
-    const next = 'picture' in word ? word.picture : live && applyChange(live, word.change)
+    const next = 'picture' in update ? update.picture : live && applyOverviewChange(live, update.change)
     if (next === null) return false
-    store.set({ live: next, heard: stamp(), retryAt: null })
+    store.set({ live: next, lastUpdate: readClocks(), retryAt: null })
   }
   return true
 }
 
 /** Queues for the cross-tab lock, and reads the stream while holding it. */
-const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
+const createStreamLock = (read: (signal: AbortSignal) => Promise<void>) => {
   let mine: AbortController | null = null
   let isReading = false
   const leave = (): void => {
@@ -48,7 +48,7 @@ const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
       await read(own.signal)
     }
     navigator.locks
-      .request(NAME, steal ? { steal } : { signal: own.signal }, hold)
+      .request(CHANNEL_NAME, steal ? { steal } : { signal: own.signal }, hold)
       .catch(() => mine === own && leave())
   }
   return { queue, leave, isQueued: () => mine !== null, isReading: () => isReading }
@@ -58,56 +58,58 @@ const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
  * Shares one stream per browser: the tab that holds the lock reads it and broadcasts each update to the other
  * tabs.
  */
-export const shareLive = (store: Store, api: Api): Shared => {
-  const [channel, nudges] = [new BroadcastChannel(NAME), new EventTarget()]
-  const post = (message: Message): void => channel.postMessage(message)
-  const tell = (word: Word): void => (take(store, word), post(word))
+export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
+  const [channel, nudges] = [new BroadcastChannel(CHANNEL_NAME), new EventTarget()]
+  const post = (message: TabMessage): void => channel.postMessage(message)
+  const publish = (update: StreamUpdate): void => (applyUpdate(store, update), post(update))
   const end = new AbortController()
   // Each tab fetches its first overview itself, which is faster than finding out whether another tab is
   // reading the stream.
   const first = api
     .call('live.read', {})
     .then(
-      (picture) => !end.signal.aborted && store.get().live === null && take(store, { picture }),
+      (picture) => !end.signal.aborted && store.get().live === null && applyUpdate(store, { picture }),
       () => post('ask'),
     )
-    .then(() => new Promise((next) => setTimeout(next, DRAW_MS)))
-  const turns = createTurns(async (signal) => {
+    .then(() => new Promise((next) => setTimeout(next, FIRST_RENDER_DELAY_MS)))
+  const lock = createStreamLock(async (signal) => {
     await first
-    await readStream({ api, seq: () => store.get().live?.seq ?? null, tell, nudges, signal })
+    await readStream({ api, seq: () => store.get().live?.seq ?? null, tell: publish, nudges, signal })
   })
   const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
-  const answer = (): void => {
-    const { live, heard, retryAt } = store.get()
-    if (live !== null && retryAt === null && turns.isReading())
-      post({ picture: { ...live, at: live.at + Math.round(ageOf(heard)) } })
+  const shareOverview = (): void => {
+    const { live, lastUpdate: heard, retryAt } = store.get()
+    if (live !== null && retryAt === null && lock.isReading())
+      post({ picture: { ...live, at: live.at + Math.round(elapsedMs(heard)) } })
   }
-  channel.onmessage = ({ data }: MessageEvent<Message>) => {
-    if (data === 'ask') answer()
+  channel.onmessage = ({ data }: MessageEvent<TabMessage>) => {
+    if (data === 'ask') shareOverview()
     else if (data === 'nudge') nudge()
-    else if (!take(store, data)) post('ask')
+    else if (!applyUpdate(store, data)) post('ask')
   }
-  let [seen, queued] = [stamp(), stamp()]
-  const look = (): void => {
-    if (!document.hidden) seen = stamp()
-    if (ageOf(seen) > HIDDEN_MS) return turns.leave()
-    const isDeserted =
-      !document.hidden && !turns.isReading() && Math.min(ageOf(store.get().heard), ageOf(queued)) > STALE_MS
-    if (turns.isQueued() && !isDeserted) return
-    queued = stamp()
-    turns.queue(isDeserted)
+  let [seen, queued] = [readClocks(), readClocks()]
+  const poll = (): void => {
+    if (!document.hidden) seen = readClocks()
+    if (elapsedMs(seen) > HIDDEN_TAB_TIMEOUT_MS) return lock.leave()
+    const isAbandoned =
+      !document.hidden &&
+      !lock.isReading() &&
+      Math.min(elapsedMs(store.get().lastUpdate), elapsedMs(queued)) > STALE_AFTER_MS
+    if (lock.isQueued() && !isAbandoned) return
+    queued = readClocks()
+    lock.queue(isAbandoned)
   }
-  const tryNow = (): void => (look(), nudge(), post('nudge'))
+  const tryNow = (): void => (poll(), nudge(), post('nudge'))
   addEventListener('online', tryNow, { signal: end.signal })
   document.addEventListener('visibilitychange', tryNow, { signal: end.signal })
-  const timer = setInterval(look, 1_000)
-  look()
+  const timer = setInterval(poll, 1_000)
+  poll()
   return {
     tryNow,
     stop: () => {
       end.abort()
       clearInterval(timer)
-      turns.leave()
+      lock.leave()
       channel.onmessage = null
     },
   }

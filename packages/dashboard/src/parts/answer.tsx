@@ -1,11 +1,16 @@
 import type { ComponentChildren } from 'preact'
-import { type Answer as Told, answers, type Mark as Shape, span } from '@drover/protocol/say'
-import type { Refusal } from '../live/api.ts'
+import {
+  type Summary as Told,
+  buildSummaries,
+  type StatusMark as Shape,
+  formatDuration,
+} from '@drover/protocol/say'
+import type { RequestError } from '../live/api.ts'
 import { usePage, useRemedy } from '../live/page.ts'
-import { capital, moment } from '../words.ts'
-import { Mark } from './mark.tsx'
-import { Part } from './part.tsx'
-import { Text } from './text.tsx'
+import { capitalize, formatDateTime } from '../words.ts'
+import { StatusIcon } from './mark.tsx'
+import { Section } from './part.tsx'
+import { FormattedText } from './text.tsx'
 
 type Props = {
   readonly mark?: Shape | null
@@ -15,16 +20,16 @@ type Props = {
 }
 
 /** A screen's one-sentence headline, with its detail lines and actions. */
-export const Sentence = ({ mark = null, sentence, lines = [], children }: Props) => (
+export const Headline = ({ mark = null, sentence, lines = [], children }: Props) => (
   <section class="answer">
     <div>
       <h1 tabIndex={-1}>
-        <Mark is={mark} />
-        <Text>{sentence}</Text>
+        <StatusIcon is={mark} />
+        <FormattedText>{sentence}</FormattedText>
       </h1>
       {lines.map((line) => (
         <p>
-          <Text>{line}</Text>
+          <FormattedText>{line}</FormattedText>
         </p>
       ))}
       {children}
@@ -33,32 +38,32 @@ export const Sentence = ({ mark = null, sentence, lines = [], children }: Props)
 )
 
 /** A headline that is shown as a timestamped past state while the overview is stale. */
-export const Answer = (props: Props) => {
+export const StatusHeadline = (props: Props) => {
   const { isStale, live } = usePage()
   return isStale ? (
-    <Part title={`At ${moment(live.at, live.at, true)}`}>
+    <Section title={`At ${formatDateTime(live.at, live.at, true)}`}>
       <p>
         <b>
-          <Text>{props.sentence.replace('All is well', 'All was well')}</Text>
+          <FormattedText>{props.sentence.replace('All is well', 'All was well')}</FormattedText>
         </b>
       </p>
       {props.children}
-    </Part>
+    </Section>
   ) : (
-    <Sentence {...props} />
+    <Headline {...props} />
   )
 }
 
 /** Returns the status summaries of one cluster, or of all clusters. */
-export const useGoingOn = (cluster?: string): readonly [Told, ...Told[]] => {
+export const useSummaries = (cluster?: string): readonly [Told, ...Told[]] => {
   const { live, now } = usePage()
   const remedy = useRemedy(
     live.clusters.flatMap(({ findings, run }) => [...findings, ...(run === null ? [] : [run])]),
   )
-  return answers(live, { cluster, clock: (at) => moment(at, now), remedy }, now)
+  return buildSummaries(live, { cluster, clock: (at) => formatDateTime(at, now), remedy }, now)
 }
 
-const LinkOn = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
+const SummaryLink = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
   to !== null &&
   to.path !== usePage().url && (
     <a class={as} href={to.path}>
@@ -66,10 +71,10 @@ const LinkOn = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
     </a>
   )
 
-const MOST = 8
+const MAX_VISIBLE_SUMMARIES = 8
 
 /** Shows the first summary as the headline and lists the others below it. */
-export const GoingOn = ({
+export const SummaryList = ({
   all: [first, ...rest],
   children,
 }: {
@@ -81,11 +86,11 @@ export const GoingOn = ({
       {some.map(({ mark, sentence, lines, to, kind, cluster, about }) => (
         <li key={`${kind} ${String(cluster)} ${String(about[0])}`}>
           <p>
-            <Mark is={mark} />
+            <StatusIcon is={mark} />
             <b>
-              <Text>{sentence}</Text>
+              <FormattedText>{sentence}</FormattedText>
             </b>{' '}
-            <Text>{lines.join(' ')}</Text> <LinkOn to={to} />
+            <FormattedText>{lines.join(' ')}</FormattedText> <SummaryLink to={to} />
           </p>
         </li>
       ))}
@@ -93,29 +98,29 @@ export const GoingOn = ({
   )
   return (
     <>
-      <Answer {...first}>
+      <StatusHeadline {...first}>
         <p class="does">
-          <LinkOn to={first.to} as="button" />
+          <SummaryLink to={first.to} as="button" />
           {children}
         </p>
-      </Answer>
+      </StatusHeadline>
       {rest.length > 0 && (
-        <Part title="Also going on">
-          {items(rest.slice(0, MOST))}
-          {rest.length > MOST && (
+        <Section title="Also going on">
+          {items(rest.slice(0, MAX_VISIBLE_SUMMARIES))}
+          {rest.length > MAX_VISIBLE_SUMMARIES && (
             <details>
-              <summary>{rest.length - MOST} more</summary>
-              {items(rest.slice(MOST))}
+              <summary>{rest.length - MAX_VISIBLE_SUMMARIES} more</summary>
+              {items(rest.slice(MAX_VISIBLE_SUMMARIES))}
             </details>
           )}
-        </Part>
+        </Section>
       )}
     </>
   )
 }
 
 /** A placeholder for a screen whose data is still loading or failed to load. */
-export const Missing = ({ refusal }: { readonly refusal: Refusal | null }) => {
+export const LoadingOrError = ({ refusal }: { readonly refusal: RequestError | null }) => {
   if (refusal === null || refusal.status === 0)
     return (
       <p class="late" role="status">
@@ -124,38 +129,50 @@ export const Missing = ({ refusal }: { readonly refusal: Refusal | null }) => {
     )
   const { remedy = '', requestId = '' } = refusal.problem
   return refusal.status >= 500 ? (
-    <Broken id={requestId} />
+    <InternalError id={requestId} />
   ) : (
-    <Sentence mark="lost" sentence={`${capital(refusal.message)}.`} lines={[remedy]} />
+    <Headline mark="lost" sentence={`${capitalize(refusal.message)}.`} lines={[remedy]} />
   )
 }
 
 /** Shown after an internal error in the coordinator or the page. */
-export const Broken = ({ id }: { readonly id: string }) => (
-  <Sentence mark="lost" sentence="Something went wrong on this page." lines={[`For a report: \`${id}\``]}>
+export const InternalError = ({ id }: { readonly id: string }) => (
+  <Headline mark="lost" sentence="Something went wrong on this page." lines={[`For a report: \`${id}\``]}>
     <p class="does">
       <button onClick={() => location.reload()}>Reload</button>
     </p>
-  </Sentence>
+  </Headline>
 )
 
 /** Warns that the overview is stale and explains what to do. */
-export const Stale = ({ ageMs, retryAt }: { readonly ageMs: number; readonly retryAt: number | null }) => {
+export const StaleNotice = ({
+  ageMs,
+  retryAt,
+}: {
+  readonly ageMs: number
+  readonly retryAt: number | null
+}) => {
   const { live, tryNow } = usePage()
   const who = navigator.onLine ? "The coordinator hasn't responded" : 'This device has been offline'
   const next =
-    retryAt === null || retryAt < Date.now() ? 'Trying again.' : `Next try in ${span(retryAt - Date.now())}.`
+    retryAt === null || retryAt < Date.now()
+      ? 'Trying again.'
+      : `Next try in ${formatDuration(retryAt - Date.now())}.`
   const lines = [
-    `k3s, the Drover agents and their snapshots keep running. What you see below is ${span(ageMs)} old, and nothing can be changed from here for now.`,
+    `k3s, the Drover agents and their snapshots keep running. What you see below is ${formatDuration(ageMs)} old, and nothing can be changed from here for now.`,
     navigator.onLine
       ? `${next} If that fails, check its machine: \`systemctl status drover-coordinator\``
       : 'The page goes on when the network is back.',
   ]
   return (
-    <Sentence mark="ask" sentence={`${who} since ${moment(live.at, live.at + ageMs, true)}.`} lines={lines}>
+    <Headline
+      mark="ask"
+      sentence={`${who} since ${formatDateTime(live.at, live.at + ageMs, true)}.`}
+      lines={lines}
+    >
       <p class="does">
         <button onClick={tryNow}>Try now</button>
       </p>
-    </Sentence>
+    </Headline>
   )
 }

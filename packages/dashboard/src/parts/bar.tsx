@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page.ts'
-import { timeOfDay } from '../words.ts'
-import { useRight } from './act.tsx'
-import { Choice } from './field.tsx'
-import { Find } from './find.tsx'
+import { formatTimeOfDay } from '../words.ts'
+import { useHasRight } from './act.tsx'
+import { Select } from './field.tsx'
+import { SearchBox } from './find.tsx'
 import { Time } from './text.tsx'
 
-export const THEME = 'drover-theme'
+export const THEME_STORAGE_KEY = 'drover-theme'
 
 const Account = () => {
   const { session, signOut } = usePage()
@@ -14,7 +14,7 @@ const Account = () => {
   const theme = {
     value: dataset['theme'] ?? '',
     onInput: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
-      localStorage.setItem(THEME, (dataset['theme'] = value)),
+      localStorage.setItem(THEME_STORAGE_KEY, (dataset['theme'] = value)),
   }
   return (
     <div class="menu">
@@ -26,16 +26,14 @@ const Account = () => {
         since <Time at={session.since} />, until <Time at={session.endsAt} />
         {!session.wall && ' or 30 min without input'}
       </p>
-      <Choice label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
+      <Select label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
       <button onClick={() => void signOut()}>Sign out</button>
     </div>
   )
 }
 
-/**
- * The content is rendered only when the menu opens, because browsers are slow to create their first <select>.
- */
-const Menu = () => {
+/** The content is rendered only when the menu opens, because browsers are slow to create their first <select>. */
+const AccountMenu = () => {
   const [isOpen, setOpen] = useState(false)
   return (
     <details class="who" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
@@ -46,13 +44,13 @@ const Menu = () => {
 }
 
 /** A link as [path, label], or null for a separator. */
-type Step = readonly [string, string] | null
+type Breadcrumb = readonly [string, string] | null
 
-const usePath = (): readonly Step[] => {
+const useBreadcrumbs = (): readonly Breadcrumb[] => {
   const { place, live, session } = usePage()
-  const mayAdd = useRight('operate') && session.cluster === null
+  const mayAdd = useHasRight('operate') && session.cluster === null
   const cluster = place.cluster || (place.query.get('cluster') ?? '')
-  const within = (name: string): readonly Step[] => [null, [`/c/${name}`, name]]
+  const within = (name: string): readonly Breadcrumb[] => [null, [`/c/${name}`, name]]
   if (place.screen === 'host') {
     const own = live.hosts.find(({ name }) => name === place.name)?.cluster ?? null
     return [...(own === null ? [] : within(own)), null, [`/h/${place.name}`, place.name]]
@@ -74,9 +72,9 @@ const usePath = (): readonly Step[] => {
 }
 
 /** The top bar: breadcrumbs, search, connection status and the account menu. */
-export const Bar = () => {
+export const NavBar = () => {
   const { isStale, live } = usePage()
-  const steps: readonly Step[] = [['/', 'Fleet'], ...usePath()]
+  const steps: readonly Breadcrumb[] = [['/', 'Fleet'], ...useBreadcrumbs()]
   return (
     <header class="bar">
       <a class="brand" href="/">
@@ -94,9 +92,11 @@ export const Bar = () => {
         )}
       </nav>
       <div class="right">
-        <Find />
-        <span class={isStale ? 'ask' : 'soft'}>{isStale ? `As of ${timeOfDay(live.at, true)}` : 'Live'}</span>
-        <Menu />
+        <SearchBox />
+        <span class={isStale ? 'ask' : 'soft'}>
+          {isStale ? `As of ${formatTimeOfDay(live.at, true)}` : 'Live'}
+        </span>
+        <AccountMenu />
       </div>
     </header>
   )

@@ -1,26 +1,26 @@
-import type { Outline } from '@drover/protocol'
-import { count, listed, render, span } from '@drover/protocol/say'
-import { Part } from './part.tsx'
+import type { PlanOutline } from '@drover/protocol'
+import { pluralize, formatList, formatMessage, formatDuration } from '@drover/protocol/say'
+import { Section } from './part.tsx'
 import { Table } from './table.tsx'
 import { Time } from './text.tsx'
 
 /** Lists a plan's actions as a phrase that can follow "This plan". */
-export const doesOf = ({ does }: Outline): string => listed(does.map(render))
+export const describePlanActions = ({ does }: PlanOutline): string => formatList(does.map(formatMessage))
 
-const endOf = ({ run }: Outline): string =>
-  run?.state === 'done' ? span((run.endedAt ?? 0) - run.startedAt) : String(run?.state)
+const formatRunOutcome = ({ run }: PlanOutline): string =>
+  run?.state === 'done' ? formatDuration((run.endedAt ?? 0) - run.startedAt) : String(run?.state)
 
 /** Lists approved plans, newest first. Renders nothing if there are none. */
-export const Changes = ({
+export const PlanHistory = ({
   title,
   plans,
 }: {
   readonly title: string
-  readonly plans: readonly Outline[] | null
+  readonly plans: readonly PlanOutline[] | null
 }) =>
   plans !== null &&
   plans.length > 0 && (
-    <Part title={title}>
+    <Section title={title}>
       <Table
         kind="log"
         isHeadHidden
@@ -29,11 +29,11 @@ export const Changes = ({
           key: plan.id,
           cells: () => [
             <Time at={plan.run?.startedAt ?? plan.createdAt} />,
-            <a href={`/c/${plan.cluster}/plan/${plan.id}`}>{doesOf(plan)}</a>,
+            <a href={`/c/${plan.cluster}/plan/${plan.id}`}>{describePlanActions(plan)}</a>,
             plan.run?.approvedBy,
-            `${count(plan.steps, 'step')}, ${endOf(plan)}`,
+            `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
           ],
         }))}
       />
-    </Part>
+    </Section>
   )

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 
-export const Command = ({ text }: { readonly text: string }) => {
+export const CopyableCommand = ({ text }: { readonly text: string }) => {
   const [copied, setCopied] = useState('')
   return (
     <div class="command">

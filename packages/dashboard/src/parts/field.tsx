@@ -1,24 +1,24 @@
 import { useState } from 'preact/hooks'
 
 /** The props of a controlled input. */
-export type Field = {
+export type FieldProps = {
   readonly value: string
   readonly onInput: (event: { readonly currentTarget: { readonly value: string } }) => void
 }
 
-export const useField = (first = ''): Field => {
-  const [value, setValue] = useState(first)
+export const useField = (initial = ''): FieldProps => {
+  const [value, setValue] = useState(initial)
   return { value, onInput: ({ currentTarget }) => setValue(currentTarget.value) }
 }
 
 /** A labelled drop-down whose options are given as a map from value to label. */
-export const Choice = ({
+export const Select = ({
   label,
   field,
   among,
 }: {
   readonly label: string
-  readonly field: Field
+  readonly field: FieldProps
   readonly among: Readonly<Record<string, string>>
 }) => (
   <label>
@@ -31,7 +31,7 @@ export const Choice = ({
   </label>
 )
 
-export const Tick = ({
+export const Checkbox = ({
   is,
   set,
   children,

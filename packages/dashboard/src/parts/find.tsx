@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { byName } from '@drover/protocol/say'
+import { compareNames } from '@drover/protocol/say'
 import { usePage } from '../live/page.ts'
 
-const MOST = 8
+const MAX_RESULTS = 8
 /** Preact's types allow this role only together with a datalist. */
 const COMBOBOX = { role: 'combobox' }
 
 /** Finds a host or cluster by part of its name or address. */
-export const Find = () => {
+export const SearchBox = () => {
   const { live, go } = usePage()
   const [[typed, at], set] = useState<readonly [string, number]>(['', 0])
   const field = useRef<HTMLInputElement>(null)
@@ -30,9 +30,9 @@ export const Find = () => {
             .map(({ name }) => ({ name, is: 'cluster', path: `/c/${name}` })),
           ...live.hosts
             .filter(({ name, ip }) => name.includes(part) || ip.startsWith(part))
-            .toSorted((a, b) => byName(a.name, b.name))
+            .toSorted((a, b) => compareNames(a.name, b.name))
             .map(({ name, ip }) => ({ name, is: ip, path: `/h/${name}` })),
-        ].slice(0, MOST)
+        ].slice(0, MAX_RESULTS)
   const open = (path = `/hosts?q=${encodeURIComponent(part)}`): void => (set(['', 0]), go(path))
   const move = (by: number) => (): void => set([typed, (at + by + found.length) % found.length || 0])
   const KEYS: Readonly<Record<string, () => void>> = {

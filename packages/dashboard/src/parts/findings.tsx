@@ -1,45 +1,45 @@
-import type { LiveCluster } from '@drover/protocol'
-import { asSentence, groupAlike, renderAlike } from '@drover/protocol/say'
+import type { ClusterOverview } from '@drover/protocol'
+import { ensureFullStop, groupSimilar, formatMessageGroup } from '@drover/protocol/say'
 import { useRemedy } from '../live/page.ts'
-import { Mark } from './mark.tsx'
-import { Text } from './text.tsx'
+import { StatusIcon } from './mark.tsx'
+import { FormattedText } from './text.tsx'
 
-type Found = LiveCluster['findings']
+type FindingList = ClusterOverview['findings']
 
 /**
  * Returns a function that formats the findings of the given levels. Similar findings are grouped, and each
  * text includes its remedy.
  */
-export const useFindings = (
-  findings: Found,
-): ((...levels: readonly Found[number]['level'][]) => readonly string[]) => {
+export const useFindingTexts = (
+  findings: FindingList,
+): ((...levels: readonly FindingList[number]['level'][]) => readonly string[]) => {
   const remedy = useRemedy(findings)
   return (...levels) =>
-    groupAlike(
+    groupSimilar(
       findings.filter(({ level }) => levels.includes(level)),
       (one) => one,
     ).map((alike) => {
       const next = remedy(alike.said)
-      return `${asSentence(renderAlike(alike))}${next === null || next === 'nothing to do' ? '' : ` Next: ${asSentence(next)}`}`
+      return `${ensureFullStop(formatMessageGroup(alike))}${next === null || next === 'nothing to do' ? '' : ` Next: ${ensureFullStop(next)}`}`
     })
 }
 
-const MARKS = [
+const LEVEL_ICONS = [
   ['fatal', 'lost'],
   ['asks', 'ask'],
   ['note', null],
 ] as const
 
-export const Findings = ({ findings }: { readonly findings: Found }) => {
-  const textsOf = useFindings(findings)
+export const Findings = ({ findings }: { readonly findings: FindingList }) => {
+  const textsOf = useFindingTexts(findings)
   return (
     <ul class="items">
-      {MARKS.map(([level, mark]) =>
+      {LEVEL_ICONS.map(([level, mark]) =>
         textsOf(level).map((text) => (
           <li>
             <p>
-              <Mark is={mark} />
-              <Text>{text}</Text>
+              <StatusIcon is={mark} />
+              <FormattedText>{text}</FormattedText>
             </p>
           </li>
         )),

@@ -1,23 +1,34 @@
-import type { RunShown } from '@drover/protocol'
-import { canLose, span, type StepLine } from '@drover/protocol/say'
-import { lanes } from '../lanes.ts'
+import type { RunResponse } from '@drover/protocol'
+import { formatFaultTolerance, formatDuration, type StepLine } from '@drover/protocol/say'
+import { buildTimeline } from '../lanes.ts'
 import { usePage } from '../live/page.ts'
-import { timeOfDay } from '../words.ts'
+import { formatTimeOfDay } from '../words.ts'
 
 /** Describes how many servers the cluster can lose now, and how a later step will change that. */
-const levelOf = (lines: readonly StepLine[]): string | null => {
+const describeFaultTolerance = (lines: readonly StepLine[]): string | null => {
   const changes = lines.filter(({ after }) => after !== null && after.tolerates !== after.toleratedBefore)
   const [next, last] = [changes.find(({ done, steps }) => done < steps)?.after, changes.at(-1)?.after]
-  if (next) return `${canLose(next.toleratedBefore)} for now; ${canLose(next.tolerates)} after a later step`
-  return last ? canLose(last.tolerates) : null
+  if (next)
+    return `${formatFaultTolerance(next.toleratedBefore)} for now; ${formatFaultTolerance(next.tolerates)} after a later step`
+  return last ? formatFaultTolerance(last.tolerates) : null
 }
 
 /** A timeline of each host's steps during a run. */
-export const Lanes = ({ run, lines }: { readonly run: RunShown; readonly lines: readonly StepLine[] }) => {
+export const RunTimeline = ({
+  run,
+  lines,
+}: {
+  readonly run: RunResponse
+  readonly lines: readonly StepLine[]
+}) => {
   const { now } = usePage()
   const end = run.endedAt ?? now
-  const [all, length, level] = [lanes(run, end), Math.max(1_000, end - run.startedAt), levelOf(lines)]
-  const place = (at: number): number => Math.min(length, Math.max(0, at - run.startedAt))
+  const [all, length, level] = [
+    buildTimeline(run, end),
+    Math.max(1_000, end - run.startedAt),
+    describeFaultTolerance(lines),
+  ]
+  const offsetOf = (at: number): number => Math.min(length, Math.max(0, at - run.startedAt))
   const left = new Set(run.orders.map(({ host }) => host)).size - all.length
   return (
     all.length > 0 && (
@@ -25,7 +36,7 @@ export const Lanes = ({ run, lines }: { readonly run: RunShown; readonly lines: 
         <h2>Hosts</h2>
         <ol class="clock" aria-hidden="true">
           {[0, length / 2].map((from) => (
-            <li style={{ '--from': from }}>{timeOfDay(run.startedAt + from, true)}</li>
+            <li style={{ '--from': from }}>{formatTimeOfDay(run.startedAt + from, true)}</li>
           ))}
         </ol>
         {all.map(({ host, bars }) => [
@@ -35,15 +46,15 @@ export const Lanes = ({ run, lines }: { readonly run: RunShown; readonly lines: 
               <li
                 key={id}
                 class={is}
-                title={`${text}, ${span(to - from)}`}
-                style={{ '--from': place(from), '--to': place(to) }}
+                title={`${text}, ${formatDuration(to - from)}`}
+                style={{ '--from': offsetOf(from), '--to': offsetOf(to) }}
               >
                 {label.map((part) => (
                   <span aria-hidden="true">{part}</span>
                 ))}
                 <span class="hidden">
                   {text}
-                  {is === 'failed' && ', failed'}, {span(to - from)}
+                  {is === 'failed' && ', failed'}, {formatDuration(to - from)}
                 </span>
               </li>
             ))}

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { Mark as Shape } from '@drover/protocol/say'
+import type { StatusMark as Shape } from '@drover/protocol/say'
 
 const FILLED = { fill: 'currentColor', stroke: 'none' } as const
 const RING = { cx: 6, cy: 6, r: 4.25 } as const
@@ -16,7 +16,7 @@ const SHAPES: Readonly<Record<Shape, () => JSX.Element>> = {
 }
 
 /** The icon for a status. It is hidden from screen readers, because the status text is next to it. */
-export const Mark = ({ is }: { readonly is: Shape | null }) =>
+export const StatusIcon = ({ is }: { readonly is: Shape | null }) =>
   is && (
     <svg class={`mark ${is}`} aria-hidden="true" viewBox="0 0 12 12" stroke-width="1.5">
       {SHAPES[is]()}

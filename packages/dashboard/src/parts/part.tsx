@@ -8,7 +8,7 @@ type Props = {
 }
 
 /** A page section, with the title and the age of the data on the left and the content on the right. */
-export const Part = ({ title, age, children }: Props) => (
+export const Section = ({ title, age, children }: Props) => (
   <section>
     <h2>
       {title}{' '}
@@ -23,7 +23,11 @@ export const Part = ({ title, age, children }: Props) => (
 )
 
 /** Lists name-value pairs, omitting those without a value. */
-export const Facts = ({ facts }: { readonly facts: readonly (readonly [string, ComponentChildren])[] }) => (
+export const DefinitionList = ({
+  facts,
+}: {
+  readonly facts: readonly (readonly [string, ComponentChildren])[]
+}) => (
   <dl>
     {facts.map(
       ([name, value]) =>

@@ -1,13 +1,19 @@
-import type { Cluster, LiveCluster, LiveHost } from '@drover/protocol'
-import { byName, canLose, ifItDied, span, spareOf } from '@drover/protocol/say'
+import type { ClusterResponse, ClusterOverview, HostOverview } from '@drover/protocol'
+import {
+  compareNames,
+  formatFaultTolerance,
+  describeFailureImpact,
+  formatDuration,
+  spareVoters,
+} from '@drover/protocol/say'
 import { usePage } from '../live/page.ts'
 import { withQuery } from '../route-of.ts'
-import { statusOf } from '../words.ts'
-import { Text } from './text.tsx'
+import { hostStatusLabel } from '../words.ts'
+import { FormattedText } from './text.tsx'
 import { useSlide } from './use-slide.ts'
 
 /** A compact quorum indicator for table cells, with one small bar per server. */
-export const Votes = ({ of, up }: { readonly of: number; readonly up: number }) => (
+export const VoterBars = ({ of, up }: { readonly of: number; readonly up: number }) => (
   <span class="votes" aria-hidden="true">
     {Array.from({ length: of }, (_, at) => (
       <i class={at < up ? undefined : 'gone'} />
@@ -16,20 +22,20 @@ export const Votes = ({ of, up }: { readonly of: number; readonly up: number }) 
 )
 
 type Props = {
-  readonly cluster: LiveCluster
-  readonly servers: readonly LiveHost[]
-  readonly details: Cluster | null
+  readonly cluster: ClusterOverview
+  readonly servers: readonly HostOverview[]
+  readonly details: ClusterResponse | null
 }
 
-const isLost = ({ others, k3s, silentSince }: LiveHost): boolean =>
+const isLost = ({ others, k3s, silentSince }: HostOverview): boolean =>
   others.reached === false || (silentSince === null && (k3s === 'failed' || k3s === 'stopped'))
 
-const Lost = ({ host }: { readonly host: LiveHost }) => {
+const LostVoter = ({ host }: { readonly host: HostOverview }) => {
   const [{ now }, { name, silentSince }] = [usePage(), host]
   const how =
     silentSince === null
       ? 'not voting'
-      : `${statusOf(host, [], now)[1].replace(/;.*/, '')} for ${span(now - silentSince)}`
+      : `${hostStatusLabel(host, [], now)[1].replace(/;.*/, '')} for ${formatDuration(now - silentSince)}`
   return (
     <p class="voter gone">
       <span>
@@ -39,7 +45,7 @@ const Lost = ({ host }: { readonly host: LiveHost }) => {
   )
 }
 
-const Brackets = ({ cluster, spare }: { readonly cluster: LiveCluster; readonly spare: number }) => {
+const Brackets = ({ cluster, spare }: { readonly cluster: ClusterOverview; readonly spare: number }) => {
   const { of, needed } = cluster.votes
   return (
     <>
@@ -50,7 +56,7 @@ const Brackets = ({ cluster, spare }: { readonly cluster: LiveCluster; readonly 
       </p>
       {spare > 0 && (
         <p class="span" style={{ gridColumn: `span ${String(spare)}` }}>
-          {canLose(spare)}
+          {formatFaultTolerance(spare)}
         </p>
       )}
     </>
@@ -58,9 +64,9 @@ const Brackets = ({ cluster, spare }: { readonly cluster: LiveCluster; readonly 
 }
 
 /** Shows the cluster's etcd members. Pressing a server explains what would happen if it failed. */
-export const Quorum = ({ cluster, servers, details }: Props) => {
+export const QuorumDiagram = ({ cluster, servers, details }: Props) => {
   const { place, url, go } = usePage()
-  const all = servers.filter(({ k3s }) => k3s !== null).toSorted((a, b) => byName(a.name, b.name))
+  const all = servers.filter(({ k3s }) => k3s !== null).toSorted((a, b) => compareNames(a.name, b.name))
   const voters = all.filter(({ member }) => member !== 'learner')
   const up = voters.filter((host) => !isLost(host))
   const pressed = details?.members.find(
@@ -88,7 +94,7 @@ export const Quorum = ({ cluster, servers, details }: Props) => {
         </button>
       ))}
       {voters.filter(isLost).map((host) => (
-        <Lost host={host} />
+        <LostVoter host={host} />
       ))}
       {all.map(
         ({ name, member }) =>
@@ -100,13 +106,13 @@ export const Quorum = ({ cluster, servers, details }: Props) => {
             </p>
           ),
       )}
-      <Brackets cluster={cluster} spare={spareOf(cluster) - (pressed === undefined ? 0 : 1)} />
+      <Brackets cluster={cluster} spare={spareVoters(cluster) - (pressed === undefined ? 0 : 1)} />
       <p class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
-        <Text>
+        <FormattedText>
           {details && pressed
-            ? `If ${pressed.host} died, ${ifItDied(details, pressed)}.`
+            ? `If ${pressed.host} died, ${describeFailureImpact(details, pressed)}.`
             : 'Press a server to simulate losing it.'}
-        </Text>
+        </FormattedText>
       </p>
     </div>
   )

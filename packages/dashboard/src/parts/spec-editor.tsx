@@ -1,11 +1,11 @@
 import { useRef, useState } from 'preact/hooks'
-import type { Fault, SpecText } from '@drover/protocol'
-import { clusterNameIn, nameConflict } from '../cluster-names.ts'
-import type { Refusal } from '../live/api.ts'
-import { Act, useRight } from './act.tsx'
-import { Tick, useField } from './field.tsx'
-import { Mark } from './mark.tsx'
-import { Text } from './text.tsx'
+import type { FieldError, SpecText } from '@drover/protocol'
+import { clusterNameFromSpec, nameConflict } from '../cluster-names.ts'
+import type { RequestError } from '../live/api.ts'
+import { ActionButton, useHasRight } from './act.tsx'
+import { Checkbox, useField } from './field.tsx'
+import { StatusIcon } from './mark.tsx'
+import { FormattedText } from './text.tsx'
 
 type Props = {
   readonly spec: Pick<SpecText, 'text' | 'files'>
@@ -17,8 +17,12 @@ type Props = {
 
 /** An editor from which a spec can be planned. Each validation error links to its line. */
 export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
-  const [text, field, mayEdit] = [useField(spec.text), useRef<HTMLTextAreaElement>(null), useRight('operate')]
-  const [faults, setFaults] = useState<readonly Fault[]>([])
+  const [text, field, mayEdit] = [
+    useField(spec.text),
+    useRef<HTMLTextAreaElement>(null),
+    useHasRight('operate'),
+  ]
+  const [faults, setFaults] = useState<readonly FieldError[]>([])
   const [upgrades, setUpgrades] = useState(false)
   const lines = text.value.split('\n')
   const select = (line: number): void => {
@@ -26,13 +30,13 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
     field.current?.focus()
     field.current?.setSelectionRange(from, from + (lines[line - 1]?.length ?? 0))
   }
-  const onRefused = ({ problem: { faults: found = [] } }: Refusal): boolean => {
+  const onRefused = ({ problem: { faults: found = [] } }: RequestError): boolean => {
     setFaults(found)
     if (found.length > 0) select(found[0]?.line ?? 1)
     return found.length > 0
   }
   const query = { adopt: adopts ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
-  const name = cluster ?? clusterNameIn(text.value)
+  const name = cluster ?? clusterNameFromSpec(text.value)
   const ask = {
     params: { name },
     query,
@@ -55,24 +59,24 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
         {faults.map(({ line, path, reason, nearest }) => (
           <li>
             <p>
-              <Mark is="lost" />
+              <StatusIcon is="lost" />
               {line !== null && (
                 <button class="link" onClick={() => select(line)}>
                   Line {line}
                 </button>
               )}{' '}
-              <Text>{`${path && `\`${path}\`: `}${reason}${nearest === null ? '' : `; did you mean \`${nearest}\`?`}`}</Text>
+              <FormattedText>{`${path && `\`${path}\`: `}${reason}${nearest === null ? '' : `; did you mean \`${nearest}\`?`}`}</FormattedText>
             </p>
           </li>
         ))}
       </ul>
       {mayEdit && cluster !== undefined && !text.value.includes('+k3s') && (
-        <Tick is={upgrades} set={setUpgrades}>
+        <Checkbox is={upgrades} set={setUpgrades}>
           Look for a newer k3s
-        </Tick>
+        </Checkbox>
       )}
       <p class="does">
-        <Act
+        <ActionButton
           first
           route="cluster.forecast"
           ask={ask}
@@ -80,7 +84,7 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
           whyNot={nameConflict(name, taken)}
         >
           {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
-        </Act>
+        </ActionButton>
         <span class="soft">
           {mayEdit
             ? 'Nothing happens until you approve the plan.'

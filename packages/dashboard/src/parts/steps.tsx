@@ -1,23 +1,23 @@
 import {
   isUnsuccessful,
-  canLose,
-  count,
-  type Mark as Shape,
-  render,
-  renderAlike,
-  shortNames,
-  span,
+  formatFaultTolerance,
+  pluralize,
+  type StatusMark as Shape,
+  formatMessage,
+  formatMessageGroup,
+  formatNameList,
+  formatDuration,
   type StepLine,
 } from '@drover/protocol/say'
 import { usePage } from '../live/page.ts'
 import { withQuery } from '../route-of.ts'
-import { capital } from '../words.ts'
-import { Mark } from './mark.tsx'
-import { Votes } from './quorum.tsx'
+import { capitalize } from '../words.ts'
+import { StatusIcon } from './mark.tsx'
+import { VoterBars } from './quorum.tsx'
 import { Table } from './table.tsx'
-import { Text } from './text.tsx'
+import { FormattedText } from './text.tsx'
 
-const HOW = { made: 'creates', changed: 'changes', removed: 'removes' } as const
+const CHANGE_VERBS = { made: 'creates', changed: 'changes', removed: 'removes' } as const
 
 const Step = ({
   line,
@@ -39,17 +39,17 @@ const Step = ({
             : (event) => (event.preventDefault(), go(withQuery(url, 'step', isNamed ? null : at), true))
         }
       >
-        <Text>{capital(render(line.does))}</Text>
+        <FormattedText>{capitalize(formatMessage(line.does))}</FormattedText>
       </summary>
       <ul>
         {line.why.map((why) => (
           <li>
-            <Text>{renderAlike(why)}</Text>
+            <FormattedText>{formatMessageGroup(why)}</FormattedText>
           </li>
         ))}
         {line.touches.map(({ how, what, name }) => (
           <li>
-            {HOW[how]} {what !== 'file' && `${what} `}
+            {CHANGE_VERBS[how]} {what !== 'file' && `${what} `}
             <code>{name}</code>
           </li>
         ))}
@@ -58,17 +58,19 @@ const Step = ({
   )
 }
 
-const markOf = ({ orders, done, steps }: StepLine): Shape => {
+const stepIcon = ({ orders, done, steps }: StepLine): Shape => {
   if (orders.some(isUnsuccessful)) return 'lost'
   if (orders.some(({ endedAt }) => endedAt === null)) return 'work'
   return done >= steps ? 'done' : 'next'
 }
 
-const howFar = (line: StepLine, now: number): string => {
+const describeProgress = (line: StepLine, now: number): string => {
   const { orders, done, steps } = line
   const open = orders.filter(({ endedAt }) => endedAt === null)
   const timed = open.length > 0 ? open : orders
-  const took = span(Math.max(0, ...timed.map(({ createdAt, endedAt }) => (endedAt ?? now) - createdAt)))
+  const took = formatDuration(
+    Math.max(0, ...timed.map(({ createdAt, endedAt }) => (endedAt ?? now) - createdAt)),
+  )
   const detail = orders.find(({ state }) => state !== 'done')?.detail ?? ''
   const some = done > 0 ? `${String(done)} of ${String(steps)} done` : ''
   const words = {
@@ -77,40 +79,44 @@ const howFar = (line: StepLine, now: number): string => {
     done: [orders.length === 0 ? 'not needed' : took],
     next: [some || 'not started'],
   }
-  return words[markOf(line) as keyof typeof words].filter((part) => part !== '').join('; ')
+  return words[stepIcon(line) as keyof typeof words].filter((part) => part !== '').join('; ')
 }
 
-const afterOf = ({ after }: StepLine) =>
+const renderQuorumAfter = ({ after }: StepLine) =>
   after !== null &&
   after.members > 0 && [
-    <Votes of={after.members} up={after.voters} />,
-    `${count(after.members, 'server')}, ${canLose(after.tolerates)}`,
+    <VoterBars of={after.members} up={after.voters} />,
+    `${pluralize(after.members, 'server')}, ${formatFaultTolerance(after.tolerates)}`,
   ]
 
-const ORDER: readonly Shape[] = ['lost', 'work', 'next', 'done']
+const STATUS_ORDER: readonly Shape[] = ['lost', 'work', 'next', 'done']
 
-/**
- * Lists the steps of a plan. For a run, running steps come first, then upcoming steps, then finished ones.
- */
-export const Steps = ({ lines, isRun }: { readonly lines: readonly StepLine[]; readonly isRun: boolean }) => {
+/** Lists the steps of a plan. For a run, running steps come first, then upcoming steps, then finished ones. */
+export const StepTable = ({
+  lines,
+  isRun,
+}: {
+  readonly lines: readonly StepLine[]
+  readonly isRun: boolean
+}) => {
   const { now } = usePage()
-  const all = lines.map((line, at) => ({ line, at: String(at + 1), mark: isRun ? markOf(line) : null }))
+  const all = lines.map((line, at) => ({ line, at: String(at + 1), mark: isRun ? stepIcon(line) : null }))
   const rows = all
-    .toSorted((a, b) => ORDER.indexOf(a.mark ?? 'next') - ORDER.indexOf(b.mark ?? 'next'))
+    .toSorted((a, b) => STATUS_ORDER.indexOf(a.mark ?? 'next') - STATUS_ORDER.indexOf(b.mark ?? 'next'))
     .map(({ line, at, mark }) => ({
       key: at,
       isSoft: mark === 'done',
       cells: () => [
         [
-          <Mark is={mark} />,
+          <StatusIcon is={mark} />,
           <Step
             line={line}
             at={at}
             isOpen={!isRun && (line.class === 'disrupt' || line.class === 'destroy')}
           />,
         ],
-        <Text>{shortNames(line.hosts)}</Text>,
-        isRun ? howFar(line, now) : afterOf(line),
+        <FormattedText>{formatNameList(line.hosts)}</FormattedText>,
+        isRun ? describeProgress(line, now) : renderQuorumAfter(line),
       ],
     }))
   return (

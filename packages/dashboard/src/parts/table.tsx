@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useRef } from 'preact/hooks'
 
 /** A table row. If `from` is given, `cells` is called again only when one of those dependencies changes. */
-export type Row = {
+export type TableRow = {
   readonly key: string
   readonly cells: () => readonly ComponentChildren[]
   readonly from?: readonly unknown[]
@@ -12,14 +12,14 @@ export type Row = {
 type Props = {
   /** Each column's heading, and its width in sixths of the table. */
   readonly columns: readonly (readonly [name: string, sixths?: number])[]
-  readonly rows: readonly Row[]
+  readonly rows: readonly TableRow[]
   readonly isHeadHidden?: boolean
   readonly kind?: 'log' | 'steps'
 }
 
-type Drawn = { readonly row: Row; readonly node: VNode }
+type RenderedRow = { readonly row: TableRow; readonly node: VNode }
 
-const draw = (row: Row, isGone = false): Drawn => {
+const renderRow = (row: TableRow, isGone = false): RenderedRow => {
   const [first, ...rest] = row.cells()
   const node = (
     <tr
@@ -39,14 +39,18 @@ const draw = (row: Row, isGone = false): Drawn => {
   return { row, node }
 }
 
-const isSame = ({ from }: Row, before: Drawn | undefined): before is Drawn =>
+const isSame = ({ from }: TableRow, before: RenderedRow | undefined): before is RenderedRow =>
   from !== undefined && from.every((source, at) => source === before?.row.from?.[at])
 
-const keepFocused = (drawn: Drawn[], before: ReadonlyMap<string, Drawn>, body: Element | null): void => {
+const keepFocused = (
+  rendered: RenderedRow[],
+  before: ReadonlyMap<string, RenderedRow>,
+  body: Element | null,
+): void => {
   const focused = body?.querySelector<HTMLTableRowElement>('tr:focus-within')
   const held = focused && before.get(focused.dataset['key'] ?? '')
-  if (held && !drawn.some(({ row }) => row.key === held.row.key))
-    drawn.splice(focused.sectionRowIndex, 0, draw({ ...held.row, from: [] }, true))
+  if (held && !rendered.some(({ row }) => row.key === held.row.key))
+    rendered.splice(focused.sectionRowIndex, 0, renderRow({ ...held.row, from: [] }, true))
 }
 
 /**
@@ -54,13 +58,13 @@ const keepFocused = (drawn: Drawn[], before: ReadonlyMap<string, Drawn>, body: E
  * removed while focused stays visible, struck through.
  */
 export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
-  const [body, known] = [useRef<HTMLTableSectionElement>(null), useRef(new Map<string, Drawn>())]
-  const drawn = rows.map((row) => {
-    const before = known.current.get(row.key)
-    return isSame(row, before) ? before : draw(row)
+  const [body, cache] = [useRef<HTMLTableSectionElement>(null), useRef(new Map<string, RenderedRow>())]
+  const rendered = rows.map((row) => {
+    const before = cache.current.get(row.key)
+    return isSame(row, before) ? before : renderRow(row)
   })
-  keepFocused(drawn, known.current, body.current)
-  known.current = new Map(drawn.map((one) => [one.row.key, one]))
+  keepFocused(rendered, cache.current, body.current)
+  cache.current = new Map(rendered.map((one) => [one.row.key, one]))
   return (
     <table role="table" class={`${kind ?? ''}${rows.length > 200 ? ' long' : ''}`}>
       <colgroup>
@@ -77,7 +81,7 @@ export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
           ))}
         </tr>
       </thead>
-      <tbody ref={body}>{drawn.map(({ node }) => node)}</tbody>
+      <tbody ref={body}>{rendered.map(({ node }) => node)}</tbody>
     </table>
   )
 }

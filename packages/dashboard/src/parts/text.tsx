@@ -1,16 +1,16 @@
 import type { ComponentChildren } from 'preact'
-import { byName, span } from '@drover/protocol/say'
+import { compareNames, formatDuration } from '@drover/protocol/say'
 import { usePage } from '../live/page.ts'
-import { moment } from '../words.ts'
+import { formatDateTime } from '../words.ts'
 
-const piece = (text: string, at: number): ComponentChildren => {
+const renderSegment = (text: string, at: number): ComponentChildren => {
   if (at % 2 === 0) return text
   return text.startsWith('`') ? <code>{text.slice(1, -1)}</code> : <span class="n">{text}</span>
 }
 
 /** Renders backquoted commands as code, and stops short names from wrapping at their hyphens. */
-export const Text = ({ children }: { readonly children: string }) => (
-  <>{children.split(/(`[^`]+`|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/).map(piece)}</>
+export const FormattedText = ({ children }: { readonly children: string }) => (
+  <>{children.split(/(`[^`]+`|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/).map(renderSegment)}</>
 )
 
 /** Shows a timestamp as a clock time or as "… ago". */
@@ -24,14 +24,14 @@ export const Time = ({
   const [{ now }, utc] = [usePage(), new Date(at).toISOString()]
   return (
     <time class="n" dateTime={utc} title={utc}>
-      {as === 'ago' ? `${span(now - at)} ago` : moment(at, now, as === 'seconds')}
+      {as === 'ago' ? `${formatDuration(now - at)} ago` : formatDateTime(at, now, as === 'seconds')}
     </time>
   )
 }
 
 /** Links to hosts by name. With more than four hosts, shows the first three and a link to the full list. */
-export const Names = ({ hosts, all }: { readonly hosts: readonly string[]; readonly all: string }) => {
-  const shown = hosts.toSorted(byName).slice(0, hosts.length > 4 ? 3 : 4)
+export const HostLinks = ({ hosts, all }: { readonly hosts: readonly string[]; readonly all: string }) => {
+  const shown = hosts.toSorted(compareNames).slice(0, hosts.length > 4 ? 3 : 4)
   return (
     <>
       {shown.map((name, at) => [at > 0 && ', ', <a href={`/h/${name}`}>{name}</a>])}

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
-const MS = 120
+const SLIDE_DURATION_MS = 120
 
 /**
  * Returns a ref for an element whose buttons slide to their new positions when `cause` changes. Respects
@@ -13,7 +13,7 @@ export const useSlide = (cause: unknown) => {
     for (const child of parent.current?.querySelectorAll('button') ?? []) {
       const by = (places.get(child) ?? child.offsetLeft) - child.offsetLeft
       places.set(child, child.offsetLeft)
-      if (by !== 0 && mayMove) child.animate({ translate: [`${String(by)}px`, '0'] }, MS)
+      if (by !== 0 && mayMove) child.animate({ translate: [`${String(by)}px`, '0'] }, SLIDE_DURATION_MS)
     }
   }, [cause])
   return parent

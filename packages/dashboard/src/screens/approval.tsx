@@ -1,48 +1,57 @@
 import { useState } from 'preact/hooks'
-import type { ForecastShown, Outline } from '@drover/protocol'
-import { asSentence, canLose, count, render, type StepLine, stepRisks } from '@drover/protocol/say'
-import type { Refusal } from '../live/api.ts'
-import { useAnswer, usePage } from '../live/page.ts'
-import { Act, useRight } from '../parts/act.tsx'
-import { Answer } from '../parts/answer.tsx'
-import { doesOf } from '../parts/changes.tsx'
-import { Tick, useField } from '../parts/field.tsx'
-import { Findings, useFindings } from '../parts/findings.tsx'
-import { capital, moment } from '../words.ts'
+import type { PlanResponse, PlanOutline } from '@drover/protocol'
+import {
+  ensureFullStop,
+  formatFaultTolerance,
+  pluralize,
+  formatMessage,
+  type StepLine,
+  stepRisks,
+} from '@drover/protocol/say'
+import type { RequestError } from '../live/api.ts'
+import { useQuery, usePage } from '../live/page.ts'
+import { ActionButton, useHasRight } from '../parts/act.tsx'
+import { StatusHeadline } from '../parts/answer.tsx'
+import { describePlanActions } from '../parts/changes.tsx'
+import { Checkbox, useField } from '../parts/field.tsx'
+import { Findings, useFindingTexts } from '../parts/findings.tsx'
+import { capitalize, formatDateTime } from '../words.ts'
 
 /** A plan that is not approved yet. `again` refetches its state. */
-export type Planned = {
-  readonly plan: ForecastShown
-  readonly outline: Outline
+export type ApprovalProps = {
+  readonly plan: PlanResponse
+  readonly outline: PlanOutline
   readonly lines: readonly StepLine[]
   readonly again: () => void
 }
 
-const sentenceOf = (outline: Outline): string => {
+const planHeadline = (outline: PlanOutline): string => {
   const { before, after, cluster } = outline
   const so =
-    after && after.tolerates !== (before?.tolerates ?? 0) ? `, so ${cluster} ${canLose(after.tolerates)}` : ''
-  return `This plan ${doesOf(outline)}${so}.`
+    after && after.tolerates !== (before?.tolerates ?? 0)
+      ? `, so ${cluster} ${formatFaultTolerance(after.tolerates)}`
+      : ''
+  return `This plan ${describePlanActions(outline)}${so}.`
 }
 
 /** Lists the plan's service interruptions and irreversible steps. */
-const risksOf = ({ plan, lines }: Planned) => [
-  ...plan.findings.flatMap(({ said }) => (said.code === 'finding.to-etcd' ? [said] : [])),
+const risksOf = ({ plan, lines }: ApprovalProps) => [
+  ...plan.findings.flatMap(({ said: message }) => (message.code === 'finding.to-etcd' ? [message] : [])),
   ...stepRisks(lines),
 ]
 
-const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<Planned, 'outline'>) => {
-  const spec = useAnswer('forecast.spec', hasSpec ? { params: { id } } : null).value
+const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'outline'>) => {
+  const spec = useQuery('forecast.spec', hasSpec ? { params: { id } } : null).value
   return (
     <p class="does">
       {spec && (
-        <Act
+        <ActionButton
           first
           route="cluster.forecast"
           ask={{ params: { name: cluster }, query: {}, body: { spec: spec.text, files: spec.files } }}
         >
           Plan again
-        </Act>
+        </ActionButton>
       )}
       <a href={hasSpec ? `/new?plan=${id}` : `/c/${cluster}`}>
         {hasSpec ? 'Edit its spec' : `Back to ${cluster}`}
@@ -51,28 +60,28 @@ const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<Planned, 'outline
   )
 }
 
-const Approve = ({
+const ApprovalForm = ({
   plan,
   outline,
   lines,
   again,
   onStale,
-}: Planned & { readonly onStale: (why: string) => void }) => {
+}: ApprovalProps & { readonly onStale: (why: string) => void }) => {
   const { id, hash, cluster, createdBy, createdAt } = plan
   const [{ now }, typed, [ticked, setTicked], mayApprove] = [
     usePage(),
     useField(),
     useState<readonly number[]>([]),
-    useRight(outline.right),
+    useHasRight(outline.right),
   ]
-  const asks = useFindings(plan.findings)('asks')
-  const planned = `Planned by ${createdBy} at ${moment(createdAt, now)}.`
+  const asks = useFindingTexts(plan.findings)('asks')
+  const props = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
   if (!mayApprove)
     return (
       <>
         <Findings findings={plan.findings.filter(({ level }) => level === 'asks')} />
         <p class="soft">
-          {planned} {outline.right === 'admin' ? 'An admin' : 'An operator or an admin'} can approve this.
+          {props} {outline.right === 'admin' ? 'An admin' : 'An operator or an admin'} can approve this.
         </p>
       </>
     )
@@ -80,7 +89,7 @@ const Approve = ({
   const whyNot = asks.every((_, at) => ticked.includes(at))
     ? !isNamed && `Type ${cluster} first.`
     : 'Tick every box first.'
-  const onRefused = ({ problem, message }: Refusal): boolean => {
+  const onRefused = ({ problem, message }: RequestError): boolean => {
     if (problem.code === 'forecast.stale') onStale(message)
     again()
     return false
@@ -88,12 +97,12 @@ const Approve = ({
   return (
     <>
       {asks.map((text, at) => (
-        <Tick
+        <Checkbox
           is={ticked.includes(at)}
           set={(is) => setTicked(is ? [...ticked, at] : ticked.filter((one) => one !== at))}
         >
           {text}
-        </Tick>
+        </Checkbox>
       ))}
       {outline.isFinal && (
         <label>
@@ -101,7 +110,7 @@ const Approve = ({
         </label>
       )}
       <p class="does">
-        <Act
+        <ActionButton
           first
           route="forecast.approve"
           ask={{ params: { id }, body: { hash } }}
@@ -111,50 +120,54 @@ const Approve = ({
         >
           Approve{' '}
           {outline.steps > 0 &&
-            `${count(outline.steps, 'step')} on ${count(new Set(lines.flatMap(({ hosts }) => hosts)).size, 'host')}`}
-        </Act>
-        <Act route="forecast.discard" ask={{ params: { id } }} onDone={again}>
+            `${pluralize(outline.steps, 'step')} on ${pluralize(new Set(lines.flatMap(({ hosts }) => hosts)).size, 'host')}`}
+        </ActionButton>
+        <ActionButton route="forecast.discard" ask={{ params: { id } }} onDone={again}>
           Discard
-        </Act>
-        <span class="soft">{planned} You approve what is shown here, and nothing else.</span>
+        </ActionButton>
+        <span class="soft">{props} You approve what is shown here, and nothing else.</span>
       </p>
     </>
   )
 }
 
-const whyOver = ({ state, cluster }: Outline, stale: string | null): readonly string[] | null => {
+const explainObsoletePlan = (
+  { state, cluster }: PlanOutline,
+  stale: string | null,
+): readonly string[] | null => {
   if (state === 'discarded') return ['This plan has been discarded.']
   if (state === 'overtaken') return ['This plan is out of date.', `There is a newer one for ${cluster}.`]
   return stale === null
     ? null
-    : ['This plan is out of date.', `${asSentence(capital(stale))} Nothing was done.`]
+    : ['This plan is out of date.', `${ensureFullStop(capitalize(stale))} Nothing was done.`]
 }
 
 /** Shows what a plan would do. This is the only place on the page where a plan can be approved. */
-export const Approval = (planned: Planned) => {
-  const [{ plan, outline }, [stale, setStale]] = [planned, useState<string | null>(null)]
-  const [sentence, ...why] = whyOver(outline, stale) ?? []
-  const fatal = useFindings(plan.findings)('fatal')
+export const PlanApproval = (props: ApprovalProps) => {
+  const [{ plan, outline }, [stale, setStale]] = [props, useState<string | null>(null)]
+  const [sentence, ...why] = explainObsoletePlan(outline, stale) ?? []
+  const fatal = useFindingTexts(plan.findings)('fatal')
   if (sentence !== undefined)
     return (
-      <Answer mark="next" sentence={sentence} lines={why}>
+      <StatusHeadline mark="next" sentence={sentence} lines={why}>
         <PlanAgain outline={outline} />
-      </Answer>
+      </StatusHeadline>
     )
   if (fatal.length > 0)
     return (
-      <Answer mark="lost" sentence="This plan can't be approved." lines={fatal}>
+      <StatusHeadline mark="lost" sentence="This plan can't be approved." lines={fatal}>
         <PlanAgain outline={outline} />
-      </Answer>
+      </StatusHeadline>
     )
-  if (plan.quiet) return <Answer mark="well" sentence={`Nothing to do: ${plan.cluster} matches this spec.`} />
+  if (plan.quiet)
+    return <StatusHeadline mark="well" sentence={`Nothing to do: ${plan.cluster} matches this spec.`} />
   return (
-    <Answer
+    <StatusHeadline
       mark="ask"
-      sentence={sentenceOf(outline)}
-      lines={risksOf(planned).map((said) => asSentence(render(said)))}
+      sentence={planHeadline(outline)}
+      lines={risksOf(props).map((message) => ensureFullStop(formatMessage(message)))}
     >
-      <Approve {...planned} onStale={setStale} />
-    </Answer>
+      <ApprovalForm {...props} onStale={setStale} />
+    </StatusHeadline>
   )
 }

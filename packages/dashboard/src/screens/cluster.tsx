@@ -1,19 +1,19 @@
-import type { Cluster as Details, LiveCluster, LiveHost } from '@drover/protocol'
-import { isSilent } from '@drover/protocol/say'
-import { useAnswer, usePage } from '../live/page.ts'
-import { GoingOn, useGoingOn } from '../parts/answer.tsx'
-import { Changes } from '../parts/changes.tsx'
+import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
+import { isHostUnreachable } from '@drover/protocol/say'
+import { useQuery, usePage } from '../live/page.ts'
+import { SummaryList, useSummaries } from '../parts/answer.tsx'
+import { PlanHistory } from '../parts/changes.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
-import { Facts, Part } from '../parts/part.tsx'
-import { Quorum } from '../parts/quorum.tsx'
+import { DefinitionList, Section } from '../parts/part.tsx'
+import { QuorumDiagram } from '../parts/quorum.tsx'
 import { Table } from '../parts/table.tsx'
-import { Text, Time } from '../parts/text.tsx'
-import { moment } from '../words.ts'
-import { Replace } from './host-actions.tsx'
+import { FormattedText, Time } from '../parts/text.tsx'
+import { formatDateTime } from '../words.ts'
+import { ReplaceHostButton } from './host-actions.tsx'
 
-const SinceThen = ({ cluster, since }: { readonly cluster: LiveCluster; readonly since: number }) => {
-  const entries = useAnswer('audit.log', { query: { cluster: cluster.name } }, cluster).value?.entries ?? []
+const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; readonly since: number }) => {
+  const entries = useQuery('audit.log', { query: { cluster: cluster.name } }, cluster).value?.entries ?? []
   const rows = entries
     .filter(({ at }) => at >= since)
     .slice(0, 12)
@@ -24,81 +24,85 @@ const SinceThen = ({ cluster, since }: { readonly cluster: LiveCluster; readonly
     }))
   return (
     rows.length > 0 && (
-      <Part title="Since then">
+      <Section title="Since then">
         <Table kind="log" isHeadHidden columns={[['When'], ['What', 5]]} rows={rows} />
-      </Part>
+      </Section>
     )
   )
 }
 
-const Lately = ({ cluster: { name, nextSnapshots, run } }: { readonly cluster: LiveCluster }) => {
+const ScheduleAndHistory = ({
+  cluster: { name, nextSnapshots, run },
+}: {
+  readonly cluster: ClusterOverview
+}) => {
   const { now } = usePage()
-  const plans = useAnswer(
+  const plans = useQuery(
     'forecast.list',
     { query: { cluster: name, approved: 'yes', limit: '5' } },
     `${String(run?.id)} ${String(run?.state)}`,
   )
   const next = nextSnapshots
     .toSorted((a, b) => a.at - b.at)
-    .map(({ host, at }) => `${moment(at, now)} on ${host}`)
+    .map(({ host, at }) => `${formatDateTime(at, now)} on ${host}`)
   return (
     <>
       {next.length > 0 && (
-        <Part title="Scheduled">
+        <Section title="Scheduled">
           <p>
-            <Text>{`Next snapshots: ${next.join('; ')}.`}</Text>
+            <FormattedText>{`Next snapshots: ${next.join('; ')}.`}</FormattedText>
           </p>
-        </Part>
+        </Section>
       )}
-      <Changes title="Changes" plans={plans.value} />
+      <PlanHistory title="Changes" plans={plans.value} />
     </>
   )
 }
 
 const Addons = ({ details }: { readonly details: Details | null }) =>
   details?.addons !== undefined && (
-    <Part title="Add-ons">
-      <Facts
-        facts={details.addons.map(({ name, ready, said, version }) => [
+    <Section title="Add-ons">
+      <DefinitionList
+        facts={details.addons.map(({ name, ready, said: message, version }) => [
           name,
-          `${ready ? 'ready' : (said ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
+          `${ready ? 'ready' : (message ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
         ])}
       />
-    </Part>
+    </Section>
   )
 
 /** The cluster screen: fault tolerance and current activity. */
-export const Cluster = ({ cluster }: { readonly cluster: LiveCluster }) => {
+export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }) => {
   const page = usePage()
   const hosts = page.live.hosts.filter((host) => host.cluster === cluster.name)
   const servers = hosts.filter(({ role }) => role === 'server')
-  const details = useAnswer('cluster.read', { params: { name: cluster.name } }, cluster).value
-  const isDown = (host: LiveHost): boolean =>
-    isSilent(host, page.live, page.now) && host.others.reached === false
+  const details = useQuery('cluster.read', { params: { name: cluster.name } }, cluster).value
+  const isDown = (host: HostOverview): boolean =>
+    isHostUnreachable(host, page.live, page.now) && host.others.reached === false
   const [[down], notes] = [servers.filter(isDown), cluster.findings.filter(({ level }) => level === 'note')]
   return (
     <>
-      <GoingOn all={useGoingOn(cluster.name)}>
-        {down !== undefined && cluster.run === null && <Replace host={down} />}
-      </GoingOn>
+      <SummaryList all={useSummaries(cluster.name)}>
+        {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
+      </SummaryList>
       {cluster.votes.of > 0 && (
-        <Part title="Data">
-          <Quorum cluster={cluster} servers={servers} details={details} />
-        </Part>
+        <Section title="Data">
+          <QuorumDiagram cluster={cluster} servers={servers} details={details} />
+        </Section>
       )}
-      <Part title="Hosts">
+      <Section title="Hosts">
         <HostTable hosts={hosts} />
-      </Part>
+      </Section>
       <Addons details={details} />
       {notes.length > 0 && (
-        <Part title="Good to know">
+        <Section title="Good to know">
           <Findings findings={notes} />
-        </Part>
+        </Section>
       )}
       {down === undefined ? (
-        <Lately cluster={cluster} />
+        <ScheduleAndHistory cluster={cluster} />
       ) : (
-        <SinceThen cluster={cluster} since={down.silentSince ?? 0} />
+        <EventsSince cluster={cluster} since={down.silentSince ?? 0} />
       )}
     </>
   )

@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks'
-import type { LiveHost } from '@drover/protocol'
+import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page.ts'
-import { Act, useRight } from '../parts/act.tsx'
-import { Choice, Tick, useField } from '../parts/field.tsx'
+import { ActionButton, useHasRight } from '../parts/act.tsx'
+import { Select, Checkbox, useField } from '../parts/field.tsx'
 
-type Props = { readonly host: LiveHost }
+type Props = { readonly host: HostOverview }
 
 /** Creates a plan to replace a lost host with another one. */
-export const Replace = ({ host: { name } }: Props) => {
-  const [{ live }, other, mayAct] = [usePage(), useField(), useRight('operate')]
+export const ReplaceHostButton = ({ host: { name } }: Props) => {
+  const [{ live }, other, mayAct] = [usePage(), useField(), useHasRight('operate')]
   const free = live.hosts.filter(
     ({ cluster, state, silentSince }) => cluster === null && state === 'active' && silentSince === null,
   )
@@ -18,33 +18,33 @@ export const Replace = ({ host: { name } }: Props) => {
   ]) as Record<string, string>
   return (
     <>
-      <Act
+      <ActionButton
         route="host.replace"
         ask={{ params: { name }, body: other.value === '' ? {} : { with: other.value } }}
       >
         Plan a replacement
-      </Act>
-      {mayAct && free.length > 0 && <Choice label="with" field={other} among={among} />}
+      </ActionButton>
+      {mayAct && free.length > 0 && <Select label="with" field={other} among={among} />}
     </>
   )
 }
 
-const Remove = ({ host: { name } }: Props) => {
+const RemoveHostButton = ({ host: { name } }: Props) => {
   const [{ go }, [isSure, setSure]] = [usePage(), useState(false)]
   return (
-    useRight('operate') && (
+    useHasRight('operate') && (
       <>
-        <Act
+        <ActionButton
           route="host.remove"
           ask={{ params: { name } }}
           onDone={() => go('/')}
           whyNot={!isSure && 'Tick the box first.'}
         >
           Remove it
-        </Act>
-        <Tick is={isSure} set={setSure}>
+        </ActionButton>
+        <Checkbox is={isSure} set={setSure}>
           It can only come back with a new install line.
-        </Tick>
+        </Checkbox>
       </>
     )
   )
@@ -53,15 +53,19 @@ const Remove = ({ host: { name } }: Props) => {
 /** The actions available for a host in its current state. */
 export const HostActions = ({ host }: Props) => {
   const { name, state, cluster, silentSince, findings } = host
-  const isHeld = findings.some(({ code }) => code === 'host.clone' || code === 'host.rolled-back')
+  const isBlocked = findings.some(({ code }) => code === 'host.clone' || code === 'host.rolled-back')
   return (
     <p class="does">
-      {(state === 'pending' || isHeld) && (
-        <Act first route="host.approve" ask={{ params: { name } }} onDone={() => undefined}>
-          {isHeld ? 'This is the right machine' : 'Let it in'}
-        </Act>
+      {(state === 'pending' || isBlocked) && (
+        <ActionButton first route="host.approve" ask={{ params: { name } }} onDone={() => undefined}>
+          {isBlocked ? 'This is the right machine' : 'Let it in'}
+        </ActionButton>
       )}
-      {cluster === null ? <Remove host={host} /> : silentSince !== null && <Replace host={host} />}
+      {cluster === null ? (
+        <RemoveHostButton host={host} />
+      ) : (
+        silentSince !== null && <ReplaceHostButton host={host} />
+      )}
     </p>
   )
 }

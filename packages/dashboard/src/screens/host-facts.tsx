@@ -1,11 +1,11 @@
-import type { Host, LiveHost } from '@drover/protocol'
-import { Facts, Part } from '../parts/part.tsx'
+import type { HostResponse, HostOverview } from '@drover/protocol'
+import { DefinitionList, Section } from '../parts/part.tsx'
 import { Time } from '../parts/text.tsx'
-import { hardwareOf, size } from '../words.ts'
+import { formatHardware, formatMegabytes } from '../words.ts'
 
-type Props = { readonly host: LiveHost; readonly details: Host }
+type Props = { readonly host: HostOverview; readonly details: HostResponse }
 
-const NODES = {
+const NODE_STATE_LABELS = {
   absent: 'not registered',
   notReady: 'not Ready',
   ready: 'Ready',
@@ -17,11 +17,11 @@ const K3s = ({
   details: { seenAt, node, firewall },
 }: Props) =>
   cluster !== null && (
-    <Part title="k3s" age={seenAt['facts']}>
-      <Facts
+    <Section title="k3s" age={seenAt['facts']}>
+      <DefinitionList
         facts={[
           ['Version', version && `${version}, ${k3s ?? 'not started'}`],
-          ['Node', node && NODES[node]],
+          ['Node', node && NODE_STATE_LABELS[node]],
           ['etcd', member && `${member}${leads ? ', the leader' : ''}`],
           [
             'Firewall',
@@ -29,27 +29,27 @@ const K3s = ({
           ],
         ]}
       />
-    </Part>
+    </Section>
   )
 
-const clockOf = (ms: number): string =>
+const formatClockOffset = (ms: number): string =>
   `${Math.abs(ms).toLocaleString('en')} ms ${ms < 0 ? 'behind' : 'ahead of'} the coordinator`
 
 const Machine = ({ host, details: { seenAt, inventory, clockOffsetMs } }: Props) =>
   inventory.hardware !== undefined && (
-    <Part title="Machine" age={seenAt['hardware']}>
-      <Facts
+    <Section title="Machine" age={seenAt['hardware']}>
+      <DefinitionList
         facts={[
-          ['Hardware', `${inventory.hardware.cpu.brand}, ${hardwareOf(host)}`],
+          ['Hardware', `${inventory.hardware.cpu.brand}, ${formatHardware(host)}`],
           ['System', `${host.os}, kernel ${host.kernel}, ${host.arch}`],
           [
             'Disk',
-            `${size(host.freeMb)} free${host.fsyncUs === null ? '' : `; fsync p99 ${(host.fsyncUs / 1000).toFixed(1)} ms`}`,
+            `${formatMegabytes(host.freeMb)} free${host.fsyncUs === null ? '' : `; fsync p99 ${(host.fsyncUs / 1000).toFixed(1)} ms`}`,
           ],
-          ['Clock', clockOffsetMs !== null && clockOf(clockOffsetMs)],
+          ['Clock', clockOffsetMs !== null && formatClockOffset(clockOffsetMs)],
         ]}
       />
-    </Part>
+    </Section>
   )
 
 const Network = ({
@@ -71,8 +71,8 @@ const Network = ({
       .join('; ')
   const own = nics.filter(({ name }) => name !== 'lo').map((nic) => [nic.name, addresses(nic)] as const)
   return (
-    <Part title="Network" age={seenAt['network']}>
-      <Facts
+    <Section title="Network" age={seenAt['network']}>
+      <DefinitionList
         facts={[
           ...own,
           [
@@ -81,20 +81,20 @@ const Network = ({
           ],
         ]}
       />
-    </Part>
+    </Section>
   )
 }
 
 /** Shows everything that is known about a host, with the age of each section. */
-export const HostFacts = (props: Props) => {
+export const HostDetails = (props: Props) => {
   const { enrolledAt, address, fingerprint, agentVersion, labels } = props.details
   return (
     <>
       <K3s {...props} />
       <Machine {...props} />
       <Network {...props} />
-      <Part title="Enrolled">
-        <Facts
+      <Section title="Enrolled">
+        <DefinitionList
           facts={[
             ['Since', <Time at={enrolledAt} />],
             ['Connects from', address],
@@ -108,7 +108,7 @@ export const HostFacts = (props: Props) => {
             ],
           ]}
         />
-      </Part>
+      </Section>
     </>
   )
 }

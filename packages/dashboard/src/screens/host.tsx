@@ -1,28 +1,28 @@
-import type { Cluster, LiveHost } from '@drover/protocol'
-import { asSentence, ifItDied, type Mark, render } from '@drover/protocol/say'
-import { type Page, useAnswer, usePage } from '../live/page.ts'
-import { Answer } from '../parts/answer.tsx'
-import { useFindings } from '../parts/findings.tsx'
-import { Part } from '../parts/part.tsx'
+import type { ClusterResponse, HostOverview } from '@drover/protocol'
+import { ensureFullStop, describeFailureImpact, type StatusMark, formatMessage } from '@drover/protocol/say'
+import { type PageContextValue, useQuery, usePage } from '../live/page.ts'
+import { StatusHeadline } from '../parts/answer.tsx'
+import { useFindingTexts } from '../parts/findings.tsx'
+import { Section } from '../parts/part.tsx'
 import { withQuery } from '../route-of.ts'
-import { statusOf } from '../words.ts'
+import { hostStatusLabel } from '../words.ts'
 import { HostActions } from './host-actions.tsx'
-import { HostFacts } from './host-facts.tsx'
+import { HostDetails } from './host-facts.tsx'
 
-const Logs = ({ host: { name, role, silentSince } }: { readonly host: LiveHost }) => {
+const Logs = ({ host: { name, role, silentSince } }: { readonly host: HostOverview }) => {
   const { place, url } = usePage()
   const units = [
     ...(role === null ? [] : ([role === 'server' ? 'k3s' : 'k3s-agent'] as const)),
     'drover-agent',
   ] as const
   const unit = units.find((one) => one === place.query.get('log'))
-  const { value, refusal, again } = useAnswer(
+  const { value, refusal, again } = useQuery(
     'host.logs',
     unit ? { params: { name }, query: { unit, lines: '100' } } : null,
   )
   return (
     silentSince === null && (
-      <Part title="Service logs">
+      <Section title="Service logs">
         <p class="tabs">
           {units.map((one) => (
             <a href={withQuery(url, 'log', one)} aria-current={one === unit || undefined} onClick={again}>
@@ -35,56 +35,70 @@ const Logs = ({ host: { name, role, silentSince } }: { readonly host: LiveHost }
             {refusal?.message ?? value?.lines.join('\n') ?? `Asking ${name}…`}
           </pre>
         )}
-      </Part>
+      </Section>
     )
   )
 }
 
-const sentenceOf = ({ live, now }: Page, host: LiveHost, hasFindings: boolean): readonly [Mark, string] => {
+const hostHeadline = (
+  { live, now }: PageContextValue,
+  host: HostOverview,
+  hasFindings: boolean,
+): readonly [StatusMark, string] => {
   const { name, cluster } = host
-  const [mark, status] = statusOf(host, live.clusters.find((one) => one.name === cluster)?.waits ?? [], now)
+  const [mark, status] = hostStatusLabel(
+    host,
+    live.clusters.find((one) => one.name === cluster)?.waits ?? [],
+    now,
+  )
   if (mark !== null)
     return [
       mark,
-      asSentence(mark === 'work' || status.startsWith('k3s') ? `${name}: ${status}` : `${name} is ${status}`),
+      ensureFullStop(
+        mark === 'work' || status.startsWith('k3s') ? `${name}: ${status}` : `${name} is ${status}`,
+      ),
     ]
   if (hasFindings) return ['ask', `${name} needs a look.`]
   return ['well', cluster === null ? `${name} is free.` : `All is well on ${name}.`]
 }
 
-const partIn = (cluster: Cluster | null, { name }: LiveHost): readonly string[] => {
+const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOverview): readonly string[] => {
   const member = cluster?.members.find(({ host }) => host === name)
   if (!cluster || !member) return []
   return [
-    `It is ${member.role === 'server' ? 'a server' : 'an agent'} in ${cluster.name}.${member.online ? ` If it died, ${ifItDied(cluster, member)}.` : ''}`,
+    `It is ${member.role === 'server' ? 'a server' : 'an agent'} in ${cluster.name}.${member.online ? ` If it died, ${describeFailureImpact(cluster, member)}.` : ''}`,
   ]
 }
 
 /** The host screen: the host's status, and what would happen if it failed. */
-export const Host = ({ host }: { readonly host: LiveHost }) => {
+export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
   const page = usePage()
   const own = page.live.clusters.find(({ name }) => name === host.cluster)
-  const details = useAnswer(
+  const details = useQuery(
     'host.read',
     { params: { name: host.name } },
     `${JSON.stringify(host)}${String(Math.floor(page.now / 30_000))}`,
   ).value
-  const cluster = useAnswer('cluster.read', own ? { params: { name: own.name } } : null, own).value
+  const cluster = useQuery('cluster.read', own ? { params: { name: own.name } } : null, own).value
   const found = [
-    ...host.findings.map((said) => asSentence(render(said))),
-    ...useFindings(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [])('fatal', 'asks'),
+    ...host.findings.map((message) => ensureFullStop(formatMessage(message))),
+    ...useFindingTexts(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [])('fatal', 'asks'),
   ]
-  const [mark, sentence] = sentenceOf(page, host, found.length > 0)
+  const [mark, sentence] = hostHeadline(page, host, found.length > 0)
   const compare =
     host.state === 'pending' && details
       ? [`Let it in only if the install line printed this fingerprint: \`${details.fingerprint}\``]
       : []
   return (
     <>
-      <Answer mark={mark} sentence={sentence} lines={[...compare, ...found, ...partIn(cluster, host)]}>
+      <StatusHeadline
+        mark={mark}
+        sentence={sentence}
+        lines={[...compare, ...found, ...describeClusterRole(cluster, host)]}
+      >
         <HostActions host={host} />
-      </Answer>
-      {details && <HostFacts host={host} details={details} />}
+      </StatusHeadline>
+      {details && <HostDetails host={host} details={details} />}
       <Logs host={host} />
     </>
   )

@@ -1,29 +1,35 @@
-import type { LiveHost } from '@drover/protocol'
-import { count, hasFailed } from '@drover/protocol/say'
-import { differences } from '../differences.ts'
-import { type Page, usePage } from '../live/page.ts'
-import { Answer } from '../parts/answer.tsx'
+import type { HostOverview } from '@drover/protocol'
+import { pluralize, hasK3sFailed } from '@drover/protocol/say'
+import { compareHosts } from '../differences.ts'
+import { type PageContextValue, usePage } from '../live/page.ts'
+import { StatusHeadline } from '../parts/answer.tsx'
 import { HostTable } from '../parts/host-table.tsx'
-import { Part } from '../parts/part.tsx'
+import { Section } from '../parts/part.tsx'
 
-const STATES = new Map<string, (host: LiveHost) => boolean>([
+const STATE_FILTERS = new Map<string, (host: HostOverview) => boolean>([
   ['silent', ({ silentSince }) => silentSince !== null],
-  ['failed', (host) => hasFailed(host) || host.others.reached === false || host.others.node === 'notReady'],
+  [
+    'failed',
+    (host) => hasK3sFailed(host) || host.others.reached === false || host.others.node === 'notReady',
+  ],
   ['pending', ({ state }) => state === 'pending'],
 ])
 
-const differing = ({ live: { hosts }, now }: Page, key: string | null): readonly LiveHost[] => {
-  const is = key === null ? () => true : STATES.get(key)
+const filterHosts = (
+  { live: { hosts }, now }: PageContextValue,
+  key: string | null,
+): readonly HostOverview[] => {
+  const is = key === null ? () => true : STATE_FILTERS.get(key)
   return is === undefined
-    ? (differences(hosts, now).rest.find((one) => one.key === key)?.hosts ?? [])
+    ? (compareHosts(hosts, now).rest.find((one) => one.key === key)?.hosts ?? [])
     : hosts.filter(is)
 }
 
 /** The filterable host list that every host count on the page links to. */
-export const Hosts = () => {
+export const HostListScreen = () => {
   const page = usePage()
   const { cluster, differs = null, via, q = '' } = Object.fromEntries(page.place.query)
-  const hosts = differing(page, differs).filter(
+  const hosts = filterHosts(page, differs).filter(
     (host) =>
       (cluster ?? host.cluster) === host.cluster &&
       (via ?? host.via) === host.via &&
@@ -37,17 +43,17 @@ export const Hosts = () => {
   ]
   return (
     <>
-      <Answer sentence={`${count(hosts.length, 'host')}${which.join('')}.`}>
+      <StatusHeadline sentence={`${pluralize(hosts.length, 'host')}${which.join('')}.`}>
         {hosts.length < page.live.hosts.length && (
           <p>
             <a href="/hosts">All {page.live.hosts.length}</a>
           </p>
         )}
-      </Answer>
+      </StatusHeadline>
       {hosts.length > 0 && (
-        <Part title="Hosts">
+        <Section title="Hosts">
           <HostTable hosts={hosts} isWhole />
-        </Part>
+        </Section>
       )}
     </>
   )

@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks'
-import type { LogEntry } from '@drover/protocol'
-import { count } from '@drover/protocol/say'
-import { useAnswer, usePage } from '../live/page.ts'
-import { Act } from '../parts/act.tsx'
-import { Answer, Missing } from '../parts/answer.tsx'
-import { Mark } from '../parts/mark.tsx'
-import { Part } from '../parts/part.tsx'
-import { type Row, Table } from '../parts/table.tsx'
+import type { ActivityLogEntry } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/say'
+import { useQuery, usePage } from '../live/page.ts'
+import { ActionButton } from '../parts/act.tsx'
+import { StatusHeadline, LoadingOrError } from '../parts/answer.tsx'
+import { StatusIcon } from '../parts/mark.tsx'
+import { Section } from '../parts/part.tsx'
+import { type TableRow, Table } from '../parts/table.tsx'
 import { withQuery } from '../route-of.ts'
-import { dayOf, timeOfDay } from '../words.ts'
+import { formatDay, formatTimeOfDay } from '../words.ts'
 
 const TABS = [
   ['people', 'People'],
@@ -16,39 +16,48 @@ const TABS = [
   ['both', 'Both'],
 ] as const
 
-type Read = { readonly entries: readonly LogEntry[]; readonly earlier: string | null }
+type LogPage = { readonly entries: readonly ActivityLogEntry[]; readonly earlier: string | null }
 
-const rowOf = ({ id, at, who, from, text, cluster, forecast, refused }: LogEntry): Row => ({
+const rowOf = ({
+  id,
+  at,
+  who,
+  from,
+  text,
+  cluster,
+  forecast: plan,
+  refused,
+}: ActivityLogEntry): TableRow => ({
   key: id,
   from: [id],
   cells: () => [
-    <time title={new Date(at).toISOString()}>{timeOfDay(at, true)}</time>,
+    <time title={new Date(at).toISOString()}>{formatTimeOfDay(at, true)}</time>,
     who ?? 'Drover',
     refused === null ? (
-      forecast === null || cluster === null ? (
+      plan === null || cluster === null ? (
         text
       ) : (
-        <a href={`/c/${cluster}/plan/${forecast}`}>{text}</a>
+        <a href={`/c/${cluster}/plan/${plan}`}>{text}</a>
       )
     ) : (
-      [<Mark is="lost" />, `${text}; refused: ${refused}`]
+      [<StatusIcon is="lost" />, `${text}; refused: ${refused}`]
     ),
     cluster,
     from,
   ],
 })
 
-const sentenceOf = ({ entries, earlier }: Read, now: number, by: string): string => {
-  const today = entries.filter(({ at }) => dayOf(at, now) === 'Today')
-  const [deeds, least] = [
+const logHeadline = ({ entries, earlier }: LogPage, now: number, by: string): string => {
+  const today = entries.filter(({ at }) => formatDay(at, now) === 'Today')
+  const [userActions, min] = [
     today.filter(({ who }) => who !== null),
     earlier !== null && today.length === entries.length ? 'at least ' : '',
   ]
-  const people = new Set(deeds.map(({ who }) => who)).size
-  if (by === 'drover') return `Drover noted ${least}${count(today.length, 'thing')} today.`
+  const people = new Set(userActions.map(({ who }) => who)).size
+  if (by === 'drover') return `Drover noted ${min}${pluralize(today.length, 'thing')} today.`
   if (people === 0)
-    return least === '' ? 'Nobody has done anything today.' : 'Lately, only Drover has done anything.'
-  return `${people === 1 ? '1 person' : `${String(people)} people`} did ${least}${count(deeds.length, 'thing')} today; Drover did the rest.`
+    return min === '' ? 'Nobody has done anything today.' : 'Lately, only Drover has done anything.'
+  return `${people === 1 ? '1 person' : `${String(people)} people`} did ${min}${pluralize(userActions.length, 'thing')} today; Drover did the rest.`
 }
 
 const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
@@ -56,13 +65,13 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
   const { cluster, host } = Object.fromEntries(place.query)
   const query = { cluster, host, by: by === 'both' ? undefined : by }
   // Once the user loads earlier entries, the list stops refreshing.
-  const [longer, setLonger] = useState<Read | null>(null)
-  const newest = useAnswer('audit.log', { query }, longer === null && Math.floor(now / 5_000))
+  const [longer, setLonger] = useState<LogPage | null>(null)
+  const newest = useQuery('audit.log', { query }, longer === null && Math.floor(now / 5_000))
   const read = longer ?? newest.value
-  if (read === null) return <Missing refusal={newest.refusal} />
+  if (read === null) return <LoadingOrError refusal={newest.refusal} />
   return (
     <>
-      <Answer sentence={sentenceOf(read, now, by)}>
+      <StatusHeadline sentence={logHeadline(read, now, by)}>
         <p class="tabs">
           {TABS.map(([key, text]) => (
             <a href={withQuery(url, 'by', key)} aria-current={key === by || undefined}>
@@ -70,21 +79,21 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
             </a>
           ))}
         </p>
-      </Answer>
-      {[...Map.groupBy(read.entries, ({ at }) => dayOf(at, now))].map(([day, entries], at) => (
-        <Part key={day} title={day}>
+      </StatusHeadline>
+      {[...Map.groupBy(read.entries, ({ at }) => formatDay(at, now))].map(([day, entries], at) => (
+        <Section key={day} title={day}>
           <Table
             kind="log"
             isHeadHidden={at > 0}
             columns={[['When'], ['Who'], ['What', 2], ['Where'], ['From']]}
             rows={entries.map(rowOf)}
           />
-        </Part>
+        </Section>
       ))}
       {read.earlier !== null && (
         <section>
           <p>
-            <Act
+            <ActionButton
               route="audit.log"
               ask={{ query: { ...query, before: read.earlier } }}
               onDone={({ entries, earlier }) =>
@@ -92,7 +101,7 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
               }
             >
               Earlier
-            </Act>
+            </ActionButton>
           </p>
         </section>
       )}
@@ -100,7 +109,7 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
   )
 }
 
-export const Log = () => {
+export const AuditLogScreen = () => {
   const { place, url } = usePage()
   const [by] = TABS.find(([key]) => key === place.query.get('by')) ?? TABS[0]
   return <Entries key={url} by={by} />

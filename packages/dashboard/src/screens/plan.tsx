@@ -1,30 +1,30 @@
 import { useMemo } from 'preact/hooks'
-import type { ClusterShape, Outline } from '@drover/protocol'
-import { count, shortNames, stepLines } from '@drover/protocol/say'
-import { useAnswer, usePage } from '../live/page.ts'
-import { Missing } from '../parts/answer.tsx'
+import type { ClusterShape, PlanOutline } from '@drover/protocol'
+import { pluralize, formatNameList, buildStepLines } from '@drover/protocol/say'
+import { useQuery, usePage } from '../live/page.ts'
+import { LoadingOrError } from '../parts/answer.tsx'
 import { Findings } from '../parts/findings.tsx'
-import { Lanes } from '../parts/lanes.tsx'
-import { Part } from '../parts/part.tsx'
-import { Steps } from '../parts/steps.tsx'
+import { RunTimeline } from '../parts/lanes.tsx'
+import { Section } from '../parts/part.tsx'
+import { StepTable } from '../parts/steps.tsx'
 import { Table } from '../parts/table.tsx'
-import { Text } from '../parts/text.tsx'
-import { Approval, type Planned } from './approval.tsx'
-import { Progress } from './progress.tsx'
+import { FormattedText } from '../parts/text.tsx'
+import { PlanApproval, type ApprovalProps } from './approval.tsx'
+import { RunProgress } from './progress.tsx'
 
 const namesOf = (names: readonly string[]): string =>
-  names.length > 4 ? `${String(names.length)}: ${shortNames(names)}` : shortNames(names)
+  names.length > 4 ? `${String(names.length)}: ${formatNameList(names)}` : formatNameList(names)
 
-const SHAPE: readonly (readonly [string, (shape: ClusterShape) => string])[] = [
+const COMPARISON_ROWS: readonly (readonly [string, (shape: ClusterShape) => string])[] = [
   ['Servers', ({ servers }) => namesOf(servers)],
   ['Agents', ({ agents }) => namesOf(agents)],
-  ['Can lose', ({ tolerates }) => (tolerates === 0 ? '' : count(tolerates, 'server'))],
+  ['Can lose', ({ tolerates }) => (tolerates === 0 ? '' : pluralize(tolerates, 'server'))],
   ['Data', ({ datastore }) => (datastore === 'etcd' ? 'etcd' : 'SQLite')],
   ['k3s', ({ version }) => version],
 ]
 
-const Shapes = ({ outline: { before, after } }: { readonly outline: Outline }) => {
-  const rows = SHAPE.flatMap(([key, of]) => {
+const BeforeAndAfter = ({ outline: { before, after } }: { readonly outline: PlanOutline }) => {
+  const rows = COMPARISON_ROWS.flatMap(([key, of]) => {
     const [now = '', then = ''] = [before, after].map((shape) => (shape && of(shape)) || 'none')
     return now === then
       ? []
@@ -33,11 +33,11 @@ const Shapes = ({ outline: { before, after } }: { readonly outline: Outline }) =
             key,
             cells: () => [
               key,
-              <Text>{now}</Text>,
+              <FormattedText>{now}</FormattedText>,
               [
                 <span class="narrow">after: </span>,
                 <b>
-                  <Text>{then}</Text>
+                  <FormattedText>{then}</FormattedText>
                 </b>,
               ],
             ],
@@ -46,82 +46,88 @@ const Shapes = ({ outline: { before, after } }: { readonly outline: Outline }) =
   })
   return (
     rows.length > 0 && (
-      <Part title="Changes">
+      <Section title="Changes">
         <Table kind="steps" columns={[['What'], ['Now', 2], ['After', 3]]} rows={rows} />
-      </Part>
+      </Section>
     )
   )
 }
 
-const Unapproved = (given: Omit<Planned, 'lines'>) => {
-  const { plan, outline } = given
-  const lines = useMemo(() => stepLines(plan, null), [plan])
-  const notes = plan.findings.filter(({ level, said }) => level === 'note' && said.code !== 'finding.to-etcd')
+const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
+  const { plan, outline } = props
+  const lines = useMemo(() => buildStepLines(plan, null), [plan])
+  const notes = plan.findings.filter(
+    ({ level, said: message }) => level === 'note' && message.code !== 'finding.to-etcd',
+  )
   return (
     <>
-      <Approval {...given} lines={lines} />
-      <Shapes outline={outline} />
+      <PlanApproval {...props} lines={lines} />
+      <BeforeAndAfter outline={outline} />
       {lines.length > 0 && (
-        <Part title="Steps">
-          <Steps lines={lines} isRun={false} />
+        <Section title="Steps">
+          <StepTable lines={lines} isRun={false} />
           <p class="soft">
             A failed step is undone and retried up to {plan.retries} times; then the run asks you what to do.
             {plan.removesLearner &&
               " A server lost before it's a voter is removed from etcd, so the next can join."}
           </p>
-        </Part>
+        </Section>
       )}
       {notes.length > 0 && (
-        <Part title="Good to know">
+        <Section title="Good to know">
           <Findings findings={notes} />
-        </Part>
+        </Section>
       )}
     </>
   )
 }
 
 /** Step progress is not part of the overview stream, so an active run is also polled at this interval. */
-const AT_LEAST = 3_000
+const RUN_POLL_INTERVAL_MS = 3_000
 
-const Running = ({ plan, outline, id }: Pick<Planned, 'plan' | 'outline'> & { readonly id: string }) => {
+const Running = ({
+  plan,
+  outline,
+  id,
+}: Pick<ApprovalProps, 'plan' | 'outline'> & { readonly id: string }) => {
   const { live, now } = usePage()
   const isOpen = live.clusters.some(({ run }) => run?.id === id)
   const {
     value: run,
     refusal,
     again,
-  } = useAnswer('run.read', { params: { id } }, isOpen && live.seq + Math.floor(now / AT_LEAST))
-  const lines = useMemo(() => stepLines(plan, run), [plan, run])
-  if (run === null) return <Missing refusal={refusal} />
+  } = useQuery('run.read', { params: { id } }, isOpen && live.seq + Math.floor(now / RUN_POLL_INTERVAL_MS))
+  const lines = useMemo(() => buildStepLines(plan, run), [plan, run])
+  if (run === null) return <LoadingOrError refusal={refusal} />
   return (
     <>
-      <Progress run={run} outline={outline} again={again} />
-      <Lanes run={run} lines={lines} />
+      <RunProgress run={run} outline={outline} again={again} />
+      <RunTimeline run={run} lines={lines} />
       {lines.length > 0 && (
-        <Part title="Steps">
-          <Steps lines={lines} isRun />
-        </Part>
+        <Section title="Steps">
+          <StepTable lines={lines} isRun />
+        </Section>
       )}
     </>
   )
 }
 
 /** The plan screen: a preview before approval, and the run's progress afterwards. */
-export const Plan = () => {
+export const PlanScreen = () => {
   const { place, live } = usePage()
   const [params, { pending, run } = {}] = [
     { id: place.name },
     live.clusters.find(({ name }) => name === place.cluster),
   ]
-  const { value: plan, refusal } = useAnswer('forecast.read', { params })
-  const { value: outline, ...told } = useAnswer(
+  const { value: plan, refusal } = useQuery('forecast.read', { params })
+  const { value: outline, ...outlineQuery } = useQuery(
     'forecast.outline',
     { params },
     JSON.stringify([pending, run?.id]),
   )
-  if (plan === null || outline === null) return <Missing refusal={refusal ?? told.refusal} />
+  if (plan === null || outline === null) return <LoadingOrError refusal={refusal ?? outlineQuery.refusal} />
   return outline.run === null ? (
-    <Unapproved plan={plan} outline={outline} again={told.again} />
+    <Unapproved plan={plan} outline={outline} again={outlineQuery.again} />
   ) : (
     <Running plan={plan} outline={outline} id={outline.run.id} />
   )

@@ -1,72 +1,75 @@
-import type { Outline, RunShown } from '@drover/protocol'
+import type { PlanOutline, RunResponse } from '@drover/protocol'
 import {
   isUnsuccessful,
-  asSentence,
-  canLose,
-  count,
-  groupAlike,
-  type Mark,
-  render,
-  shortNames,
-  span,
-  stepsDone,
-  stepsOf,
-  tellingWaits,
-  waitText,
+  ensureFullStop,
+  formatFaultTolerance,
+  pluralize,
+  groupSimilar,
+  type StatusMark,
+  formatMessage,
+  formatNameList,
+  formatDuration,
+  countDoneSteps,
+  countTotalSteps,
+  informativeWaits,
+  formatWait,
 } from '@drover/protocol/say'
 import { usePage, useRemedy } from '../live/page.ts'
-import { Act } from '../parts/act.tsx'
-import { Answer } from '../parts/answer.tsx'
-import { doesOf } from '../parts/changes.tsx'
-import { moment } from '../words.ts'
+import { ActionButton } from '../parts/act.tsx'
+import { StatusHeadline } from '../parts/answer.tsx'
+import { describePlanActions } from '../parts/changes.tsx'
+import { formatDateTime } from '../words.ts'
 
-type Props = { readonly run: RunShown; readonly outline: Outline; readonly again: () => void }
-type Told = readonly [Mark, string, ...string[]]
+type Props = { readonly run: RunResponse; readonly outline: PlanOutline; readonly again: () => void }
+type ProgressSummary = readonly [StatusMark, string, ...string[]]
 
-const lastFailed = ({ orders }: RunShown) => orders.findLast(isUnsuccessful)
+const lastFailed = ({ orders }: RunResponse) => orders.findLast(isUnsuccessful)
 
-const whenDone = ({ run, outline }: Props): Told => {
+const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
   const { after, cluster } = outline
-  const took = `This plan ${doesOf(outline)}: ${count(stepsDone(run), 'step')} in ${span((run.endedAt ?? 0) - run.startedAt)}.`
+  const took = `This plan ${describePlanActions(outline)}: ${pluralize(countDoneSteps(run), 'step')} in ${formatDuration((run.endedAt ?? 0) - run.startedAt)}.`
   const left =
     run.left === undefined
       ? []
-      : [`Silent, and get what they missed when they are back: ${shortNames(run.left)}.`]
+      : [`Silent, and get what they missed when they are back: ${formatNameList(run.left)}.`]
   const is =
     after === null
       ? `Drover no longer has ${cluster}`
-      : `${cluster} has ${count(after.servers.length, 'server')} and ${canLose(after.tolerates)}`
+      : `${cluster} has ${pluralize(after.servers.length, 'server')} and ${formatFaultTolerance(after.tolerates)}`
   return ['done', `Done: ${is}.`, took, ...left]
 }
 
-const whenStopped = ({ run }: Props, remedy: ReturnType<typeof useRemedy>): Told => {
-  const { said, state, back } = run
-  const far = `${String(stepsDone(run))} of ${String(stepsOf(run))} steps are done`
-  const way = back === undefined ? [] : [asSentence(render(back))]
-  if (said === null)
+const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedy>): ProgressSummary => {
+  const { said: message, state, back } = run
+  const progress = `${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done`
+  const rollbackHint = back === undefined ? [] : [ensureFullStop(formatMessage(back))]
+  if (message === null)
     return [
       'next',
-      `This run was ${state === 'superseded' ? 'replaced by a newer one' : 'stopped'}; ${far}.`,
-      ...way,
+      `This run was ${state === 'superseded' ? 'replaced by a newer one' : 'stopped'}; ${progress}.`,
+      ...rollbackHint,
     ]
-  if (state === 'paused') return ['wait', `This run is paused; ${far}.`, ...way]
-  const next = remedy(said) ?? lastFailed(run)?.remedy ?? ''
+  if (state === 'paused') return ['wait', `This run is paused; ${progress}.`, ...rollbackHint]
+  const next = remedy(message) ?? lastFailed(run)?.remedy ?? ''
   return [
     'ask',
-    asSentence(`The run asks you what to do: ${render(said)}`),
-    ...(next === '' ? [] : [asSentence(`Next: ${next}`)]),
-    ...way,
+    ensureFullStop(`The run asks you what to do: ${formatMessage(message)}`),
+    ...(next === '' ? [] : [ensureFullStop(`Next: ${next}`)]),
+    ...rollbackHint,
   ]
 }
 
-const whenGoing = ({ run, outline }: Props, now: number): Told => {
-  const waits = groupAlike(tellingWaits(run.waits), ({ reason, on }) => ({ said: reason, on }))
+const summarizeActiveRun = ({ run, outline }: Props, now: number): ProgressSummary => {
+  const waits = groupSimilar(informativeWaits(run.waits), ({ reason, on }) => ({ said: reason, on }))
   return [
     'work',
-    `This run ${doesOf(outline)}; ${String(stepsDone(run))} of ${String(stepsOf(run))} steps are done.`,
+    `This run ${describePlanActions(outline)}; ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done.`,
     ...waits
       .slice(0, 4)
-      .map(({ on, said, all: [wait] }) => `${shortNames(on)}: ${waitText({ ...wait, reason: said }, now)}.`),
+      .map(
+        ({ on, said: message, all: [wait] }) =>
+          `${formatNameList(on)}: ${formatWait({ ...wait, reason: message }, now)}.`,
+      ),
     ...(run.dials.length === 0
       ? []
       : [
@@ -75,54 +78,54 @@ const whenGoing = ({ run, outline }: Props, now: number): Told => {
   ]
 }
 
-const Buttons = ({ run: { id, state, said }, again }: Props) => {
+const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
   const ask = { params: { id } }
-  const held = said?.code === 'finding.drain-held' ? String(said.args['host']) : undefined
+  const blockedHost = message?.code === 'finding.drain-held' ? String(message.args['host']) : undefined
   return (
     <>
       {state === 'paused' && (
-        <Act first route="run.resume" ask={ask} onDone={again}>
+        <ActionButton first route="run.resume" ask={ask} onDone={again}>
           Resume
-        </Act>
+        </ActionButton>
       )}
       {['asking', 'failed', 'cancelled'].includes(state) && (
-        <Act first route="run.retry" ask={{ ...ask, query: {} }} onDone={again}>
+        <ActionButton first route="run.retry" ask={{ ...ask, query: {} }} onDone={again}>
           Try again
-        </Act>
+        </ActionButton>
       )}
-      {state === 'asking' && held !== undefined && (
-        <Act route="run.retry" ask={{ ...ask, query: { forceDrain: held } }} onDone={again}>
-          Delete the pods of {held} by force
-        </Act>
+      {state === 'asking' && blockedHost !== undefined && (
+        <ActionButton route="run.retry" ask={{ ...ask, query: { forceDrain: blockedHost } }} onDone={again}>
+          Delete the pods of {blockedHost} by force
+        </ActionButton>
       )}
       {['running', 'waiting'].includes(state) && (
-        <Act route="run.pause" ask={ask} onDone={again}>
+        <ActionButton route="run.pause" ask={ask} onDone={again}>
           Pause
-        </Act>
+        </ActionButton>
       )}
       {['running', 'waiting', 'asking', 'paused'].includes(state) && (
-        <Act route="run.cancel" ask={ask} onDone={again}>
+        <ActionButton route="run.cancel" ask={ask} onDone={again}>
           Stop after the current steps
-        </Act>
+        </ActionButton>
       )}
     </>
   )
 }
 
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
-export const Progress = (props: Props) => {
+export const RunProgress = (props: Props) => {
   const [{ now }, { run }] = [usePage(), props]
   const remedy = useRemedy([run])
-  const isGoing = run.state === 'running' || run.state === 'waiting'
-  const [mark, sentence, ...lines] = isGoing
-    ? whenGoing(props, now)
+  const isActive = run.state === 'running' || run.state === 'waiting'
+  const [mark, sentence, ...lines] = isActive
+    ? summarizeActiveRun(props, now)
     : run.state === 'done'
-      ? whenDone(props)
-      : whenStopped(props, remedy)
+      ? summarizeFinishedRun(props)
+      : summarizeStoppedRun(props, remedy)
   const evidence =
     mark === 'ask' ? (lastFailed(run)?.evidence ?? '').trim().split('\n').slice(-8).join('\n') : ''
   return (
-    <Answer mark={mark} sentence={sentence} lines={lines}>
+    <StatusHeadline mark={mark} sentence={sentence} lines={lines}>
       {evidence !== '' && (
         <pre class="command" tabIndex={0} role="region" aria-label="What the step said">
           {evidence}
@@ -131,10 +134,10 @@ export const Progress = (props: Props) => {
       <p class="does">
         <Buttons {...props} />
         <span class="soft">
-          Approved by {run.approvedBy} at {moment(run.startedAt, now)}.
-          {isGoing && run.dials.length === 0 && ' Nothing for you to do.'}
+          Approved by {run.approvedBy} at {formatDateTime(run.startedAt, now)}.
+          {isActive && run.dials.length === 0 && ' Nothing for you to do.'}
         </span>
       </p>
-    </Answer>
+    </StatusHeadline>
   )
 }

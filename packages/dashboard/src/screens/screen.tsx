@@ -1,31 +1,36 @@
 import { useErrorBoundary } from 'preact/hooks'
 import { usePage } from '../live/page.ts'
-import { Answer, Broken } from '../parts/answer.tsx'
-import { nearest } from '../words.ts'
-import { Add } from './add.tsx'
-import { Cluster } from './cluster.tsx'
-import { Fleet } from './fleet.tsx'
-import { Host } from './host.tsx'
-import { Hosts } from './hosts.tsx'
-import { Log } from './log.tsx'
-import { NewCluster } from './new-cluster.tsx'
-import { Plan } from './plan.tsx'
-import { Ports } from './ports.tsx'
-import { Snapshots } from './snapshots.tsx'
-import { Spec } from './spec.tsx'
+import { StatusHeadline, InternalError } from '../parts/answer.tsx'
+import { closestName } from '../words.ts'
+import { AddHostsScreen } from './add.tsx'
+import { ClusterScreen } from './cluster.tsx'
+import { FleetScreen } from './fleet.tsx'
+import { HostScreen } from './host.tsx'
+import { HostListScreen } from './hosts.tsx'
+import { AuditLogScreen } from './log.tsx'
+import { NewClusterScreen } from './new-cluster.tsx'
+import { PlanScreen } from './plan.tsx'
+import { PortsScreen } from './ports.tsx'
+import { SnapshotsScreen } from './snapshots.tsx'
+import { SpecScreen } from './spec.tsx'
 
-const OF_ALL = {
-  fleet: Fleet,
-  'sign-in': Fleet,
-  hosts: Hosts,
-  log: Log,
-  add: Add,
-  new: NewCluster,
-  plan: Plan,
+const GLOBAL_SCREENS = {
+  fleet: FleetScreen,
+  'sign-in': FleetScreen,
+  hosts: HostListScreen,
+  log: AuditLogScreen,
+  add: AddHostsScreen,
+  new: NewClusterScreen,
+  plan: PlanScreen,
 } as const
-const OF_CLUSTER = { cluster: Cluster, snapshots: Snapshots, ports: Ports, spec: Spec } as const
+const CLUSTER_SCREENS = {
+  cluster: ClusterScreen,
+  snapshots: SnapshotsScreen,
+  ports: PortsScreen,
+  spec: SpecScreen,
+} as const
 
-const Unknown = ({
+const NotFound = ({
   what,
   name,
   all,
@@ -34,47 +39,47 @@ const Unknown = ({
   readonly name: string
   readonly all: readonly { readonly name: string }[]
 }) => {
-  const meant = nearest(
+  const suggestion = closestName(
     name,
     all.map((one) => one.name),
   )
   return (
-    <Answer sentence={`There is no ${what} called ${name}.`}>
-      {meant !== undefined && (
+    <StatusHeadline sentence={`There is no ${what} called ${name}.`}>
+      {suggestion !== undefined && (
         <p>
-          Did you mean <a href={`/${what.charAt(0)}/${meant}`}>{meant}</a>?
+          Did you mean <a href={`/${what.charAt(0)}/${suggestion}`}>{suggestion}</a>?
         </p>
       )}
-    </Answer>
+    </StatusHeadline>
   )
 }
 
-const Chosen = () => {
+const RoutedScreen = () => {
   const {
     place: { screen, cluster, name },
     live: { clusters, hosts },
   } = usePage()
-  if (screen === 'unknown') return <Answer sentence="There is no such page." />
+  if (screen === 'unknown') return <StatusHeadline sentence="There is no such page." />
   if (screen === 'host') {
     const host = hosts.find((one) => one.name === name)
-    return host ? <Host host={host} /> : <Unknown what="host" name={name} all={hosts} />
+    return host ? <HostScreen host={host} /> : <NotFound what="host" name={name} all={hosts} />
   }
-  if (screen in OF_ALL) {
-    const Whole = OF_ALL[screen as keyof typeof OF_ALL]
-    return <Whole />
+  if (screen in GLOBAL_SCREENS) {
+    const GlobalScreen = GLOBAL_SCREENS[screen as keyof typeof GLOBAL_SCREENS]
+    return <GlobalScreen />
   }
   const [Own, own] = [
-    OF_CLUSTER[screen as keyof typeof OF_CLUSTER],
+    CLUSTER_SCREENS[screen as keyof typeof CLUSTER_SCREENS],
     clusters.find((one) => one.name === cluster),
   ]
-  return own ? <Own cluster={own} /> : <Unknown what="cluster" name={cluster} all={clusters} />
+  return own ? <Own cluster={own} /> : <NotFound what="cluster" name={cluster} all={clusters} />
 }
 
 /**
  * Renders the screen for the current URL inside an error boundary, so that the navigation bar survives a
  * crash.
  */
-export const Screen = () => {
+export const CurrentScreen = () => {
   const [error] = useErrorBoundary() as [Error | undefined, unknown]
-  return error === undefined ? <Chosen /> : <Broken id={error.message} />
+  return error === undefined ? <RoutedScreen /> : <InternalError id={error.message} />
 }

@@ -1,14 +1,14 @@
-import { Sentence } from '../parts/answer.tsx'
-import { Command } from '../parts/command.tsx'
-import { capital } from '../words.ts'
+import { Headline } from '../parts/answer.tsx'
+import { CopyableCommand } from '../parts/command.tsx'
+import { capitalize } from '../words.ts'
 
 /** Explains how to sign in with `drover open`. */
-export const SignIn = ({ fault }: { readonly fault: string }) => (
-  <Sentence
+export const SignInScreen = ({ fault }: { readonly fault: string }) => (
+  <Headline
     mark={fault === '' ? null : 'lost'}
-    sentence={fault === '' ? 'Sign in from a terminal.' : `${capital(fault)}. Run drover open again.`}
+    sentence={fault === '' ? 'Sign in from a terminal.' : `${capitalize(fault)}. Run drover open again.`}
   >
-    <Command text="drover open" />
+    <CopyableCommand text="drover open" />
     <p>
       It prints a link that works once, within a minute, and the fingerprint of the coordinator's certificate.
       Compare that with the fingerprint your browser shows for this page, and open the link only if they
@@ -17,5 +17,5 @@ export const SignIn = ({ fault }: { readonly fault: string }) => (
     <p class="soft">
       No drover command here? Run it on a machine that has one, or as root on the coordinator's machine.
     </p>
-  </Sentence>
+  </Headline>
 )

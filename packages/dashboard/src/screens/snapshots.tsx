@@ -1,23 +1,29 @@
 import { useState } from 'preact/hooks'
-import type { LiveCluster, RestorePoint } from '@drover/protocol'
-import { count, isSilent, listed, shortNames, span } from '@drover/protocol/say'
-import { type Page, useAnswer, usePage } from '../live/page.ts'
-import { Act, useRight } from '../parts/act.tsx'
-import { Answer } from '../parts/answer.tsx'
-import { Choice, Tick, useField } from '../parts/field.tsx'
-import { Mark } from '../parts/mark.tsx'
-import { Part } from '../parts/part.tsx'
-import { type Row, Table } from '../parts/table.tsx'
-import { Text, Time } from '../parts/text.tsx'
-import { dayOf, moment } from '../words.ts'
+import type { ClusterOverview, RestorePoint } from '@drover/protocol'
+import {
+  pluralize,
+  isHostUnreachable,
+  formatList,
+  formatNameList,
+  formatDuration,
+} from '@drover/protocol/say'
+import { type PageContextValue, useQuery, usePage } from '../live/page.ts'
+import { ActionButton, useHasRight } from '../parts/act.tsx'
+import { StatusHeadline } from '../parts/answer.tsx'
+import { Select, Checkbox, useField } from '../parts/field.tsx'
+import { StatusIcon } from '../parts/mark.tsx'
+import { Section } from '../parts/part.tsx'
+import { type TableRow, Table } from '../parts/table.tsx'
+import { FormattedText, Time } from '../parts/text.tsx'
+import { formatDay, formatDateTime } from '../words.ts'
 
-type Props = { readonly cluster: LiveCluster }
-type How = { readonly without: string[]; readonly onto?: string; readonly withK3s: boolean }
+type Props = { readonly cluster: ClusterOverview }
+type RestoreOptions = { readonly without: string[]; readonly onto?: string; readonly withK3s: boolean }
 
 const COLUMNS = [['Taken'], ['Trigger'], ['Stored on'], ['Contains'], ['Restore', 2]] as const
 
-const placesOf = ({ hosts, copied }: RestorePoint): readonly string[] => [
-  ...(hosts.length === 0 ? [] : [shortNames(hosts)]),
+const storageLocations = ({ hosts, copied }: RestorePoint): readonly string[] => [
+  ...(hosts.length === 0 ? [] : [formatNameList(hosts)]),
   ...(copied ? ['the coordinator'] : []),
 ]
 
@@ -25,16 +31,19 @@ const placesOf = ({ hosts, copied }: RestorePoint): readonly string[] => [
 const triggerOf = (name: string): string =>
   name.startsWith('sched-') ? 'schedule' : name.replace(/^before-(v[\d.]+|[a-z]+)-.*/, 'before $1')
 
-const rowOf = (cluster: string, point: RestorePoint, how: How): Row => {
+const rowOf = (cluster: string, point: RestorePoint, how: RestoreOptions): TableRow => {
   const { name, at, askedBy, objects, refused, degraded } = point
   const restore = [
-    <Act route="snapshot.restore" ask={{ params: { name: cluster }, body: { snapshot: name, ...how } }}>
+    <ActionButton
+      route="snapshot.restore"
+      ask={{ params: { name: cluster }, body: { snapshot: name, ...how } }}
+    >
       Plan a restore
-    </Act>,
+    </ActionButton>,
     point.hosts.length > 0 && (
-      <Act route="snapshot.delete" ask={{ params: { name: cluster, snapshot: name } }}>
+      <ActionButton route="snapshot.delete" ask={{ params: { name: cluster, snapshot: name } }}>
         Plan to delete
-      </Act>
+      </ActionButton>
     ),
   ]
   return {
@@ -42,16 +51,20 @@ const rowOf = (cluster: string, point: RestorePoint, how: How): Row => {
     cells: () => [
       <Time at={at} />,
       askedBy ?? triggerOf(name),
-      <Text>{placesOf(point).join(', ')}</Text>,
-      `${count(objects, 'object')}${degraded ? '; may lag behind' : ''}`,
-      refused === null ? <span class="links">{restore}</span> : [<Mark is="lost" />, `no: it ${refused}`],
+      <FormattedText>{storageLocations(point).join(', ')}</FormattedText>,
+      `${pluralize(objects, 'object')}${degraded ? '; may lag behind' : ''}`,
+      refused === null ? (
+        <span class="links">{restore}</span>
+      ) : (
+        [<StatusIcon is="lost" />, `no: it ${refused}`]
+      ),
     ],
   }
 }
 
-const TakeNow = ({ cluster: { name }, onTaken }: Props & { readonly onTaken: () => void }) => {
+const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly onTaken: () => void }) => {
   const [{ now }, [id, setId], [ended, setEnded]] = [usePage(), useState(''), useState('')]
-  const request = useAnswer(
+  const request = useQuery(
     'request.read',
     id === '' ? null : { params: { id } },
     ended === id || Math.floor(now / 1000),
@@ -67,11 +80,16 @@ const TakeNow = ({ cluster: { name }, onTaken }: Props & { readonly onTaken: () 
     withdrawn: 'No server has answered.',
   }
   return (
-    useRight('operate') && (
+    useHasRight('operate') && (
       <p class="does">
-        <Act first route="snapshot.take" ask={{ params: { name } }} onDone={(asked) => setId(asked.id)}>
+        <ActionButton
+          first
+          route="snapshot.take"
+          ask={{ params: { name } }}
+          onDone={(asked) => setId(asked.id)}
+        >
           Take a snapshot now
-        </Act>
+        </ActionButton>
         <span class="soft" role="status">
           {request === null ? "This doesn't affect anything that is running." : words[request.state]}
         </span>
@@ -80,30 +98,28 @@ const TakeNow = ({ cluster: { name }, onTaken }: Props & { readonly onTaken: () 
   )
 }
 
-const sentenceOf = (
-  { now }: Page,
-  { name, restorePoint, nextSnapshots }: LiveCluster,
+const snapshotsHeadline = (
+  { now }: PageContextValue,
+  { name, restorePoint, nextSnapshots }: ClusterOverview,
   points: readonly RestorePoint[],
 ) => {
   const newest = points.find(({ at }) => at === restorePoint)
   const next =
     nextSnapshots.length === 0
       ? 'None is scheduled.'
-      : `The next one is due at ${moment(Math.min(...nextSnapshots.map(({ at }) => at)), now)}.`
+      : `The next one is due at ${formatDateTime(Math.min(...nextSnapshots.map(({ at }) => at)), now)}.`
   if (restorePoint === null)
     return { mark: 'ask', sentence: `${name} has no restore point.`, lines: [next] } as const
-  const stored = newest ? `That snapshot is stored on ${listed(placesOf(newest))}. ` : ''
+  const stored = newest ? `That snapshot is stored on ${formatList(storageLocations(newest))}. ` : ''
   return {
     mark: 'well',
-    sentence: `${name} can be restored to ${moment(restorePoint, now)}, losing the last ${span(now - restorePoint)}.`,
+    sentence: `${name} can be restored to ${formatDateTime(restorePoint, now)}, losing the last ${formatDuration(now - restorePoint)}.`,
     lines: [stored + next],
   } as const
 }
 
-/**
- * Form state for the restore options: continuing without lost servers, and rolling back the k3s version too.
- */
-const useHow = ({ name }: LiveCluster, points: readonly RestorePoint[]) => {
+/** Form state for the restore options: continuing without lost servers, and rolling back the k3s version too. */
+const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePoint[]) => {
   const [{ live, now }, [areGone, setGone], [withK3s, setWithK3s], onto] = [
     usePage(),
     useState(false),
@@ -111,60 +127,60 @@ const useHow = ({ name }: LiveCluster, points: readonly RestorePoint[]) => {
     useField(),
   ]
   const servers = live.hosts.filter(({ cluster, role }) => cluster === name && role === 'server')
-  const gone = servers.filter((host) => isSilent(host, live, now)).map((host) => host.name)
+  const gone = servers.filter((host) => isHostUnreachable(host, live, now)).map((host) => host.name)
   const free = live.hosts
     .filter(({ cluster, silentSince }) => cluster === null && silentSince === null)
     .map((host) => [host.name, host.name])
   const isAll = areGone && gone.length === servers.length
   const fields = [
     gone.length > 0 && (
-      <Tick is={areGone} set={setGone}>{`Go on without ${shortNames(gone)}: gone for good`}</Tick>
+      <Checkbox is={areGone} set={setGone}>{`Go on without ${formatNameList(gone)}: gone for good`}</Checkbox>
     ),
     isAll && (
-      <Choice
+      <Select
         label="Restore onto"
         field={onto}
         among={Object.fromEntries([['', 'choose a free host'], ...free]) as Record<string, string>}
       />
     ),
     points.some(({ version }) => version !== servers[0]?.version) && (
-      <Tick is={withK3s} set={setWithK3s}>
+      <Checkbox is={withK3s} set={setWithK3s}>
         Also go back to the k3s that took the snapshot
-      </Tick>
+      </Checkbox>
     ),
   ].filter(Boolean)
-  const how: How =
+  const how: RestoreOptions =
     isAll && onto.value !== ''
       ? { without: [], onto: onto.value, withK3s }
       : { without: areGone ? gone : [], withK3s }
-  return { how, fields: useRight('admin') ? fields : [] }
+  return { how, fields: useHasRight('admin') ? fields : [] }
 }
 
 /** The snapshots screen: a cluster's restore points, and how much data a restore would lose. */
-export const Snapshots = ({ cluster }: Props) => {
+export const SnapshotsScreen = ({ cluster }: Props) => {
   const page = usePage()
-  const { value, again } = useAnswer(
+  const { value, again } = useQuery(
     'snapshot.points',
     { params: { name: cluster.name }, query: {} },
     `${String(cluster.restorePoint)} ${String(Math.floor(page.now / 10_000))}`,
   )
   const points = value ?? []
-  const { how, fields } = useHow(cluster, points)
-  const days = Map.groupBy(points, ({ at }) => dayOf(at, page.now).replace(/^\d.*/, 'Earlier'))
+  const { how, fields } = useRestoreOptions(cluster, points)
+  const days = Map.groupBy(points, ({ at }) => formatDay(at, page.now).replace(/^\d.*/, 'Earlier'))
   return (
     <>
-      <Answer {...sentenceOf(page, cluster, points)}>
-        <TakeNow cluster={cluster} onTaken={again} />
-      </Answer>
-      {fields.length > 0 && <Part title="For a restore">{fields}</Part>}
+      <StatusHeadline {...snapshotsHeadline(page, cluster, points)}>
+        <TakeSnapshotButton cluster={cluster} onTaken={again} />
+      </StatusHeadline>
+      {fields.length > 0 && <Section title="For a restore">{fields}</Section>}
       {[...days].map(([day, all], at) => (
-        <Part key={day} title={day}>
+        <Section key={day} title={day}>
           <Table
             columns={COLUMNS}
             isHeadHidden={at > 0}
             rows={all.map((point) => rowOf(cluster.name, point, how))}
           />
-        </Part>
+        </Section>
       ))}
     </>
   )

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { HeldSchema } from '../rotation.ts'
+import { CredentialGenerationsSchema } from '../rotation.ts'
 import { defineFact } from './define-fact.ts'
 
 /**
@@ -28,7 +28,7 @@ export const configFact = defineFact({
           .readonly()
           .optional()
           .describe('damaged keys that need a person; absent: none'),
-        held: HeldSchema.optional().describe(
+        held: CredentialGenerationsSchema.optional().describe(
           'which tokens and keys it has; absent: its Drover agent is too old to tell',
         ),
       })

@@ -9,14 +9,14 @@ import type { Frozen } from '../frozen.ts'
 export type FactDefinition<T, V> = {
   readonly schema: z.ZodType<T>
   readonly bare: NoInfer<T>
-  readonly view: (told: Frozen<T>) => V
+  readonly view: (reported: Frozen<T>) => V
 }
 
 /** Defines a fact whose full reported value is visible to planner rules. */
 export const defineFact = <T>(
   fact: Omit<FactDefinition<T, Frozen<T>>, 'view'>,
-): FactDefinition<T, Frozen<T>> => Object.freeze({ ...fact, view: (told) => told })
+): FactDefinition<T, Frozen<T>> => Object.freeze({ ...fact, view: (reported) => reported })
 
 /** Defines a fact of which planner rules see only a part. The rest is for display. */
-export const defineViewedFact = <T, V>(fact: FactDefinition<T, V>): FactDefinition<T, V> =>
+export const defineFactWithView = <T, V>(fact: FactDefinition<T, V>): FactDefinition<T, V> =>
   Object.freeze(fact)

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { EtcdIdSchema, MOST_MEMBERS } from '../etcd-id.ts'
-import { defineViewedFact } from './define-fact.ts'
+import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../etcd-id.ts'
+import { defineFactWithView } from './define-fact.ts'
 import type { Frozen } from '../frozen.ts'
 
 const EtcdFactSchema = z.lazy(() =>
@@ -19,7 +19,7 @@ const EtcdFactSchema = z.lazy(() =>
           learner: z.boolean(),
         }),
       )
-      .max(MOST_MEMBERS)
+      .max(MAX_ETCD_MEMBERS)
       .readonly()
       .nullable()
       .describe('as this member sees them; null: it does not say, as a learner never does'),
@@ -34,9 +34,9 @@ const EtcdFactSchema = z.lazy(() =>
       .describe('absent: its Drover agent does not tell'),
   }),
 )
-type Told = Frozen<z.infer<typeof EtcdFactSchema>>
+type Reported = Frozen<z.infer<typeof EtcdFactSchema>>
 /** The status that a server reports for its own etcd member. */
-export type EtcdFact = Told
+export type EtcdFact = Reported
 
 /**
  * The state of a host's etcd member as planner rules see it. `unhealthy` is a voter that has no leader or
@@ -44,22 +44,22 @@ export type EtcdFact = Told
  */
 export type EtcdMember = 'none' | 'learner' | 'voter' | 'unhealthy' | 'full'
 
-const seen = (told: Told): EtcdMember => {
-  if (told.member === 'learner') return 'learner'
-  if (told.leader === null) return 'unhealthy'
-  if (told.healthy) return 'voter'
-  return told.space?.full === true ? 'full' : 'unhealthy'
+const toMemberState = (reported: Reported): EtcdMember => {
+  if (reported.member === 'learner') return 'learner'
+  if (reported.leader === null) return 'unhealthy'
+  if (reported.healthy) return 'voter'
+  return reported.space?.full === true ? 'full' : 'unhealthy'
 }
 
 /** The host's etcd member, or null if there is none or it isn't responding yet. */
-export const etcdFact = defineViewedFact({
+export const etcdFact = defineFactWithView({
   schema: EtcdFactSchema.nullable(),
   bare: null,
-  view: (told): EtcdMember => (told === null ? 'none' : seen(told)),
+  view: (reported): EtcdMember => (reported === null ? 'none' : toMemberState(reported)),
 })
 
 /** A member counts as voting even while etcd is out of space. */
-export const votes = (member: EtcdMember): boolean => member === 'voter' || member === 'full'
+export const isVotingMember = (member: EtcdMember): boolean => member === 'voter' || member === 'full'
 
 /** Returns true if a member is voting according to its own report. */
-export const saysItVotes = (told: Told | null): boolean => votes(etcdFact.view(told))
+export const reportsVoting = (reported: Reported | null): boolean => isVotingMember(etcdFact.view(reported))

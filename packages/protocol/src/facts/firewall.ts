@@ -1,17 +1,19 @@
 import * as z from 'zod'
 import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
-import { DigestsSchema } from '../firewall/ruleset.ts'
+import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { defineFact } from './define-fact.ts'
 
 /** An open inbound SSH session, identified by its local and remote addresses. */
 export type SshSession = FirewallFact['ssh'][number]
 
-export const MOST_SESSIONS = 64
+export const MAX_REPORTED_SSH_SESSIONS = 64
 
 const FirewallFactSchema = z.lazy(() =>
   z.strictObject({
-    active: DigestsSchema.nullable().describe('committed: persisted and in force; null: none'),
-    staged: DigestsSchema.nullable().describe('in force until its time is over, unless it is committed'),
+    active: RulesetDigestsSchema.nullable().describe('committed: persisted and in force; null: none'),
+    staged: RulesetDigestsSchema.nullable().describe(
+      'in force until its time is over, unless it is committed',
+    ),
     backend: z
       .string()
       .max(32)
@@ -42,7 +44,7 @@ const FirewallFactSchema = z.lazy(() =>
           peer: z.string().max(64),
         }),
       )
-      .max(MOST_SESSIONS)
+      .max(MAX_REPORTED_SSH_SESSIONS)
       .readonly()
       .describe('sessions that new rules must not cut off'),
     outside: z

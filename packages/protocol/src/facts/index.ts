@@ -48,28 +48,28 @@ type Facts = typeof HOST_FACTS
 /** The name of a fact that a host's agent reports about its own host. */
 export type OwnFactName = keyof Facts
 /** A host's facts as its agent reports them. */
-export type ToldFacts = { readonly [K in OwnFactName]: Frozen<z.infer<Facts[K]['schema']>> }
+export type ReportedFacts = { readonly [K in OwnFactName]: Frozen<z.infer<Facts[K]['schema']>> }
 /** A host's self-reported facts as planner rules see them. */
 export type OwnFacts = { readonly [K in OwnFactName]: ReturnType<Facts[K]['view']> }
 
-const eachFact = (valueOf: (fact: Facts[OwnFactName], name: OwnFactName) => unknown): unknown =>
-  Object.fromEntries(OWN_FACTS.map((name) => [name, valueOf(HOST_FACTS[name], name)]))
+const mapFacts = (valueOf: (fact: Facts[OwnFactName], name: OwnFactName) => unknown): unknown =>
+  Object.fromEntries(OWN_FACT_NAMES.map((name) => [name, valueOf(HOST_FACTS[name], name)]))
 
-export const OWN_FACTS = Object.keys(HOST_FACTS) as readonly OwnFactName[]
+export const OWN_FACT_NAMES = Object.keys(HOST_FACTS) as readonly OwnFactName[]
 /** The facts that a fresh host reports. */
-export const BARE_TOLD = eachFact(({ bare }) => bare) as ToldFacts
+export const DEFAULT_REPORTED_FACTS = mapFacts(({ bare }) => bare) as ReportedFacts
 /**
  * Builds the wire schema of each fact. A fact that an older agent doesn't report defaults to its value on a
  * fresh host.
  */
-export const toldFactSchemas = () =>
-  eachFact(({ schema, bare }) => (schema as z.ZodType).default(bare)) as {
+export const reportedFactSchemas = () =>
+  mapFacts(({ schema, bare }) => (schema as z.ZodType).default(bare)) as {
     readonly [K in OwnFactName]: z.ZodDefault<Facts[K]['schema']>
   }
 
 /** Reduces a host's reported facts to what planner rules see. */
-export const seenFacts = (told: ToldFacts): OwnFacts =>
-  eachFact(({ view }, name) => (view as (value: unknown) => unknown)(told[name])) as OwnFacts
+export const toPlannerFacts = (reported: ReportedFacts): OwnFacts =>
+  mapFacts(({ view }, name) => (view as (value: unknown) => unknown)(reported[name])) as OwnFacts
 
 /** The facts of a fresh host as planner rules see them. */
-export const BARE_FACTS = seenFacts(BARE_TOLD)
+export const DEFAULT_OWN_FACTS = toPlannerFacts(DEFAULT_REPORTED_FACTS)

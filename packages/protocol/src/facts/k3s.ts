@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { Frozen } from '../frozen.ts'
-import { defineViewedFact } from './define-fact.ts'
+import { defineFactWithView } from './define-fact.ts'
 
 const K3sFactSchema = z.lazy(() =>
   z.strictObject({
@@ -35,10 +35,10 @@ const K3sFactSchema = z.lazy(() =>
   }),
 )
 
-type Told = Frozen<z.infer<typeof K3sFactSchema>>
+type Reported = Frozen<z.infer<typeof K3sFactSchema>>
 
 /** Drops the fields that are only for display. */
-const seen = ({
+const toPlannerView = ({
   role,
   state,
   wasActive,
@@ -48,7 +48,7 @@ const seen = ({
   datastore,
   shared,
   certificates,
-}: Told): Omit<Told, 'restarts' | 'lastFatal'> => ({
+}: Reported): Omit<Reported, 'restarts' | 'lastFatal'> => ({
   role,
   state,
   wasActive,
@@ -61,8 +61,8 @@ const seen = ({
 })
 
 /** The state of the k3s systemd unit, or null if Drover has not installed one. */
-export const k3sFact = defineViewedFact({
+export const k3sFact = defineFactWithView({
   schema: K3sFactSchema.nullable(),
   bare: null,
-  view: (told) => (told === null ? null : seen(told)),
+  view: (reported) => (reported === null ? null : toPlannerView(reported)),
 })

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
 import { ScheduleNameSchema } from '../schedule/schedule.ts'
-import { defineViewedFact } from './define-fact.ts'
+import { defineFactWithView } from './define-fact.ts'
 
 const ScheduleFactSchema = z.lazy(() =>
   z.strictObject({
@@ -13,8 +13,8 @@ const ScheduleFactSchema = z.lazy(() =>
 )
 
 /** The snapshot schedules stored on the host. Planner rules see only their text. */
-export const scheduleFact = defineViewedFact({
+export const scheduleFact = defineFactWithView({
   schema: ScheduleFactSchema.nullable(),
   bare: null,
-  view: (told): string | null => told?.text ?? null,
+  view: (reported): string | null => reported?.text ?? null,
 })

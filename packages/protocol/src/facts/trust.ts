@@ -1,12 +1,12 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
-import { defineViewedFact } from './define-fact.ts'
+import { defineFactWithView } from './define-fact.ts'
 
 /**
  * The CA that the host's k3s trusts, or null if the host has no tokens from Drover. Planner rules don't see
  * the hashes: the coordinator compares them with those reported by the cluster's servers.
  */
-export const trustFact = defineViewedFact({
+export const trustFact = defineFactWithView({
   schema: z.lazy(() =>
     z
       .strictObject({

@@ -1,7 +1,13 @@
 import * as z from 'zod'
 import { DroverError } from '../errors.ts'
 import { Sha256Schema } from '../ids.ts'
-import { type Members, membersDigest, MembersSchema, type Rules, type Ruleset } from './ruleset.ts'
+import {
+  type FirewallMembers,
+  membersDigest,
+  FirewallMembersSchema,
+  type FirewallRules,
+  type Ruleset,
+} from './ruleset.ts'
 
 /**
  * Refers to a firewall member list by its digest and size. Approved plans store this instead of the full
@@ -20,34 +26,34 @@ export type MembersRef = z.infer<typeof MembersRefSchema>
  */
 export const MEMBER_PARAMS = {
   members: MembersRefSchema.describe('who belongs to the cluster, by digest: what was approved'),
-  list: MembersSchema.optional().describe(
+  list: FirewallMembersSchema.optional().describe(
     'the members themselves; in orders alone, and held against the digest',
   ),
 } as const
 
-export type MemberParams = { readonly members: MembersRef; readonly list?: Members | undefined }
+export type MemberParams = { readonly members: MembersRef; readonly list?: FirewallMembers | undefined }
 
-export const refOf = (members: Members): MembersRef => ({
+export const toMembersRef = (members: FirewallMembers): MembersRef => ({
   digest: membersDigest(members),
   nodes: members.nodes.length,
   servers: members.servers.length,
 })
 
 /** Converts a ruleset to the params of a firewall order. */
-export const toldRuleset = ({
+export const toRulesetParams = ({
   nodes,
   servers,
   ...ruleset
-}: Ruleset): Required<MemberParams> & { readonly ruleset: Rules } => {
+}: Ruleset): Required<MemberParams> & { readonly ruleset: FirewallRules } => {
   const list = { nodes, servers }
-  return { ruleset, members: refOf(list), list }
+  return { ruleset, members: toMembersRef(list), list }
 }
 
 /**
  * Returns a message if an order's member list is missing or doesn't match the approved digest, otherwise
  * null.
  */
-export const unlikeMembers = ({ members, list }: MemberParams): string | null => {
+export const findMemberListProblem = ({ members, list }: MemberParams): string | null => {
   if (list === undefined) return 'the order has no list of members'
   return membersDigest(list) === members.digest
     ? null
@@ -55,9 +61,9 @@ export const unlikeMembers = ({ members, list }: MemberParams): string | null =>
 }
 
 /** Returns an order's member list. Throws `firewall.other-members` if it is not the approved one. */
-export const listedMembers = (params: MemberParams): Members => {
-  const wrong = unlikeMembers(params)
-  if (params.list === undefined || wrong !== null)
-    throw new DroverError('firewall.other-members', wrong ?? '')
+export const verifiedMemberList = (params: MemberParams): FirewallMembers => {
+  const problem = findMemberListProblem(params)
+  if (params.list === undefined || problem !== null)
+    throw new DroverError('firewall.other-members', problem ?? '')
   return params.list
 }

@@ -1,5 +1,5 @@
 /** The files, units and nftables table that Drover's firewall uses on a host. */
-export const FIREWALL = {
+export const FIREWALL_LAYOUT = {
   table: 'inet drover',
   folder: '/etc/drover/firewall',
   active: '/etc/drover/firewall/active.json',

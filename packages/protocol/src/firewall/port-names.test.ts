@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { opensOf } from './port-names.ts'
+import { resolvePortEntry } from './port-names.ts'
 
 it("uses the requested protocol for a port or range, and the group's own protocols for a named group", () => {
-  expect(opensOf(8_080, 'udp')).toEqual([{ proto: 'udp', ports: [8_080] }])
-  expect(opensOf('8000-8100', 'tcp')).toEqual([{ proto: 'tcp', ports: ['8000-8100'] }])
-  expect(opensOf('telegraf', 'tcp')).toEqual([
+  expect(resolvePortEntry(8_080, 'udp')).toEqual([{ proto: 'udp', ports: [8_080] }])
+  expect(resolvePortEntry('8000-8100', 'tcp')).toEqual([{ proto: 'tcp', ports: ['8000-8100'] }])
+  expect(resolvePortEntry('telegraf', 'tcp')).toEqual([
     { proto: 'tcp', ports: [8_125] },
     { proto: 'udp', ports: [8_125] },
   ])
-  expect(opensOf('ingress', 'udp')).toEqual([{ proto: 'tcp', ports: [80, 443] }])
+  expect(resolvePortEntry('ingress', 'udp')).toEqual([{ proto: 'tcp', ports: [80, 443] }])
 })

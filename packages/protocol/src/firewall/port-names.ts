@@ -1,12 +1,12 @@
-import type { Ports } from './ports.ts'
+import type { PortOrRange } from './ports.ts'
 
-type Named = { readonly tcp?: readonly Ports[]; readonly udp?: readonly Ports[] }
+type PortsByProtocol = { readonly tcp?: readonly PortOrRange[]; readonly udp?: readonly PortOrRange[] }
 
 /**
  * Port groups that a spec can refer to by name. The Longhorn and embedded registry ports are needed only if
  * pods communicate outside the pod network.
  */
-export const PORT_NAMES = {
+export const NAMED_PORTS = {
   ingress: { tcp: [80, 443] },
   'kafka-external': { tcp: [9_095] },
   longhorn: { tcp: [2_049, 3_260, '8500-8504', '9500-9503', '10000-30000'] },
@@ -17,18 +17,21 @@ export const PORT_NAMES = {
   tailscale: { udp: [41_641] },
   telegraf: { tcp: [8_125], udp: [8_125] },
   wireguard: { udp: [51_820] },
-} as const satisfies Readonly<Record<string, Named>>
-export type PortName = keyof typeof PORT_NAMES
+} as const satisfies Readonly<Record<string, PortsByProtocol>>
+export type PortName = keyof typeof NAMED_PORTS
 
-export type Opened = { readonly proto: 'tcp' | 'udp'; readonly ports: readonly Ports[] }
+export type ProtocolPorts = { readonly proto: 'tcp' | 'udp'; readonly ports: readonly PortOrRange[] }
 
 /**
  * Resolves a port, range or named group from the spec. A named group uses its own protocols and ignores
  * `proto`.
  */
-export const opensOf = (entry: Ports, proto: Opened['proto']): readonly Opened[] => {
-  const named: Named | undefined = Object.hasOwn(PORT_NAMES, entry)
-    ? PORT_NAMES[entry as PortName]
+export const resolvePortEntry = (
+  entry: PortOrRange,
+  proto: ProtocolPorts['proto'],
+): readonly ProtocolPorts[] => {
+  const named: PortsByProtocol | undefined = Object.hasOwn(NAMED_PORTS, entry)
+    ? NAMED_PORTS[entry as PortName]
     : undefined
   if (named === undefined) return [{ proto, ports: [entry] }]
   return (['tcp', 'udp'] as const).flatMap((one) => {

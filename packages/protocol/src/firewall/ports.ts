@@ -1,17 +1,17 @@
 /** A port, or a range of ports as `first-last`. */
-export type Ports = number | string
+export type PortOrRange = number | string
 
 /** Returns the first and last port of a port or range. */
-export const portSpan = (ports: Ports): readonly [number, number] => {
+export const portBounds = (ports: PortOrRange): readonly [number, number] => {
   if (typeof ports === 'number') return [ports, ports]
   const [first = '', last = ''] = ports.split('-')
   return [Number(first), Number(last)]
 }
 
 /** Sorts ports and merges adjacent or overlapping ones into ranges. */
-export const mergePorts = (ports: readonly Ports[]): Ports[] => {
+export const mergePorts = (ports: readonly PortOrRange[]): PortOrRange[] => {
   const merged: [number, number][] = []
-  for (const [first, last] of ports.map(portSpan).toSorted(([a], [b]) => a - b)) {
+  for (const [first, last] of ports.map(portBounds).toSorted(([a], [b]) => a - b)) {
     const before = merged.at(-1)
     if (before !== undefined && first <= before[1] + 1) before[1] = Math.max(before[1], last)
     else merged.push([first, last])
@@ -20,9 +20,12 @@ export const mergePorts = (ports: readonly Ports[]): Ports[] => {
 }
 
 /** The ports of the first list that are not in the second, merged. */
-export const withoutPorts = (ports: readonly Ports[], others: readonly Ports[]): Ports[] => {
-  let left = ports.map(portSpan)
-  for (const [first, last] of others.map(portSpan)) {
+export const subtractPorts = (
+  ports: readonly PortOrRange[],
+  others: readonly PortOrRange[],
+): PortOrRange[] => {
+  let left = ports.map(portBounds)
+  for (const [first, last] of others.map(portBounds)) {
     left = left.flatMap(([a, b]): (readonly [number, number])[] => {
       if (last < a || b < first) return [[a, b]]
       return [...(a < first ? [[a, first - 1] as const] : []), ...(last < b ? [[last + 1, b] as const] : [])]

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { admits } from './admits.ts'
+import { rulesetAllows } from './admits.ts'
 import { canonicalRuleset, membersDigest, type Ruleset, RulesetSchema, rulesDigest } from './ruleset.ts'
 
 const RULES: Ruleset = {
@@ -58,7 +58,7 @@ test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('rejects %s as a port range',
 
 test('rulesetAllows matches connections by source, port and protocol', () => {
   const may = (from: string, port: number, proto: 'tcp' | 'udp' = 'tcp'): boolean =>
-    admits(RULES, { from, proto, port })
+    rulesetAllows(RULES, { from, proto, port })
   expect([
     may('10.9.1.3', 22),
     may('10.9.2.3', 22),

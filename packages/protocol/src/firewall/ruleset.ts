@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { Sha256Schema, type Hash } from '../ids.ts'
 import { canonicalJson } from '../json.ts'
 import { canonicalAddress, mergeCidrs } from '../net/merge-cidrs.ts'
-import { mergePorts, portSpan } from './ports.ts'
+import { mergePorts, portBounds } from './ports.ts'
 
 const ip = () => z.union([z.ipv4(), z.ipv6()])
 const cidr = () => z.union([z.cidrv4(), z.cidrv6()])
@@ -13,7 +13,7 @@ const range = () =>
     .string()
     .regex(/^[1-9]\d{0,4}-[1-9]\d{0,4}$/)
     .refine(
-      (text) => portSpan(text)[0] < portSpan(text)[1] && portSpan(text)[1] <= 65_535,
+      (text) => portBounds(text)[0] < portBounds(text)[1] && portBounds(text)[1] <= 65_535,
       'must be a range such as 8000-8100, 65535 at most',
     )
 
@@ -24,12 +24,12 @@ export const NicNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,14}
  * The sources that a firewall rule can allow: anyone, the admin networks, all cluster members, or only the
  * servers.
  */
-export const SOURCES = ['anyone', 'admins', 'nodes', 'servers'] as const
-export type Source = (typeof SOURCES)[number]
+export const FIREWALL_SOURCES = ['anyone', 'admins', 'nodes', 'servers'] as const
+export type FirewallSource = (typeof FIREWALL_SOURCES)[number]
 
 const admit = () =>
   z.strictObject({
-    from: z.enum(SOURCES),
+    from: z.enum(FIREWALL_SOURCES),
     proto: z.enum(['tcp', 'udp']),
     ports: z
       .array(z.union([z.int().min(1).max(65_535), range()]))
@@ -67,8 +67,8 @@ const rules = () => ({
 })
 
 /** The addresses of a cluster's nodes and servers. */
-export const MembersSchema = z.lazy(() => z.strictObject(members()))
-export type Members = z.infer<typeof MembersSchema>
+export const FirewallMembersSchema = z.lazy(() => z.strictObject(members()))
+export type FirewallMembers = z.infer<typeof FirewallMembersSchema>
 
 /**
  * A host's complete firewall ruleset. Inbound traffic on guarded interfaces is dropped unless it is allowed
@@ -77,28 +77,28 @@ export type Members = z.infer<typeof MembersSchema>
 export const RulesetSchema = z.lazy(() => z.strictObject({ ...rules(), ...members() }))
 export type Ruleset = z.infer<typeof RulesetSchema>
 /** A ruleset without the member addresses. */
-export const RulesSchema = z.lazy(() => z.strictObject(rules()))
-export type Rules = z.infer<typeof RulesSchema>
+export const FirewallRulesSchema = z.lazy(() => z.strictObject(rules()))
+export type FirewallRules = z.infer<typeof FirewallRulesSchema>
 /** One (source, protocol, ports) line of a ruleset. */
-export type Admit = Ruleset['admit'][number]
+export type AllowRule = Ruleset['admit'][number]
 
 /**
  * A ruleset has two digests because its parts change differently: rules are staged and committed, while
  * member addresses are updated in place.
  */
-export const DigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
-export type Digests = z.infer<typeof DigestsSchema>
+export const RulesetDigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
+export type RulesetDigests = z.infer<typeof RulesetDigestsSchema>
 
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].toSorted()
 
 /** Normalises member addresses so that equal sets serialise identically. */
-export const canonicalMembers = ({ nodes, servers }: Members): Members => ({
+export const canonicalMembers = ({ nodes, servers }: FirewallMembers): FirewallMembers => ({
   nodes: sorted(nodes.map(canonicalAddress)),
   servers: sorted(servers.map(canonicalAddress)),
 })
 
-const admitsOf = (ruleset: Rules): Admit[] => {
-  const from = SOURCES.filter((source) => source !== 'admins' || ruleset.admins.length > 0)
+const canonicalAllowRules = (ruleset: FirewallRules): AllowRule[] => {
+  const from = FIREWALL_SOURCES.filter((source) => source !== 'admins' || ruleset.admins.length > 0)
   return from.flatMap((source) =>
     (['tcp', 'udp'] as const).flatMap((proto) => {
       const ports = ruleset.admit
@@ -110,21 +110,19 @@ const admitsOf = (ruleset: Rules): Admit[] => {
 }
 
 /** Returns true if any rule allows traffic based on cluster membership. */
-const knowsMembers = ({ vrrp }: Rules, admit: readonly Admit[]): boolean =>
+const dependsOnMembers = ({ vrrp }: FirewallRules, admit: readonly AllowRule[]): boolean =>
   vrrp === true || admit.some(({ from }) => from === 'nodes' || from === 'servers')
 
-/**
- * Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped.
- */
-export const canonicalRules = (ruleset: Rules): Rules => {
-  const admit = admitsOf(ruleset)
+/** Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped. */
+export const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
+  const admit = canonicalAllowRules(ruleset)
   const outside = sorted(ruleset.outside ?? [])
   return {
     guarded: sorted(ruleset.guarded),
     admins: admit.some(({ from }) => from === 'admins') ? mergeCidrs(ruleset.admins) : [],
     admit,
     overlay: mergeCidrs(ruleset.overlay),
-    ...(outside.length > 0 && knowsMembers(ruleset, admit) ? { outside } : {}),
+    ...(outside.length > 0 && dependsOnMembers(ruleset, admit) ? { outside } : {}),
     ...(ruleset.vrrp === true ? { vrrp: true } : {}),
   }
 }
@@ -142,13 +140,13 @@ const digestOf = (value: Parameters<typeof canonicalJson>[0]): Hash => {
 }
 
 /** The SHA-256 of a ruleset without its members. `firewall.commit` identifies rules by this digest. */
-export const rulesDigest = (ruleset: Rules): Hash => digestOf(canonicalRules(ruleset))
+export const rulesDigest = (ruleset: FirewallRules): Hash => digestOf(canonicalRules(ruleset))
 
 /**
  * All hosts of a cluster share one member list object, and hashing it takes several milliseconds, so the
  * digest is cached.
  */
-const DIGESTED = new WeakMap<
+const MEMBERS_DIGEST_CACHE = new WeakMap<
   readonly string[],
   { readonly servers: readonly string[]; readonly digest: Hash }
 >()
@@ -157,15 +155,15 @@ const DIGESTED = new WeakMap<
  * The SHA-256 of the member addresses. Don't mutate the lists afterwards, because the digest is cached by
  * their identity.
  */
-export const membersDigest = ({ nodes, servers }: Members): Hash => {
-  const known = DIGESTED.get(nodes)
-  if (known?.servers === servers) return known.digest
+export const membersDigest = ({ nodes, servers }: FirewallMembers): Hash => {
+  const cached = MEMBERS_DIGEST_CACHE.get(nodes)
+  if (cached?.servers === servers) return cached.digest
   const digest = digestOf(canonicalMembers({ nodes, servers }))
-  DIGESTED.set(nodes, { servers, digest })
+  MEMBERS_DIGEST_CACHE.set(nodes, { servers, digest })
   return digest
 }
 
-export const digestsOf = (ruleset: Ruleset): Digests => ({
+export const rulesetDigests = (ruleset: Ruleset): RulesetDigests => ({
   rules: rulesDigest(ruleset),
   members: membersDigest(ruleset),
 })

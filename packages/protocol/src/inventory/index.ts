@@ -3,9 +3,7 @@ import { HardwareSectionSchema } from './hardware.ts'
 import { HostStateSectionSchema } from './host-state.ts'
 import { NetworkSectionSchema } from './network.ts'
 
-/**
- * The inventory sections by name. The collectors, wire format and REST API are all derived from this list.
- */
+/** The inventory sections by name. The collectors, wire format and REST API are all derived from this list. */
 export const INVENTORY_SECTIONS = {
   hardware: HardwareSectionSchema,
   network: NetworkSectionSchema,

@@ -7,7 +7,7 @@ import type { HostTraits } from './traits.ts'
  * A compact summary of a host's inventory, used to assign roles and run preflight checks. Step effects never
  * predict it.
  */
-export type Measured = {
+export type HostMeasurements = {
   readonly cpus: number
   readonly memoryMb: number
   /** The p99 fsync latency of the data disk in microseconds, or null if it was not measured. */

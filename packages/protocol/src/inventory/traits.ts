@@ -1,6 +1,6 @@
 import * as z from 'zod'
 
-const place = z.string().max(200)
+const shortText = z.string().max(200)
 
 /**
  * Host properties that commonly cause problems for k3s. Every field is optional, because an agent omits what
@@ -13,9 +13,9 @@ export const HostTraitsSchema = z.strictObject({
     .max(64)
     .describe("the file with the kernel's command line, where people change it")
     .optional(),
-  readOnly: z.array(place).max(16).describe('folders of k3s that nobody can write to').optional(),
+  readOnly: z.array(shortText).max(16).describe('folders of k3s that nobody can write to').optional(),
   data: z
-    .strictObject({ point: place, noexec: z.boolean() })
+    .strictObject({ point: shortText, noexec: z.boolean() })
     .describe("the mount that k3s's data is or will be on")
     .optional(),
   selinux: z
@@ -31,14 +31,14 @@ export const HostTraitsSchema = z.strictObject({
     .strictObject({ name: z.string().max(253), resolves: z.boolean() })
     .describe("the host's own name, and whether the host finds an address for it")
     .optional(),
-  kubernetes: z.array(place).max(16).describe('traces of a Kubernetes other than k3s').optional(),
+  kubernetes: z.array(shortText).max(16).describe('traces of a Kubernetes other than k3s').optional(),
   managers: z
     .array(z.string().max(200))
     .max(16)
     .describe('what else upgrades the k3s that runs on the host')
     .optional(),
   pinnedTemplates: z
-    .array(place)
+    .array(shortText)
     .max(4)
     .describe("templates of containerd's settings that name folders of one k3s release")
     .optional(),
@@ -67,12 +67,12 @@ export const HostTraitsSchema = z.strictObject({
     .describe('what k3s keeps on its disk beside what it works with')
     .optional(),
   stuckCharts: z
-    .array(place)
+    .array(shortText)
     .max(16)
     .describe('charts that k3s tries to install in vain, as a server of the cluster sees it')
     .optional(),
   editedManifests: z
-    .array(place)
+    .array(shortText)
     .max(16)
     .describe('manifests that k3s brings, and that somebody changed since k3s last started')
     .optional(),
@@ -108,7 +108,7 @@ export const HostTraitsSchema = z.strictObject({
     .optional(),
   pageKb: z.int().min(1).describe('the size of memory pages').optional(),
   volumes: z
-    .strictObject({ count: z.int().min(0), names: z.array(place).max(32) })
+    .strictObject({ count: z.int().min(0), names: z.array(shortText).max(32) })
     .describe("volumes with data that is on the host's own disk alone, the first of them by claim")
     .optional(),
   longhornVolumes: z
@@ -116,7 +116,7 @@ export const HostTraitsSchema = z.strictObject({
       z.strictObject({
         nodes: z.array(z.string().max(253)).min(1).max(8),
         count: z.int().min(1),
-        names: z.array(place).max(5),
+        names: z.array(shortText).max(5),
       }),
     )
     .max(64)

@@ -1,6 +1,6 @@
 import type { Json } from '../json.ts'
-import { addonName } from './manifest.ts'
-import { K3S } from './paths.ts'
+import { k3sAddonName } from './manifest.ts'
+import { K3S_LAYOUT } from './paths.ts'
 
 /** Values of a Helm chart. */
 export type ChartValues = { readonly [key: string]: Json }
@@ -20,7 +20,7 @@ export type Chart = {
 const OFF = { enabled: false }
 
 /** The Helm charts of the built-in add-ons. */
-export const CHARTS = {
+export const ADDON_CHARTS = {
   metallb: {
     repo: 'https://metallb.github.io/metallb',
     chart: 'metallb',
@@ -64,20 +64,21 @@ export const CHARTS = {
 
 /** Returns the chart of a built-in add-on, or undefined if the add-on is a plain manifest. */
 export const knownChart = ({ name }: { readonly name: string }): Chart | undefined =>
-  Object.hasOwn(CHARTS, name) ? CHARTS[name as keyof typeof CHARTS] : undefined
+  Object.hasOwn(ADDON_CHARTS, name) ? ADDON_CHARTS[name as keyof typeof ADDON_CHARTS] : undefined
 
 /**
  * Returns the SHA-256 of a chart that the spec takes from the coordinator's cache, or undefined for any other
  * chart.
  */
-export const cachedChart = ({ chart = '' }: { readonly chart?: string | undefined }): string | undefined =>
-  /^sha256:(.+)$/.exec(chart)?.[1]
+export const cachedChartHash = ({
+  chart = '',
+}: {
+  readonly chart?: string | undefined
+}): string | undefined => /^sha256:(.+)$/.exec(chart)?.[1]
 
 /** The folder from which each k3s server serves charts to Helm install jobs. */
-export const STATIC_CHARTS = `${K3S.data}/server/static/charts`
+export const STATIC_CHARTS_DIR = `${K3S_LAYOUT.data}/server/static/charts`
 
-/**
- * The file name includes the chart's hash, so that a server with an older chart can't serve it by mistake.
- */
-export const chartFile = (name: string, sha256: string): string =>
-  `${addonName(name)}.${sha256.slice(0, 16)}.tgz`
+/** The file name includes the chart's hash, so that a server with an older chart can't serve it by mistake. */
+export const chartFileName = (name: string, sha256: string): string =>
+  `${k3sAddonName(name)}.${sha256.slice(0, 16)}.tgz`

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { K3sConfigSchema, renderConfig, restartText, startText } from './config.ts'
+import { K3sConfigSchema, renderK3sConfig, restartRelevantConfig, withoutJoinSettings } from './config.ts'
 
 it('accepts a one-letter config key, such as `v` for the log level', () => {
   expect(K3sConfigSchema.safeParse({ v: 2 }).success).toBe(true)
@@ -8,7 +8,7 @@ it('accepts a one-letter config key, such as `v` for the log level', () => {
 
 it('does not require a restart for changes to labels, taints or the server URL', () => {
   const marks = { 'node-label': ['tier=web', 'disk=ssd'], 'node-taint': ['own=:NoSchedule'] }
-  const text = renderConfig({ debug: true, server: 'https://10.0.0.11:6443', ...marks, v: 2 })
-  expect(restartText(text)).toBe(renderConfig({ debug: true, v: 2 }))
-  expect(startText(text)).toBe(renderConfig({ debug: true, ...marks, v: 2 }))
+  const text = renderK3sConfig({ debug: true, server: 'https://10.0.0.11:6443', ...marks, v: 2 })
+  expect(restartRelevantConfig(text)).toBe(renderK3sConfig({ debug: true, v: 2 }))
+  expect(withoutJoinSettings(text)).toBe(renderK3sConfig({ debug: true, ...marks, v: 2 }))
 })

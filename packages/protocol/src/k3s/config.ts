@@ -20,14 +20,14 @@ export type K3sConfig = z.infer<typeof K3sConfigSchema>
 const scalar = (value: string | number | boolean): string =>
   typeof value === 'string' ? JSON.stringify(value) : String(value)
 
-const HEAD =
+const DROP_IN_HEADER =
   '# Written by Drover; changes here are overwritten. Put your own settings into a later file of this folder.'
 
 /**
  * Renders Drover's k3s config drop-in. Keys are sorted and strings are quoted as JSON (valid YAML 1.2), so
  * equal settings give identical bytes.
  */
-export const renderConfig = (config: K3sConfig, head = HEAD): string => {
+export const renderK3sConfig = (config: K3sConfig, head = DROP_IN_HEADER): string => {
   const keys = Object.keys(config).toSorted()
   const lines = keys.map((key) => {
     const value = config[key]
@@ -42,18 +42,21 @@ export const renderConfig = (config: K3sConfig, head = HEAD): string => {
  * Removes `server` and `cluster-init`, which k3s only uses to join or create a cluster when it has no data
  * yet.
  */
-export const startText = (text: string): string => text.replaceAll(/^(?:server|cluster-init): .*\n?/gm, '')
+export const withoutJoinSettings = (text: string): string =>
+  text.replaceAll(/^(?:server|cluster-init): .*\n?/gm, '')
 
 /**
  * Returns the settings that require a k3s restart when changed: everything except the join settings and the
  * initial Node labels and taints. Agents that can't update labels in place use {@link withoutJoinSettings}
  * instead.
  */
-export const restartText = (text: string): string =>
-  startText(text).replaceAll(/^node-(?:label|taint):\n(?: {2}- .*\n?)*/gm, '')
+export const restartRelevantConfig = (text: string): string =>
+  withoutJoinSettings(text).replaceAll(/^node-(?:label|taint):\n(?: {2}- .*\n?)*/gm, '')
 
 /** Returns the `server` URL from Drover's k3s drop-in, or null if it is not set. */
-export const serverIn = (text: string): string | null => /^server: "([^"\\]+)"$/m.exec(text)?.[1] ?? null
+export const serverUrlFromConfig = (text: string): string | null =>
+  /^server: "([^"\\]+)"$/m.exec(text)?.[1] ?? null
 
 /** Returns the `node-ip` from Drover's k3s drop-in, or null if it is not set. */
-export const nodeIpIn = (text: string): string | null => /^node-ip: "?([^"\s]+)"?$/m.exec(text)?.[1] ?? null
+export const nodeIpFromConfig = (text: string): string | null =>
+  /^node-ip: "?([^"\s]+)"?$/m.exec(text)?.[1] ?? null

@@ -29,4 +29,4 @@ export const ETCD_PORTS = { client: 2_379, peer: 2_380, metrics: 2_381, gateway:
 export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1
 
 /** Returns how many voters can fail while etcd still accepts writes. */
-export const toleratedBy = (voters: number): number => Math.max(0, voters - quorumOf(voters))
+export const toleratedFailures = (voters: number): number => Math.max(0, voters - quorumOf(voters))

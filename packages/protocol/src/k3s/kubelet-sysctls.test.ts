@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import {
   sysctlEntries,
-  sysctlsBefore,
+  originalSysctls,
   SysctlsSchema,
-  sysctlsToPutBack,
-  sysctlsUnlike,
+  sysctlsToRestore,
+  differingSysctls,
   SysctlValuesSchema,
 } from './kubelet-sysctls.ts'
 
@@ -18,13 +18,13 @@ const fresh = {
 describe('sysctl values', () => {
   it('accepts only known sysctls with integer values', () => {
     expect(SysctlValuesSchema.safeParse({ 'kernel.panic': -1 }).success).toBe(true)
-    for (const wrong of [
+    for (const invalid of [
       { 'kernel.core_pattern': 1 },
       { 'kernel.panic': '10' },
       { 'kernel.panic': 2 ** 31 },
       { 'kernel.panic': 0.5 },
     ]) {
-      expect(SysctlValuesSchema.safeParse(wrong).success).toBe(false)
+      expect(SysctlValuesSchema.safeParse(invalid).success).toBe(false)
     }
     expect(
       SysctlsSchema.safeParse({
@@ -43,14 +43,14 @@ describe('sysctl values', () => {
 
   it('reports sysctls that are missing or have a different value', () => {
     expect(
-      sysctlsUnlike({ 'vm.panic_on_oom': 0, 'kernel.panic': 10, 'kernel.panic_on_oops': 0 }, fresh.now),
+      differingSysctls({ 'vm.panic_on_oom': 0, 'kernel.panic': 10, 'kernel.panic_on_oops': 0 }, fresh.now),
     ).toEqual(['vm.panic_on_oom', 'kernel.panic'])
   })
 })
 
 describe('original sysctl values', () => {
   it('records each original value once, before its first change', () => {
-    const before = sysctlsBefore(fresh, { 'kernel.panic': 10 })
+    const before = originalSysctls(fresh, { 'kernel.panic': 10 })
     expect(before).toEqual({ 'kernel.panic': 1 })
     const set = {
       now: { 'kernel.panic': 10, 'kernel.panic_on_oops': 0 },
@@ -59,7 +59,7 @@ describe('original sysctl values', () => {
       later: {},
     }
     expect(
-      sysctlsBefore(set, { 'kernel.panic': 20, 'kernel.panic_on_oops': 1, 'vm.panic_on_oom': 0 }),
+      originalSysctls(set, { 'kernel.panic': 20, 'kernel.panic_on_oops': 1, 'vm.panic_on_oom': 0 }),
     ).toEqual({ 'kernel.panic': 1, 'kernel.panic_on_oops': 0 })
   })
 
@@ -67,8 +67,8 @@ describe('original sysctl values', () => {
     const before = { 'kernel.panic': 1, 'kernel.panic_on_oops': 0 }
     const kept = { 'kernel.panic': 10, 'kernel.panic_on_oops': 1 }
     expect(
-      sysctlsToPutBack({ now: { 'kernel.panic': 60, 'kernel.panic_on_oops': 1 }, kept, before, later: {} }),
+      sysctlsToRestore({ now: { 'kernel.panic': 60, 'kernel.panic_on_oops': 1 }, kept, before, later: {} }),
     ).toEqual({ 'kernel.panic_on_oops': 0 })
-    expect(sysctlsToPutBack(fresh)).toEqual({})
+    expect(sysctlsToRestore(fresh)).toEqual({})
   })
 })

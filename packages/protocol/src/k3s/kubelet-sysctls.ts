@@ -54,18 +54,18 @@ export const sysctlEntries = (
   })
 
 /** Returns the sysctls in `wanted` that are missing or different in `have`. */
-export const sysctlsUnlike = (wanted: SysctlValues, have: SysctlValues): readonly SysctlName[] =>
+export const differingSysctls = (wanted: SysctlValues, have: SysctlValues): readonly SysctlName[] =>
   sysctlEntries(wanted).flatMap(([name, value]) => (have[name] === value ? [] : [name]))
 
 /** Returns the original values to restore. A sysctl that was changed after Drover set it is left alone. */
-export const sysctlsToPutBack = ({ now, kept, before }: Sysctls): SysctlValues =>
+export const sysctlsToRestore = ({ now, kept, before }: Sysctls): SysctlValues =>
   Object.fromEntries(sysctlEntries(before).filter(([name]) => now[name] === kept[name]))
 
 /**
  * Returns the value that each sysctl had before Drover first changed it: the recorded value if there is one,
  * otherwise the current value.
  */
-export const sysctlsBefore = ({ now, before }: Sysctls, values: SysctlValues): SysctlValues => {
+export const originalSysctls = ({ now, before }: Sysctls, values: SysctlValues): SysctlValues => {
   const added = sysctlEntries(values).flatMap(([name]) =>
     now[name] === undefined ? [] : [[name, now[name]] as const],
   )

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { lineEnd } from './line-end.ts'
+import { endOfLifeOf } from './line-end.ts'
 
 /** The dates are from kubernetes.io/releases, except that the published date for 1.34 is one day earlier. */
 it.each([
@@ -9,7 +9,8 @@ it.each([
   ['v1.36.2+k3s1', '2027-06-28'],
   ['v1.37.0+k3s1', '2027-10-28'],
 ])('%s reaches end of life on %s', (version, day) =>
-  expect(new Date(lineEnd(version) ?? 0).toISOString().slice(0, 10)).toBe(day),
+  expect(new Date(endOfLifeOf(version) ?? 0).toISOString().slice(0, 10)).toBe(day),
 )
 
-it('returns no end-of-life date for versions before 1.30', () => expect(lineEnd('v1.29.3+k3s1')).toBeNull())
+it('returns no end-of-life date for versions before 1.30', () =>
+  expect(endOfLifeOf('v1.29.3+k3s1')).toBeNull())

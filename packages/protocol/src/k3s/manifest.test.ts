@@ -1,11 +1,17 @@
 import { expect, it } from 'vitest'
-import { EMPTY_MANIFEST, manifestNameOf, manifestPath, readManifest, writeManifest } from './manifest.ts'
+import {
+  EMPTY_MANIFEST,
+  manifestNameOf,
+  manifestPath,
+  parseManifestHeader,
+  renderManifest,
+} from './manifest.ts'
 
 const WATCH = { charts: ['kube-system/metallb'], pods: ['metallb-system/'] }
 
 it("stores the watch list in the manifest's first line and detects any edit", () => {
-  const text = writeManifest(WATCH, 'kind: Namespace\n')
-  expect(readManifest(text)).toEqual(WATCH)
+  const text = renderManifest(WATCH, 'kind: Namespace\n')
+  expect(parseManifestHeader(text)).toEqual(WATCH)
   expect(text).toMatch(/^# [^\n]*\n# [^\n]*\nkind: Namespace\n$/)
   const changed = [
     text.replace('Namespace', 'Pod'),
@@ -13,12 +19,12 @@ it("stores the watch list in the manifest's first line and detects any edit", ()
     'kind: Pod\n',
     '# drover {\n',
   ]
-  expect(changed.map(readManifest)).toEqual([null, null, null, null])
+  expect(changed.map(parseManifestHeader)).toEqual([null, null, null, null])
 })
 
 it('EMPTY_MANIFEST contains only comments', () => {
   expect(EMPTY_MANIFEST.split('\n').every((line) => line === '' || line.startsWith('#'))).toBe(true)
-  expect(readManifest(EMPTY_MANIFEST)).toEqual({ charts: [], pods: [] })
+  expect(parseManifestHeader(EMPTY_MANIFEST)).toEqual({ charts: [], pods: [] })
 })
 
 it("recognises Drover's manifest files by name", () => {

@@ -1,18 +1,18 @@
 import * as z from 'zod'
 import { canonicalJson } from '../json.ts'
 import { textDigest } from '../text/text-digest.ts'
-import { K3S } from './paths.ts'
+import { K3S_LAYOUT } from './paths.ts'
 
 /** The folder from which each k3s server automatically applies manifests. */
-export const MANIFESTS = `${K3S.data}/server/manifests`
+export const MANIFESTS_DIR = `${K3S_LAYOUT.data}/server/manifests`
 
 /**
  * k3s names an Addon after the file name up to the first dot, regardless of folder. The prefix keeps Drover's
  * names from colliding with others.
  */
-export const addonName = (name: string): string => `drover-${name}`
+export const k3sAddonName = (name: string): string => `drover-${name}`
 
-export const manifestPath = (name: string): string => `${MANIFESTS}/${addonName(name)}.yaml`
+export const manifestPath = (name: string): string => `${MANIFESTS_DIR}/${k3sAddonName(name)}.yaml`
 
 /** Extracts the manifest name from a file name, or returns null if the file isn't Drover's. */
 export const manifestNameOf = (file: string): string | null =>
@@ -21,7 +21,7 @@ export const manifestNameOf = (file: string): string | null =>
 /** How many charts and pods a host watches for one file. */
 const MAX_WATCHED = { charts: 64, pods: 256 } as const
 
-const place = z.string().max(320)
+const resourceRef = z.string().max(320)
 
 /**
  * The resources that a host checks to decide whether a manifest is ready: Helm charts by namespace and name,
@@ -29,15 +29,15 @@ const place = z.string().max(320)
  */
 const WatchSchema = z.lazy(() =>
   z.strictObject({
-    charts: z.array(place).max(MAX_WATCHED.charts),
-    pods: z.array(place).max(MAX_WATCHED.pods),
+    charts: z.array(resourceRef).max(MAX_WATCHED.charts),
+    pods: z.array(resourceRef).max(MAX_WATCHED.pods),
   }),
 )
 export type ManifestWatch = Readonly<z.infer<typeof WatchSchema>>
 
-const HeadSchema = z.lazy(() => WatchSchema.unwrap().extend({ sha256: z.string() }))
+const HeaderSchema = z.lazy(() => WatchSchema.unwrap().extend({ sha256: z.string() }))
 
-const MARK = '# drover '
+const HEADER_PREFIX = '# drover '
 const NOTE = '# Drover wrote this file, and writes it again. Change the spec of the cluster instead.\n'
 
 const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
@@ -47,17 +47,17 @@ const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
  * Renders a manifest file whose first line lists the resources to watch, along with a digest for detecting
  * edits.
  */
-export const writeManifest = (watch: ManifestWatch, body: string): string => {
+export const renderManifest = (watch: ManifestWatch, body: string): string => {
   const rest = `${NOTE}${body}`
   const watched = {
     charts: watch.charts.slice(0, MAX_WATCHED.charts),
     pods: watch.pods.slice(0, MAX_WATCHED.pods),
   }
   const head = { ...watched, sha256: digestOf(watched, rest) }
-  return `${MARK}${canonicalJson(head)}\n${rest}`
+  return `${HEADER_PREFIX}${canonicalJson(head)}\n${rest}`
 }
 
-const parsed = (text: string): unknown => {
+const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {
@@ -66,10 +66,10 @@ const parsed = (text: string): unknown => {
 }
 
 /** Returns the resources to watch from a manifest's first line, or null if the file was edited. */
-export const readManifest = (text: string): ManifestWatch | null => {
+export const parseManifestHeader = (text: string): ManifestWatch | null => {
   const end = text.indexOf('\n')
-  if (!text.startsWith(MARK) || end === -1) return null
-  const head = HeadSchema.safeParse(parsed(text.slice(MARK.length, end)))
+  if (!text.startsWith(HEADER_PREFIX) || end === -1) return null
+  const head = HeaderSchema.safeParse(tryParseJson(text.slice(HEADER_PREFIX.length, end)))
   if (!head.success || head.data.sha256 !== digestOf(head.data, text.slice(end + 1))) return null
   return { charts: head.data.charts, pods: head.data.pods }
 }
@@ -78,7 +78,7 @@ export const readManifest = (text: string): ManifestWatch | null => {
  * Replaces a manifest that is no longer wanted. k3s deletes resources that disappear from a file, but does
  * nothing if the file itself is deleted.
  */
-export const EMPTY_MANIFEST = writeManifest(
+export const EMPTY_MANIFEST = renderManifest(
   { charts: [], pods: [] },
   '# Nothing is left here, so that k3s deletes what it made of this file.\n',
 )

@@ -2,7 +2,7 @@ import * as z from 'zod'
 
 export type PackageManager = 'apt-get' | 'dnf' | 'zypper'
 
-type Needs = {
+type PackageRequirements = {
   readonly packages: Readonly<Record<PackageManager, readonly string[]>>
   /** Programs whose presence shows that the packages are installed. */
   readonly programs: readonly string[]
@@ -22,7 +22,7 @@ export const PACKAGE_SETS = {
     unit: 'iscsid',
     module: 'iscsi_tcp',
   },
-} as const satisfies Readonly<Record<string, Needs>>
+} as const satisfies Readonly<Record<string, PackageRequirements>>
 
 /** The name of an add-on that needs packages. */
 export type PackageSet = keyof typeof PACKAGE_SETS
@@ -32,4 +32,4 @@ export const PackageSetSchema = z.lazy(() => z.enum(Object.keys(PACKAGE_SETS) as
  * The file that loads the add-on's kernel module at boot. It is written last, so it also marks the
  * installation as complete.
  */
-export const packagesMark = (set: PackageSet): string => `/etc/modules-load.d/drover-${set}.conf`
+export const packagesMarkerPath = (set: PackageSet): string => `/etc/modules-load.d/drover-${set}.conf`

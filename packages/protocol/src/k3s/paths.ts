@@ -1,11 +1,9 @@
 import type { Role } from '../view.ts'
 
 /** Paths of k3s on a host. The standard ones match those of the k3s installer. */
-export const K3S = {
+export const K3S_LAYOUT = {
   binary: '/usr/local/bin/k3s',
-  /**
-   * The new binary is staged here until the host is upgraded, because k3s may restart on its own before then.
-   */
+  /** The new binary is staged here until the host is upgraded, because k3s may restart on its own before then. */
   nextBinary: '/usr/local/bin/k3s-next',
   links: ['/usr/local/bin/kubectl', '/usr/local/bin/crictl', '/usr/local/bin/ctr'],
   killall: '/usr/local/bin/k3s-killall.sh',
@@ -34,7 +32,7 @@ export const K3S = {
 } as const
 
 /** Paths of Drover's own files on a host. */
-export const DROVER = {
+export const DROVER_LAYOUT = {
   state: '/var/lib/drover',
   claim: '/var/lib/drover/claim.json',
   wasActive: '/var/lib/drover/k3s-was-active',
@@ -58,14 +56,14 @@ export const DROVER = {
 } as const
 
 /** The path of the rollback copy that a server keeps of its SQLite datastore when it migrates to etcd. */
-export const beforeEtcd = (incarnation: number): string =>
-  `${K3S.data}/server/before-etcd-${String(incarnation)}`
+export const sqliteRollbackPath = (incarnation: number): string =>
+  `${K3S_LAYOUT.data}/server/before-etcd-${String(incarnation)}`
 
 /** `k3s` for a server, `k3s-agent` for an agent: the unit names of k3s's own installer. */
-export const unitOf = (role: Role): 'k3s' | 'k3s-agent' => (role === 'server' ? 'k3s' : 'k3s-agent')
+export const k3sUnitOf = (role: Role): 'k3s' | 'k3s-agent' => (role === 'server' ? 'k3s' : 'k3s-agent')
 
-export const unitFileOf = (role: Role): string => `/etc/systemd/system/${unitOf(role)}.service`
+export const k3sUnitFileOf = (role: Role): string => `/etc/systemd/system/${k3sUnitOf(role)}.service`
 
 /** The path of a role's uninstall script, named as k3s's own installer names it. */
-export const uninstallOf = (role: Role): string =>
+export const uninstallScriptOf = (role: Role): string =>
   role === 'server' ? '/usr/local/bin/k3s-uninstall.sh' : '/usr/local/bin/k3s-agent-uninstall.sh'

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { releaseFile, releaseUrl } from './releases.ts'
+import { releaseBinaryName, releaseUrl } from './releases.ts'
 
 it('percent-encodes the plus sign of the release tag in download URLs', () => {
-  expect(releaseUrl('https://example/d/', 'v1.36.2+k3s1', releaseFile('amd64'))).toBe(
+  expect(releaseUrl('https://example/d/', 'v1.36.2+k3s1', releaseBinaryName('amd64'))).toBe(
     'https://example/d/v1.36.2%2Bk3s1/k3s',
   )
-  expect(releaseFile('arm64')).toBe('k3s-arm64')
+  expect(releaseBinaryName('arm64')).toBe('k3s-arm64')
 })

@@ -3,7 +3,7 @@
  * (RFC 5737), so it hides no real network. The metric (the digits of 203.0.113.0) is higher than any that a
  * network manager sets, so a real route wins immediately, and it also identifies the route as Drover's.
  */
-export const ROUTE = {
+export const FALLBACK_ROUTE = {
   link: 'drover-route',
   unit: 'drover-route',
   unitFile: '/etc/systemd/system/drover-route.service',

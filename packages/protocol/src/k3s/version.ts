@@ -1,13 +1,15 @@
 import * as z from 'zod'
 
-const form = /^v(\d{1,3})\.(\d{1,3})\.(\d{1,3})\+k3s(\d{1,3})$/
+const TAG_PATTERN = /^v(\d{1,3})\.(\d{1,3})\.(\d{1,3})\+k3s(\d{1,3})$/
 
 /** A k3s release tag such as v1.36.2+k3s1; `latest`, channels and tags without the k3s suffix are refused. */
-export const K3sVersionSchema = z.string().regex(form, 'must be a complete release tag such as v1.36.2+k3s1')
+export const K3sVersionSchema = z
+  .string()
+  .regex(TAG_PATTERN, 'must be a complete release tag such as v1.36.2+k3s1')
 
 /** Parses v1.36.2+k3s1 into [1, 36, 2, 1]. Returns [0, 0, 0, 0] for an invalid tag. */
 export const versionParts = (version: string): readonly [number, number, number, number] => {
-  const found = form.exec(version)
+  const found = TAG_PATTERN.exec(version)
   if (found === null) return [0, 0, 0, 0]
   const [, a, b, c, d] = found.map(Number)
   return [a ?? 0, b ?? 0, c ?? 0, d ?? 0]

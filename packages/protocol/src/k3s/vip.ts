@@ -6,7 +6,7 @@ import { canonicalJson } from '../json.ts'
  * Settings for the servers' virtual IP. Drover runs its own keepalived instance, separate from any other on
  * the host.
  */
-export const VIP = {
+export const VIP_SETTINGS = {
   unit: 'drover-vip',
   unitFile: '/etc/systemd/system/drover-vip.service',
   config: '/etc/drover/keepalived.conf',
@@ -18,7 +18,7 @@ export const VIP = {
 } as const
 
 /** One server's configuration for the cluster's virtual IP. */
-export const VipPartSchema = z.lazy(() =>
+export const VipConfigSchema = z.lazy(() =>
   z.strictObject({
     address: z.ipv4().describe('the address that one of the servers has'),
     iface: NicNameSchema.describe('the interface of the node address, which gets it'),
@@ -26,8 +26,8 @@ export const VipPartSchema = z.lazy(() =>
     peers: z.array(z.ipv4()).max(8).describe('the node addresses of the other servers'),
   }),
 )
-export type VipPart = z.infer<typeof VipPartSchema>
+export type VipConfig = z.infer<typeof VipConfigSchema>
 
 /** Serialises a virtual IP config canonically, for comparison. Null stays null. */
-export const vipText = (part: VipPart | null): string | null =>
-  part === null ? null : canonicalJson({ ...part, peers: part.peers.toSorted() })
+export const serializeVipConfig = (config: VipConfig | null): string | null =>
+  config === null ? null : canonicalJson({ ...config, peers: config.peers.toSorted() })

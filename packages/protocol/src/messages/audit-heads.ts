@@ -10,7 +10,9 @@ export const AuditHeadSchema = z.strictObject({
 export type AuditHead = z.infer<typeof AuditHeadSchema>
 
 /** A host retains the most recent audit heads, plus the first one of each day. */
-export const HEADS_KEPT = { newest: 32, days: 365 } as const
+export const AUDIT_HEAD_RETENTION = { newest: 32, days: 365 } as const
 
 /** The audit heads that a host has stored, oldest first. */
-export const AuditHeadsSchema = z.array(AuditHeadSchema).max(HEADS_KEPT.newest + HEADS_KEPT.days)
+export const AuditHeadsSchema = z
+  .array(AuditHeadSchema)
+  .max(AUDIT_HEAD_RETENTION.newest + AUDIT_HEAD_RETENTION.days)

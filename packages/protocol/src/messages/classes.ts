@@ -1,9 +1,9 @@
 import type { MessageClass } from '../wire/limits.ts'
-import type { ToAgent } from './to-agent.ts'
-import type { ToCoordinator } from './to-coordinator.ts'
+import type { ToAgentName } from './to-agent.ts'
+import type { ToCoordinatorName } from './to-coordinator.ts'
 
 /** The class of each agent message that is not `control`. The class determines the size and rate limits. */
-export const MESSAGE_CLASSES: Readonly<Partial<Record<ToCoordinator, MessageClass>>> = {
+export const MESSAGE_CLASSES: Readonly<Partial<Record<ToCoordinatorName, MessageClass>>> = {
   inventory: 'inventory',
   'logs.chunk': 'log',
   'logs.found': 'log',
@@ -13,4 +13,4 @@ export const MESSAGE_CLASSES: Readonly<Partial<Record<ToCoordinator, MessageClas
  * Messages that request an inventory from an agent. Each one allows one extra inventory beyond the rate
  * limit.
  */
-export const ASKS_FOR_INVENTORY: ReadonlySet<string> = new Set<ToAgent>(['inventory.refresh'])
+export const INVENTORY_REQUEST_MESSAGES: ReadonlySet<string> = new Set<ToAgentName>(['inventory.refresh'])

@@ -13,7 +13,7 @@ export const LOG_COMPONENTS = [
 export type LogComponent = (typeof LOG_COMPONENTS)[number]
 
 /** The maximum number of log lines in one response. */
-export const MOST_LOG_LINES = 9_999
+export const MAX_LOG_LINES = 9_999
 
 /**
  * Requests a component's latest log lines, up to `lines` lines and `bytes` of text. `sinceS` limits their age
@@ -23,7 +23,7 @@ export const SearchLogsSchema = z.strictObject({
   id: z.string().max(64),
   component: z.enum(LOG_COMPONENTS),
   sinceS: z.int().min(1).nullable(),
-  lines: z.int().min(1).max(MOST_LOG_LINES),
+  lines: z.int().min(1).max(MAX_LOG_LINES),
   bytes: z.int().min(1),
 })
 
@@ -42,11 +42,11 @@ export type LogLine = z.infer<typeof LogLineSchema>
  * The start of a log, if it is later than the requested time, and the reason. `boot`: the journal is lost at
  * each boot. `age`: older lines never existed or were removed. `file`: older lines are in another file.
  */
-export const LogBeginSchema = z.strictObject({
+export const LogStartSchema = z.strictObject({
   at: z.int().min(0),
   why: z.enum(['boot', 'age', 'file']),
 })
-export type LogBegin = z.infer<typeof LogBeginSchema>
+export type LogStart = z.infer<typeof LogStartSchema>
 
 /**
  * One chunk of log search results, oldest first. The last chunk has `end`, where `more` means that older
@@ -55,5 +55,5 @@ export type LogBegin = z.infer<typeof LogBeginSchema>
 export const LogsFoundSchema = z.strictObject({
   re: z.string().max(64),
   lines: z.array(LogLineSchema).max(1000),
-  end: z.strictObject({ more: z.boolean(), begins: LogBeginSchema.nullable() }).nullable(),
+  end: z.strictObject({ more: z.boolean(), begins: LogStartSchema.nullable() }).nullable(),
 })

@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { toldFactSchemas } from '../facts/index.ts'
+import { reportedFactSchemas } from '../facts/index.ts'
 
 /** An agent's report of the host facts that the planner uses. All values were read `ageMs` ago. */
 export const HostFactsMessageSchema = z.strictObject({
   ageMs: z.int().min(0),
-  facts: z.strictObject(toldFactSchemas()),
+  facts: z.strictObject(reportedFactSchemas()),
   /** Sent only by servers: the cluster status from the local API server, or null if it doesn't respond. */
   cluster: z
     .strictObject({

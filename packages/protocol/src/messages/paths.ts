@@ -2,12 +2,12 @@ import * as z from 'zod'
 import { HostIdSchema } from '../ids.ts'
 
 /** The maximum number of peers that one host probes, and of ports per peer. */
-export const PATH_LIMITS = { peers: 100, ports: 8 } as const
+export const PATH_PROBE_LIMITS = { peers: 100, ports: 8 } as const
 
 const address = () => z.union([z.ipv4(), z.ipv6()])
 const id = () => z.string().min(1).max(64)
 const port = () => ({ proto: z.enum(['tcp', 'udp']), port: z.int().min(1).max(65_535) })
-const ports = () => z.array(z.strictObject(port())).max(PATH_LIMITS.ports)
+const ports = () => z.array(z.strictObject(port())).max(PATH_PROBE_LIMITS.ports)
 const mtu = () => z.int().min(0).max(65_536)
 const echo = () => z.strictObject({ ip: address(), port: port().port })
 
@@ -15,7 +15,7 @@ const echo = () => z.strictObject({ ip: address(), port: port().port })
  * Tells a host to respond to probes that carry this key, both in the pod network and on these ports if k3s
  * has never run there.
  */
-export const ListenSchema = z.lazy(() =>
+export const ListenForProbesSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
     key: z.uuid(),
@@ -27,7 +27,7 @@ export const ListenSchema = z.lazy(() =>
 )
 
 /** A host's report of the ports and addresses on which it responds to probes. */
-export const ListeningSchema = z.lazy(() =>
+export const ProbeListenersSchema = z.lazy(() =>
   z.strictObject({
     re: id(),
     ports: ports().describe('of those asked for: the responder has them, or another program accepts there'),
@@ -55,7 +55,7 @@ export const ProbePathsSchema = z.lazy(() =>
           pod: address().nullable(),
         }),
       )
-      .max(PATH_LIMITS.peers),
+      .max(PATH_PROBE_LIMITS.peers),
   }),
 )
 
@@ -68,7 +68,7 @@ const flow = () =>
   })
 
 /** The probe results for each network path. */
-export const PathsProbedSchema = z.lazy(() =>
+export const PathProbeResultsSchema = z.lazy(() =>
   z.strictObject({
     re: id(),
     paths: z
@@ -77,7 +77,7 @@ export const PathsProbedSchema = z.lazy(() =>
           host: HostIdSchema,
           ports: z
             .array(z.enum(['open', 'refused', 'timeout', 'unreachable']))
-            .max(PATH_LIMITS.ports)
+            .max(PATH_PROBE_LIMITS.ports)
             .describe('in the order in which they were asked for'),
           rttUs: z.int().min(0).nullable(),
           underlay: flow().nullable().describe('datagrams between the node addresses'),
@@ -85,6 +85,6 @@ export const PathsProbedSchema = z.lazy(() =>
           pod: z.boolean().nullable().describe('whether the largest of those reached the pod'),
         }),
       )
-      .max(PATH_LIMITS.peers),
+      .max(PATH_PROBE_LIMITS.peers),
   }),
 )

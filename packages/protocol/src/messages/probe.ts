@@ -9,7 +9,7 @@ const id = () => z.string().min(1).max(64)
  * Tells a host to open new connections to these ports, `tries` times each. `from` is the source address, or
  * null to let routing choose it.
  */
-export const ProbeSchema = z.lazy(() =>
+export const ProbeRequestSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
     from: address().nullable(),
@@ -17,10 +17,10 @@ export const ProbeSchema = z.lazy(() =>
     tries: z.int().min(1).max(10),
   }),
 )
-export type Probe = z.infer<typeof ProbeSchema>
+export type ProbeRequest = z.infer<typeof ProbeRequestSchema>
 
 /** A prober's results. Both `open` and `refused` mean that the port was reached. */
-export const ProbedSchema = z.lazy(() =>
+export const ProbeReportSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
     results: z
@@ -38,4 +38,4 @@ export const ProbedSchema = z.lazy(() =>
       .max(256),
   }),
 )
-export type Probed = z.infer<typeof ProbedSchema>
+export type ProbeReport = z.infer<typeof ProbeReportSchema>

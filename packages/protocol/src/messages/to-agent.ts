@@ -1,13 +1,13 @@
 import * as z from 'zod'
 import { AuditHeadSchema } from './audit-heads.ts'
 import { SearchLogsSchema } from './component-logs.ts'
-import { ListenSchema, ProbePathsSchema } from './paths.ts'
-import { ProbeSchema } from './probe.ts'
+import { ListenForProbesSchema, ProbePathsSchema } from './paths.ts'
+import { ProbeRequestSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
 
 /** The body schema of each message from the coordinator to an agent. */
-export const TO_AGENT = {
+export const TO_AGENT_SCHEMAS = {
   /** The exact bytes of an order, and the coordinator's signature over them. */
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
   /** Report facts every `everyMs` for the next `forMs`. */
@@ -18,12 +18,12 @@ export const TO_AGENT = {
     unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']),
     lines: z.int().min(1).max(1000),
   }),
-  probe: ProbeSchema,
+  probe: ProbeRequestSchema,
   'logs.search': SearchLogsSchema,
-  'paths.listen': ListenSchema,
+  'paths.listen': ListenForProbesSchema,
   'paths.probe': ProbePathsSchema,
   'audit.keep': AuditHeadSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
 } as const
-export type ToAgent = keyof typeof TO_AGENT
-export type ForAgent<T extends ToAgent> = z.infer<(typeof TO_AGENT)[T]>
+export type ToAgentName = keyof typeof TO_AGENT_SCHEMAS
+export type ToAgentBody<T extends ToAgentName> = z.infer<(typeof TO_AGENT_SCHEMAS)[T]>

@@ -5,15 +5,15 @@ import { LogsFoundSchema } from './component-logs.ts'
 import { HostFactsMessageSchema } from './facts.ts'
 import { NodesMessageSchema } from './nodes.ts'
 import { OrderReportSchema } from './order-report.ts'
-import { ListeningSchema, PathsProbedSchema } from './paths.ts'
-import { ProbedSchema } from './probe.ts'
+import { ProbeListenersSchema, PathProbeResultsSchema } from './paths.ts'
+import { ProbeReportSchema } from './probe.ts'
 
 const ages = Object.fromEntries(
   Object.keys(INVENTORY_SECTIONS).map((name) => [name, z.int().min(0).optional()]),
 )
 
 /** The body schema of each message from an agent to the coordinator. */
-export const TO_COORDINATOR = {
+export const TO_COORDINATOR_SCHEMAS = {
   heartbeat: z.strictObject({ uptimeS: z.int().min(0), wallTime: z.int(), openOrders: z.int().min(0) }),
   facts: HostFactsMessageSchema,
   nodes: NodesMessageSchema,
@@ -24,11 +24,11 @@ export const TO_COORDINATOR = {
     lines: z.array(z.string().max(4096)).max(1000),
     end: z.boolean(),
   }),
-  probed: ProbedSchema,
+  probed: ProbeReportSchema,
   'logs.found': LogsFoundSchema,
-  'paths.listening': ListeningSchema,
-  'paths.probed': PathsProbedSchema,
+  'paths.listening': ProbeListenersSchema,
+  'paths.probed': PathProbeResultsSchema,
   'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditHeadsSchema }),
 } as const
-export type ToCoordinator = keyof typeof TO_COORDINATOR
-export type FromAgent<T extends ToCoordinator> = z.infer<(typeof TO_COORDINATOR)[T]>
+export type ToCoordinatorName = keyof typeof TO_COORDINATOR_SCHEMAS
+export type ToCoordinatorBody<T extends ToCoordinatorName> = z.infer<(typeof TO_COORDINATOR_SCHEMAS)[T]>

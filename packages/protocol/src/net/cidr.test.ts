@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { holds, overlaps, parseAddress, parseCidr } from './cidr.ts'
+import { cidrContains, cidrStringsOverlap, parseAddress, parseCidr } from './cidr.ts'
 
 describe('parseAddress', () => {
   it.each([
@@ -55,7 +55,7 @@ describe('CIDR parsing and matching', () => {
     ['10.0.0.0/8', 'eth0', false],
   ])('%s contains %s: %s', (text, ip, expected) => {
     const cidr = parseCidr(text)
-    expect(cidr === null ? null : holds(cidr, ip)).toBe(expected)
+    expect(cidr === null ? null : cidrContains(cidr, ip)).toBe(expected)
   })
 
   it.each([
@@ -65,5 +65,5 @@ describe('CIDR parsing and matching', () => {
     ['10.42.0.0/16', 'fd00::/8', false],
     ['10.42.0.0/16', 'eth0', false],
     ['eth0', '10.42.0.0/16', false],
-  ])('%s overlaps %s: %s', (a, b, expected) => expect(overlaps(a, b)).toBe(expected))
+  ])('%s overlaps %s: %s', (a, b, expected) => expect(cidrStringsOverlap(a, b)).toBe(expected))
 })

@@ -16,7 +16,7 @@ const parseV4 = (text: string): bigint | null => {
 }
 
 /** The last two groups of an IPv6 address may be written as IPv4. */
-const withoutDots = (text: string): string | null => {
+const expandIpv4Suffix = (text: string): string | null => {
   const at = text.lastIndexOf(':')
   if (!text.includes('.')) return text
   const tail = parseV4(text.slice(at + 1))
@@ -28,7 +28,7 @@ const withoutDots = (text: string): string | null => {
 const groupsOf = (text: string): readonly string[] => (text === '' ? [] : text.split(':'))
 
 const parseV6 = (text: string): bigint | null => {
-  const plain = withoutDots(text)
+  const plain = expandIpv4Suffix(text)
   if (plain === null) return null
   const [head = '', tail, ...more] = plain.split('::')
   const left = groupsOf(head)
@@ -58,25 +58,30 @@ export const parseCidr = (text: string): Cidr | null => {
   const prefix = Number(bits)
   const width = BITS[address.family]
   if (prefix > width) return null
-  const free = BigInt(width - prefix)
-  return { family: address.family, base: (address.value >> free) << free, prefix, address: address.value }
+  const hostBits = BigInt(width - prefix)
+  return {
+    family: address.family,
+    base: (address.value >> hostBits) << hostBits,
+    prefix,
+    address: address.value,
+  }
 }
 
-export const holds = (cidr: Cidr, ip: string): boolean => {
+export const cidrContains = (cidr: Cidr, ip: string): boolean => {
   const address = parseAddress(ip)
   if (address === null || address.family !== cidr.family) return false
-  const free = BigInt(BITS[cidr.family] - cidr.prefix)
-  return address.value >> free === cidr.base >> free
+  const hostBits = BigInt(BITS[cidr.family] - cidr.prefix)
+  return address.value >> hostBits === cidr.base >> hostBits
 }
 
-export const isShared = (a: Cidr, b: Cidr): boolean => {
+export const cidrsOverlap = (a: Cidr, b: Cidr): boolean => {
   if (a.family !== b.family) return false
-  const free = BigInt(BITS[a.family] - Math.min(a.prefix, b.prefix))
-  return a.base >> free === b.base >> free
+  const hostBits = BigInt(BITS[a.family] - Math.min(a.prefix, b.prefix))
+  return a.base >> hostBits === b.base >> hostBits
 }
 
 /** Returns true if two CIDR strings overlap, and false if either is invalid. */
-export const overlaps = (a: string, b: string): boolean => {
+export const cidrStringsOverlap = (a: string, b: string): boolean => {
   const [left, right] = [parseCidr(a), parseCidr(b)]
-  return left !== null && right !== null && isShared(left, right)
+  return left !== null && right !== null && cidrsOverlap(left, right)
 }

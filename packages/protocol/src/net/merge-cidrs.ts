@@ -1,6 +1,6 @@
 import { type Cidr, parseAddress, parseCidr } from './cidr.ts'
 
-type Span = { readonly family: 4 | 6; readonly first: bigint; last: bigint }
+type AddressRange = { readonly family: 4 | 6; readonly first: bigint; last: bigint }
 
 const BITS = { 4: 32, 6: 128 } as const
 
@@ -43,32 +43,32 @@ export const canonicalAddress = (text: string): string => {
 export const cidrsBetween = (first: string, last: string): string[] => {
   const [from, to] = [parseAddress(first), parseAddress(last)]
   if (from === null || to === null || from.family !== to.family) return []
-  return prefixesOf({ family: from.family, first: from.value, last: to.value })
+  return rangeToCidrs({ family: from.family, first: from.value, last: to.value })
 }
 
-const spanOf = ({ family, base, prefix }: Cidr): Span => ({
+const toRange = ({ family, base, prefix }: Cidr): AddressRange => ({
   family,
   first: base,
   last: base + (1n << BigInt(BITS[family] - prefix)) - 1n,
 })
 
-const prefixesOf = ({ family, first, last }: Span): string[] => {
+const rangeToCidrs = ({ family, first, last }: AddressRange): string[] => {
   const found: string[] = []
   for (let at = first; at <= last;) {
-    let free = 0
+    let hostBits = 0
     while (
-      free < BITS[family] &&
-      at % (1n << BigInt(free + 1)) === 0n &&
-      at + (1n << BigInt(free + 1)) - 1n <= last
+      hostBits < BITS[family] &&
+      at % (1n << BigInt(hostBits + 1)) === 0n &&
+      at + (1n << BigInt(hostBits + 1)) - 1n <= last
     )
-      free += 1
-    found.push(`${renderAddress(family, at)}/${String(BITS[family] - free)}`)
-    at += 1n << BigInt(free)
+      hostBits += 1
+    found.push(`${renderAddress(family, at)}/${String(BITS[family] - hostBits)}`)
+    at += 1n << BigInt(hostBits)
   }
   return found
 }
 
-const before = (a: Span, b: Span): number => {
+const before = (a: AddressRange, b: AddressRange): number => {
   if (a.family !== b.family) return a.family - b.family
   return a.first < b.first ? -1 : Number(a.first > b.first)
 }
@@ -81,15 +81,15 @@ export const mergeCidrs = (cidrs: readonly string[]): string[] => {
   const parsed = cidrs.map((text) =>
     parseCidr(text.includes('/') ? text : `${text}/${text.includes(':') ? '128' : '32'}`),
   )
-  const merged: Span[] = []
-  for (const span of parsed
+  const merged: AddressRange[] = []
+  for (const range of parsed
     .filter((one) => one !== null)
-    .map(spanOf)
+    .map(toRange)
     .toSorted(before)) {
     const last = merged.at(-1)
-    if (last?.family === span.family && span.first <= last.last + 1n)
-      last.last = span.last > last.last ? span.last : last.last
-    else merged.push({ ...span })
+    if (last?.family === range.family && range.first <= last.last + 1n)
+      last.last = range.last > last.last ? range.last : last.last
+    else merged.push({ ...range })
   }
-  return merged.flatMap(prefixesOf)
+  return merged.flatMap(rangeToCidrs)
 }

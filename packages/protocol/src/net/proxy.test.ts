@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest'
-import { parseProxy, proxiesIn, proxyFor, shownProxy } from './proxy.ts'
+import { parseProxy, proxySettingsFromEnv, proxyFor, formatProxyUrl } from './proxy.ts'
 
 const BOTH = { http: 'http://plain.example:3128', https: 'http://proxy.example:3128' }
 
 /** Returns the host name of the proxy for a URL, or `direct`. */
-const wayTo = (url: string, except = ''): string =>
+const proxyHostFor = (url: string, except = ''): string =>
   proxyFor(new URL(url), { ...BOTH, except })?.host ?? 'direct'
 
 describe('proxySettingsFromEnv', () => {
   it('prefers lower-case proxy variables and falls back to ALL_PROXY', () => {
     const typed = { HTTPS_PROXY: 'http://a', https_proxy: 'http://b', ALL_PROXY: 'http://c', no_proxy: 'x' }
-    expect(proxiesIn(typed)).toEqual({ http: 'http://c', https: 'http://b', except: 'x' })
-    expect(proxiesIn({})).toEqual({ http: '', https: '', except: '' })
+    expect(proxySettingsFromEnv(typed)).toEqual({ http: 'http://c', https: 'http://b', except: 'x' })
+    expect(proxySettingsFromEnv({})).toEqual({ http: '', https: '', except: '' })
   })
   it('treats an empty proxy variable as no proxy', () =>
-    expect(proxiesIn({ https_proxy: '', HTTPS_PROXY: 'http://a' }).https).toBe(''))
+    expect(proxySettingsFromEnv({ https_proxy: '', HTTPS_PROXY: 'http://a' }).https).toBe(''))
 })
 
 describe('parseProxy', () => {
@@ -28,7 +28,7 @@ describe('parseProxy', () => {
     ['http://anna:50%@proxy.example:3128', 'http://proxy.example:3128', 'anna:50%'],
   ])('parses %s and formats it without credentials', (text, shown, login) => {
     const proxy = parseProxy(text)
-    expect(proxy && [shownProxy(proxy), proxy.login]).toEqual([shown, login])
+    expect(proxy && [formatProxyUrl(proxy), proxy.login]).toEqual([shown, login])
   })
   it.each(['', 'socks5://proxy.example:1080', 'http://proxy.example:99999', 'http://a b', 'http://a/b'])(
     'rejects the proxy URL %s',
@@ -38,7 +38,7 @@ describe('parseProxy', () => {
 
 describe('proxyFor', () => {
   it("chooses the proxy by the URL's protocol", () =>
-    expect([wayTo('https://k3s.example/a'), wayTo('http://k3s.example/a')]).toEqual([
+    expect([proxyHostFor('https://k3s.example/a'), proxyHostFor('http://k3s.example/a')]).toEqual([
       'proxy.example',
       'plain.example',
     ]))
@@ -66,7 +66,7 @@ describe('proxyFor', () => {
     ['', 'https://127.0.0.1:8443', 'direct'],
     ['', 'https://[::1]:8443', 'direct'],
     ['', 'https://localhost:8443', 'direct'],
-  ])('with NO_PROXY=%s, routes %s via %s', (except, url, way) => expect(wayTo(url, except)).toBe(way))
+  ])('with NO_PROXY=%s, routes %s via %s', (except, url, way) => expect(proxyHostFor(url, except)).toBe(way))
 
   it('rejects a SOCKS proxy without leaking its credentials in the error', () => {
     const socks = { ...BOTH, https: 'socks5://anna:secret@proxy.example', except: '' }

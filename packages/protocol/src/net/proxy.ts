@@ -1,4 +1,4 @@
-import { holds, parseAddress, parseCidr } from './cidr.ts'
+import { cidrContains, parseAddress, parseCidr } from './cidr.ts'
 
 /**
  * An HTTP proxy, reached over TLS if `secure` is set. `login` is `name:password` and is sent only to the
@@ -12,22 +12,24 @@ export type ProxyServer = {
 }
 
 /** The unparsed HTTP proxy, HTTPS proxy and NO_PROXY settings. */
-export type Proxies = { readonly http: string; readonly https: string; readonly except: string }
+export type ProxySettings = { readonly http: string; readonly https: string; readonly except: string }
 
 /**
  * A connection's destination in URL form: the protocol includes its colon, and IPv6 addresses are in
  * brackets.
  */
-export type Place = { readonly protocol: string; readonly hostname: string; readonly port: string }
+export type ProxyTarget = { readonly protocol: string; readonly hostname: string; readonly port: string }
 
 /** The ports that curl assumes for a proxy URL without one. */
-const PORTS = { http: 1080, https: 443 } as const
+const DEFAULT_PROXY_PORTS = { http: 1080, https: 443 } as const
 
 /**
  * Reads HTTPS_PROXY, HTTP_PROXY, ALL_PROXY and NO_PROXY like curl does: the lower-case variables take
  * precedence.
  */
-export const proxiesIn = (environment: Readonly<Record<string, string | undefined>>): Proxies => {
+export const proxySettingsFromEnv = (
+  environment: Readonly<Record<string, string | undefined>>,
+): ProxySettings => {
   const read = (name: string): string => (environment[name.toLowerCase()] ?? environment[name] ?? '').trim()
   const all = read('ALL_PROXY')
   return {
@@ -47,12 +49,12 @@ export const parseProxy = (text: string): ProxyServer | null => {
   return {
     secure,
     host: host.replace(/^\[|\]$/g, ''),
-    port: port === undefined ? PORTS[secure ? 'https' : 'http'] : Number(port),
-    login: login === undefined ? null : decoded(login),
+    port: port === undefined ? DEFAULT_PROXY_PORTS[secure ? 'https' : 'http'] : Number(port),
+    login: login === undefined ? null : safeDecode(login),
   }
 }
 
-const decoded = (text: string): string => {
+const safeDecode = (text: string): string => {
   try {
     return decodeURIComponent(text)
   } catch {
@@ -61,17 +63,17 @@ const decoded = (text: string): string => {
 }
 
 /** Formats a proxy's URL for display, without its credentials. */
-export const shownProxy = ({ secure, host, port }: ProxyServer): string =>
+export const formatProxyUrl = ({ secure, host, port }: ProxyServer): string =>
   `${secure ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`
 
 /**
  * Returns the proxy to use for a destination, or null to connect directly. Loopback is never proxied. Throws
  * RangeError for an unusable proxy setting, without echoing its value.
  */
-export const proxyFor = (place: Place, { http, https, except }: Proxies): ProxyServer | null => {
-  const isPlain = place.protocol === 'http:'
+export const proxyFor = (target: ProxyTarget, { http, https, except }: ProxySettings): ProxyServer | null => {
+  const isPlain = target.protocol === 'http:'
   const text = isPlain ? http : https
-  if (text === '' || isExcepted(place, `localhost 127.0.0.0/8 ::1 ${except}`)) return null
+  if (text === '' || matchesNoProxy(target, `localhost 127.0.0.0/8 ::1 ${except}`)) return null
   const proxy = parseProxy(text)
   if (proxy === null)
     throw new RangeError(
@@ -80,19 +82,19 @@ export const proxyFor = (place: Place, { http, https, except }: Proxies): ProxyS
   return proxy
 }
 
-const isExcepted = ({ protocol, hostname, port }: Place, except: string): boolean => {
-  const host = bare(hostname)
+const matchesNoProxy = ({ protocol, hostname, port }: ProxyTarget, except: string): boolean => {
+  const host = normalizeHost(hostname)
   const usedPort = port === '' ? (protocol === 'http:' ? '80' : '443') : port
   return except
     .split(/[\s,]+/)
     .filter((entry) => entry !== '')
     .some((entry) => {
       const [, name = entry, only = usedPort] = /^([^:]+|\[.+\]):(\d+)$/.exec(entry) ?? []
-      return only === usedPort && holdsHost(bare(name), host)
+      return only === usedPort && entryMatchesHost(normalizeHost(name), host)
     })
 }
 
-const bare = (name: string): string =>
+const normalizeHost = (name: string): string =>
   name
     .toLowerCase()
     .replace(/^\[|\]$/g, '')
@@ -102,7 +104,7 @@ const bare = (name: string): string =>
  * A NO_PROXY entry is `*`, a CIDR, an address, or a domain including its subdomains (also written
  * `.example.com`).
  */
-const holdsHost = (entry: string, host: string): boolean => {
+const entryMatchesHost = (entry: string, host: string): boolean => {
   if (entry === '*') return true
   const address = parseAddress(host)
   if (address === null) {
@@ -110,5 +112,5 @@ const holdsHost = (entry: string, host: string): boolean => {
     return host === domain || host.endsWith(`.${domain}`)
   }
   const network = parseCidr(entry.includes('/') ? entry : `${entry}/${address.family === 4 ? '32' : '128'}`)
-  return network !== null && holds(network, host)
+  return network !== null && cidrContains(network, host)
 }

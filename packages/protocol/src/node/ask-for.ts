@@ -2,12 +2,12 @@ import { request as httpRequest, type IncomingMessage, type RequestOptions } fro
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { type Proxies, proxyFor } from '../net/proxy.ts'
-import { proxyLogin, tunnelTo } from './tunnel.ts'
+import { type ProxySettings, proxyFor } from '../net/proxy.ts'
+import { proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
 
 /** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
-export type Asking = {
-  readonly proxies: Proxies
+export type HttpRequestOptions = {
+  readonly proxies: ProxySettings
   readonly headers: Readonly<Record<string, string>>
   readonly timeoutMs: number
   readonly signal: AbortSignal
@@ -19,10 +19,11 @@ export type Asking = {
  * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates normally. Redirects are
  * not followed.
  */
-export const askFor = async (url: URL, asking: Asking): Promise<IncomingMessage> => {
-  const { timeoutMs, signal, body } = asking
+export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
+  const { timeoutMs, signal, body } = options
   const method = body === undefined ? 'GET' : 'POST'
-  const { way, headers } = url.protocol === 'https:' ? await secureWay(url, asking) : plainWay(url, asking)
+  const { way, headers } =
+    url.protocol === 'https:' ? await httpsTransport(url, options) : httpTransport(url, options)
   return new Promise((resolve, reject) => {
     const begin = (way.protocol ?? url.protocol) === 'https:' ? httpsRequest : httpRequest
     const sent = begin(url, { ...way, method, headers, timeout: timeoutMs, signal }, resolve)
@@ -32,13 +33,16 @@ export const askFor = async (url: URL, asking: Asking): Promise<IncomingMessage>
   })
 }
 
-type Way = {
+type Transport = {
   readonly way: RequestOptions
-  readonly headers: Asking['headers']
+  readonly headers: HttpRequestOptions['headers']
 }
 
-const secureWay = async (url: URL, { proxies, headers, signal }: Asking): Promise<Way> => {
-  const socket = await tunnelTo(url, proxies, signal)
+const httpsTransport = async (
+  url: URL,
+  { proxies, headers, signal }: HttpRequestOptions,
+): Promise<Transport> => {
+  const socket = await tunnelIfProxied(url, proxies, signal)
   if (socket === null) return { way: { agent: false }, headers }
   const host = url.hostname.replace(/^\[|\]$/g, '')
   const secured = connectTls({ socket, host, ...(isIP(host) === 0 ? { servername: host } : {}) })
@@ -46,10 +50,10 @@ const secureWay = async (url: URL, { proxies, headers, signal }: Asking): Promis
 }
 
 /** A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself. */
-const plainWay = (url: URL, { proxies, headers }: Asking): Way => {
+const httpTransport = (url: URL, { proxies, headers }: HttpRequestOptions): Transport => {
   const proxy = proxyFor(url, proxies)
   if (proxy === null) return { way: { agent: false }, headers }
-  const login = proxyLogin(proxy)
+  const login = proxyAuthorization(proxy)
   return {
     way: {
       agent: false,

@@ -1,31 +1,31 @@
 import { connect, type TLSSocket } from 'node:tls'
-import type { Proxies } from '../net/proxy.ts'
+import type { ProxySettings } from '../net/proxy.ts'
 import { SuccessionSchema } from '../wire/handshake.ts'
 import { SUCCESSION_PATH } from '../wire/limits.ts'
 import { readJsonAs } from './json-bytes.ts'
-import { tunnelTo } from './tunnel.ts'
+import { tunnelIfProxied } from './tunnel.ts'
 
-const LONGEST = 131_072
+const MAX_RESPONSE_BYTES = 131_072
 
 /** Reads until the peer closes the connection. */
 const readAll = (tls: TLSSocket): Promise<Buffer> =>
   new Promise((resolve, reject) => {
-    const held: Buffer[] = []
+    const chunks: Buffer[] = []
     let size = 0
     tls.on('data', (bytes: Buffer) => {
-      held.push(bytes)
+      chunks.push(bytes)
       size += bytes.length
-      if (size > LONGEST) tls.destroy(new Error('the answer is too long'))
+      if (size > MAX_RESPONSE_BYTES) tls.destroy(new Error('the answer is too long'))
     })
-    tls.once('end', () => resolve(Buffer.concat(held)))
+    tls.once('end', () => resolve(Buffer.concat(chunks)))
     tls.once('error', reject)
     tls.once('close', () => reject(new Error('the connection was cut')))
   })
 
-const bodyOf = (answer: Buffer): Uint8Array => {
-  const end = answer.indexOf('\r\n\r\n')
-  const isGood = end > 0 && answer.toString('latin1', 0, 20).startsWith('HTTP/1.1 200 ')
-  return isGood ? new Uint8Array(answer.subarray(end + 4)) : new Uint8Array()
+const bodyOf = (response: Buffer): Uint8Array => {
+  const end = response.indexOf('\r\n\r\n')
+  const isGood = end > 0 && response.toString('latin1', 0, 20).startsWith('HTTP/1.1 200 ')
+  return isGood ? new Uint8Array(response.subarray(end + 4)) : new Uint8Array()
 }
 
 /**
@@ -33,15 +33,15 @@ const bodyOf = (answer: Buffer): Uint8Array => {
  * peer is authenticated only by the records' signatures, so the request carries no secrets. Returns an empty
  * list on failure. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
-export const askSuccession = async (
+export const fetchSuccession = async (
   url: URL,
-  { proxies, signal }: { readonly proxies: Proxies | null; readonly signal: AbortSignal },
+  { proxies, signal }: { readonly proxies: ProxySettings | null; readonly signal: AbortSignal },
 ): Promise<readonly string[]> => {
   let tls: TLSSocket | null = null
   const giveUp = (): void => void tls?.destroy()
   signal.addEventListener('abort', giveUp, { once: true })
   try {
-    const through = proxies && (await tunnelTo(url, proxies, signal))
+    const through = proxies && (await tunnelIfProxied(url, proxies, signal))
     const host = url.hostname.replaceAll(/[[\]]/g, '')
     tls = connect({
       ...(through === null ? { host, port: Number(url.port || 443) } : { socket: through }),

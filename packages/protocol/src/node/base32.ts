@@ -4,13 +4,13 @@ const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567'
 export const toBase32 = (bytes: Uint8Array): string => {
   let text = ''
   let bits = 0
-  let held = 0
+  let buffer = 0
   for (const byte of bytes) {
-    held = (held << 8) | byte
-    for (bits += 8; bits >= 5; bits -= 5) text += ALPHABET.charAt((held >>> (bits - 5)) & 31)
-    held &= (1 << bits) - 1
+    buffer = (buffer << 8) | byte
+    for (bits += 8; bits >= 5; bits -= 5) text += ALPHABET.charAt((buffer >>> (bits - 5)) & 31)
+    buffer &= (1 << bits) - 1
   }
-  return bits === 0 ? text : text + ALPHABET.charAt((held << (5 - bits)) & 31)
+  return bits === 0 ? text : text + ALPHABET.charAt((buffer << (5 - bits)) & 31)
 }
 
 /**
@@ -20,18 +20,18 @@ export const toBase32 = (bytes: Uint8Array): string => {
 export const fromBase32 = (text: string): Uint8Array | null => {
   const bytes = new Uint8Array(Math.floor((text.length * 5) / 8))
   let bits = 0
-  let held = 0
+  let buffer = 0
   let at = 0
   for (const character of text) {
     const value = ALPHABET.indexOf(character)
     if (value < 0) return null
-    held = (held << 5) | value
+    buffer = (buffer << 5) | value
     bits += 5
     if (bits < 8) continue
     bits -= 8
-    bytes[at] = held >>> bits
+    bytes[at] = buffer >>> bits
     at += 1
-    held &= (1 << bits) - 1
+    buffer &= (1 << bits) - 1
   }
-  return bits >= 5 || held !== 0 ? null : bytes
+  return bits >= 5 || buffer !== 0 ? null : bytes
 }

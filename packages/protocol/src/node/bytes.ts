@@ -1,11 +1,11 @@
 import { timingSafeEqual } from 'node:crypto'
 
 /** Encodes bytes as unpadded base64url. */
-export const toText = (bytes: Uint8Array): string =>
+export const toBase64Url = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64url')
 
 /** Decodes unpadded base64url. Returns null unless the text is exactly what `toBase64Url` would produce. */
-export const fromText = (text: string): Uint8Array | null => {
+export const fromBase64Url = (text: string): Uint8Array | null => {
   const bytes = Buffer.from(text, 'base64url')
   return bytes.toString('base64url') === text ? new Uint8Array(bytes) : null
 }
@@ -29,19 +29,19 @@ export const fromUtf8 = (bytes: Uint8Array): string | null => {
   }
 }
 
-export const concat = (parts: readonly Uint8Array[]): Uint8Array => {
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
+export const concatBytes = (parts: readonly Uint8Array[]): Uint8Array => {
+  const result = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
   let at = 0
   for (const part of parts) {
-    whole.set(part, at)
+    result.set(part, at)
     at += part.length
   }
-  return whole
+  return result
 }
 
 /** Compares two byte arrays in constant time for a given length. */
 export const equalBytes = (one: Uint8Array, other: Uint8Array): boolean =>
   one.length === other.length && timingSafeEqual(one, other)
 
-export const viewOf = (bytes: Uint8Array): DataView =>
+export const dataViewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

@@ -4,28 +4,33 @@ import type { EnrolmentRecord, HelloBody, NodeState, RefuseCode } from '../wire/
  * A HELLO whose signature has been verified: the host's raw keys, its self-description and its remote
  * address.
  */
-export type Greeting = { nodePub: Uint8Array; sealPub: Uint8Array; body: HelloBody; remoteAddress: string }
+export type AuthenticatedHello = {
+  nodePub: Uint8Array
+  sealPub: Uint8Array
+  body: HelloBody
+  remoteAddress: string
+}
 
 /** A HELLO from a host that also proved possession of a join token. The token has not been consumed yet. */
-export type EnrolGreeting = Greeting & { tokenId: string }
+export type EnrolHello = AuthenticatedHello & { tokenId: string }
 
 /**
  * A HELLO from a returning host. `claimed` is its enrolment record, already verified as signed by this
  * coordinator for this key, or null if it sent none. A coordinator restored from an older backup re-admits a
  * host that has a record, and replies `unknown-node` (never `revoked`) to an unknown host without one.
  */
-export type ResumeGreeting = Greeting & { claimed: EnrolmentRecord | null }
+export type ResumeHello = AuthenticatedHello & { claimed: EnrolmentRecord | null }
 
 /**
  * The decision to admit or reject a host. `serial` and `enrolledAt` (ms since 1970) go into its enrolment
  * record.
  */
-export type Decision =
+export type AdmissionDecision =
   | { ok: true; nodeId: string; state: NodeState; serial: number; enrolledAt: number }
   | { ok: false; code: RefuseCode; retryAfterMs: number }
 
 /** Decides which hosts may connect. It is implemented by the code that stores tokens and hosts. */
-export type Decide = {
+export type AdmissionPolicy = {
   /**
    * Returns a join token's public key, or null if the id is unknown. Expiry and remaining uses are checked by
    * `enrol`.
@@ -36,7 +41,7 @@ export type Decide = {
    * returns the same host. The write must be durable when this resolves, because the host is notified
    * immediately afterwards.
    */
-  enrol: (greeting: EnrolGreeting) => Promise<Decision>
+  enrol: (greeting: EnrolHello) => Promise<AdmissionDecision>
   /** Recognises a host by its key. */
-  resume: (greeting: ResumeGreeting) => Promise<Decision>
+  resume: (greeting: ResumeHello) => Promise<AdmissionDecision>
 }

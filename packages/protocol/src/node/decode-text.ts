@@ -1,5 +1,5 @@
 /** Detects UTF-16 without a byte order mark, where every second byte of ASCII text is zero. */
-const zeroBytes = (bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
+const guessUtf16 = (bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   const head = bytes.subarray(0, 256)
   const share = (first: number): number => {
     const every = head.filter((_, at) => at % 2 === first)
@@ -12,7 +12,7 @@ const zeroBytes = (bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
 const encodingOf = (bytes: Uint8Array): string => {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be'
-  return zeroBytes(bytes) ?? 'utf-8'
+  return guessUtf16(bytes) ?? 'utf-8'
 }
 
 /**

@@ -1,18 +1,18 @@
 import { connect } from 'node:net'
-import type { Probed } from '../messages/probe.ts'
+import type { ProbeReport } from '../messages/probe.ts'
 
 /**
  * The outcome of a TCP connection attempt and its latency in microseconds, which is null if there was no
  * response.
  */
-export type Dialled = Pick<Probed['results'][number], 'outcome' | 'connectUs'>
+export type DialResult = Pick<ProbeReport['results'][number], 'outcome' | 'connectUs'>
 /** Opens a new TCP connection and closes it immediately. */
-export type Dial = (to: { readonly ip: string; readonly port: number }) => Promise<Dialled>
+export type Dial = (to: { readonly ip: string; readonly port: number }) => Promise<DialResult>
 
 /** The source address (null for any) and timeout of a connection attempt. */
 export type DialOptions = { readonly from: string | null; readonly withinMs: number }
 
-const BY_CODE: Readonly<Record<string, Dialled['outcome']>> = {
+const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DialResult['outcome']>> = {
   ECONNREFUSED: 'refused',
   ECONNRESET: 'refused',
   ETIMEDOUT: 'timeout',
@@ -28,7 +28,7 @@ export const makeDial =
     new Promise((resolve) => {
       const began = performance.now()
       const socket = connect({ host: ip, port, ...(from === null ? {} : { localAddress: from }) })
-      const end = (outcome: Dialled['outcome']): void => {
+      const end = (outcome: DialResult['outcome']): void => {
         clearTimeout(timer)
         socket.destroy()
         const isAnswer = outcome === 'open' || outcome === 'refused'
@@ -36,7 +36,9 @@ export const makeDial =
       }
       const timer = setTimeout(() => end('timeout'), withinMs)
       socket.once('connect', () => end('open'))
-      socket.once('error', ({ code }: NodeJS.ErrnoException) => end(BY_CODE[code ?? ''] ?? 'unreachable'))
+      socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+        end(OUTCOME_BY_ERROR_CODE[code ?? ''] ?? 'unreachable'),
+      )
     })
 
 /** Dials from any source address, with a 3 s timeout. */

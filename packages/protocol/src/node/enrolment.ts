@@ -1,6 +1,6 @@
-import { DOMAINS } from '../wire/domains.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { enrolmentRecordSchema, type EnrolmentRecord, type SignedEnrolment } from '../wire/handshake.ts'
-import { fromText, toText } from './bytes.ts'
+import { fromBase64Url, toBase64Url } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
@@ -11,14 +11,21 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 export const signEnrolment = (record: EnrolmentRecord, key: SigningKey): SignedEnrolment => {
   const { nodeId, nodePub, serial, at } = record
   const bytes = jsonBytes({ nodeId, nodePub, serial, at })
-  return { record: toText(bytes), signature: toText(sign(DOMAINS.enrolment, [bytes], key)) }
+  return {
+    record: toBase64Url(bytes),
+    signature: toBase64Url(sign(SIGNATURE_DOMAINS.enrolment, [bytes], key)),
+  }
 }
 
 /** Returns the enrolment record, or null if the signature or the content is invalid. */
-export const openEnrolment = (signed: SignedEnrolment, key: VerifyKey): EnrolmentRecord | null => {
-  const bytes = fromText(signed.record)
-  const signature = fromText(signed.signature)
-  if (bytes === null || signature === null || !verify(DOMAINS.enrolment, [bytes], { signature, key }))
+export const verifyEnrolment = (signed: SignedEnrolment, key: VerifyKey): EnrolmentRecord | null => {
+  const bytes = fromBase64Url(signed.record)
+  const signature = fromBase64Url(signed.signature)
+  if (
+    bytes === null ||
+    signature === null ||
+    !verify(SIGNATURE_DOMAINS.enrolment, [bytes], { signature, key })
+  )
     return null
   const read = readJsonAs(enrolmentRecordSchema, bytes)
   return read.ok ? read.value : null

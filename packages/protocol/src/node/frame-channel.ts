@@ -1,10 +1,10 @@
-import type { Direction } from '../wire/frame-head.ts'
+import type { FrameDirection } from '../wire/frame-head.ts'
 import { decodeFrame, encodeFrame, type FrameContent, type FrameResult } from './frame.ts'
 import type { SigningKey, VerifyKey } from './sign.ts'
 
 /** Options for one end of an open session. `sends` is the direction in which this end writes. */
 export type FrameChannelOptions = {
-  sends: Direction
+  sends: FrameDirection
   sessionId: Uint8Array
   key: SigningKey
   peer: VerifyKey
@@ -24,7 +24,7 @@ export type FrameChannel = {
 /** Creates the frame channel for one session. It must not outlive the connection. */
 export const createFrameChannel = (options: FrameChannelOptions): FrameChannel => {
   const { sends, sessionId, key, peer } = options
-  const receives: Direction = sends === 'a2c' ? 'c2a' : 'a2c'
+  const receives: FrameDirection = sends === 'a2c' ? 'c2a' : 'a2c'
   let sent = 0
   let received = 0
   return {

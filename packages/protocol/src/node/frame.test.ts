@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { CLOSE } from '../wire/close-codes.ts'
-import { DOMAINS } from '../wire/domains.ts'
+import { CLOSE_CODES } from '../wire/close-codes.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { FRAME_OFFSETS } from '../wire/frame-head.ts'
-import { concat, utf8, viewOf } from './bytes.ts'
+import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 import { createFrameChannel } from './frame-channel.ts'
 import { decodeFrame, encodeFrame, type FrameContent } from './frame.ts'
-import { sign, signingKey } from './sign.ts'
+import { sign, signingKeyFromSeed } from './sign.ts'
 
-const agent = signingKey(new Uint8Array(32).fill(1))
-const coordinator = signingKey(new Uint8Array(32).fill(2))
+const agent = signingKeyFromSeed(new Uint8Array(32).fill(1))
+const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(2))
 const sessionId = new Uint8Array(32).fill(3)
 const expected = { direction: 'a2c', sessionId, seq: 1 } as const
 const id = '11111111-1111-4111-8111-111111111111'
@@ -23,13 +23,13 @@ const signedRaw = (
   const header = typeof headerText === 'string' ? utf8(headerText) : headerText
   const head = new Uint8Array(FRAME_OFFSETS.header)
   head.set(utf8('DRV1'))
-  const view = viewOf(head)
+  const view = dataViewOf(head)
   view.setUint8(FRAME_OFFSETS.kind, 1)
   view.setUint16(FRAME_OFFSETS.headerLength, header.length)
   view.setBigUint64(FRAME_OFFSETS.seq, 1n)
   change(view)
-  const unsigned = concat([head, header])
-  return concat([unsigned, sign(DOMAINS.frameToCoordinator, [sessionId, unsigned], agent)])
+  const unsigned = concatBytes([head, header])
+  return concatBytes([unsigned, sign(SIGNATURE_DOMAINS.frameToCoordinator, [sessionId, unsigned], agent)])
 }
 
 const closeOf = (bytes: Uint8Array): number | 'ok' => {
@@ -46,31 +46,31 @@ describe('frame encoding', () => {
     [
       'another version of the layout',
       signedRaw('', (view) => view.setUint8(3, '2'.charCodeAt(0))),
-      CLOSE.version,
+      CLOSE_CODES.version,
     ],
-    ['another magic', signedRaw('', (view) => view.setUint8(0, 0)), CLOSE.malformed],
-    ['kind 0', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.kind, 0)), CLOSE.malformed],
-    ['kind 4', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.kind, 4)), CLOSE.malformed],
-    ['flags 1', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.flags, 1)), CLOSE.malformed],
+    ['another magic', signedRaw('', (view) => view.setUint8(0, 0)), CLOSE_CODES.malformed],
+    ['kind 0', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.kind, 0)), CLOSE_CODES.malformed],
+    ['kind 4', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.kind, 4)), CLOSE_CODES.malformed],
+    ['flags 1', signedRaw('', (view) => view.setUint8(FRAME_OFFSETS.flags, 1)), CLOSE_CODES.malformed],
     [
       'a header length one too long',
       signedRaw('', (view) => view.setUint16(FRAME_OFFSETS.headerLength, 1)),
-      CLOSE.malformed,
+      CLOSE_CODES.malformed,
     ],
-    ['a header of 1,025 bytes', signedRaw('x'.repeat(1_025)), CLOSE.malformed],
-    ['an ack body over its limit', ackOf(16_385), CLOSE.tooLarge],
-    ['no header at all', signedRaw(''), CLOSE.malformed],
-    ['an unknown header field', signedRaw(`{"t":"a","id":"${id}","x":1}`), CLOSE.malformed],
-    ['an id that is no UUID', signedRaw('{"t":"a","id":"1"}'), CLOSE.malformed],
-    ['header and end of frame only', frame().subarray(0, 83), CLOSE.malformed],
-    ['84 zero bytes', new Uint8Array(84), CLOSE.malformed],
+    ['a header of 1,025 bytes', signedRaw('x'.repeat(1_025)), CLOSE_CODES.malformed],
+    ['an ack body over its limit', ackOf(16_385), CLOSE_CODES.tooLarge],
+    ['no header at all', signedRaw(''), CLOSE_CODES.malformed],
+    ['an unknown header field', signedRaw(`{"t":"a","id":"${id}","x":1}`), CLOSE_CODES.malformed],
+    ['an id that is no UUID', signedRaw('{"t":"a","id":"1"}'), CLOSE_CODES.malformed],
+    ['header and end of frame only', frame().subarray(0, 83), CLOSE_CODES.malformed],
+    ['84 zero bytes', new Uint8Array(84), CLOSE_CODES.malformed],
   ])('rejects a frame with %s', (_name, bytes, close) => {
     expect(closeOf(bytes)).toBe(close)
   })
 
   it.each([0n, 2n, 3n, 2n ** 64n - 1n])('rejects a frame with sequence number %i', (seq) => {
     const bytes = signedRaw(`{"t":"a","id":"${id}"}`, (view) => view.setBigUint64(FRAME_OFFSETS.seq, seq))
-    expect(closeOf(bytes)).toBe(CLOSE.badSignature)
+    expect(closeOf(bytes)).toBe(CLOSE_CODES.badSignature)
   })
 
   it('rejects a frame from another session, direction or key', () => {
@@ -84,7 +84,7 @@ describe('frame encoding', () => {
   it("verifies a frame's signature before parsing its header", () => {
     const bad = signedRaw('{"t":1,"t":2}')
     bad[bad.length - 1] = (bad[bad.length - 1] ?? 0) ^ 1
-    expect(closeOf(bad)).toBe(CLOSE.badSignature)
+    expect(closeOf(bad)).toBe(CLOSE_CODES.badSignature)
   })
 
   it('throws when encoding an oversized frame', () => {
@@ -116,11 +116,11 @@ describe('createFrameChannel', () => {
   })
 
   it('rejects truncated frames and frames with trailing bytes', () => {
-    const whole = frame()
-    for (let length = 0; length < whole.length; length += 1)
-      expect(closeOf(whole.subarray(0, length))).not.toBe('ok')
-    expect(closeOf(concat([whole, new Uint8Array(1)]))).toBe(CLOSE.malformed)
-    expect(closeOf(concat([whole, whole]))).toBe(CLOSE.malformed)
+    const complete = frame()
+    for (let length = 0; length < complete.length; length += 1)
+      expect(closeOf(complete.subarray(0, length))).not.toBe('ok')
+    expect(closeOf(concatBytes([complete, new Uint8Array(1)]))).toBe(CLOSE_CODES.malformed)
+    expect(closeOf(concatBytes([complete, complete]))).toBe(CLOSE_CODES.malformed)
   })
 
   it('rejects its own frames when they are reflected back', () => {
@@ -151,19 +151,19 @@ it('rejects 50,000 mutated frames without throwing', () => {
 function ackOf(bodyLength: number): Uint8Array {
   const head = new Uint8Array(FRAME_OFFSETS.header)
   head.set(utf8('DRV1'))
-  const view = viewOf(head)
+  const view = dataViewOf(head)
   view.setUint8(FRAME_OFFSETS.kind, 2)
   view.setUint32(FRAME_OFFSETS.bodyLength, bodyLength)
   view.setBigUint64(FRAME_OFFSETS.seq, 1n)
-  const unsigned = concat([head, new Uint8Array(bodyLength)])
-  return concat([unsigned, sign(DOMAINS.frameToCoordinator, [sessionId, unsigned], agent)])
+  const unsigned = concatBytes([head, new Uint8Array(bodyLength)])
+  return concatBytes([unsigned, sign(SIGNATURE_DOMAINS.frameToCoordinator, [sessionId, unsigned], agent)])
 }
 
-function seeded(seed: number): (below: number) => number {
+function seeded(seed: number): (limit: number) => number {
   let state = seed
-  return (below) => {
+  return (limit) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
-    return Math.floor((state / 2 ** 32) * below)
+    return Math.floor((state / 2 ** 32) * limit)
   }
 }
 
@@ -171,14 +171,14 @@ function seeded(seed: number): (below: number) => number {
  * Randomly changes, truncates, duplicates or moves bytes, favouring the start of the frame, where the lengths
  * are.
  */
-function mutate(original: Uint8Array, next: (below: number) => number): Uint8Array {
+function mutate(original: Uint8Array, next: (limit: number) => number): Uint8Array {
   const bytes = new Uint8Array(original)
   const at = next(3) === 0 ? next(FRAME_OFFSETS.header) : next(bytes.length)
   const kind = next(5)
   if (kind === 0) bytes[at] = (bytes[at] ?? 0) ^ (1 << next(8))
   else if (kind === 1) bytes[at] = next(256)
   else if (kind === 2) return bytes.subarray(0, at)
-  else if (kind === 3) return concat([bytes.subarray(0, at), bytes.subarray(next(bytes.length))])
+  else if (kind === 3) return concatBytes([bytes.subarray(0, at), bytes.subarray(next(bytes.length))])
   else bytes.copyWithin(at, next(bytes.length), bytes.length)
   return bytes
 }

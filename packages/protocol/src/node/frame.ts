@@ -1,18 +1,18 @@
-import { CLOSE, type CloseCode } from '../wire/close-codes.ts'
-import { DOMAINS, type Domain } from '../wire/domains.ts'
+import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
 import {
   FRAME_KINDS,
   FRAME_MAGIC,
-  FRAME_MIN,
+  MIN_FRAME_BYTES,
   FRAME_OFFSETS,
   SIGNATURE_LENGTH,
   frameHeaderSchema,
-  type Direction,
+  type FrameDirection,
   type FrameHeader,
   type FrameKind,
 } from '../wire/frame-head.ts'
 import { WIRE_LIMITS } from '../wire/limits.ts'
-import { concat, utf8, viewOf } from './bytes.ts'
+import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
@@ -20,7 +20,7 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 export type FrameContent = { kind: FrameKind; header: FrameHeader; body: Uint8Array }
 
 /** A frame's session and direction. The signature covers both. */
-export type FrameSession = { direction: Direction; sessionId: Uint8Array }
+export type FrameSession = { direction: FrameDirection; sessionId: Uint8Array }
 
 /** A verified and decoded frame, or a close code and a reason that doesn't quote the frame. */
 export type FrameResult = { ok: true; frame: FrameContent } | { ok: false; close: CloseCode; reason: string }
@@ -35,14 +35,14 @@ export const encodeFrame = (
   if (header.length > WIRE_LIMITS.header) throw new RangeError('frame header too long')
   if (content.body.length > bodyLimit(content.kind)) throw new RangeError('frame body too long')
   const head = new Uint8Array(FRAME_OFFSETS.header)
-  const view = viewOf(head)
+  const view = dataViewOf(head)
   head.set(utf8(FRAME_MAGIC))
   view.setUint8(FRAME_OFFSETS.kind, FRAME_KINDS[content.kind])
   view.setUint16(FRAME_OFFSETS.headerLength, header.length)
   view.setUint32(FRAME_OFFSETS.bodyLength, content.body.length)
   view.setBigUint64(FRAME_OFFSETS.seq, BigInt(session.seq))
-  const unsigned = concat([head, header, content.body])
-  return concat([unsigned, sign(domainOf(session.direction), [session.sessionId, unsigned], key)])
+  const unsigned = concatBytes([head, header, content.body])
+  return concatBytes([unsigned, sign(domainOf(session.direction), [session.sessionId, unsigned], key)])
 }
 
 /** Verifies a frame's signature, session and sequence number before parsing its header. */
@@ -56,12 +56,12 @@ export const decodeFrame = (
   const unsigned = bytes.subarray(0, bytes.length - SIGNATURE_LENGTH)
   const signature = bytes.subarray(bytes.length - SIGNATURE_LENGTH)
   if (!verify(domainOf(expected.direction), [expected.sessionId, unsigned], { signature, key })) {
-    return refuse(CLOSE.badSignature, 'signature')
+    return refuse(CLOSE_CODES.badSignature, 'signature')
   }
-  if (head.seq !== BigInt(expected.seq)) return refuse(CLOSE.badSignature, 'sequence')
+  if (head.seq !== BigInt(expected.seq)) return refuse(CLOSE_CODES.badSignature, 'sequence')
   const bodyAt = FRAME_OFFSETS.header + head.headerLength
   const header = readJsonAs(frameHeaderSchema, unsigned.subarray(FRAME_OFFSETS.header, bodyAt))
-  if (!header.ok) return refuse(CLOSE.malformed, `header: ${header.reason}`)
+  if (!header.ok) return refuse(CLOSE_CODES.malformed, `header: ${header.reason}`)
   return { ok: true, frame: { kind: head.kind, header: header.value, body: unsigned.subarray(bodyAt) } }
 }
 
@@ -71,28 +71,27 @@ type Head = { ok: true; kind: FrameKind; headerLength: number; seq: bigint }
 const refuse = (close: CloseCode, reason: string): Refused => ({ ok: false, close, reason })
 
 const readHead = (bytes: Uint8Array): Head | Refused => {
-  if (bytes.length < FRAME_MIN) return refuse(CLOSE.malformed, 'too short')
+  if (bytes.length < MIN_FRAME_BYTES) return refuse(CLOSE_CODES.malformed, 'too short')
   const magic = magicFault(bytes)
   if (magic !== null) return refuse(magic, 'magic')
-  const view = viewOf(bytes)
+  const view = dataViewOf(bytes)
   const kind = kindOf(view.getUint8(FRAME_OFFSETS.kind))
-  if (kind === null) return refuse(CLOSE.malformed, 'kind')
-  if (view.getUint8(FRAME_OFFSETS.flags) !== 0) return refuse(CLOSE.malformed, 'flags')
+  if (kind === null) return refuse(CLOSE_CODES.malformed, 'kind')
+  if (view.getUint8(FRAME_OFFSETS.flags) !== 0) return refuse(CLOSE_CODES.malformed, 'flags')
   const headerLength = view.getUint16(FRAME_OFFSETS.headerLength)
   const bodyLength = view.getUint32(FRAME_OFFSETS.bodyLength)
-  if (headerLength > WIRE_LIMITS.header) return refuse(CLOSE.malformed, 'header length')
-  if (bytes.length !== FRAME_MIN + headerLength + bodyLength) return refuse(CLOSE.malformed, 'length')
-  if (bodyLength > bodyLimit(kind)) return refuse(CLOSE.tooLarge, 'body length')
+  if (headerLength > WIRE_LIMITS.header) return refuse(CLOSE_CODES.malformed, 'header length')
+  if (bytes.length !== MIN_FRAME_BYTES + headerLength + bodyLength)
+    return refuse(CLOSE_CODES.malformed, 'length')
+  if (bodyLength > bodyLimit(kind)) return refuse(CLOSE_CODES.tooLarge, 'body length')
   return { ok: true, kind, headerLength, seq: view.getBigUint64(FRAME_OFFSETS.seq) }
 }
 
-/**
- * `DRV` followed by a different digit is another version of the frame layout. Any other magic is malformed.
- */
+/** `DRV` followed by a different digit is another version of the frame layout. Any other magic is malformed. */
 const magicFault = (bytes: Uint8Array): CloseCode | null => {
   const magic = Buffer.from(bytes.subarray(0, FRAME_MAGIC.length)).toString('latin1')
   if (magic === FRAME_MAGIC) return null
-  return /^DRV[0-9]$/.test(magic) ? CLOSE.version : CLOSE.malformed
+  return /^DRV[0-9]$/.test(magic) ? CLOSE_CODES.version : CLOSE_CODES.malformed
 }
 
 const kindOf = (code: number): FrameKind | null => {
@@ -104,5 +103,5 @@ const kindOf = (code: number): FrameKind | null => {
 const bodyLimit = (kind: FrameKind): number =>
   ({ data: WIRE_LIMITS.dataBody, ack: WIRE_LIMITS.ackBody, bye: WIRE_LIMITS.byeBody })[kind]
 
-const domainOf = (direction: Direction): Domain =>
-  direction === 'a2c' ? DOMAINS.frameToCoordinator : DOMAINS.frameToAgent
+const domainOf = (direction: FrameDirection): SignatureDomain =>
+  direction === 'a2c' ? SIGNATURE_DOMAINS.frameToCoordinator : SIGNATURE_DOMAINS.frameToAgent

@@ -1,18 +1,26 @@
-import { CLOSE, type CloseCode } from '../wire/close-codes.ts'
-import { DOMAINS } from '../wire/domains.ts'
-import type { Accept, HelloBody, HelloFacts, Refuse, SignedEnrolment } from '../wire/handshake.ts'
+import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
+import type {
+  AcceptMessage,
+  HelloBody,
+  HelloFacts,
+  RefuseMessage,
+  SignedEnrolment,
+} from '../wire/handshake.ts'
 import { PROTOCOL_VERSION, PROTOCOL_VERSIONS } from '../wire/limits.ts'
-import { readAnswer, readChallenge } from './answer-bytes.ts'
-import { concat, equalBytes, fromText, toText } from './bytes.ts'
-import { openEnrolment } from './enrolment.ts'
+import { readHandshakeReply, readChallenge } from './answer-bytes.ts'
+import { concatBytes, equalBytes, fromBase64Url, toBase64Url } from './bytes.ts'
+import { verifyEnrolment } from './enrolment.ts'
 import { encodeHello } from './hello-bytes.ts'
 import { jsonBytes } from './json-bytes.ts'
 import { sign, type SigningKey, type VerifyKey } from './sign.ts'
-import { tokenSigningKey, type Token } from './token.ts'
+import { tokenSigningKey, type TokenParts } from './token.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
 /** A host authenticates with a join token the first time, and with its enrolment record afterwards. */
-export type Entry = { mode: 'enrol'; token: Token } | { mode: 'resume'; enrolment: SignedEnrolment | null }
+export type HandshakeCredentials =
+  | { mode: 'enrol'; token: TokenParts }
+  | { mode: 'resume'; enrolment: SignedEnrolment | null }
 
 /**
  * The inputs of a client handshake: keys, the pinned coordinator key, host facts, the observed TLS pin, a
@@ -22,7 +30,7 @@ export type ClientHandshakeOptions = {
   node: SigningKey
   sealPub: Uint8Array
   coordinator: VerifyKey
-  entry: Entry
+  entry: HandshakeCredentials
   facts: HelloFacts
   tlsPin: string
   nonceA: Uint8Array
@@ -39,14 +47,14 @@ export type ClientFault = 'malformed' | 'version' | 'coordinator-key-mismatch'
  * The client's next action after a handshake message: send bytes, use the open session, handle a signed
  * refusal, or close.
  */
-export type ClientStep =
+export type ClientHandshakeStep =
   | { do: 'send'; bytes: Uint8Array }
-  | { do: 'open'; accept: Accept; sessionId: Uint8Array }
-  | { do: 'refused'; refuse: Refuse }
+  | { do: 'open'; accept: AcceptMessage; sessionId: Uint8Array }
+  | { do: 'refused'; refuse: RefuseMessage }
   | { do: 'fail'; close: CloseCode; fault: ClientFault; reason: string }
 
 /** The agent's side of the handshake. Pass it each received message and perform the returned step. */
-export type ClientHandshake = { receive: (bytes: Uint8Array) => ClientStep }
+export type ClientHandshake = { receive: (bytes: Uint8Array) => ClientHandshakeStep }
 
 /** Creates the client handshake for one connection. It sends nothing until CHALLENGE arrives. */
 export const createClientHandshake = (options: ClientHandshakeOptions): ClientHandshake => {
@@ -56,12 +64,12 @@ export const createClientHandshake = (options: ClientHandshakeOptions): ClientHa
       if (transcript !== null) return readReply(options, bytes, transcript)
       const challenge = readChallenge(bytes)
       if (!challenge.ok) return fail('malformed', `challenge: ${challenge.reason}`)
-      const nonceC = fromText(challenge.value.nonceC)
+      const nonceC = fromBase64Url(challenge.value.nonceC)
       if (nonceC === null) return fail('malformed', 'challenge: nonce')
       if (!challenge.value.versions.includes(PROTOCOL_VERSION)) return fail('version', 'no version in common')
       const unsigned = unsignedHello(options, nonceC)
       transcript = transcriptHash(bytes, unsigned)
-      return { do: 'send', bytes: concat([unsigned, ...signatures(options, unsigned)]) }
+      return { do: 'send', bytes: concatBytes([unsigned, ...signatures(options, unsigned)]) }
     },
   }
 }
@@ -72,7 +80,7 @@ const unsignedHello = (options: ClientHandshakeOptions, nonceC: Uint8Array): Uin
     ...options.facts,
     versions: [...PROTOCOL_VERSIONS],
     minVersion: PROTOCOL_VERSION,
-    coordinatorPinned: toText(options.coordinator.publicKey),
+    coordinatorPinned: toBase64Url(options.coordinator.publicKey),
     tlsPin: options.tlsPin,
     enrolment: entry.mode === 'resume' ? entry.enrolment : null,
     wallTime: options.wallTime,
@@ -85,29 +93,29 @@ const unsignedHello = (options: ClientHandshakeOptions, nonceC: Uint8Array): Uin
 }
 
 const signatures = (options: ClientHandshakeOptions, unsigned: Uint8Array): Uint8Array[] => {
-  const byNode = sign(DOMAINS.helloNode, [unsigned], options.node)
+  const byNode = sign(SIGNATURE_DOMAINS.helloNode, [unsigned], options.node)
   if (options.entry.mode === 'resume') return [byNode]
-  return [byNode, sign(DOMAINS.helloToken, [unsigned], tokenSigningKey(options.entry.token))]
+  return [byNode, sign(SIGNATURE_DOMAINS.helloToken, [unsigned], tokenSigningKey(options.entry.token))]
 }
 
 const readReply = (
   options: ClientHandshakeOptions,
   bytes: Uint8Array,
   transcript: Uint8Array,
-): ClientStep => {
-  const answer = readAnswer(bytes, transcript, options.coordinator)
-  if (answer.kind === 'bad') {
+): ClientHandshakeStep => {
+  const verified = readHandshakeReply(bytes, transcript, options.coordinator)
+  if (verified.kind === 'bad') {
     return fail(
-      answer.fault === 'signature' ? 'coordinator-key-mismatch' : 'malformed',
-      `answer: ${answer.reason}`,
+      verified.fault === 'signature' ? 'coordinator-key-mismatch' : 'malformed',
+      `answer: ${verified.reason}`,
     )
   }
-  const said = answer.kind === 'accept' ? answer.accept : answer.refuse
-  if (!sameBytes(said.transcriptHash, transcript)) return fail('malformed', 'answer: transcript')
-  if (answer.kind === 'refuse') return { do: 'refused', refuse: answer.refuse }
-  const reason = acceptFault(options, answer.accept, sessionIdOf(transcript))
+  const reply = verified.kind === 'accept' ? verified.accept : verified.refuse
+  if (!sameBytes(reply.transcriptHash, transcript)) return fail('malformed', 'answer: transcript')
+  if (verified.kind === 'refuse') return { do: 'refused', refuse: verified.refuse }
+  const reason = acceptFault(options, verified.accept, sessionIdOf(transcript))
   if (reason !== null) return fail('malformed', `accept: ${reason}`)
-  return { do: 'open', accept: answer.accept, sessionId: sessionIdOf(transcript) }
+  return { do: 'open', accept: verified.accept, sessionId: sessionIdOf(transcript) }
 }
 
 /**
@@ -116,29 +124,29 @@ const readReply = (
  */
 const acceptFault = (
   options: ClientHandshakeOptions,
-  accept: Accept,
+  accept: AcceptMessage,
   sessionId: Uint8Array,
 ): string | null => {
   if (!sameBytes(accept.sessionId, sessionId)) return 'session'
   if (!PROTOCOL_VERSIONS.includes(accept.version)) return 'version'
-  const record = openEnrolment(accept.enrolment, options.coordinator)
+  const record = verifyEnrolment(accept.enrolment, options.coordinator)
   if (record === null || record.nodeId !== accept.nodeId) return 'enrolment'
   if (!sameBytes(record.nodePub, options.node.publicKey)) return 'enrolment key'
-  const held = options.entry.mode === 'resume' ? options.entry.enrolment : null
-  if (held === null) return null
-  return openEnrolment(held, options.coordinator)?.nodeId === accept.nodeId ? null : 'another node'
+  const presented = options.entry.mode === 'resume' ? options.entry.enrolment : null
+  if (presented === null) return null
+  return verifyEnrolment(presented, options.coordinator)?.nodeId === accept.nodeId ? null : 'another node'
 }
 
 const sameBytes = (text: string, bytes: Uint8Array): boolean => {
-  const decoded = fromText(text)
+  const decoded = fromBase64Url(text)
   return decoded !== null && equalBytes(decoded, bytes)
 }
 
-const fail = (fault: ClientFault, reason: string): ClientStep => {
+const fail = (fault: ClientFault, reason: string): ClientHandshakeStep => {
   const close = {
-    malformed: CLOSE.malformed,
-    version: CLOSE.version,
-    'coordinator-key-mismatch': CLOSE.badSignature,
+    malformed: CLOSE_CODES.malformed,
+    version: CLOSE_CODES.version,
+    'coordinator-key-mismatch': CLOSE_CODES.badSignature,
   }
   return { do: 'fail', close: close[fault], fault, reason }
 }

@@ -1,21 +1,21 @@
-import { CLOSE, type CloseCode } from '../wire/close-codes.ts'
-import { DOMAINS } from '../wire/domains.ts'
+import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import {
   helloBodySchema,
-  type Accept,
+  type AcceptMessage,
   type HelloBody,
   type NodeState,
   type RefuseCode,
 } from '../wire/handshake.ts'
 import { PROTOCOL_VERSIONS } from '../wire/limits.ts'
 import { encodeAccept, encodeChallenge, encodeRefuse } from './answer-bytes.ts'
-import { equalBytes, toText } from './bytes.ts'
-import type { Decide, Decision } from './decide.ts'
-import { openEnrolment, signEnrolment } from './enrolment.ts'
+import { equalBytes, toBase64Url } from './bytes.ts'
+import type { AdmissionPolicy, AdmissionDecision } from './decide.ts'
+import { verifyEnrolment, signEnrolment } from './enrolment.ts'
 import { splitHello, type HelloParts } from './hello-bytes.ts'
 import { readJsonAs } from './json-bytes.ts'
-import { sealKeyFault } from './points.ts'
-import { verify, verifyKey, type SigningKey, type VerifyKey } from './sign.ts'
+import { validateSealKey } from './points.ts'
+import { verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
 /**
@@ -28,7 +28,7 @@ export type ServerIdentity = { key: SigningKey; tlsPins: readonly string[]; behi
  * The session parameters that ACCEPT sends to every agent. `serverTime` and `epoch` are read when the reply
  * is built.
  */
-export type SessionOffer = Pick<Accept, 'endpoints' | 'epoch' | 'limits' | 'serverTime'>
+export type SessionOffer = Pick<AcceptMessage, 'endpoints' | 'epoch' | 'limits' | 'serverTime'>
 
 /**
  * The inputs of a server handshake. `budget` is called once before signatures are checked, and false closes
@@ -41,11 +41,11 @@ export type ServerHandshakeOptions = {
   remoteAddress: string
   offer: () => SessionOffer
   budget: () => boolean
-  decide: Decide
+  decide: AdmissionPolicy
 }
 
 /** A host that passed the handshake. Its session opens only once its first frame has been verified. */
-export type Admitted = {
+export type AdmittedHost = {
   nodeId: string
   state: NodeState
   nodeKey: VerifyKey
@@ -55,13 +55,16 @@ export type Admitted = {
 }
 
 /** The coordinator's next action after HELLO: send a signed reply, or close without replying. */
-export type ServerStep =
-  | { do: 'accept'; bytes: Uint8Array; admitted: Admitted }
+export type ServerHandshakeStep =
+  | { do: 'accept'; bytes: Uint8Array; admitted: AdmittedHost }
   | { do: 'refuse'; bytes: Uint8Array; code: RefuseCode; close: CloseCode }
   | { do: 'close'; close: CloseCode; reason: string }
 
 /** The coordinator's side of the handshake. Send `challenge`, then pass the single reply to `hello`. */
-export type ServerHandshake = { challenge: Uint8Array; hello: (bytes: Uint8Array) => Promise<ServerStep> }
+export type ServerHandshake = {
+  challenge: Uint8Array
+  hello: (bytes: Uint8Array) => Promise<ServerHandshakeStep>
+}
 
 /**
  * Creates the server handshake for one connection. Cheap checks run first, and no JSON is parsed until the
@@ -70,16 +73,16 @@ export type ServerHandshake = { challenge: Uint8Array; hello: (bytes: Uint8Array
 export const createServerHandshake = (options: ServerHandshakeOptions): ServerHandshake => {
   const { identity, bootId, nonceC } = options
   const challenge = encodeChallenge({
-    nonceC: toText(nonceC),
+    nonceC: toBase64Url(nonceC),
     versions: [...PROTOCOL_VERSIONS],
-    coordinatorPub: toText(identity.key.publicKey),
+    coordinatorPub: toBase64Url(identity.key.publicKey),
     bootId,
     serverTime: options.offer().serverTime,
   })
   return {
     challenge,
     hello: async (bytes) => {
-      const proved = proveHello(options, bytes)
+      const proved = verifyHello(options, bytes)
       if (proved.do === 'close') return proved
       const reply: Reply = { options, transcript: transcriptHash(challenge, proved.hello.unsigned) }
       const early = refusalBeforeDecision(identity, proved.body)
@@ -90,7 +93,7 @@ export const createServerHandshake = (options: ServerHandshakeOptions): ServerHa
   }
 }
 
-type Proved = { do: 'go'; hello: HelloParts; nodeKey: VerifyKey; body: HelloBody }
+type VerifiedHello = { do: 'go'; hello: HelloParts; nodeKey: VerifyKey; body: HelloBody }
 type Closed = { do: 'close'; close: CloseCode; reason: string }
 type Reply = { options: ServerHandshakeOptions; transcript: Uint8Array }
 type Refusal = { code: RefuseCode; retryAfterMs: number }
@@ -98,21 +101,23 @@ type Refusal = { code: RefuseCode; retryAfterMs: number }
 const closed = (close: CloseCode, reason: string): Closed => ({ do: 'close', close, reason })
 
 /** Checks the size, version, nonce echo, rate budget, keys, signature and body, in that order. */
-const proveHello = (options: ServerHandshakeOptions, bytes: Uint8Array): Proved | Closed => {
+const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): VerifiedHello | Closed => {
   const split = splitHello(bytes)
   if (!split.ok) return closed(split.close, 'hello')
   const { hello } = split
-  if (!equalBytes(hello.nonceC, options.nonceC)) return closed(CLOSE.badSignature, 'nonce')
-  if (!options.budget()) return closed(CLOSE.rate, 'signature budget')
-  const nodeKey = verifyKey(hello.nodePub)
-  if (nodeKey === null || sealKeyFault(hello.sealPub) !== null) return closed(CLOSE.refused, 'key')
-  if (!verify(DOMAINS.helloNode, [hello.unsigned], { signature: hello.nodeSignature, key: nodeKey })) {
-    return closed(CLOSE.badSignature, 'signature')
+  if (!equalBytes(hello.nonceC, options.nonceC)) return closed(CLOSE_CODES.badSignature, 'nonce')
+  if (!options.budget()) return closed(CLOSE_CODES.rate, 'signature budget')
+  const nodeKey = toVerifyKey(hello.nodePub)
+  if (nodeKey === null || validateSealKey(hello.sealPub) !== null) return closed(CLOSE_CODES.refused, 'key')
+  if (
+    !verify(SIGNATURE_DOMAINS.helloNode, [hello.unsigned], { signature: hello.nodeSignature, key: nodeKey })
+  ) {
+    return closed(CLOSE_CODES.badSignature, 'signature')
   }
   const body = readJsonAs(helloBodySchema, hello.body)
-  if (!body.ok) return closed(CLOSE.malformed, `hello: ${body.reason}`)
-  if (body.value.coordinatorPinned !== toText(options.identity.key.publicKey)) {
-    return closed(CLOSE.refused, 'agent of another coordinator')
+  if (!body.ok) return closed(CLOSE_CODES.malformed, `hello: ${body.reason}`)
+  if (body.value.coordinatorPinned !== toBase64Url(options.identity.key.publicKey)) {
+    return closed(CLOSE_CODES.refused, 'agent of another coordinator')
   }
   return { do: 'go', hello, nodeKey, body: body.value }
 }
@@ -126,9 +131,12 @@ const refusalBeforeDecision = (identity: ServerIdentity, body: HelloBody): Refus
 const chosenVersion = (body: HelloBody): number | null =>
   PROTOCOL_VERSIONS.find((version) => version >= body.minVersion && body.versions.includes(version)) ?? null
 
-const TOKEN_REFUSED: Decision = { ok: false, code: 'token-refused', retryAfterMs: 60_000 }
+const TOKEN_REFUSED: AdmissionDecision = { ok: false, code: 'token-refused', retryAfterMs: 60_000 }
 
-const decideOn = async (options: ServerHandshakeOptions, proved: Proved): Promise<Decision> => {
+const decideOn = async (
+  options: ServerHandshakeOptions,
+  proved: VerifiedHello,
+): Promise<AdmissionDecision> => {
   const { hello, body } = proved
   const greeting = {
     nodePub: hello.nodePub,
@@ -141,50 +149,57 @@ const decideOn = async (options: ServerHandshakeOptions, proved: Proved): Promis
   const known = await options.decide.tokenKey(hello.tokenId)
   // An unknown token id is verified against the coordinator's own key, so that it takes as long as a known
   // one.
-  const key = verifyKey(known ?? options.identity.key.publicKey)
+  const key = toVerifyKey(known ?? options.identity.key.publicKey)
   const signature = hello.tokenSignature ?? new Uint8Array()
-  const holds = key !== null && verify(DOMAINS.helloToken, [hello.unsigned], { signature, key })
-  return known !== null && holds
+  const isValid = key !== null && verify(SIGNATURE_DOMAINS.helloToken, [hello.unsigned], { signature, key })
+  return known !== null && isValid
     ? options.decide.enrol({ ...greeting, tokenId: hello.tokenId })
     : TOKEN_REFUSED
 }
 
-const claimedRecord = (options: ServerHandshakeOptions, proved: Proved): ReturnType<typeof openEnrolment> => {
-  const own = verifyKey(options.identity.key.publicKey)
+const claimedRecord = (
+  options: ServerHandshakeOptions,
+  proved: VerifiedHello,
+): ReturnType<typeof verifyEnrolment> => {
+  const own = toVerifyKey(options.identity.key.publicKey)
   if (proved.body.enrolment === null || own === null) return null
-  const record = openEnrolment(proved.body.enrolment, own)
-  return record?.nodePub === toText(proved.hello.nodePub) ? record : null
+  const record = verifyEnrolment(proved.body.enrolment, own)
+  return record?.nodePub === toBase64Url(proved.hello.nodePub) ? record : null
 }
 
-const accept = (reply: Reply, proved: Proved, decision: Decision & { ok: true }): ServerStep => {
+const accept = (
+  reply: Reply,
+  proved: VerifiedHello,
+  decision: AdmissionDecision & { ok: true },
+): ServerHandshakeStep => {
   const { options, transcript } = reply
   const { nodeId, state, serial, enrolledAt } = decision
   const { key } = options.identity
   const sessionId = sessionIdOf(transcript)
-  const nodePub = toText(proved.hello.nodePub)
-  const message: Accept = {
+  const nodePub = toBase64Url(proved.hello.nodePub)
+  const message: AcceptMessage = {
     ...options.offer(),
-    sessionId: toText(sessionId),
+    sessionId: toBase64Url(sessionId),
     nodeId,
     state,
     enrolment: signEnrolment({ nodeId, nodePub, serial, at: enrolledAt }, key),
     version: chosenVersion(proved.body) ?? 0,
     succession: [],
-    transcriptHash: toText(transcript),
+    transcriptHash: toBase64Url(transcript),
   }
   const { nodeKey, body: hello } = proved
   const { sealPub } = proved.hello
-  const admitted: Admitted = { nodeId, state, nodeKey, sealPub, sessionId, hello }
+  const admitted: AdmittedHost = { nodeId, state, nodeKey, sealPub, sessionId, hello }
   return { do: 'accept', bytes: encodeAccept(message, transcript, key), admitted }
 }
 
-const refuse = (reply: Reply, refusal: Refusal): ServerStep => {
+const refuse = (reply: Reply, refusal: Refusal): ServerHandshakeStep => {
   const { code, retryAfterMs } = refusal
   const { key } = reply.options.identity
   const bytes = encodeRefuse(
-    { code, retryAfterMs, transcriptHash: toText(reply.transcript) },
+    { code, retryAfterMs, transcriptHash: toBase64Url(reply.transcript) },
     reply.transcript,
     key,
   )
-  return { do: 'refuse', bytes, code, close: code === 'version' ? CLOSE.version : CLOSE.refused }
+  return { do: 'refuse', bytes, code, close: code === 'version' ? CLOSE_CODES.version : CLOSE_CODES.refused }
 }

@@ -1,36 +1,43 @@
 import { describe, expect, it } from 'vitest'
-import { CLOSE } from '../wire/close-codes.ts'
-import { DOMAINS } from '../wire/domains.ts'
+import { CLOSE_CODES } from '../wire/close-codes.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { HELLO_OFFSETS } from '../wire/hello-layout.ts'
 import { encodeAccept, encodeRefuse } from './answer-bytes.ts'
 import { toBase32 } from './base32.ts'
-import { concat, fromText, fromUtf8, toText, utf8 } from './bytes.ts'
-import type { Decide, Decision } from './decide.ts'
+import { concatBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
+import type { AdmissionPolicy, AdmissionDecision } from './decide.ts'
 import { signEnrolment } from './enrolment.ts'
 import {
   createClientHandshake,
   type ClientHandshakeOptions,
-  type ClientStep,
-  type Entry,
+  type ClientHandshakeStep,
+  type HandshakeCredentials,
 } from './handshake-client.ts'
-import { createServerHandshake, type ServerHandshakeOptions, type ServerStep } from './handshake-server.ts'
+import {
+  createServerHandshake,
+  type ServerHandshakeOptions,
+  type ServerHandshakeStep,
+} from './handshake-server.ts'
 import { splitHello } from './hello-bytes.ts'
 import { generateSealPair, hostIdOf } from './keys.ts'
 import { SMALL_ORDER_ENCODINGS } from './points.ts'
-import { sign, signingKey, verifyKey, type SigningKey } from './sign.ts'
-import { tokenSigningKey, type Token } from './token.ts'
+import { sign, signingKeyFromSeed, toVerifyKey, type SigningKey } from './sign.ts'
+import { tokenSigningKey, type TokenParts } from './token.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
-const coordinator = signingKey(new Uint8Array(32).fill(1))
-const node = signingKey(new Uint8Array(32).fill(2))
-const rogue = signingKey(new Uint8Array(32).fill(3))
-const token: Token = { kind: 'join', id: 'abcdefgh23', secret: new Uint8Array(32).fill(4) }
+const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(1))
+const node = signingKeyFromSeed(new Uint8Array(32).fill(2))
+const rogue = signingKeyFromSeed(new Uint8Array(32).fill(3))
+const token: TokenParts = { kind: 'join', id: 'abcdefgh23', secret: new Uint8Array(32).fill(4) }
 const sealPub = generateSealPair().publicKey
 const pin = `sha256//${'A'.repeat(43)}=`
 const nodeId = hostIdOf(node.publicKey)
-const admit: Decision = { ok: true, nodeId, state: 'active', serial: 1, enrolledAt: 5 }
-const enrolment = signEnrolment({ nodeId, nodePub: toText(node.publicKey), serial: 1, at: 5 }, coordinator)
-const resume: Entry = { mode: 'resume', enrolment }
+const admit: AdmissionDecision = { ok: true, nodeId, state: 'active', serial: 1, enrolledAt: 5 }
+const enrolment = signEnrolment(
+  { nodeId, nodePub: toBase64Url(node.publicKey), serial: 1, at: 5 },
+  coordinator,
+)
+const resume: HandshakeCredentials = { mode: 'resume', enrolment }
 const offer = {
   endpoints: ['https://10.0.0.5:8443'],
   epoch: 3,
@@ -53,13 +60,20 @@ const facts = {
 const fail = (what: string): never => {
   throw new Error(what)
 }
-const checked = (key: SigningKey) => verifyKey(key.publicKey) ?? fail('weak key')
+const checked = (key: SigningKey) => toVerifyKey(key.publicKey) ?? fail('weak key')
 
-type Asked = { tokenKey: string[]; enrol: number; resume: Parameters<Decide['resume']>[0][]; budget: number }
-const server = (change: Partial<ServerHandshakeOptions> & { known?: boolean; decision?: Decision } = {}) => {
-  const asked: Asked = { tokenKey: [], enrol: 0, resume: [], budget: 0 }
+type RecordedCalls = {
+  tokenKey: string[]
+  enrol: number
+  resume: Parameters<AdmissionPolicy['resume']>[0][]
+  budget: number
+}
+const server = (
+  change: Partial<ServerHandshakeOptions> & { known?: boolean; decision?: AdmissionDecision } = {},
+) => {
+  const asked: RecordedCalls = { tokenKey: [], enrol: 0, resume: [], budget: 0 }
   const { known = true, decision = admit, ...options } = change
-  const decide: Decide = {
+  const decide: AdmissionPolicy = {
     tokenKey: async (id) => {
       asked.tokenKey.push(id)
       return Promise.resolve(known ? tokenSigningKey(token).publicKey : null)
@@ -99,17 +113,18 @@ const client = (change: Partial<ClientHandshakeOptions> = {}) =>
     wallTime: 9,
     ...change,
   })
-const sent = (step: ClientStep | ServerStep): Uint8Array =>
+const sent = (step: ClientHandshakeStep | ServerHandshakeStep): Uint8Array =>
   'bytes' in step ? step.bytes : fail(JSON.stringify(step))
 const helloFor = (challenge: Uint8Array, change: Partial<ClientHandshakeOptions> = {}): Uint8Array =>
   sent(client(change).receive(challenge))
-const closeOf = (step: ServerStep): number | 'accept' => (step.do === 'accept' ? 'accept' : step.close)
+const closeOf = (step: ServerHandshakeStep): number | 'accept' =>
+  step.do === 'accept' ? 'accept' : step.close
 
 /** Modifies a HELLO and re-signs it with the host's key, to test invalid content under a valid signature. */
 const resigned = (hello: Uint8Array, change: (unsigned: Uint8Array) => Uint8Array): Uint8Array => {
   const split = splitHello(hello)
   const unsigned = change(split.ok ? new Uint8Array(split.hello.unsigned) : fail('hello'))
-  return concat([unsigned, sign(DOMAINS.helloNode, [unsigned], node)])
+  return concatBytes([unsigned, sign(SIGNATURE_DOMAINS.helloNode, [unsigned], node)])
 }
 const put =
   (at: number, bytes: Uint8Array) =>
@@ -152,7 +167,10 @@ describe('the handshake', () => {
     await stolen.hello(helloFor(stolen.challenge, { entry: resume, node: rogue }))
     expect(stolen.asked.resume[0]?.claimed).toBeNull()
     const forged = server()
-    const made = signEnrolment({ nodeId: 'h-x', nodePub: toText(node.publicKey), serial: 1, at: 5 }, rogue)
+    const made = signEnrolment(
+      { nodeId: 'h-x', nodePub: toBase64Url(node.publicKey), serial: 1, at: 5 },
+      rogue,
+    )
     await forged.hello(helloFor(forged.challenge, { entry: { mode: 'resume', enrolment: made } }))
     expect(forged.asked.resume[0]?.claimed).toBeNull()
   })
@@ -161,7 +179,7 @@ describe('the handshake', () => {
     const it = server({ decision: { ok: false, code: 'revoked', retryAfterMs: 5 } })
     const host = client({ entry: resume })
     const step = await it.hello(sent(host.receive(it.challenge)))
-    expect(closeOf(step)).toBe(CLOSE.refused)
+    expect(closeOf(step)).toBe(CLOSE_CODES.refused)
     const other = client({ entry: resume, nonceA: new Uint8Array(32).fill(9) })
     other.receive(it.challenge)
     expect(other.receive(sent(step))).toMatchObject({ do: 'fail', fault: 'coordinator-key-mismatch' })
@@ -178,48 +196,60 @@ describe('the coordinator closes the connection', () => {
     change: (hello: Uint8Array) => Uint8Array,
     close: number,
   ])[] = [
-    ['nothing', () => new Uint8Array(), CLOSE.malformed],
-    ['a HELLO that is cut', (hello) => hello.subarray(0, 211), CLOSE.malformed],
-    ['a HELLO with a byte behind it', (hello) => concat([hello, new Uint8Array(1)]), CLOSE.malformed],
-    ['a HELLO of 9 KiB', (hello) => concat([hello, new Uint8Array(9_216)]), CLOSE.tooLarge],
-    ['another layout', (hello) => put(3, utf8('2'))(hello), CLOSE.version],
+    ['nothing', () => new Uint8Array(), CLOSE_CODES.malformed],
+    ['a HELLO that is cut', (hello) => hello.subarray(0, 211), CLOSE_CODES.malformed],
+    [
+      'a HELLO with a byte behind it',
+      (hello) => concatBytes([hello, new Uint8Array(1)]),
+      CLOSE_CODES.malformed,
+    ],
+    ['a HELLO of 9 KiB', (hello) => concatBytes([hello, new Uint8Array(9_216)]), CLOSE_CODES.tooLarge],
+    ['another layout', (hello) => put(3, utf8('2'))(hello), CLOSE_CODES.version],
     [
       'another version byte',
       (hello) => put(HELLO_OFFSETS.version, new Uint8Array([2]))(hello),
-      CLOSE.version,
+      CLOSE_CODES.version,
     ],
-    ['mode 3', (hello) => put(HELLO_OFFSETS.mode, new Uint8Array([3]))(hello), CLOSE.malformed],
-    ['resume with a token id', (hello) => put(HELLO_OFFSETS.tokenId, utf8('a'))(hello), CLOSE.malformed],
+    ['mode 3', (hello) => put(HELLO_OFFSETS.mode, new Uint8Array([3]))(hello), CLOSE_CODES.malformed],
+    [
+      'resume with a token id',
+      (hello) => put(HELLO_OFFSETS.tokenId, utf8('a'))(hello),
+      CLOSE_CODES.malformed,
+    ],
     [
       'a body length of 2^32-1',
       (hello) => put(HELLO_OFFSETS.bodyLength, new Uint8Array(4).fill(255))(hello),
-      CLOSE.malformed,
+      CLOSE_CODES.malformed,
     ],
     [
       "another connection's nonce",
       (hello) => resigned(hello, put(HELLO_OFFSETS.nonceC, new Uint8Array(32))),
-      CLOSE.badSignature,
+      CLOSE_CODES.badSignature,
     ],
     [
       'a changed byte of the body',
       (hello) => put(HELLO_OFFSETS.body + 9, utf8('~'))(hello),
-      CLOSE.badSignature,
+      CLOSE_CODES.badSignature,
     ],
     [
       'an all-zero signature',
       (hello) => put(hello.length - 64, new Uint8Array(64))(hello),
-      CLOSE.badSignature,
+      CLOSE_CODES.badSignature,
     ],
-    ["another node's key", (hello) => put(HELLO_OFFSETS.nodePub, rogue.publicKey)(hello), CLOSE.badSignature],
+    [
+      "another node's key",
+      (hello) => put(HELLO_OFFSETS.nodePub, rogue.publicKey)(hello),
+      CLOSE_CODES.badSignature,
+    ],
     [
       'a low-order seal key',
       (hello) => resigned(hello, put(HELLO_OFFSETS.sealPub, new Uint8Array(32))),
-      CLOSE.refused,
+      CLOSE_CODES.refused,
     ],
     [
       'a body that is not strict',
       (hello) => resigned(hello, (unsigned) => put(HELLO_OFFSETS.body, utf8('{"hostname'))(unsigned)),
-      CLOSE.malformed,
+      CLOSE_CODES.malformed,
     ],
   ]
   it.each(refused)('closes the connection on %s', async (_name, change, close) => {
@@ -236,31 +266,31 @@ describe('the coordinator closes the connection', () => {
         HELLO_OFFSETS.nodePub,
         new Uint8Array(Buffer.from(hex, 'hex')),
       )(helloFor(it.challenge, { entry: resume }))
-      expect(closeOf(await it.hello(hello))).toBe(CLOSE.refused)
+      expect(closeOf(await it.hello(hello))).toBe(CLOSE_CODES.refused)
     },
   )
 
   it('closes the connection when a 31-byte host key shifts the HELLO fields', async () => {
     const it = server()
     const hello = helloFor(it.challenge, { entry: resume })
-    const short = concat([
+    const short = concatBytes([
       hello.subarray(0, HELLO_OFFSETS.nodePub),
       hello.subarray(HELLO_OFFSETS.nodePub + 1),
     ])
-    expect(closeOf(await it.hello(short))).toBe(CLOSE.malformed)
+    expect(closeOf(await it.hello(short))).toBe(CLOSE_CODES.malformed)
   })
 
   it('closes the connection of an agent pinned to another coordinator, without consuming its token', async () => {
     const it = server()
     expect(closeOf(await it.hello(helloFor(it.challenge, { coordinator: checked(rogue) })))).toBe(
-      CLOSE.refused,
+      CLOSE_CODES.refused,
     )
     expect(it.asked).toMatchObject({ tokenKey: [], enrol: 0 })
   })
 
   it('closes the connection without checking signatures when the rate budget is exhausted', async () => {
     const it = server({ budget: () => false })
-    expect(closeOf(await it.hello(helloFor(it.challenge)))).toBe(CLOSE.rate)
+    expect(closeOf(await it.hello(helloFor(it.challenge)))).toBe(CLOSE_CODES.rate)
   })
 })
 
@@ -274,7 +304,10 @@ describe('the coordinator sends a signed refusal', () => {
   }
 
   it('gives the same refusal for an unknown token, a wrong secret and a token that the store rejects', async () => {
-    const wrong: Entry = { mode: 'enrol', token: { ...token, secret: new Uint8Array(32).fill(9) } }
+    const wrong: HandshakeCredentials = {
+      mode: 'enrol',
+      token: { ...token, secret: new Uint8Array(32).fill(9) },
+    }
     const unknown = server({ known: false })
     expect(await codeOf(unknown, {})).toBe('token-refused')
     const other = server()
@@ -297,7 +330,7 @@ describe('the coordinator sends a signed refusal', () => {
       replaceText(unsigned, '"versions":[1]', '"versions":[9]'),
     )
     const step = await it.hello(hello)
-    expect(step).toMatchObject({ do: 'refuse', code: 'version', close: CLOSE.version })
+    expect(step).toMatchObject({ do: 'refuse', code: 'version', close: CLOSE_CODES.version })
   })
 })
 
@@ -324,11 +357,11 @@ describe("the agent's handshake", () => {
     const imposter = server({ identity })
     const victim = client()
     const step = await imposter.hello(sent(victim.receive(imposter.challenge)))
-    expect(step).toMatchObject({ do: 'close', close: CLOSE.refused })
+    expect(step).toMatchObject({ do: 'close', close: CLOSE_CODES.refused })
     expect(
       victim.receive(
         encodeRefuse(
-          { code: 'revoked', retryAfterMs: 0, transcriptHash: toText(new Uint8Array(32)) },
+          { code: 'revoked', retryAfterMs: 0, transcriptHash: toBase64Url(new Uint8Array(32)) },
           new Uint8Array(32),
           rogue,
         ),
@@ -344,26 +377,29 @@ describe("the agent's handshake", () => {
     const transcript = transcriptHash(it.challenge, split.ok ? split.hello.unsigned : fail('hello'))
     const good = {
       ...offer,
-      sessionId: toText(sessionIdOf(transcript)),
+      sessionId: toBase64Url(sessionIdOf(transcript)),
       nodeId,
       state: 'active' as const,
       enrolment,
       version: 1,
       succession: [],
-      transcriptHash: toText(transcript),
+      transcriptHash: toBase64Url(transcript),
     }
     const other = signEnrolment(
-      { nodeId: 'h-other', nodePub: toText(node.publicKey), serial: 1, at: 5 },
+      { nodeId: 'h-other', nodePub: toBase64Url(node.publicKey), serial: 1, at: 5 },
       coordinator,
     )
-    const stolen = signEnrolment({ nodeId, nodePub: toText(rogue.publicKey), serial: 1, at: 5 }, coordinator)
+    const stolen = signEnrolment(
+      { nodeId, nodePub: toBase64Url(rogue.publicKey), serial: 1, at: 5 },
+      coordinator,
+    )
     const wrong = [
-      { sessionId: toText(new Uint8Array(32)) },
+      { sessionId: toBase64Url(new Uint8Array(32)) },
       { version: 2 },
       { enrolment: other },
       { enrolment: other, nodeId: 'h-other' },
       { enrolment: stolen },
-      { transcriptHash: toText(new Uint8Array(32)) },
+      { transcriptHash: toBase64Url(new Uint8Array(32)) },
       { endpoints: ['http://10.0.0.5:8443'] },
       { endpoints: ['https://user@10.0.0.5'] },
     ]
@@ -384,8 +420,8 @@ const replaceText = (bytes: Uint8Array, from: string, to: string): Uint8Array =>
 }
 
 it('decodes non-canonical base64url and invalid UTF-8 to null', () => {
-  expect(fromText('AB')).toBeNull()
-  expect(fromText('AA==')).toBeNull()
-  expect(fromText('+/')).toBeNull()
+  expect(fromBase64Url('AB')).toBeNull()
+  expect(fromBase64Url('AA==')).toBeNull()
+  expect(fromBase64Url('+/')).toBeNull()
   expect(fromUtf8(new Uint8Array([0xc0, 0x80]))).toBeNull()
 })

@@ -1,4 +1,4 @@
-import { CLOSE, type CloseCode } from '../wire/close-codes.ts'
+import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
 import { SIGNATURE_LENGTH } from '../wire/frame-head.ts'
 import {
   HANDSHAKE_MAGIC,
@@ -9,7 +9,7 @@ import {
   type HelloMode,
 } from '../wire/hello-layout.ts'
 import { PROTOCOL_VERSION, WIRE_LIMITS } from '../wire/limits.ts'
-import { concat, utf8, viewOf } from './bytes.ts'
+import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 
 /** The fixed-offset part of HELLO; `tokenId` is null on resume. */
 export type HelloHead = {
@@ -32,7 +32,7 @@ export type HelloParts = HelloHead & {
 /** Encodes HELLO without its signatures. */
 export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
   const fixed = new Uint8Array(HELLO_OFFSETS.body)
-  const view = viewOf(fixed)
+  const view = dataViewOf(fixed)
   fixed.set(utf8(HANDSHAKE_MAGIC.hello))
   view.setUint8(HELLO_OFFSETS.version, PROTOCOL_VERSION)
   view.setUint8(HELLO_OFFSETS.mode, HELLO_MODES[head.mode])
@@ -42,7 +42,7 @@ export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
   fixed.set(head.nonceC, HELLO_OFFSETS.nonceC)
   fixed.set(head.nonceA, HELLO_OFFSETS.nonceA)
   view.setUint32(HELLO_OFFSETS.bodyLength, body.length)
-  return concat([fixed, body])
+  return concatBytes([fixed, body])
 }
 
 /** Splits HELLO at its fixed offsets, or returns a close code if it is malformed. */
@@ -50,15 +50,16 @@ export const splitHello = (
   bytes: Uint8Array,
 ): { ok: true; hello: HelloParts } | { ok: false; close: CloseCode } => {
   if (bytes.length > HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH)
-    return refuse(CLOSE.tooLarge)
+    return refuse(CLOSE_CODES.tooLarge)
   const early = earlyFault(bytes)
   if (early !== null) return refuse(early)
   const mode = modeOf(bytes)
-  const end = HELLO_OFFSETS.body + viewOf(bytes).getUint32(HELLO_OFFSETS.bodyLength)
+  const end = HELLO_OFFSETS.body + dataViewOf(bytes).getUint32(HELLO_OFFSETS.bodyLength)
   const signatures = mode === 'enrol' ? 2 : 1
-  if (mode === null || bytes.length !== end + signatures * SIGNATURE_LENGTH) return refuse(CLOSE.malformed)
+  if (mode === null || bytes.length !== end + signatures * SIGNATURE_LENGTH)
+    return refuse(CLOSE_CODES.malformed)
   const tokenId = tokenIdOf(bytes, mode)
-  if (tokenId === undefined) return refuse(CLOSE.malformed)
+  if (tokenId === undefined) return refuse(CLOSE_CODES.malformed)
   const hello: HelloParts = {
     mode,
     nodePub: bytes.slice(HELLO_OFFSETS.nodePub, HELLO_OFFSETS.nodePub + KEY_LENGTH),
@@ -78,9 +79,10 @@ const refuse = (close: CloseCode): { ok: false; close: CloseCode } => ({ ok: fal
 
 const earlyFault = (bytes: Uint8Array): CloseCode | null => {
   const magic = Buffer.from(bytes.subarray(0, HANDSHAKE_MAGIC.hello.length)).toString('latin1')
-  if (magic !== HANDSHAKE_MAGIC.hello) return /^DRH[0-9]$/.test(magic) ? CLOSE.version : CLOSE.malformed
-  if (bytes.length < HELLO_OFFSETS.body + SIGNATURE_LENGTH) return CLOSE.malformed
-  return bytes[HELLO_OFFSETS.version] === PROTOCOL_VERSION ? null : CLOSE.version
+  if (magic !== HANDSHAKE_MAGIC.hello)
+    return /^DRH[0-9]$/.test(magic) ? CLOSE_CODES.version : CLOSE_CODES.malformed
+  if (bytes.length < HELLO_OFFSETS.body + SIGNATURE_LENGTH) return CLOSE_CODES.malformed
+  return bytes[HELLO_OFFSETS.version] === PROTOCOL_VERSION ? null : CLOSE_CODES.version
 }
 
 const modeOf = (bytes: Uint8Array): HelloMode | null => {

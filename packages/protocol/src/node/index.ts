@@ -1,22 +1,22 @@
 export { decodeText } from './decode-text.ts'
-export { concat, equalBytes, fromText, fromUtf8, toText, utf8 } from './bytes.ts'
+export { concatBytes, equalBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
 export { jsonBytes, readJson, readJsonAs, type JsonResult } from './json-bytes.ts'
 export { fromBase32, toBase32 } from './base32.ts'
 export {
   SMALL_ORDER_ENCODINGS,
   privateKeyObject,
   rawPublicKey,
-  sealKeyFault,
-  signKeyFault,
+  validateSealKey,
+  validateSigningKey,
   type Curve,
   type KeyFault,
 } from './points.ts'
 export {
   sign,
   signedInput,
-  signingKey,
+  signingKeyFromSeed,
   verify,
-  verifyKey,
+  toVerifyKey,
   type SignedBy,
   type SigningKey,
   type VerifyKey,
@@ -26,45 +26,45 @@ export {
   generateSigningPair,
   hostIdOf,
   keyFingerprint,
-  keyText,
-  parseKeyText,
+  formatPublicKey,
+  parsePublicKey,
   sealPairFrom,
   type RawKeyPair,
 } from './keys.ts'
 export {
-  makeToken,
+  generateToken,
   parseToken,
   tokenSigningKey,
-  tokenText,
-  type Token,
+  formatToken,
+  type TokenParts,
   type TokenFault,
   type TokenKind,
   type TokenResult,
 } from './token.ts'
-export { dial, makeDial, type Dial, type Dialled } from './dial.ts'
-export { tunnelTo } from './tunnel.ts'
-export { askFor, type Asking } from './ask-for.ts'
-export { followRedirects, isPlain } from './follow-redirects.ts'
+export { dial, makeDial, type Dial, type DialResult } from './dial.ts'
+export { tunnelIfProxied } from './tunnel.ts'
+export { sendHttpRequest, type HttpRequestOptions } from './ask-for.ts'
+export { followRedirects, isInsecureUrl } from './follow-redirects.ts'
 export {
-  copyHead,
-  copyOpener,
-  copySealer,
+  encodeBackupHeader,
+  createBackupDecryptor,
+  createBackupEncryptor,
   freeBytes,
-  readCopyHead,
-  type CopyOpener,
-  type CopySealer,
+  parseBackupHeader,
+  type BackupDecryptor,
+  type BackupEncryptor,
 } from './copy-seal.ts'
-export { boxAtRest, openAtRest, openSealed, sealSecret, type OpenedSeal } from './seal.ts'
-export { openOrder, signOrder, type OpenedOrder } from './order.ts'
-export { openEnrolment, signEnrolment } from './enrolment.ts'
+export { encryptAtRest, decryptAtRest, openSealed, sealSecret, type UnsealResult } from './seal.ts'
+export { verifySignedOrder, signOrder, type VerifiedOrderResult } from './order.ts'
+export { verifyEnrolment, signEnrolment } from './enrolment.ts'
 export {
   allSuccessors,
   followSuccession,
-  openSuccession,
+  verifySuccession,
   signSuccession,
-  type KnownAs,
+  type PinnedIdentity,
 } from './succession.ts'
-export { askSuccession } from './ask-succession.ts'
+export { fetchSuccession } from './ask-succession.ts'
 export { decodeFrame, encodeFrame, type FrameContent, type FrameResult, type FrameSession } from './frame.ts'
 export { createFrameChannel, type FrameChannel, type FrameChannelOptions } from './frame-channel.ts'
 export { sessionIdOf, transcriptHash } from './transcript.ts'
@@ -73,26 +73,32 @@ export {
   encodeAccept,
   encodeChallenge,
   encodeRefuse,
-  readAnswer,
+  readHandshakeReply,
   readChallenge,
-  type Answer,
+  type HandshakeReply,
 } from './answer-bytes.ts'
-export type { Decide, Decision, EnrolGreeting, Greeting, ResumeGreeting } from './decide.ts'
+export type {
+  AdmissionPolicy,
+  AdmissionDecision,
+  EnrolHello,
+  AuthenticatedHello,
+  ResumeHello,
+} from './decide.ts'
 export {
   createClientHandshake,
   type ClientFault,
   type ClientHandshake,
   type ClientHandshakeOptions,
-  type ClientStep,
-  type Entry,
+  type ClientHandshakeStep,
+  type HandshakeCredentials,
 } from './handshake-client.ts'
 export {
   createServerHandshake,
-  type Admitted,
+  type AdmittedHost,
   type ServerHandshake,
   type ServerHandshakeOptions,
   type ServerIdentity,
-  type ServerStep,
+  type ServerHandshakeStep,
   type SessionOffer,
 } from './handshake-server.ts'
-export { tokenPrint } from './token-print.ts'
+export { serverTokenFingerprint } from './token-print.ts'

@@ -11,12 +11,12 @@ export type JsonResult<T> = { ok: true; value: T } | { ok: false; reason: string
  */
 export const jsonBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value)
-  return utf8(HALF.test(text) ? JSON.stringify(value, whole) : text)
+  return utf8(LONE_SURROGATE_ESCAPE.test(text) ? JSON.stringify(value, wellFormedReplacer) : text)
 }
 
 /** JSON.stringify produces this kind of escape only for lone surrogates. */
-const HALF = /\\ud[89a-f]/
-const whole = (_key: string, value: unknown): unknown =>
+const LONE_SURROGATE_ESCAPE = /\\ud[89a-f]/
+const wellFormedReplacer = (_key: string, value: unknown): unknown =>
   typeof value === 'string' ? value.toWellFormed() : value
 
 /** Reads strict JSON from UTF-8 bytes. */

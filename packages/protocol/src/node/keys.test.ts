@@ -1,37 +1,37 @@
 import { expect, it } from 'vitest'
 import { toBase32 } from './base32.ts'
 import { checksum } from './checksum.ts'
-import { generateSigningPair, hostIdOf, keyFingerprint, keyText, parseKeyText } from './keys.ts'
-import { signingKey } from './sign.ts'
+import { generateSigningPair, hostIdOf, keyFingerprint, formatPublicKey, parsePublicKey } from './keys.ts'
+import { signingKeyFromSeed } from './sign.ts'
 
-const raw = signingKey(new Uint8Array(32).fill(5)).publicKey
+const raw = signingKeyFromSeed(new Uint8Array(32).fill(5)).publicKey
 
 it('round-trips a public key through text, and derives its fingerprint and host id', () => {
-  const text = keyText(raw)
+  const text = formatPublicKey(raw)
   expect(text).toMatch(/^drvk1_[a-z2-7]{56}$/)
-  expect(parseKeyText(text)).toEqual(raw)
+  expect(parsePublicKey(text)).toEqual(raw)
   expect(keyFingerprint(raw)).toMatch(/^[0-9a-f]{4}(-[0-9a-f]{4}){3}$/)
   expect(hostIdOf(raw)).toMatch(/^h-[a-z2-7]{16}$/)
 })
 
 it('detects every single-character change in a formatted key', () => {
-  const text = keyText(raw)
+  const text = formatPublicKey(raw)
   const letters = 'abcdefghijklmnopqrstuvwxyz234567'.split('')
   const changed = text
     .split('')
     .flatMap((_, at) => letters.map((letter) => text.slice(0, at) + letter + text.slice(at + 1)))
-  expect(changed.filter((other) => other !== text && parseKeyText(other) !== null)).toEqual([])
+  expect(changed.filter((other) => other !== text && parsePublicKey(other) !== null)).toEqual([])
 })
 
 it('rejects an invalid key even when its checksum is correct', () => {
   const small = `drvk1_${toBase32(new Uint8Array(32))}`
-  expect(parseKeyText(small + checksum(small))).toBeNull()
+  expect(parsePublicKey(small + checksum(small))).toBeNull()
   const short = `drvk1_${toBase32(raw.subarray(0, 31))}`
-  expect(parseKeyText(short + checksum(short))).toBeNull()
+  expect(parsePublicKey(short + checksum(short))).toBeNull()
   const loose = `drvk1_${toBase32(raw).slice(0, -1)}${toBase32(raw).endsWith('a') ? 'b' : 'r'}`
-  expect(parseKeyText(loose + checksum(loose))).toBeNull()
-  expect(parseKeyText('')).toBeNull()
-  expect(parseKeyText(`${keyText(raw)}\n`)).toBeNull()
+  expect(parsePublicKey(loose + checksum(loose))).toBeNull()
+  expect(parsePublicKey('')).toBeNull()
+  expect(parsePublicKey(`${formatPublicKey(raw)}\n`)).toBeNull()
 })
 
 it('generates a different key each time', () => {

@@ -3,7 +3,7 @@ import type { HostId } from '../ids.ts'
 import { KEY_LENGTH } from '../wire/hello-layout.ts'
 import { fromBase32, toBase32 } from './base32.ts'
 import { CHECKSUM_LENGTH, checksum } from './checksum.ts'
-import { privateKeyObject, rawPrivateKey, rawPublicKey, signKeyFault } from './points.ts'
+import { privateKeyObject, rawPrivateKey, rawPublicKey, validateSigningKey } from './points.ts'
 
 /** A raw key pair: `secret` is the Ed25519 seed or the X25519 scalar, both halves 32 bytes. */
 export type RawKeyPair = { readonly publicKey: Uint8Array; readonly secret: Uint8Array }
@@ -30,7 +30,7 @@ const PREFIX = 'drvk1_'
 const BODY_LENGTH = 52
 
 /** A public signing key as text: `drvk1_`, 52 base32 characters and a checksum of four. */
-export const keyText = (raw: Uint8Array): string => {
+export const formatPublicKey = (raw: Uint8Array): string => {
   const body = `${PREFIX}${toBase32(raw)}`
   return body + checksum(body)
 }
@@ -39,12 +39,12 @@ export const keyText = (raw: Uint8Array): string => {
  * Parses the output of `formatPublicKey`. Returns null if the text is malformed or the key is not a valid
  * curve point.
  */
-export const parseKeyText = (text: string): Uint8Array | null => {
+export const parsePublicKey = (text: string): Uint8Array | null => {
   const end = PREFIX.length + BODY_LENGTH
   if (text.length !== end + CHECKSUM_LENGTH || !text.startsWith(PREFIX)) return null
   if (checksum(text.slice(0, end)) !== text.slice(end)) return null
   const raw = fromBase32(text.slice(PREFIX.length, end))
-  return raw !== null && raw.length === KEY_LENGTH && signKeyFault(raw) === null ? raw : null
+  return raw !== null && raw.length === KEY_LENGTH && validateSigningKey(raw) === null ? raw : null
 }
 
 /** A short fingerprint for display: four groups of four hex digits from the key's SHA-256. */

@@ -1,31 +1,31 @@
 import type * as z from 'zod'
-import { DOMAINS } from '../wire/domains.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import type { SignedOrderText } from '../wire/signed-bytes.ts'
-import { fromText, toText } from './bytes.ts'
+import { fromBase64Url, toBase64Url } from './bytes.ts'
 import { readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 /** The result of verifying and parsing an order. The journal stores `bytes` and `signature`. */
-export type OpenedOrder<T> =
+export type VerifiedOrderResult<T> =
   | { ok: true; order: T; bytes: Uint8Array; signature: Uint8Array }
   | { ok: false; reason: 'encoding' | 'signature' | 'content' }
 
 /** Signs an order's exact bytes and encodes the order and signature for the wire. */
 export const signOrder = (bytes: Uint8Array, key: SigningKey): SignedOrderText => ({
-  order: toText(bytes),
-  signature: toText(sign(DOMAINS.order, [bytes], key)),
+  order: toBase64Url(bytes),
+  signature: toBase64Url(sign(SIGNATURE_DOMAINS.order, [bytes], key)),
 })
 
 /** Verifies the coordinator's signature over an order's exact bytes before parsing it with the schema. */
-export const openOrder = <T>(
+export const verifySignedOrder = <T>(
   signed: SignedOrderText,
   key: VerifyKey,
   schema: z.ZodType<T>,
-): OpenedOrder<T> => {
-  const bytes = fromText(signed.order)
-  const signature = fromText(signed.signature)
+): VerifiedOrderResult<T> => {
+  const bytes = fromBase64Url(signed.order)
+  const signature = fromBase64Url(signed.signature)
   if (bytes === null || signature === null) return { ok: false, reason: 'encoding' }
-  if (!verify(DOMAINS.order, [bytes], { signature, key })) return { ok: false, reason: 'signature' }
+  if (!verify(SIGNATURE_DOMAINS.order, [bytes], { signature, key })) return { ok: false, reason: 'signature' }
   const read = readJsonAs(schema, bytes)
   return read.ok ? { ok: true, order: read.value, bytes, signature } : { ok: false, reason: 'content' }
 }

@@ -2,7 +2,7 @@ import { verify as verifyNative } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import nacl from 'tweetnacl'
 import { generateSealPair, generateSigningPair } from './keys.ts'
-import { publicKeyObject, sealKeyFault, signKeyFault, SMALL_ORDER_ENCODINGS } from './points.ts'
+import { publicKeyObject, validateSealKey, validateSigningKey, SMALL_ORDER_ENCODINGS } from './points.ts'
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
 
@@ -19,7 +19,7 @@ const LOW_ORDER_X25519 = [
 
 describe('an Ed25519 public key', () => {
   it.each(SMALL_ORDER_ENCODINGS)('rejects a key of small order: %s', (hex) => {
-    expect(signKeyFault(bytes(hex))).toBe('small-order')
+    expect(validateSigningKey(bytes(hex))).toBe('small-order')
   })
 
   it('lists 14 distinct small-order encodings', () => {
@@ -35,49 +35,49 @@ describe('an Ed25519 public key', () => {
   })
 
   it.each([0, 31, 33, 64])('rejects a key of %i bytes', (length) => {
-    expect(signKeyFault(new Uint8Array(length).fill(9))).toBe('length')
+    expect(validateSigningKey(new Uint8Array(length).fill(9))).toBe('length')
   })
 
   it('rejects non-canonical keys, for every y from p to 2^255-1', () => {
     for (let low = 0xed; low <= 0xff; low += 1) {
       for (const sign of ['7f', 'ff']) {
-        const fault = signKeyFault(bytes(`${low.toString(16)}${'ff'.repeat(30)}${sign}`))
+        const fault = validateSigningKey(bytes(`${low.toString(16)}${'ff'.repeat(30)}${sign}`))
         expect(fault === 'non-canonical' || fault === 'small-order').toBe(true)
       }
     }
     // p - 1 is canonical (and of small order); p - 2 is canonical and nothing else is wrong with it.
-    expect(signKeyFault(bytes(`eb${'ff'.repeat(30)}7f`))).toBeNull()
+    expect(validateSigningKey(bytes(`eb${'ff'.repeat(30)}7f`))).toBeNull()
   })
 
   it('accepts generated keys', () => {
     for (let round = 0; round < 50; round += 1)
-      expect(signKeyFault(generateSigningPair().publicKey)).toBeNull()
+      expect(validateSigningKey(generateSigningPair().publicKey)).toBeNull()
   })
 })
 
 describe('an X25519 public key', () => {
   it.each(LOW_ORDER_X25519)('rejects a key of low order: %s', (hex) => {
-    expect(sealKeyFault(bytes(hex))).not.toBeNull()
+    expect(validateSealKey(bytes(hex))).not.toBeNull()
   })
 
   it('rejects the all-zero key, which gives every peer the same shared key in tweetnacl', () => {
     const zero = new Uint8Array(32)
     expect(nacl.box.before(zero, nacl.randomBytes(32))).toEqual(nacl.box.before(zero, nacl.randomBytes(32)))
-    expect(sealKeyFault(zero)).toBe('small-order')
+    expect(validateSealKey(zero)).toBe('small-order')
   })
 
   it('rejects a key with the wrong length or with the top bit set', () => {
     const good = generateSealPair().publicKey
-    expect(sealKeyFault(good)).toBeNull()
-    expect(sealKeyFault(good.subarray(1))).toBe('length')
-    expect(sealKeyFault(good.map((byte, at) => (at === 31 ? byte | 0x80 : byte)))).toBe('non-canonical')
+    expect(validateSealKey(good)).toBeNull()
+    expect(validateSealKey(good.subarray(1))).toBe('length')
+    expect(validateSealKey(good.map((byte, at) => (at === 31 ? byte | 0x80 : byte)))).toBe('non-canonical')
   })
 })
 
 it('fails signature verification for a key that is not on the curve', () => {
   const offCurve = new Uint8Array(32).fill(0)
   offCurve[0] = 2
-  expect(signKeyFault(offCurve)).toBeNull()
+  expect(validateSigningKey(offCurve)).toBeNull()
   const signature = new Uint8Array(64)
   expect(verifyNative(null, Buffer.from('x'), publicKeyObject('ed25519', offCurve), signature)).toBe(false)
 })

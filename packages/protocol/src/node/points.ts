@@ -6,7 +6,7 @@ import {
   type KeyObject,
 } from 'node:crypto'
 import { KEY_LENGTH } from '../wire/hello-layout.ts'
-import { concat } from './bytes.ts'
+import { concatBytes } from './bytes.ts'
 
 const fromHex = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
 
@@ -21,11 +21,11 @@ export type Curve = keyof typeof DER
 
 /** Wraps a raw 32-byte public key in a KeyObject, without validating the point. */
 export const publicKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
-  createPublicKey({ key: Buffer.from(concat([DER[curve].pub, raw])), format: 'der', type: 'spki' })
+  createPublicKey({ key: Buffer.from(concatBytes([DER[curve].pub, raw])), format: 'der', type: 'spki' })
 
 /** A raw 32-byte seed or scalar as a private key object. */
 export const privateKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
-  createPrivateKey({ key: Buffer.from(concat([DER[curve].priv, raw])), format: 'der', type: 'pkcs8' })
+  createPrivateKey({ key: Buffer.from(concatBytes([DER[curve].priv, raw])), format: 'der', type: 'pkcs8' })
 
 /** The raw 32 bytes of a public key object, or of the public half of a private one. */
 export const rawPublicKey = (key: KeyObject): Uint8Array => {
@@ -65,7 +65,7 @@ export type KeyFault = 'length' | 'non-canonical' | 'small-order'
  * Returns the problem with an Ed25519 public key, or null if it is valid: 32 bytes, y below 2^255-19, and not
  * of small order.
  */
-export const signKeyFault = (raw: Uint8Array): KeyFault | null => {
+export const validateSigningKey = (raw: Uint8Array): KeyFault | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (SMALL_ORDER_ENCODINGS.includes(Buffer.from(raw).toString('hex'))) return 'small-order'
   return isBelowPrime(raw) ? null : 'non-canonical'
@@ -75,7 +75,7 @@ export const signKeyFault = (raw: Uint8Array): KeyFault | null => {
  * Returns the problem with an X25519 public key, or null if it is valid. A test key exchange must not give
  * the all-zero secret.
  */
-export const sealKeyFault = (raw: Uint8Array): KeyFault | null => {
+export const validateSealKey = (raw: Uint8Array): KeyFault | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (((raw[31] ?? 0) & 0x80) !== 0 || !isBelowPrime(raw)) return 'non-canonical'
   try {

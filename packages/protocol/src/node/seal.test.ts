@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import nacl from 'tweetnacl'
-import { MAX_SEALED_SECRET, type SealContext } from '../wire/signed-bytes.ts'
+import { MAX_SEALED_SECRET_BYTES, type SealContext } from '../wire/signed-bytes.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
 import { generateSealPair } from './keys.ts'
 import { pad, unpad } from './padding.ts'
-import { boxAtRest, openAtRest, openSealed, sealSecret } from './seal.ts'
+import { encryptAtRest, decryptAtRest, openSealed, sealSecret } from './seal.ts'
 
 const ctx: SealContext = {
   purpose: 'agent-token',
@@ -64,11 +64,11 @@ describe('a sealed secret', () => {
 
   it('refuses to encrypt to a weak key or to encrypt an oversized secret', async () => {
     await expect(sealSecret(utf8('x'), ctx, new Uint8Array(32))).rejects.toThrow(RangeError)
-    await expect(sealSecret(new Uint8Array(MAX_SEALED_SECRET + 1), ctx, host.publicKey)).rejects.toThrow(
-      RangeError,
-    )
-    const most = await sealSecret(new Uint8Array(MAX_SEALED_SECRET).fill(7), ctx, host.publicKey)
-    expect((await openSealed(most, ctx, host.secret)).ok).toBe(true)
+    await expect(
+      sealSecret(new Uint8Array(MAX_SEALED_SECRET_BYTES + 1), ctx, host.publicKey),
+    ).rejects.toThrow(RangeError)
+    const largest = await sealSecret(new Uint8Array(MAX_SEALED_SECRET_BYTES).fill(7), ctx, host.publicKey)
+    expect((await openSealed(largest, ctx, host.secret)).ok).toBe(true)
   })
 })
 
@@ -76,24 +76,24 @@ describe('a secret at rest', () => {
   const key = nacl.randomBytes(32)
 
   it('decrypts a stored secret only with the right key and row id', async () => {
-    const stored = await boxAtRest(utf8('token'), 'cluster/prod', key)
-    expect(fromUtf8((await openAtRest(stored, 'cluster/prod', key)) ?? new Uint8Array())).toBe('token')
-    expect(await openAtRest(stored, 'cluster/test', key)).toBeNull()
-    expect(await openAtRest(stored, 'cluster/pro', key)).toBeNull()
-    expect(await openAtRest(stored, 'cluster/prod', nacl.randomBytes(32))).toBeNull()
+    const stored = await encryptAtRest(utf8('token'), 'cluster/prod', key)
+    expect(fromUtf8((await decryptAtRest(stored, 'cluster/prod', key)) ?? new Uint8Array())).toBe('token')
+    expect(await decryptAtRest(stored, 'cluster/test', key)).toBeNull()
+    expect(await decryptAtRest(stored, 'cluster/pro', key)).toBeNull()
+    expect(await decryptAtRest(stored, 'cluster/prod', nacl.randomBytes(32))).toBeNull()
     expect(
-      await openAtRest(
+      await decryptAtRest(
         stored.map((byte, at) => (at === 30 ? byte ^ 1 : byte)),
         'cluster/prod',
         key,
       ),
     ).toBeNull()
-    expect(await openAtRest(stored.subarray(0, 10), 'cluster/prod', key)).toBeNull()
+    expect(await decryptAtRest(stored.subarray(0, 10), 'cluster/prod', key)).toBeNull()
   })
 
   it('does not confuse row ids when one is a prefix of the other', async () => {
-    const stored = await boxAtRest(utf8('b:token'), 'a', key)
-    expect(await openAtRest(stored, 'a:b', key)).toBeNull()
+    const stored = await encryptAtRest(utf8('b:token'), 'a', key)
+    expect(await decryptAtRest(stored, 'a:b', key)).toBeNull()
   })
 })
 

@@ -1,21 +1,21 @@
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
-import { blobText } from '../wire/bytes-text.ts'
-import { MAX_SEALED_SECRET, sealContextSchema, type SealContext } from '../wire/signed-bytes.ts'
-import { concat, equalBytes, fromText, toText, utf8 } from './bytes.ts'
+import { base64UrlUpTo } from '../wire/bytes-text.ts'
+import { MAX_SEALED_SECRET_BYTES, sealContextSchema, type SealContext } from '../wire/signed-bytes.ts'
+import { concatBytes, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { pad, unpad } from './padding.ts'
-import { sealKeyFault } from './points.ts'
+import { validateSealKey } from './points.ts'
 
-const KEY = 32
-const NONCE = 24
-const insideSchema = z.strictObject({
+const KEY_BYTES = 32
+const NONCE_BYTES = 24
+const payloadSchema = z.strictObject({
   ctx: sealContextSchema,
-  secret: z.union([z.literal(''), blobText(MAX_SEALED_SECRET)]),
+  secret: z.union([z.literal(''), base64UrlUpTo(MAX_SEALED_SECRET_BYTES)]),
 })
 
 /** A decrypted secret, or the reason that decryption failed. */
-export type OpenedSeal =
+export type UnsealResult =
   | { ok: true; secret: Uint8Array }
   | { ok: false; reason: 'malformed' | 'not-for-this-key' | 'context' }
 
@@ -29,13 +29,17 @@ export const sealSecret = async (
   ctx: SealContext,
   recipient: Uint8Array,
 ): Promise<Uint8Array> => {
-  if (secret.length > MAX_SEALED_SECRET) throw new RangeError('secret too long to seal')
-  if (sealKeyFault(recipient) !== null) throw new RangeError('not a key to seal to')
+  if (secret.length > MAX_SEALED_SECRET_BYTES) throw new RangeError('secret too long to seal')
+  if (validateSealKey(recipient) !== null) throw new RangeError('not a key to seal to')
   const { box } = await loadNacl()
   const ephemeral = box.keyPair()
-  const nonce = new Uint8Array(randomBytes(NONCE))
-  const inside = pad(jsonBytes({ ctx: orderedContext(ctx), secret: toText(secret) }))
-  const sealed = concat([ephemeral.publicKey, nonce, box(inside, nonce, recipient, ephemeral.secretKey)])
+  const nonce = new Uint8Array(randomBytes(NONCE_BYTES))
+  const payload = pad(jsonBytes({ ctx: orderedContext(ctx), secret: toBase64Url(secret) }))
+  const sealed = concatBytes([
+    ephemeral.publicKey,
+    nonce,
+    box(payload, nonce, recipient, ephemeral.secretKey),
+  ])
   ephemeral.secretKey.fill(0)
   return sealed
 }
@@ -45,24 +49,29 @@ export const openSealed = async (
   sealed: Uint8Array,
   ctx: SealContext,
   secretKey: Uint8Array,
-): Promise<OpenedSeal> => {
-  const from = sealed.subarray(0, KEY)
-  if (sealed.length < KEY + NONCE + 16 || sealKeyFault(from) !== null)
+): Promise<UnsealResult> => {
+  const from = sealed.subarray(0, KEY_BYTES)
+  if (sealed.length < KEY_BYTES + NONCE_BYTES + 16 || validateSealKey(from) !== null)
     return { ok: false, reason: 'malformed' }
   const { box } = await loadNacl()
-  const padded = box.open(sealed.subarray(KEY + NONCE), sealed.subarray(KEY, KEY + NONCE), from, secretKey)
+  const padded = box.open(
+    sealed.subarray(KEY_BYTES + NONCE_BYTES),
+    sealed.subarray(KEY_BYTES, KEY_BYTES + NONCE_BYTES),
+    from,
+    secretKey,
+  )
   if (padded === null) return { ok: false, reason: 'not-for-this-key' }
-  const inside = readInside(padded)
-  if (inside === null) return { ok: false, reason: 'malformed' }
-  const isSame = equalBytes(jsonBytes(orderedContext(inside.ctx)), jsonBytes(orderedContext(ctx)))
-  return isSame ? { ok: true, secret: inside.secret } : { ok: false, reason: 'context' }
+  const payload = parsePayload(padded)
+  if (payload === null) return { ok: false, reason: 'malformed' }
+  const isSame = equalBytes(jsonBytes(orderedContext(payload.ctx)), jsonBytes(orderedContext(ctx)))
+  return isSame ? { ok: true, secret: payload.secret } : { ok: false, reason: 'context' }
 }
 
-const readInside = (padded: Uint8Array): { ctx: SealContext; secret: Uint8Array } | null => {
+const parsePayload = (padded: Uint8Array): { ctx: SealContext; secret: Uint8Array } | null => {
   const bytes = unpad(padded)
-  const read = bytes === null ? null : readJsonAs(insideSchema, bytes)
+  const read = bytes === null ? null : readJsonAs(payloadSchema, bytes)
   if (read?.ok !== true) return null
-  const secret = fromText(read.value.secret)
+  const secret = fromBase64Url(read.value.secret)
   return secret === null ? null : { ctx: read.value.ctx, secret }
 }
 
@@ -70,24 +79,28 @@ const readInside = (padded: Uint8Array): { ctx: SealContext; secret: Uint8Array 
  * Encrypts a secret for storage with a 32-byte key. The output is a 24-byte nonce and a `nacl.secretbox` of
  * the row id and secret.
  */
-export const boxAtRest = async (secret: Uint8Array, rowId: string, key: Uint8Array): Promise<Uint8Array> => {
+export const encryptAtRest = async (
+  secret: Uint8Array,
+  rowId: string,
+  key: Uint8Array,
+): Promise<Uint8Array> => {
   const { secretbox } = await loadNacl()
-  const nonce = new Uint8Array(randomBytes(NONCE))
-  return concat([nonce, secretbox(concat([rowPrefix(rowId), secret]), nonce, key)])
+  const nonce = new Uint8Array(randomBytes(NONCE_BYTES))
+  return concatBytes([nonce, secretbox(concatBytes([rowPrefix(rowId), secret]), nonce, key)])
 }
 
 /** Decrypts a stored secret. Returns null if the key or row id is wrong, or the data was modified. */
-export const openAtRest = async (
+export const decryptAtRest = async (
   stored: Uint8Array,
   rowId: string,
   key: Uint8Array,
 ): Promise<Uint8Array | null> => {
-  if (stored.length < NONCE + 16) return null
+  if (stored.length < NONCE_BYTES + 16) return null
   const { secretbox } = await loadNacl()
-  const inside = secretbox.open(stored.subarray(NONCE), stored.subarray(0, NONCE), key)
+  const payload = secretbox.open(stored.subarray(NONCE_BYTES), stored.subarray(0, NONCE_BYTES), key)
   const prefix = rowPrefix(rowId)
-  if (inside === null || inside.length < prefix.length) return null
-  return equalBytes(inside.subarray(0, prefix.length), prefix) ? inside.slice(prefix.length) : null
+  if (payload === null || payload.length < prefix.length) return null
+  return equalBytes(payload.subarray(0, prefix.length), prefix) ? payload.slice(prefix.length) : null
 }
 
 const rowPrefix = (rowId: string): Uint8Array => utf8(`${String(utf8(rowId).length)}:${rowId}:`)
@@ -101,7 +114,5 @@ const orderedContext = (ctx: SealContext): SealContext => ({
   sealSerial: ctx.sealSerial,
 })
 
-/**
- * tweetnacl is loaded on first use, so that a long-running process that never encrypts doesn't pay for it.
- */
+/** tweetnacl is loaded on first use, so that a long-running process that never encrypts doesn't pay for it. */
 const loadNacl = async (): Promise<typeof import('tweetnacl')> => (await import('tweetnacl')).default

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
-import { DOMAINS } from '../wire/domains.ts'
-import { fromText, toText, utf8 } from './bytes.ts'
-import { openEnrolment, signEnrolment } from './enrolment.ts'
-import { openOrder, signOrder } from './order.ts'
-import { sign, signingKey } from './sign.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
+import { fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
+import { verifyEnrolment, signEnrolment } from './enrolment.ts'
+import { verifySignedOrder, signOrder } from './order.ts'
+import { sign, signingKeyFromSeed } from './sign.ts'
 
-const coordinator = signingKey(new Uint8Array(32).fill(1))
-const stranger = signingKey(new Uint8Array(32).fill(2))
+const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(1))
+const stranger = signingKeyFromSeed(new Uint8Array(32).fill(2))
 const schema = z.strictObject({ id: z.string(), n: z.int() })
 
 describe('a signed order', () => {
@@ -15,49 +15,55 @@ describe('a signed order', () => {
   const signed = signOrder(bytes, coordinator)
 
   it('parses a verified order and returns its exact bytes', () => {
-    const opened = openOrder(signed, coordinator, schema)
+    const opened = verifySignedOrder(signed, coordinator, schema)
     expect(opened).toMatchObject({ ok: true, order: { id: 'ord-1', n: 1 } })
     expect(opened.ok && opened.bytes).toEqual(bytes)
   })
 
   it('rejects an order with the wrong key, changed bytes or another signing domain', () => {
-    expect(openOrder(signed, stranger, schema)).toEqual({ ok: false, reason: 'signature' })
-    const respaced = { ...signed, order: toText(utf8('{"id":"ord-1", "n":1}')) }
-    expect(openOrder(respaced, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
-    const elsewhere = { ...signed, signature: toText(sign(DOMAINS.grant, [bytes], coordinator)) }
-    expect(openOrder(elsewhere, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
+    expect(verifySignedOrder(signed, stranger, schema)).toEqual({ ok: false, reason: 'signature' })
+    const respaced = { ...signed, order: toBase64Url(utf8('{"id":"ord-1", "n":1}')) }
+    expect(verifySignedOrder(respaced, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
+    const elsewhere = {
+      ...signed,
+      signature: toBase64Url(sign(SIGNATURE_DOMAINS.grant, [bytes], coordinator)),
+    }
+    expect(verifySignedOrder(elsewhere, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
   })
 
   it('rejects an order with non-canonical base64url or non-strict JSON', () => {
     const last = signed.signature.slice(-1)
     const loose = signed.signature.slice(0, -1) + String.fromCharCode(last.charCodeAt(0) + 1)
-    expect(openOrder({ ...signed, signature: loose }, coordinator, schema)).toEqual({
+    expect(verifySignedOrder({ ...signed, signature: loose }, coordinator, schema)).toEqual({
       ok: false,
       reason: 'encoding',
     })
     const twice = signOrder(utf8('{"id":"a","n":1,"n":2}'), coordinator)
-    expect(openOrder(twice, coordinator, schema)).toEqual({ ok: false, reason: 'content' })
+    expect(verifySignedOrder(twice, coordinator, schema)).toEqual({ ok: false, reason: 'content' })
   })
 })
 
 describe('an enrolment record', () => {
-  const record = { nodeId: 'h-a', nodePub: toText(stranger.publicKey), serial: 1, at: 1_700_000_000_000 }
+  const record = { nodeId: 'h-a', nodePub: toBase64Url(stranger.publicKey), serial: 1, at: 1_700_000_000_000 }
 
   it('signs a record deterministically, and verifies it only with the signing key', () => {
     const signed = signEnrolment(record, coordinator)
     const turned = { at: record.at, serial: record.serial, nodePub: record.nodePub, nodeId: record.nodeId }
     expect(signEnrolment(turned, coordinator)).toEqual(signed)
-    expect(openEnrolment(signed, coordinator)).toEqual(record)
-    expect(openEnrolment(signed, stranger)).toBeNull()
+    expect(verifyEnrolment(signed, coordinator)).toEqual(record)
+    expect(verifyEnrolment(signed, stranger)).toBeNull()
   })
 
   it('rejects a record with a flipped bit or an extra field', () => {
     const signed = signEnrolment(record, coordinator)
-    const bytes = fromText(signed.record) ?? new Uint8Array()
+    const bytes = fromBase64Url(signed.record) ?? new Uint8Array()
     bytes[12] = (bytes[12] ?? 0) ^ 1
-    expect(openEnrolment({ ...signed, record: toText(bytes) }, coordinator)).toBeNull()
+    expect(verifyEnrolment({ ...signed, record: toBase64Url(bytes) }, coordinator)).toBeNull()
     const more = utf8(JSON.stringify({ ...record, role: 'admin' }))
-    const forged = { record: toText(more), signature: toText(sign(DOMAINS.enrolment, [more], coordinator)) }
-    expect(openEnrolment(forged, coordinator)).toBeNull()
+    const forged = {
+      record: toBase64Url(more),
+      signature: toBase64Url(sign(SIGNATURE_DOMAINS.enrolment, [more], coordinator)),
+    }
+    expect(verifyEnrolment(forged, coordinator)).toBeNull()
   })
 })

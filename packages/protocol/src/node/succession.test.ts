@@ -1,39 +1,42 @@
 import { describe, expect, it } from 'vitest'
-import { toText } from './bytes.ts'
-import { signingKey, verifyKey } from './sign.ts'
-import { followSuccession, type KnownAs, signSuccession } from './succession.ts'
+import { toBase64Url } from './bytes.ts'
+import { signingKeyFromSeed, toVerifyKey } from './sign.ts'
+import { followSuccession, type PinnedIdentity, signSuccession } from './succession.ts'
 
-const [first, second, stranger] = [1, 2, 3].map((byte) => signingKey(new Uint8Array(32).fill(byte))) as [
-  ReturnType<typeof signingKey>,
-  ReturnType<typeof signingKey>,
-  ReturnType<typeof signingKey>,
+const [first, second, stranger] = [1, 2, 3].map((byte) =>
+  signingKeyFromSeed(new Uint8Array(32).fill(byte)),
+) as [
+  ReturnType<typeof signingKeyFromSeed>,
+  ReturnType<typeof signingKeyFromSeed>,
+  ReturnType<typeof signingKeyFromSeed>,
 ]
 const pin = (letter: string): string => `sha256//${letter.repeat(43)}=`
-const known = verifyKey(first.publicKey)
+const known = toVerifyKey(first.publicKey)
 if (known === null) throw new Error('no key')
-const install: KnownAs = { key: known, pin: pin('A'), serial: 0 }
+const install: PinnedIdentity = { key: known, pin: pin('A'), serial: 0 }
 type By = { readonly by?: typeof first; readonly key?: typeof first }
-const word = (serial: number, letter: string, { by = first, key }: By = {}): string =>
-  signSuccession({ serial, key: toText((key ?? by).publicKey), pin: pin(letter) }, by)
+const signedRecord = (serial: number, letter: string, { by = first, key }: By = {}): string =>
+  signSuccession({ serial, key: toBase64Url((key ?? by).publicKey), pin: pin(letter) }, by)
 const after = (...chain: readonly string[]): readonly [string, number] => {
   const { pin: now, serial } = followSuccession(install, chain)
   return [now, serial]
 }
 
 describe('followSuccession', () => {
-  it('returns the identity from the newest succession record', () => expect(after(word(1, 'B'), word(2, 'C'))).toEqual([pin('C'), 2]))
+  it('returns the identity from the newest succession record', () =>
+    expect(after(signedRecord(1, 'B'), signedRecord(2, 'C'))).toEqual([pin('C'), 2]))
 
   it('ignores records that are signed by another key, outdated or malformed', () => {
-    expect(after(word(1, 'B', { by: stranger }))).toEqual([pin('A'), 0])
-    expect(after(word(2, 'C'), word(1, 'B'))).toEqual([pin('C'), 2])
-    expect(after('x', '', word(1, 'B').slice(0, -4))).toEqual([pin('A'), 0])
+    expect(after(signedRecord(1, 'B', { by: stranger }))).toEqual([pin('A'), 0])
+    expect(after(signedRecord(2, 'C'), signedRecord(1, 'B'))).toEqual([pin('C'), 2])
+    expect(after('x', '', signedRecord(1, 'B').slice(0, -4))).toEqual([pin('A'), 0])
     expect(followSuccession(install, [])).toBe(install)
   })
 
   it('verifies later records with the new key after a key change', () => {
-    const change = word(2, 'B', { key: second })
-    expect(after(change, word(3, 'C', { by: second }))).toEqual([pin('C'), 3])
-    expect(after(change, word(3, 'C'))).toEqual([pin('B'), 2])
-    expect(after(word(3, 'C', { by: second }))).toEqual([pin('A'), 0])
+    const change = signedRecord(2, 'B', { key: second })
+    expect(after(change, signedRecord(3, 'C', { by: second }))).toEqual([pin('C'), 3])
+    expect(after(change, signedRecord(3, 'C'))).toEqual([pin('B'), 2])
+    expect(after(signedRecord(3, 'C', { by: second }))).toEqual([pin('A'), 0])
   })
 })

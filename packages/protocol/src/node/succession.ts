@@ -1,15 +1,15 @@
-import { DOMAINS } from '../wire/domains.ts'
+import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { SIGNATURE_LENGTH } from '../wire/frame-head.ts'
 import { successionRecordSchema, type SuccessionRecord } from '../wire/handshake.ts'
-import { concat, fromText, toText } from './bytes.ts'
+import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
-import { sign, verify, verifyKey, type SigningKey, type VerifyKey } from './sign.ts'
+import { sign, verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 
 /**
  * The coordinator identity that a client pins: its signing key and certificate pin. `serial` 0 is the
  * identity from the join command or login.
  */
-export type KnownAs = { readonly key: VerifyKey; readonly pin: string; readonly serial: number }
+export type PinnedIdentity = { readonly key: VerifyKey; readonly pin: string; readonly serial: number }
 
 /**
  * Signs a succession record, which announces the coordinator's new key and certificate pin, with its previous
@@ -18,23 +18,23 @@ export type KnownAs = { readonly key: VerifyKey; readonly pin: string; readonly 
 export const signSuccession = (record: SuccessionRecord, key: SigningKey): string => {
   const { serial, key: next, pin } = record
   const bytes = jsonBytes({ serial, key: next, pin })
-  return toText(concat([sign(DOMAINS.rotateCoordinator, [bytes], key), bytes]))
+  return toBase64Url(concatBytes([sign(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
 /** Returns the succession record, or null if it is malformed or not signed by this key. */
-export const openSuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
-  const all = fromText(blob)
+export const verifySuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
+  const all = fromBase64Url(blob)
   if (all === null) return null
   const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]
-  if (!verify(DOMAINS.rotateCoordinator, [bytes], { signature, key })) return null
+  if (!verify(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], { signature, key })) return null
   const read = readJsonAs(successionRecordSchema, bytes)
   return read.ok ? read.value : null
 }
 
-const next = (known: KnownAs, blob: string): KnownAs | null => {
-  const record = openSuccession(blob, known.key)
-  const key = record === null ? null : verifyKey(fromText(record.key) ?? new Uint8Array())
-  return record === null || key === null || record.serial < known.serial
+const next = (current: PinnedIdentity, blob: string): PinnedIdentity | null => {
+  const record = verifySuccession(blob, current.key)
+  const key = record === null ? null : toVerifyKey(fromBase64Url(record.key) ?? new Uint8Array())
+  return record === null || key === null || record.serial < current.serial
     ? null
     : { key, pin: record.pin, serial: record.serial }
 }
@@ -43,8 +43,11 @@ const next = (known: KnownAs, blob: string): KnownAs | null => {
  * Returns every identity that the coordinator has had since `from`, oldest first. Records with a wrong
  * signature or an older serial are ignored.
  */
-export const allSuccessors = (from: KnownAs, chain: readonly string[]): readonly [KnownAs, ...KnownAs[]] => {
-  const all: [KnownAs, ...KnownAs[]] = [from]
+export const allSuccessors = (
+  from: PinnedIdentity,
+  chain: readonly string[],
+): readonly [PinnedIdentity, ...PinnedIdentity[]] => {
+  const all: [PinnedIdentity, ...PinnedIdentity[]] = [from]
   for (const blob of chain) {
     const after = next(all.at(-1) ?? from, blob)
     if (after !== null) all.push(after)
@@ -56,5 +59,5 @@ export const allSuccessors = (from: KnownAs, chain: readonly string[]): readonly
  * Returns the coordinator's latest identity after applying its succession records, or the same object if none
  * apply.
  */
-export const followSuccession = (from: KnownAs, chain: readonly string[]): KnownAs =>
+export const followSuccession = (from: PinnedIdentity, chain: readonly string[]): PinnedIdentity =>
   allSuccessors(from, chain).at(-1) ?? from

@@ -1,9 +1,20 @@
 import { describe, expect, it } from 'vitest'
 import { checksum } from './checksum.ts'
-import { makeToken, parseToken, tokenSigningKey, tokenText, type Token, type TokenFault } from './token.ts'
+import {
+  generateToken,
+  parseToken,
+  tokenSigningKey,
+  formatToken,
+  type TokenParts,
+  type TokenFault,
+} from './token.ts'
 
-const token: Token = { kind: 'join', id: 'abcdefgh23', secret: new Uint8Array(32).map((_, at) => at * 5) }
-const text = tokenText(token)
+const token: TokenParts = {
+  kind: 'join',
+  id: 'abcdefgh23',
+  secret: new Uint8Array(32).map((_, at) => at * 5),
+}
+const text = formatToken(token)
 const secret = text.split('_')[2] ?? ''
 const withSum = (body: string): string => `${body}_${checksum(body)}`
 const faultOf = (input: string): TokenFault | 'ok' => {
@@ -11,15 +22,13 @@ const faultOf = (input: string): TokenFault | 'ok' => {
   return result.ok ? 'ok' : result.fault
 }
 
-/**
- * The numbers refer to the list of hostile join tokens. The missing cases need a store, a socket or a file.
- */
+/** The numbers refer to the list of hostile join tokens. The missing cases need a store, a socket or a file. */
 const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault | 'ok'])[] = [
   ['1 empty', '', 'empty'],
   ['2 whitespace', ' \t', 'empty'],
   ['2 only a newline', '\n', 'empty'],
   ['3 only the prefix', 'drvj1_', 'not-a-token'],
-  ['4 an API token', tokenText({ ...token, kind: 'api' }), 'other-kind'],
+  ['4 an API token', formatToken({ ...token, kind: 'api' }), 'other-kind'],
   ['5 upper case', text.toUpperCase(), 'not-a-token'],
   ['6 one newline at the end', `${text}\n`, 'ok'],
   ['6 two newlines', `${text}\n\n`, 'not-a-token'],
@@ -78,8 +87,8 @@ describe('a join token', () => {
 
   it('does not accept a join token as an API token', () => {
     expect(parseToken('api', text)).toEqual({ ok: false, fault: 'other-kind' })
-    const api = makeToken('api')
-    expect(parseToken('api', tokenText(api))).toEqual({ ok: true, token: api })
+    const api = generateToken('api')
+    expect(parseToken('api', formatToken(api))).toEqual({ ok: true, token: api })
   })
 
   it('never includes the input in a parse error', () => {
@@ -91,10 +100,10 @@ describe('a join token', () => {
 
 it("derives a token's signing key from its secret only", () => {
   expect(tokenSigningKey({ ...token, id: 'zzzzzzzzzz' }).publicKey).toEqual(tokenSigningKey(token).publicKey)
-  expect(tokenSigningKey(makeToken('join')).publicKey).not.toEqual(tokenSigningKey(token).publicKey)
+  expect(tokenSigningKey(generateToken('join')).publicKey).not.toEqual(tokenSigningKey(token).publicKey)
 })
 
 it('generates a different token each time', () => {
-  const ids = new Set(Array.from({ length: 200 }, () => makeToken('join').id))
+  const ids = new Set(Array.from({ length: 200 }, () => generateToken('join').id))
   expect(ids.size).toBe(200)
 })

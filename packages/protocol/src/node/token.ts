@@ -3,7 +3,7 @@ import { KEY_LENGTH, TOKEN_ID_LENGTH } from '../wire/hello-layout.ts'
 import { fromBase32, toBase32 } from './base32.ts'
 import { equalBytes, utf8 } from './bytes.ts'
 import { CHECKSUM_LENGTH, checksum } from './checksum.ts'
-import { signingKey, type SigningKey } from './sign.ts'
+import { signingKeyFromSeed, type SigningKey } from './sign.ts'
 
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 
@@ -11,7 +11,7 @@ const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 export type TokenKind = keyof typeof PREFIXES
 
 /** A parsed token: an id of ten base32 characters and a 32-byte secret. */
-export type Token = { readonly kind: TokenKind; readonly id: string; readonly secret: Uint8Array }
+export type TokenParts = { readonly kind: TokenKind; readonly id: string; readonly secret: Uint8Array }
 
 /**
  * The reason that a text is not a token of the expected kind. A k3s token pasted by mistake is reported
@@ -20,35 +20,33 @@ export type Token = { readonly kind: TokenKind; readonly id: string; readonly se
 export type TokenFault = 'empty' | 'not-a-token' | 'other-kind' | 'checksum' | 'k3s-token' | 'bootstrap-token'
 
 /** The parsed token, or the reason that parsing failed. The input is never echoed. */
-export type TokenResult = { ok: true; token: Token } | { ok: false; fault: TokenFault }
+export type TokenResult = { ok: true; token: TokenParts } | { ok: false; fault: TokenFault }
 
 /** A fresh token of a kind, from the system's random source. */
-export const makeToken = (kind: TokenKind): Token => ({
+export const generateToken = (kind: TokenKind): TokenParts => ({
   kind,
   id: toBase32(randomBytes(7)).slice(0, TOKEN_ID_LENGTH),
   secret: new Uint8Array(randomBytes(KEY_LENGTH)),
 })
 
 /** The text of a token: `drvj1_<id>_<secret>_<checksum>` (`drvp1_` for the API). */
-export const tokenText = (token: Token): string => {
+export const formatToken = (token: TokenParts): string => {
   const body = `${PREFIXES[token.kind]}_${token.id}_${toBase32(token.secret)}`
   return `${body}_${checksum(body)}`
 }
 
 const SECRET_LENGTH = 52
 const TEXT_LENGTH = PREFIXES.join.length + TOKEN_ID_LENGTH + SECRET_LENGTH + CHECKSUM_LENGTH + 3
-const SHAPE =
+const TOKEN_PATTERN =
   /^(?<body>(?<prefix>drv[a-z]1)_(?<id>[a-z2-7]{10})_(?<secret>[a-z2-7]{52}))_(?<sum>[a-z2-7]{4})$/
 
-/**
- * Parses a token. One trailing newline is allowed; otherwise the text must be in exactly the canonical form.
- */
+/** Parses a token. One trailing newline is allowed; otherwise the text must be in exactly the canonical form. */
 export const parseToken = (kind: TokenKind, input: string): TokenResult => {
-  if (input.length > TEXT_LENGTH + 1) return { ok: false, fault: foreignFault(input) }
+  if (input.length > TEXT_LENGTH + 1) return { ok: false, fault: classifyForeignToken(input) }
   const text = input.endsWith('\n') ? input.slice(0, -1) : input
   if (text.trim() === '') return { ok: false, fault: 'empty' }
-  const groups = SHAPE.exec(text)?.groups
-  return groups === undefined ? { ok: false, fault: foreignFault(text) } : readParts(kind, groups)
+  const groups = TOKEN_PATTERN.exec(text)?.groups
+  return groups === undefined ? { ok: false, fault: classifyForeignToken(text) } : readParts(kind, groups)
 }
 
 const readParts = (kind: TokenKind, groups: Record<string, string | undefined>): TokenResult => {
@@ -59,7 +57,7 @@ const readParts = (kind: TokenKind, groups: Record<string, string | undefined>):
 }
 
 /** k3s's token is `K10<hash>::<user>:<secret>` (k3s docs, "token"); kubeadm's is `[a-z0-9]{6}.[a-z0-9]{16}`. */
-const foreignFault = (text: string): TokenFault => {
+const classifyForeignToken = (text: string): TokenFault => {
   const start = text.slice(0, 512).trim()
   if (/^K10[0-9a-f]{0,64}.{0,2}|::(?:server|node):/.test(start)) return 'k3s-token'
   return /^[a-z0-9]{6}\.[a-z0-9]{16}$/.test(start) ? 'bootstrap-token' : 'not-a-token'
@@ -69,8 +67,8 @@ const foreignFault = (text: string): TokenFault => {
  * Derives, with HKDF-SHA256, the signing key with which a host proves that it has a join token without
  * sending the secret.
  */
-export const tokenSigningKey = (token: Token): SigningKey =>
-  signingKey(
+export const tokenSigningKey = (token: TokenParts): SigningKey =>
+  signingKeyFromSeed(
     new Uint8Array(
       hkdfSync('sha256', token.secret, new Uint8Array(), utf8('drover1 join token key'), KEY_LENGTH),
     ),

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HASH_PREFIXES } from '../wire/domains.ts'
-import { utf8, viewOf } from './bytes.ts'
+import { utf8, dataViewOf } from './bytes.ts'
 
 /**
  * SHA-256 over the exact bytes of CHALLENGE and of HELLO without its signatures, each behind its length (32
@@ -23,6 +23,6 @@ export const sessionIdOf = (transcript: Uint8Array): Uint8Array =>
 
 const lengthOf = (bytes: Uint8Array): Uint8Array => {
   const length = new Uint8Array(4)
-  viewOf(length).setUint32(0, bytes.length)
+  dataViewOf(length).setUint32(0, bytes.length)
   return length
 }

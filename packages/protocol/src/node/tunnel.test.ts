@@ -4,18 +4,18 @@ import { startProxy, type TestProxy } from '../../../../test/kit/proxy/start-pro
 import { parseProxy } from '../net/proxy.ts'
 import { openTunnel } from './tunnel.ts'
 
-const world = {} as { proxy: TestProxy; port: number; stop: () => void }
+const state = {} as { proxy: TestProxy; port: number; stop: () => void }
 beforeEach(async () => {
-  world.proxy = await startProxy({ login: 'anna:secret' })
+  state.proxy = await startProxy({ login: 'anna:secret' })
   const server = createServer((socket) => void socket.end('hello'))
-  world.port = await new Promise((resolve) => {
+  state.port = await new Promise((resolve) => {
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port))
   })
-  world.stop = () => void server.close()
+  state.stop = () => void server.close()
 })
 afterEach(async () => {
-  world.stop()
-  await world.proxy.stop()
+  state.stop()
+  await state.proxy.stop()
 })
 
 const through = async (by: string, url: string, signal = new AbortController().signal): Promise<string> => {
@@ -26,20 +26,20 @@ const through = async (by: string, url: string, signal = new AbortController().s
   for await (const chunk of socket as AsyncIterable<Buffer>) text += chunk.toString()
   return text
 }
-const withLogin = (login: string): string => world.proxy.url.replace('//', `//${login}@`)
+const withLogin = (login: string): string => state.proxy.url.replace('//', `//${login}@`)
 
 it('connects to a name that only the proxy can resolve, without losing the first bytes', async () => {
-  const to = `coordinator.test:${String(world.port)}`
+  const to = `coordinator.test:${String(state.port)}`
   expect(await through(withLogin('anna:secret'), `https://${to}`)).toBe('hello')
-  expect(world.proxy.asked).toEqual([`CONNECT ${to}`])
+  expect(state.proxy.asked).toEqual([`CONNECT ${to}`])
 })
 
 it("reports the proxy's error status without leaking credentials", async () => {
   await expect(through(withLogin('anna:wrong'), 'https://coordinator.test')).rejects.toThrow(
-    `the proxy ${world.proxy.url} asks for a user name and a password that are right (407)`,
+    `the proxy ${state.proxy.url} asks for a user name and a password that are right (407)`,
   )
   await expect(through(withLogin('anna:secret'), 'https://10.0.0.11:8443')).rejects.toThrow(
-    `the proxy ${world.proxy.url} refuses to connect to 10.0.0.11:8443 (403)`,
+    `the proxy ${state.proxy.url} refuses to connect to 10.0.0.11:8443 (403)`,
   )
 })
 
@@ -47,10 +47,10 @@ it("reports a proxy that is unreachable, doesn't speak HTTP, or times out", asyn
   await expect(through('http://127.0.0.1:1', 'https://a.test')).rejects.toThrow(
     "the proxy http://127.0.0.1:1 can't be reached: connect ECONNREFUSED",
   )
-  await expect(through(`http://127.0.0.1:${String(world.port)}`, 'https://a.test')).rejects.toThrow(
+  await expect(through(`http://127.0.0.1:${String(state.port)}`, 'https://a.test')).rejects.toThrow(
     'hung up on the way to a.test:443',
   )
-  await expect(through(world.proxy.url, 'https://a.test', AbortSignal.abort())).rejects.toThrow(
+  await expect(through(state.proxy.url, 'https://a.test', AbortSignal.abort())).rejects.toThrow(
     "didn't connect in time",
   )
 })

@@ -1,54 +1,61 @@
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { type Place, type Proxies, proxyFor, type ProxyServer, shownProxy } from '../net/proxy.ts'
+import {
+  type ProxyTarget,
+  type ProxySettings,
+  proxyFor,
+  type ProxyServer,
+  formatProxyUrl,
+} from '../net/proxy.ts'
 
 /** The proxy and destination of a tunnel. Only the proxy resolves the destination's name. */
-export type Tunnel = {
+export type TunnelOptions = {
   readonly proxy: ProxyServer
-  readonly url: Place
+  readonly url: ProxyTarget
   readonly signal: AbortSignal
 }
 
-const LONGEST_ANSWER = 16_384
+const MAX_RESPONSE_HEADER_BYTES = 16_384
 
 /** Returns the Proxy-Authorization header value, or null if the proxy has no credentials. */
-export const proxyLogin = ({ login }: ProxyServer): string | null =>
+export const proxyAuthorization = ({ login }: ProxyServer): string | null =>
   login === null ? null : `Basic ${Buffer.from(login).toString('base64')}`
 
 /**
  * Opens a CONNECT tunnel through a proxy (RFC 9110, 9.3.6), and rejects with the proxy's response or the
  * connection error. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
-export const openTunnel = ({ proxy, url, signal }: Tunnel): Promise<Socket> =>
+export const openTunnel = ({ proxy, url, signal }: TunnelOptions): Promise<Socket> =>
   new Promise((resolve, reject) => {
     const { host, port } = proxy
     const to = `${url.hostname}:${url.port === '' ? '443' : url.port}`
     const socket = proxy.secure ? connectTls({ host, port, servername: host }) : connect({ host, port })
-    let held = Buffer.alloc(0)
-    const settle = (fault: string | null): void => {
+    let received = Buffer.alloc(0)
+    const finish = (fault: string | null): void => {
       signal.removeEventListener('abort', abort)
-      socket.off('data', took).off('close', closed).off('error', failed).pause()
+      socket.off('data', onData).off('close', closed).off('error', failed).pause()
       if (fault === null) return resolve(socket)
       socket.on('error', () => undefined).destroy()
-      reject(new Error(`the proxy ${shownProxy(proxy)} ${fault}`))
+      reject(new Error(`the proxy ${formatProxyUrl(proxy)} ${fault}`))
     }
-    const abort = (): void => settle("didn't connect in time")
-    const closed = (): void => settle(`hung up on the way to ${to}`)
-    const failed = (error: Error): void => settle(`can't be reached: ${error.message}`)
-    const took = (bytes: Buffer): void => {
-      held = Buffer.concat([held, bytes])
-      const end = held.indexOf('\r\n\r\n')
-      if (end < 0) return held.length > LONGEST_ANSWER ? settle("doesn't speak HTTP") : undefined
-      const fault = faultOf(held.toString('latin1', 0, end), to)
-      settle(fault)
+    const abort = (): void => finish("didn't connect in time")
+    const closed = (): void => finish(`hung up on the way to ${to}`)
+    const failed = (error: Error): void => finish(`can't be reached: ${error.message}`)
+    const onData = (bytes: Buffer): void => {
+      received = Buffer.concat([received, bytes])
+      const end = received.indexOf('\r\n\r\n')
+      if (end < 0)
+        return received.length > MAX_RESPONSE_HEADER_BYTES ? finish("doesn't speak HTTP") : undefined
+      const fault = faultOf(received.toString('latin1', 0, end), to)
+      finish(fault)
       // Push the extra bytes back only after the data listener is removed, or they would be delivered here
       // again.
-      if (fault === null && held.length > end + 4) socket.unshift(held.subarray(end + 4))
+      if (fault === null && received.length > end + 4) socket.unshift(received.subarray(end + 4))
     }
-    socket.on('data', took).once('close', closed).once('error', failed)
+    socket.on('data', onData).once('close', closed).once('error', failed)
     signal.addEventListener('abort', abort, { once: true })
     if (signal.aborted) return abort()
-    const login = proxyLogin(proxy)
+    const login = proxyAuthorization(proxy)
     const lines = [`CONNECT ${to} HTTP/1.1`, `Host: ${to}`, 'User-Agent: drover']
     if (login !== null) lines.push(`Proxy-Authorization: ${login}`)
     socket.write(`${lines.join('\r\n')}\r\n\r\n`)
@@ -66,7 +73,11 @@ const faultOf = (head: string, to: string): string | null => {
  * Opens a tunnel if a proxy applies to the destination, otherwise returns null. Errors from `proxyFor` and
  * `openTunnel` propagate.
  */
-export const tunnelTo = async (url: Place, proxies: Proxies, signal: AbortSignal): Promise<Socket | null> => {
+export const tunnelIfProxied = async (
+  url: ProxyTarget,
+  proxies: ProxySettings,
+  signal: AbortSignal,
+): Promise<Socket | null> => {
   const proxy = proxyFor(url, proxies)
   return proxy === null ? null : openTunnel({ proxy, url, signal })
 }

@@ -17,11 +17,11 @@ export type RequestDefinition<K extends string, P> = {
  * use.
  */
 export const defineRequest = <const K extends string, P>(
-  written: Omit<RequestDefinition<K, P>, 'params'> & { readonly params: () => z.ZodType<P> },
+  definition: Omit<RequestDefinition<K, P>, 'params'> & { readonly params: () => z.ZodType<P> },
 ): RequestDefinition<K, P> => {
-  const params = once(written.params)
+  const params = once(definition.params)
   return Object.freeze({
-    ...written,
+    ...definition,
     get params() {
       return params()
     },

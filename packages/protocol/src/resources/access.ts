@@ -6,7 +6,7 @@ import { API_ROLES } from '../roles.ts'
  * The name of a token's owner, as shown in lists and events. It is limited to ASCII to prevent look-alike
  * names.
  */
-export const PersonSchema = z
+export const UserNameSchema = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9._@+-]{0,62}$/,
@@ -16,26 +16,26 @@ export const PersonSchema = z
 const RoleSchema = z.enum(API_ROLES)
 
 /** An API token is valid for one year at most. */
-const LONGEST = 525_600
+const MAX_TOKEN_MINUTES = 525_600
 
 /** Body of POST /access: what the new API token allows. */
-export const AccessBodySchema = z
+export const ApiTokenBodySchema = z
   .strictObject({
     role: RoleSchema,
-    name: PersonSchema.optional().describe('whose it is; default: yours'),
+    name: UserNameSchema.optional().describe('whose it is; default: yours'),
     forMinutes: z
       .int()
       .min(1)
-      .max(LONGEST)
+      .max(MAX_TOKEN_MINUTES)
       .optional()
       .describe('default: 30 days, or as long as your own token'),
     cluster: NameSchema.optional().describe('the only cluster it is for; default: that of your own token'),
   })
   .meta({ id: 'AccessBody' })
-export type AccessBody = z.infer<typeof AccessBodySchema>
+export type ApiTokenBody = z.infer<typeof ApiTokenBodySchema>
 
 /** An API token's owner, permissions and expiry. The secret is never included. */
-export const AccessSchema = z
+export const ApiTokenResponseSchema = z
   .strictObject({
     id: z.string(),
     name: z.string(),
@@ -47,19 +47,17 @@ export const AccessSchema = z
     revokedAt: TimeSchema.nullable(),
   })
   .meta({ id: 'Access' })
-export type Access = z.infer<typeof AccessSchema>
+export type ApiTokenResponse = z.infer<typeof ApiTokenResponseSchema>
 
-/**
- * Response of POST /access, shown only once: the data that `drover login` reads, and the token's permissions.
- */
-export const LoginSchema = z
+/** Response of POST /access, shown only once: the data that `drover login` reads, and the token's permissions. */
+export const LoginResponseSchema = z
   .strictObject({
     url: z.string(),
     pin: z.string(),
     key: z.string(),
     fingerprint: z.string(),
     token: z.string(),
-    access: AccessSchema,
+    access: ApiTokenResponseSchema,
   })
   .meta({ id: 'Login' })
-export type Login = z.infer<typeof LoginSchema>
+export type LoginResponse = z.infer<typeof LoginResponseSchema>

@@ -2,9 +2,9 @@ import * as z from 'zod'
 import { NameSchema } from '../ids.ts'
 import { type Json, JsonSchema } from '../json.ts'
 
-export const MAX_MANIFEST = 524_288
+export const MAX_MANIFEST_CHARS = 524_288
 /** The size limit for a request that contains a spec and its files. */
-export const MAX_SPEC_REQUEST = 1_048_576
+export const MAX_SPEC_REQUEST_BYTES = 1_048_576
 
 /** The error text for an oversized manifest, including the remedy. */
 export const MANIFEST_TOO_LONG =
@@ -54,7 +54,7 @@ export const AddonSpecSchema = z.strictObject({
   manifest: z
     .string()
     .min(1)
-    .max(MAX_MANIFEST)
+    .max(MAX_MANIFEST_CHARS)
     .optional()
     .describe('the Kubernetes objects that it consists of, as YAML'),
 })

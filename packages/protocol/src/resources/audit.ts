@@ -28,10 +28,10 @@ export const AuditEntrySchema = z
 export type AuditEntry = z.infer<typeof AuditEntrySchema>
 
 /** The audit log heads that a host has received since it enrolled. */
-export const AuditWitnessSchema = z
+export const HostAuditHeadsSchema = z
   .strictObject({ host: z.string(), heads: AuditHeadsSchema.nullable().describe("null: it didn't answer") })
   .meta({ id: 'AuditWitness' })
-export type AuditWitness = z.infer<typeof AuditWitnessSchema>
+export type HostAuditHeads = z.infer<typeof HostAuditHeadsSchema>
 
 /** Query of GET …/audit. */
 export const AuditQuerySchema = ListQuerySchema.extend({
@@ -44,7 +44,7 @@ export const AuditQuerySchema = ListQuerySchema.extend({
 })
 
 /** Query of GET …/log. */
-export const LogQuerySchema = z.strictObject({
+export const ActivityLogQuerySchema = z.strictObject({
   before: z
     .string()
     .regex(/^\d{1,15}-\d{1,15}$/)
@@ -56,7 +56,7 @@ export const LogQuerySchema = z.strictObject({
 })
 
 /** A page of up to 100 actions by users and by Drover, newest first. */
-export const LogSchema = z
+export const ActivityLogSchema = z
   .strictObject({
     entries: z.array(
       z.strictObject({
@@ -73,4 +73,4 @@ export const LogSchema = z
     earlier: z.string().nullable(),
   })
   .meta({ id: 'Log' })
-export type LogEntry = z.infer<typeof LogSchema>['entries'][number]
+export type ActivityLogEntry = z.infer<typeof ActivityLogSchema>['entries'][number]

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 
 /** The certificate expiry dates of one host, one cluster or the coordinator. */
-export const CertificatesShownSchema = z
+export const CertificatesResponseSchema = z
   .strictObject({
     cluster: ClusterNameSchema.nullable().describe("null: the coordinator's own"),
     host: z.string().nullable().describe("null: they don't belong to one host"),
@@ -23,4 +23,4 @@ export const CertificatesShownSchema = z
       .describe("each of them, by its file below k3s's data folder; empty where there is only one"),
   })
   .meta({ id: 'Certificates' })
-export type CertificatesShown = z.infer<typeof CertificatesShownSchema>
+export type CertificatesResponse = z.infer<typeof CertificatesResponseSchema>

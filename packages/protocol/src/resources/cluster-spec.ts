@@ -5,7 +5,7 @@ import { ConfigValueSchema } from '../k3s/config.ts'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
 import { WindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { USUAL_RANGES } from '../net/usual-ranges.ts'
+import { DEFAULT_NETWORK_RANGES } from '../net/usual-ranges.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
 
@@ -40,12 +40,12 @@ const cidr = z.union([z.cidrv4(), z.cidrv6()])
 /** Selects hosts by name, or by the labels that they got at enrolment. */
 const selector = { names: z.array(NameSchema).min(1).max(1000).optional(), select: LabelsSchema.optional() }
 
-const marks = {
+const labelsAndTaints = {
   labels: LabelsSchema.optional().describe('labels for their Nodes'),
   taints: z.array(TaintSchema).max(16).optional(),
 }
 
-const hostsOf = z.strictObject({ ...selector, ...marks })
+const hostGroup = z.strictObject({ ...selector, ...labelsAndTaints })
 
 const ArtifactsSchema = z.strictObject({
   binary: Sha256Schema.optional(),
@@ -136,7 +136,7 @@ export const ClusterSpecSchema = z
       .union([z.literal(false), SnapshotsSchema])
       .prefault({})
       .describe('false: only take snapshots that someone asks for'),
-    servers: hostsOf.extend({
+    servers: hostGroup.extend({
       count: z.int().min(1).max(9).default(1),
       spread: labelKey
         .optional()
@@ -153,9 +153,9 @@ export const ClusterSpecSchema = z
       .optional()
       .describe('default: nobody is replaced unless a person says so'),
     upgrade: UpgradeSchema.optional().describe('how the hosts go over to another k3s'),
-    agents: hostsOf.optional(),
+    agents: hostGroup.optional(),
     nodes: z
-      .record(NameSchema, z.strictObject(marks))
+      .record(NameSchema, z.strictObject(labelsAndTaints))
       .optional()
       .describe('labels and taints for single hosts, by name; beside those for all servers or agents'),
     network: z
@@ -174,8 +174,8 @@ export const ClusterSpecSchema = z
           .enum(['vxlan', 'wireguard-native', 'host-gw', 'none'])
           .describe('how pods reach those of other hosts; wireguard-native encrypts that; default: vxlan')
           .optional(),
-        pods: cidr.default(USUAL_RANGES[4].pods),
-        services: cidr.default(USUAL_RANGES[4].services),
+        pods: cidr.default(DEFAULT_NETWORK_RANGES[4].pods),
+        services: cidr.default(DEFAULT_NETWORK_RANGES[4].services),
       })
       .prefault({}),
     firewall: FirewallSpecSchema.optional().describe('default: Drover sets up no firewall'),
@@ -206,7 +206,7 @@ export const ClusterSpecSchema = z
   .meta({ id: 'ClusterSpec' })
 export type ClusterSpec = z.infer<typeof ClusterSpecSchema>
 
-export const serversOf = ({ servers: { names, count } }: Pick<ClusterSpec, 'servers'>): number =>
+export const desiredServerCount = ({ servers: { names, count } }: Pick<ClusterSpec, 'servers'>): number =>
   names?.length ?? count
 
 /** Returns the etcd storage quota per server for a spec, in MB. */
@@ -215,4 +215,4 @@ export const etcdQuotaMb = ({ etcd }: Pick<ClusterSpec, 'etcd'>): number =>
 
 /** Returns the spec's datastore. The default is SQLite for one server and etcd for more. */
 export const datastoreOf = (spec: Pick<ClusterSpec, 'datastore' | 'servers'>): 'sqlite' | 'etcd' =>
-  spec.datastore ?? (serversOf(spec) > 1 ? 'etcd' : 'sqlite')
+  spec.datastore ?? (desiredServerCount(spec) > 1 ? 'etcd' : 'sqlite')

@@ -1,15 +1,15 @@
 import * as z from 'zod'
-import { ClusterNameSchema, ForecastIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, PlanIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
 import { Key32Schema } from '../order.ts'
 import { type RequestKind, REQUESTS } from '../requests/index.ts'
 import { ROTATIONS } from '../rotation.ts'
-import { SaidSchema } from '../said.ts'
+import { MessageSchema } from '../said.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
-import { EtcdShownSchema } from './etcd-shown.ts'
-import { FindingSchema, WaitSchema } from './forecast.ts'
-import { MANIFEST_TOO_LONG, MAX_MANIFEST } from './addon-spec.ts'
+import { EtcdResponseSchema } from './etcd-shown.ts'
+import { FindingResponseSchema, WaitResponseSchema } from './forecast.ts'
+import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS } from './addon-spec.ts'
 
-export const ClusterSchema = z
+export const ClusterResponseSchema = z
   .strictObject({
     name: ClusterNameSchema,
     spec: ClusterSpecSchema.nullable().describe('the approved spec; null until the first approval'),
@@ -38,7 +38,7 @@ export const ClusterSchema = z
         stale: z.boolean(),
       }),
     ),
-    etcd: EtcdShownSchema.nullable().describe('null: the cluster runs on SQLite'),
+    etcd: EtcdResponseSchema.nullable().describe('null: the cluster runs on SQLite'),
     schedules: z
       .array(
         z.strictObject({
@@ -72,29 +72,29 @@ export const ClusterSchema = z
       )
       .optional()
       .describe('what runs on the cluster because the spec says so; absent: nothing'),
-    why: z.array(SaidSchema),
+    why: z.array(MessageSchema),
     run: RunIdSchema.nullable().describe('the present or last run'),
-    pending: ForecastIdSchema.nullable().describe('a plan that is waiting for approval'),
-    waits: z.array(WaitSchema),
-    findings: z.array(FindingSchema),
+    pending: PlanIdSchema.nullable().describe('a plan that is waiting for approval'),
+    waits: z.array(WaitResponseSchema),
+    findings: z.array(FindingResponseSchema),
     createdAt: TimeSchema,
   })
   .meta({ id: 'Cluster' })
-export type Cluster = z.infer<typeof ClusterSchema>
+export type ClusterResponse = z.infer<typeof ClusterResponseSchema>
 
 /**
  * Body of POST …/forecast. The spec is sent as the original YAML text, so that errors can refer to its line
  * numbers.
  */
-export const ForecastBodySchema = z.strictObject({
+export const PlanBodySchema = z.strictObject({
   spec: z.string().max(1_000_000),
   files: z
-    .record(z.string().max(300), z.string().max(MAX_MANIFEST, MANIFEST_TOO_LONG))
+    .record(z.string().max(300), z.string().max(MAX_MANIFEST_CHARS, MANIFEST_TOO_LONG))
     .optional()
     .describe('contents of the files that addons[].manifest names, by that name'),
 })
 /** Query of POST …/forecast. */
-export const ForecastQuerySchema = z.strictObject({
+export const PlanQuerySchema = z.strictObject({
   upgrade: z
     .enum(['yes', 'no'])
     .default('no')
@@ -130,7 +130,7 @@ export const RotationBodySchema = z.strictObject({
 export const ApproveBodySchema = z.strictObject({ hash: z.string().regex(/^[0-9a-f]{64}$/) })
 
 /** A one-off request as the API returns it. `answer` holds the encrypted kubeconfig once it is available. */
-export const RequestShownSchema = z
+export const RequestResponseSchema = z
   .strictObject({
     id: z.string(),
     kind: z.enum(Object.keys(REQUESTS) as RequestKind[]),
@@ -142,4 +142,4 @@ export const RequestShownSchema = z
     answer: z.string().nullable(),
   })
   .meta({ id: 'Request' })
-export type RequestShown = z.infer<typeof RequestShownSchema>
+export type RequestResponse = z.infer<typeof RequestResponseSchema>

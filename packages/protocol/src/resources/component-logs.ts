@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
-import { LOG_COMPONENTS, MOST_LOG_LINES } from '../messages/component-logs.ts'
-import { SaidSchema } from '../said.ts'
+import { LOG_COMPONENTS, MAX_LOG_LINES } from '../messages/component-logs.ts'
+import { MessageSchema } from '../said.ts'
 
 /** The component that is named in the path of …/logs/:component. */
 export const LogComponentSchema = z.enum(LOG_COMPONENTS)
@@ -17,7 +17,7 @@ export const ComponentLogsQuerySchema = z.strictObject({
   lines: z
     .string()
     .regex(/^[1-9][0-9]{0,3}$/)
-    .meta({ type: 'integer', minimum: 1, maximum: MOST_LOG_LINES })
+    .meta({ type: 'integer', minimum: 1, maximum: MAX_LOG_LINES })
     .describe('at most so many lines, the newest ones')
     .default('200'),
 })
@@ -34,10 +34,10 @@ export const ComponentLogsSchema = z.strictObject({
     }),
   ),
   gaps: z
-    .array(z.strictObject({ at: TimeSchema, host: NameSchema, said: SaidSchema }))
+    .array(z.strictObject({ at: TimeSchema, host: NameSchema, said: MessageSchema }))
     .describe('where lines are missing, and why'),
   missing: z
-    .array(z.strictObject({ host: NameSchema, said: SaidSchema }))
+    .array(z.strictObject({ host: NameSchema, said: MessageSchema }))
     .describe('hosts of which there are no lines here, and why'),
   more: z.boolean().describe('there are more lines since then than were asked for'),
 })

@@ -28,7 +28,7 @@ const member = z.strictObject({
 })
 
 /** A cluster's etcd members, and how many of them can fail. */
-export const EtcdShownSchema = z
+export const EtcdResponseSchema = z
   .strictObject({
     members: z.array(member),
     voters: z.int().describe('members that are voters'),
@@ -39,4 +39,4 @@ export const EtcdShownSchema = z
     electionMs: z.int(),
   })
   .meta({ id: 'Etcd' })
-export type EtcdShown = z.infer<typeof EtcdShownSchema>
+export type EtcdResponse = z.infer<typeof EtcdResponseSchema>

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
-import { SaidSchema } from '../said.ts'
+import { MessageSchema } from '../said.ts'
 
 /**
  * An entry in the event stream. It is sent as a server-sent event with `seq` as its id, so that a client can
@@ -13,7 +13,7 @@ export const EventSchema = z
     cluster: z.string().nullable(),
     host: z.string().nullable(),
     run: z.string().nullable(),
-    said: SaidSchema,
+    said: MessageSchema,
   })
   .meta({ id: 'Event' })
 export type Event = z.infer<typeof EventSchema>

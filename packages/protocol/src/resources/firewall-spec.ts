@@ -1,11 +1,11 @@
 import * as z from 'zod'
-import { PORT_NAMES, type PortName } from '../firewall/port-names.ts'
+import { NAMED_PORTS, type PortName } from '../firewall/port-names.ts'
 
 const port = z.int().min(1).max(65_535)
 const ports = z.union([
   port,
   z.string().regex(/^[1-9]\d{0,4}-[1-9]\d{0,4}$/),
-  z.enum(Object.keys(PORT_NAMES) as [PortName, ...PortName[]]),
+  z.enum(Object.keys(NAMED_PORTS) as [PortName, ...PortName[]]),
 ])
 
 /**

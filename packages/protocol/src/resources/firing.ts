@@ -4,7 +4,7 @@ import { ScheduleNameSchema } from '../schedule/schedule.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 
 /** One past or upcoming run of a snapshot schedule on a host. */
-export const FiringShownSchema = z
+export const ScheduledJobResponseSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
     host: z.string(),
@@ -21,4 +21,4 @@ export const FiringShownSchema = z
     message: z.string().nullable().describe('why the last attempt took no snapshot'),
   })
   .meta({ id: 'Firing' })
-export type FiringShown = z.infer<typeof FiringShownSchema>
+export type ScheduledJobResponse = z.infer<typeof ScheduledJobResponseSchema>

@@ -1,29 +1,29 @@
 import * as z from 'zod'
-import { ForecastIdSchema, Sha256Schema, TimeSchema } from '../ids.ts'
-import { SaidSchema } from '../said.ts'
+import { PlanIdSchema, Sha256Schema, TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../said.ts'
 
-const TouchSchema = z.strictObject({
+const HostChangeSchema = z.strictObject({
   what: z.enum(['file', 'unit', 'link', 'route', 'rule', 'process', 'member', 'node']),
   name: z.string(),
   how: z.enum(['made', 'changed', 'removed']),
 })
 
 /** A wait as the API returns it: the reason, the host names, the end condition and the start time. */
-export const WaitSchema = z
+export const WaitResponseSchema = z
   .strictObject({
     key: z.string(),
-    reason: SaidSchema,
+    reason: MessageSchema,
     on: z.array(z.string()),
-    endsWhen: SaidSchema,
+    endsWhen: MessageSchema,
     limitMs: z.int(),
     atLimit: z.enum(['ask', 'fail']),
     since: TimeSchema.nullable(),
   })
   .meta({ id: 'Wait' })
-export type WaitShown = z.infer<typeof WaitSchema>
+export type WaitResponse = z.infer<typeof WaitResponseSchema>
 
-export const FindingSchema = z
-  .strictObject({ level: z.enum(['fatal', 'asks', 'note']), said: SaidSchema, on: z.array(z.string()) })
+export const FindingResponseSchema = z
+  .strictObject({ level: z.enum(['fatal', 'asks', 'note']), said: MessageSchema, on: z.array(z.string()) })
   .meta({ id: 'Finding' })
 
 /** Query of GET …/remedies. */
@@ -31,23 +31,23 @@ export const RemediesQuerySchema = z.strictObject({
   codes: z.string().max(4_000).describe('with commas between them'),
 })
 
-const LineSchema = z.strictObject({
+const PlannedActionSchema = z.strictObject({
   kind: z.string(),
   host: z.string(),
   class: z.enum(['observe', 'prepare', 'disrupt', 'membership', 'destroy']),
-  does: SaidSchema,
-  why: SaidSchema,
-  touches: z.array(TouchSchema),
-  waits: z.array(WaitSchema),
+  does: MessageSchema,
+  why: MessageSchema,
+  touches: z.array(HostChangeSchema),
+  waits: z.array(WaitResponseSchema),
   members: z.int(),
   voters: z.int(),
   tolerates: z.int(),
 })
 
 /** A stored plan: its steps in phases, with the reason for each. It is approved by its `hash`. */
-export const ForecastSchema = z
+export const PlanSchema = z
   .strictObject({
-    id: ForecastIdSchema,
+    id: PlanIdSchema,
     hash: Sha256Schema.describe('SHA-256 of the stored bytes'),
     cluster: z.string(),
     createdAt: TimeSchema,
@@ -63,16 +63,18 @@ export const ForecastSchema = z
         iface: z.string(),
       }),
     ),
-    why: z.array(SaidSchema),
-    runnersUp: z.array(SaidSchema),
-    phases: z.array(z.strictObject({ lines: z.array(LineSchema), waits: z.array(WaitSchema) })),
+    why: z.array(MessageSchema),
+    runnersUp: z.array(MessageSchema),
+    phases: z.array(
+      z.strictObject({ lines: z.array(PlannedActionSchema), waits: z.array(WaitResponseSchema) }),
+    ),
     retries: z.int(),
     removesLearner: z
       .boolean()
       .describe(
         'a server that is lost before it becomes a voter may be removed from etcd, so that the next one can join',
       ),
-    findings: z.array(FindingSchema),
+    findings: z.array(FindingResponseSchema),
   })
   .meta({ id: 'Forecast' })
-export type ForecastShown = z.infer<typeof ForecastSchema>
+export type PlanResponse = z.infer<typeof PlanSchema>

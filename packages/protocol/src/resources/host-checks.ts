@@ -12,7 +12,7 @@ export const HostChecksQuerySchema = z.strictObject({
     .describe('again: the host measures itself first, which takes a few seconds'),
 })
 
-const CheckShownSchema = z.strictObject({
+const CheckResponseSchema = z.strictObject({
   code: z.string().describe('the same as that of the finding in a plan'),
   about: z.string(),
   result: z
@@ -23,7 +23,7 @@ const CheckShownSchema = z.strictObject({
   fix: z.string().nullable().describe('what to do, with the command'),
   step: z.string().nullable().describe('the step by which Drover fixes it itself; null: people do'),
 })
-export type CheckShown = z.infer<typeof CheckShownSchema>
+export type CheckResponse = z.infer<typeof CheckResponseSchema>
 
 /** The results of checking whether a host meets the requirements of k3s. */
 export const HostChecksSchema = z
@@ -38,7 +38,7 @@ export const HostChecksSchema = z
     seenAt: TimeSchema.nullable().describe(
       'when the host was measured; null: not yet, so there are no checks',
     ),
-    checks: z.array(CheckShownSchema),
+    checks: z.array(CheckResponseSchema),
   })
   .meta({ id: 'HostChecks' })
 export type HostChecks = z.infer<typeof HostChecksSchema>

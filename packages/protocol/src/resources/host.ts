@@ -2,9 +2,9 @@ import * as z from 'zod'
 import { HostIdSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
 import { LabelsSchema } from './cluster-spec.ts'
-import { SaidSchema } from '../said.ts'
+import { MessageSchema } from '../said.ts'
 
-const FirewallShownSchema = z.strictObject({
+const FirewallResponseSchema = z.strictObject({
   state: z
     .enum(['none', 'on trial', 'on', 'unknown'])
     .describe('on trial: the host rolls the rules back by itself unless a test confirms them'),
@@ -17,13 +17,13 @@ const FirewallShownSchema = z.strictObject({
   repairs: z.int().describe('how often the Drover agent has restored the rules'),
 })
 
-const aged = z.record(z.string(), TimeSchema)
+const timestamps = z.record(z.string(), TimeSchema)
 
 /**
  * A host as the API returns it. `seenAt` gives the time of each fact, and `stale` lists the facts that are
  * too old for planning.
  */
-export const HostSchema = z
+export const HostResponseSchema = z
   .strictObject({
     id: HostIdSchema,
     name: NameSchema,
@@ -40,10 +40,10 @@ export const HostSchema = z
     fingerprint: z.string(),
     inventory: InventorySchema,
     clockOffsetMs: z.int().nullable(),
-    seenAt: aged,
+    seenAt: timestamps,
     stale: z.array(z.string()),
-    findings: z.array(SaidSchema),
-    firewall: FirewallShownSchema.nullable().describe('null: not reported yet'),
+    findings: z.array(MessageSchema),
+    firewall: FirewallResponseSchema.nullable().describe('null: not reported yet'),
     etcd: z
       .strictObject({
         id: z.string(),
@@ -58,7 +58,7 @@ export const HostSchema = z
       .nullable(),
   })
   .meta({ id: 'Host' })
-export type Host = z.infer<typeof HostSchema>
+export type HostResponse = z.infer<typeof HostResponseSchema>
 
 /** Body of POST …/replacement: the replacement host, for a spec that lists hosts by name. */
 export const ReplacementBodySchema = z.strictObject({ with: NameSchema.optional() })

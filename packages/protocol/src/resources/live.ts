@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
-import { SaidSchema } from '../said.ts'
+import { MessageSchema } from '../said.ts'
 import { EventSeqSchema } from './event.ts'
-import { FindingSchema, WaitSchema } from './forecast.ts'
-import { RunSchema } from './run.ts'
+import { FindingResponseSchema, WaitResponseSchema } from './forecast.ts'
+import { RunResponseSchema } from './run.ts'
 
-const LiveClusterSchema = z
+const ClusterOverviewSchema = z
   .strictObject({
     name: z.string(),
     datastore: z.enum(['sqlite', 'etcd']),
@@ -27,8 +27,8 @@ const LiveClusterSchema = z
       .strictObject({
         id: z.string(),
         forecast: z.string(),
-        state: RunSchema.shape.state,
-        said: SaidSchema.nullable(),
+        state: RunResponseSchema.shape.state,
+        said: MessageSchema.nullable(),
         done: z.int(),
         planned: z.int(),
         startedAt: TimeSchema,
@@ -36,20 +36,20 @@ const LiveClusterSchema = z
       .nullable()
       .describe('its last run, unless that is over and needs nobody'),
     pending: z
-      .strictObject({ forecast: z.string(), does: z.array(SaidSchema), since: TimeSchema })
+      .strictObject({ forecast: z.string(), does: z.array(MessageSchema), since: TimeSchema })
       .nullable()
       .describe('a plan that is waiting for approval'),
     differs: z
       .array(z.string())
       .nullable()
       .describe("hosts on which its approved spec asks for a step; null: Drover can't tell"),
-    waits: z.array(WaitSchema),
-    findings: z.array(FindingSchema),
+    waits: z.array(WaitResponseSchema),
+    findings: z.array(FindingResponseSchema),
   })
   .meta({ id: 'LiveCluster' })
-export type LiveCluster = z.infer<typeof LiveClusterSchema>
+export type ClusterOverview = z.infer<typeof ClusterOverviewSchema>
 
-const LiveHostSchema = z
+const HostOverviewSchema = z
   .strictObject({
     name: z.string(),
     state: z.enum(['pending', 'active', 'suspended', 'revoked']),
@@ -65,8 +65,8 @@ const LiveHostSchema = z
       .describe('what servers that are heard from say of its Node, and of its etcd member'),
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
-    does: SaidSchema.nullable().describe('the step that it is working on'),
-    findings: z.array(SaidSchema),
+    does: MessageSchema.nullable().describe('the step that it is working on'),
+    findings: z.array(MessageSchema),
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),
     from: z.string().nullable().describe('the address that it connects from'),
@@ -83,35 +83,35 @@ const LiveHostSchema = z
     fsyncUs: z.int().nullable(),
   })
   .meta({ id: 'LiveHost' })
-export type LiveHost = z.infer<typeof LiveHostSchema>
+export type HostOverview = z.infer<typeof HostOverviewSchema>
 
 /** A compact point-in-time view of all clusters and hosts. */
-export const LiveSchema = z
+export const OverviewSchema = z
   .strictObject({
     seq: z.int().describe('follow the changes after this one'),
     at: TimeSchema,
     startedAt: TimeSchema.describe('when the coordinator started: hosts take a while to reconnect'),
     version: z.string(),
-    clusters: z.array(LiveClusterSchema),
-    hosts: z.array(LiveHostSchema),
+    clusters: z.array(ClusterOverviewSchema),
+    hosts: z.array(HostOverviewSchema),
   })
   .meta({ id: 'Live' })
-export type Live = z.infer<typeof LiveSchema>
+export type Overview = z.infer<typeof OverviewSchema>
 
 /**
  * An update to the overview: the complete entries that changed, and the names of those removed. An empty
  * update is a heartbeat.
  */
-export type LiveChange = {
+export type OverviewChange = {
   readonly after: number
   readonly seq: number
   readonly at: number
-  readonly clusters?: readonly LiveCluster[]
-  readonly hosts?: readonly LiveHost[]
+  readonly clusters?: readonly ClusterOverview[]
+  readonly hosts?: readonly HostOverview[]
   readonly gone?: { readonly clusters: readonly string[]; readonly hosts: readonly string[] }
 }
 
 /** Query of GET …/live/changes. */
-export const LiveQuerySchema = z.strictObject({
+export const OverviewChangesQuerySchema = z.strictObject({
   after: EventSeqSchema.meta({ type: 'integer', format: 'int64' }).describe('the `seq` of your picture'),
 })

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
-import { FindingSchema } from './forecast.ts'
+import { FindingResponseSchema } from './forecast.ts'
 
 const FlowSchema = z.strictObject({
   sent: z.int(),
@@ -40,7 +40,7 @@ export const NetworkCheckSchema = z
     hosts: z.array(z.string()).describe('those that took part, servers first'),
     sampled: z.boolean().describe('there are too many for each to probe all others'),
     paths: z.array(PathSchema),
-    findings: z.array(FindingSchema),
+    findings: z.array(FindingResponseSchema),
   })
   .meta({ id: 'NetworkCheck' })
 export type NetworkCheck = z.infer<typeof NetworkCheckSchema>

@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { ClusterNameSchema, ForecastIdSchema, TimeSchema } from '../ids.ts'
-import { SaidSchema } from '../said.ts'
+import { ClusterNameSchema, PlanIdSchema, TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../said.ts'
 import { ListQuerySchema } from './list-query.ts'
-import { RunSchema } from './run.ts'
+import { RunResponseSchema } from './run.ts'
 
-const ShapeSchema = z.strictObject({
+const ClusterShapeSchema = z.strictObject({
   servers: z.array(z.string()),
   agents: z.array(z.string()),
   datastore: z.enum(['sqlite', 'etcd']),
@@ -12,21 +12,23 @@ const ShapeSchema = z.strictObject({
   tolerates: z.int(),
 })
 /** A cluster's servers, agents, datastore and version, before or after a plan. */
-export type ClusterShape = z.infer<typeof ShapeSchema>
+export type ClusterShape = z.infer<typeof ClusterShapeSchema>
 
 /** A summary of a plan and its outcome, without the individual steps. */
-export const OutlineSchema = z
+export const PlanOutlineSchema = z
   .strictObject({
-    id: ForecastIdSchema,
+    id: PlanIdSchema,
     cluster: z.string(),
     createdAt: TimeSchema,
     createdBy: z.string(),
     state: z
       .enum(['waiting', 'approved', 'discarded', 'overtaken'])
       .describe('overtaken: there is a newer plan'),
-    does: z.array(SaidSchema),
-    before: ShapeSchema.nullable().describe("null: there was no cluster, or that isn't known any more"),
-    after: ShapeSchema.nullable().describe('null: there is no cluster then'),
+    does: z.array(MessageSchema),
+    before: ClusterShapeSchema.nullable().describe(
+      "null: there was no cluster, or that isn't known any more",
+    ),
+    after: ClusterShapeSchema.nullable().describe('null: there is no cluster then'),
     steps: z.int(),
     right: z.enum(['operate', 'admin']).describe('what it takes to approve it'),
     isFinal: z.boolean().describe("it restores or deletes the cluster's data"),
@@ -34,7 +36,7 @@ export const OutlineSchema = z
     run: z
       .strictObject({
         id: z.string(),
-        state: RunSchema.shape.state,
+        state: RunResponseSchema.shape.state,
         approvedBy: z.string(),
         startedAt: TimeSchema,
         endedAt: TimeSchema.nullable(),
@@ -42,10 +44,10 @@ export const OutlineSchema = z
       .nullable(),
   })
   .meta({ id: 'Outline' })
-export type Outline = z.infer<typeof OutlineSchema>
+export type PlanOutline = z.infer<typeof PlanOutlineSchema>
 
 /** Query of GET …/forecasts. */
-export const OutlinesQuerySchema = ListQuerySchema.extend({
+export const PlanOutlinesQuerySchema = ListQuerySchema.extend({
   cluster: ClusterNameSchema.optional().describe('only plans of this cluster'),
   approved: z.enum(['yes']).optional().describe('only those that were approved'),
 })

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { RulesetSchema, SOURCES } from '../firewall/ruleset.ts'
+import { RulesetSchema, FIREWALL_SOURCES } from '../firewall/ruleset.ts'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 
 const address = z.union([z.ipv4(), z.ipv6()])
@@ -14,7 +14,7 @@ const OpeningSchema = z.strictObject({
   host: z.string().nullable(),
   proto: z.enum(['tcp', 'udp']),
   ports: z.array(z.union([z.int(), z.string()])),
-  from: z.enum(SOURCES).describe('who can reach them'),
+  from: z.enum(FIREWALL_SOURCES).describe('who can reach them'),
   for: z.string().describe('what they are for'),
   hosts: z.int().describe('how many hosts that is'),
   inForce: z.int().nullable().describe('on how many of them these rules are in force; null: there are none'),
@@ -25,7 +25,7 @@ const OpeningSchema = z.strictObject({
 })
 
 /** The open ports of a cluster's hosts, with their allowed sources and purpose. */
-export const PortsShownSchema = z
+export const PortsResponseSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
     measuredAt: TimeSchema.exactOptional().describe('when the network was checked last'),
@@ -37,13 +37,13 @@ export const PortsShownSchema = z
       .boolean()
       .describe('whether what only nodes and servers can reach is closed on the other interfaces of a host'),
     asked: z
-      .strictObject({ address, is: z.array(z.enum(SOURCES)).describe('whom the rules take it for') })
+      .strictObject({ address, is: z.array(z.enum(FIREWALL_SOURCES)).describe('whom the rules take it for') })
       .nullable()
       .describe('the address that was asked about'),
     openings: z.array(OpeningSchema),
   })
   .meta({ id: 'Ports' })
-export type PortsShown = z.infer<typeof PortsShownSchema>
+export type PortsResponse = z.infer<typeof PortsResponseSchema>
 
 /** A host's desired firewall rules, and whether they are in force. */
 export const HostRulesSchema = z

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ErrorCodeSchema } from '../errors.ts'
 
 /** A validation error at one location in a spec or request body. */
-export const FaultSchema = z.strictObject({
+export const FieldErrorSchema = z.strictObject({
   path: z.string().describe('dotted path of the field; empty for the whole document'),
   line: z.int().nullable(),
   column: z.int().nullable(),
@@ -10,7 +10,7 @@ export const FaultSchema = z.strictObject({
   reason: z.string(),
   nearest: z.string().nullable().describe('the nearest valid key'),
 })
-export type Fault = z.infer<typeof FaultSchema>
+export type FieldError = z.infer<typeof FieldErrorSchema>
 
 /** The body of every error response. */
 export const ProblemSchema = z
@@ -19,7 +19,7 @@ export const ProblemSchema = z
     message: z.string(),
     remedy: z.string(),
     requestId: z.string(),
-    faults: z.array(FaultSchema),
+    faults: z.array(FieldErrorSchema),
   })
   .meta({ id: 'Problem' })
 export type Problem = z.infer<typeof ProblemSchema>

@@ -4,16 +4,16 @@ import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { WindowSchema } from '../schedule/window.ts'
 
 /** The formats in which Drover can send alerts. */
-export const RECEIVER_FORMS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
-export type ReceiverForm = (typeof RECEIVER_FORMS)[number]
+export const NOTIFICATION_FORMATS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
+export type NotificationFormat = (typeof NOTIFICATION_FORMATS)[number]
 
 const WebAddress = z.url({ protocol: /^https?$/ })
 
 /** Body of POST /receivers. */
-export const ReceiverBodySchema = z
+export const NotificationChannelBodySchema = z
   .strictObject({
     name: NameSchema,
-    form: z.enum(RECEIVER_FORMS).default('webhook'),
+    form: z.enum(NOTIFICATION_FORMATS).default('webhook'),
     to: z.string().max(2000).describe('a URL, or an e-mail address'),
     cluster: ClusterNameSchema.optional().describe('only what concerns this cluster'),
     quiet: WindowSchema.optional().describe('hours in which only what is lost is told, such as 22:00-07:00'),
@@ -23,13 +23,13 @@ export const ReceiverBodySchema = z
     path: ['to'],
     message: 'must be an http:// or https:// URL, or for the form email an e-mail address',
   })
-export type ReceiverBody = z.infer<typeof ReceiverBodySchema>
+export type NotificationChannelBody = z.infer<typeof NotificationChannelBodySchema>
 
 /** A destination for alerts. The URL's path is never included, because it is a secret. */
-export const ReceiverSchema = z
+export const NotificationChannelResponseSchema = z
   .strictObject({
     name: z.string(),
-    form: z.enum(RECEIVER_FORMS),
+    form: z.enum(NOTIFICATION_FORMATS),
     at: z.string().describe('the host of its URL, or its e-mail address'),
     cluster: z.string().nullable(),
     quiet: z.string().nullable(),
@@ -38,10 +38,10 @@ export const ReceiverSchema = z
     failure: z.string().nullable().describe("why the last one didn't"),
   })
   .meta({ id: 'Receiver' })
-export type Receiver = z.infer<typeof ReceiverSchema>
+export type NotificationChannelResponse = z.infer<typeof NotificationChannelResponseSchema>
 
 /** Response of POST /receivers. The signing secret is shown only once. */
-export const NewReceiverSchema = z.strictObject({
-  receiver: ReceiverSchema,
+export const NewNotificationChannelSchema = z.strictObject({
+  receiver: NotificationChannelResponseSchema,
   secret: z.string().describe('the key of the signatures'),
 })

@@ -1,13 +1,13 @@
 import * as z from 'zod'
-import { ForecastIdSchema, HostIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
-import { SaidSchema } from '../said.ts'
-import { WaitSchema } from './forecast.ts'
+import { PlanIdSchema, HostIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../said.ts'
+import { WaitResponseSchema } from './forecast.ts'
 
-const OrderShownSchema = z.strictObject({
+const OrderResponseSchema = z.strictObject({
   id: z.string(),
   kind: z.string(),
   host: z.string(),
-  does: SaidSchema,
+  does: MessageSchema,
   attempt: z.int(),
   state: z.enum([
     'queued',
@@ -32,26 +32,26 @@ const OrderShownSchema = z.strictObject({
   createdAt: TimeSchema,
   endedAt: TimeSchema.nullable(),
 })
-export type OrderShown = z.infer<typeof OrderShownSchema>
+export type OrderResponse = z.infer<typeof OrderResponseSchema>
 
 /** Asks the CLI to test which ports of a host it can reach. */
-const DialSchema = z.strictObject({
+const DialRequestSchema = z.strictObject({
   id: z.string(),
   host: HostIdSchema,
   ip: z.string(),
   ports: z.array(z.int()),
 })
-export type DialShown = z.infer<typeof DialSchema>
+export type DialRequest = z.infer<typeof DialRequestSchema>
 
 /** A run as the API returns it: its state, its orders so far, and its current waits. */
-export const RunSchema = z
+export const RunResponseSchema = z
   .strictObject({
     id: RunIdSchema,
     cluster: z.string(),
-    forecast: ForecastIdSchema,
+    forecast: PlanIdSchema,
     state: z.enum(['running', 'waiting', 'asking', 'failed', 'paused', 'cancelled', 'superseded', 'done']),
-    said: SaidSchema.nullable(),
-    back: SaidSchema.optional().describe(
+    said: MessageSchema.nullable(),
+    back: MessageSchema.optional().describe(
       'if an upgrade has stopped halfway: how to go back to the k3s before',
     ),
     left: z
@@ -62,16 +62,16 @@ export const RunSchema = z
     startedAt: TimeSchema,
     endedAt: TimeSchema.nullable(),
     planned: z.int().describe('number of steps in the plan'),
-    orders: z.array(OrderShownSchema),
-    waits: z.array(WaitSchema),
+    orders: z.array(OrderResponseSchema),
+    waits: z.array(WaitResponseSchema),
     dials: z
-      .array(DialSchema)
+      .array(DialRequestSchema)
       .describe(
         'ports that the drover command following the run has to try, if nothing else can test the new firewall rules',
       ),
   })
   .meta({ id: 'Run' })
-export type RunShown = z.infer<typeof RunSchema>
+export type RunResponse = z.infer<typeof RunResponseSchema>
 
 /** Query of POST …/retry. */
 export const RetryQuerySchema = z.strictObject({

@@ -34,7 +34,7 @@ export const SessionSchema = z
 export type Session = z.infer<typeof SessionSchema>
 
 /** Response of POST /session. */
-export const SignedInSchema = z.strictObject({
+export const SignInResponseSchema = z.strictObject({
   session: SessionSchema,
   key: z.string().describe('goes with every request as X-Drover-Key, beside the cookie'),
 })

@@ -3,7 +3,7 @@ import { NameSchema, type RequestId, TimeSchema } from '../ids.ts'
 import { SnapshotFactSchema, SnapshotNameSchema } from '../snapshot.ts'
 
 /** A snapshot as the API returns it. It is stored on a host, as a backup on the coordinator, or both. */
-export const SnapshotShownSchema = z
+export const SnapshotResponseSchema = z
   .strictObject({
     ...SnapshotFactSchema.shape,
     opens: z.boolean().nullable().describe('whether the token on the host can open it; null: no host has it'),
@@ -18,13 +18,13 @@ export const SnapshotShownSchema = z
     damage: z.string().optional().describe("only a damaged copy is left of it: why that can't be read"),
   })
   .meta({ id: 'Snapshot' })
-export type SnapshotShown = z.infer<typeof SnapshotShownSchema>
+export type SnapshotResponse = z.infer<typeof SnapshotResponseSchema>
 
 /**
  * Body of POST …/restoration: the snapshot (null for the newest restorable one), and the lost servers not to
  * wait for.
  */
-export const RestorationBodySchema = z.strictObject({
+export const RestoreBodySchema = z.strictObject({
   snapshot: SnapshotNameSchema.nullable(),
   without: z.array(NameSchema).max(16).default([]).describe('servers that are gone for good'),
   onto: NameSchema.optional().describe(
@@ -37,10 +37,10 @@ export const RestorationBodySchema = z.strictObject({
 })
 
 /** Returns the name of the snapshot that a manual snapshot request creates. */
-export const snapshotOfRequest = (request: RequestId): string => `manual-${request.slice('req-'.length)}`
+export const snapshotNameForRequest = (request: RequestId): string => `manual-${request.slice('req-'.length)}`
 
 /** Response of DELETE …/copy: the snapshot's name. */
-export const CopyDeletedSchema = z.strictObject({ deleted: z.string() })
+export const BackupDeletedSchema = z.strictObject({ deleted: z.string() })
 
 /** One snapshot of a cluster, with all of its storage locations and whether it can be restored. */
 export const RestorePointSchema = z

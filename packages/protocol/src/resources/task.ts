@@ -4,7 +4,7 @@ import { TimeSchema } from '../ids.ts'
 const cluster = z.string().nullable().describe("null for a task that doesn't run per cluster")
 
 /** The status of a background task since the coordinator started. */
-export const TaskShownSchema = z.strictObject({
+export const TaskResponseSchema = z.strictObject({
   name: z.string(),
   summary: z.string(),
   everyMs: z.int().describe('Its period'),
@@ -26,4 +26,4 @@ export const TaskShownSchema = z.strictObject({
     )
     .describe('Where it is failing now, and when it is retried there'),
 })
-export type TaskShown = z.infer<typeof TaskShownSchema>
+export type TaskResponse = z.infer<typeof TaskResponseSchema>

@@ -21,7 +21,7 @@ export const JoinTokenBodySchema = z
 export type JoinTokenBody = z.infer<typeof JoinTokenBodySchema>
 
 /** A token as the API returns it. The secret is never included. */
-export const TokenSchema = z
+export const TokenResponseSchema = z
   .strictObject({
     id: z.string(),
     kind: z.enum(['join', 'api']),
@@ -34,13 +34,13 @@ export const TokenSchema = z
     revokedAt: TimeSchema.nullable(),
   })
   .meta({ id: 'Token' })
-export type Token = z.infer<typeof TokenSchema>
+export type TokenResponse = z.infer<typeof TokenResponseSchema>
 
 /** Response of POST /tokens. The join command is shown only once. */
-export const InstallLineSchema = z
-  .strictObject({ token: TokenSchema, line: z.string(), expiresAt: TimeSchema, uses: z.int() })
+export const JoinCommandResponseSchema = z
+  .strictObject({ token: TokenResponseSchema, line: z.string(), expiresAt: TimeSchema, uses: z.int() })
   .meta({ id: 'InstallLine' })
-export type InstallLine = z.infer<typeof InstallLineSchema>
+export type JoinCommandResponse = z.infer<typeof JoinCommandResponseSchema>
 
 /** The id of a join or API token. */
 export const TokenIdSchema = z.string().regex(/^[a-z2-7]{10}$/)

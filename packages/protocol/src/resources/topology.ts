@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { PortsShownSchema } from './ports.ts'
+import { PortsResponseSchema } from './ports.ts'
 
 const LinkSchema = z.strictObject({
   use: z.enum(['node', 'external']).describe('for other nodes, or for people and clients'),
@@ -29,7 +29,7 @@ export const TopologySchema = z
     pools: z.array(z.string()).describe('addresses that MetalLB gives to Services'),
     pods: z.string().describe('the range of pods'),
     services: z.string().describe('the range of Services'),
-    ports: PortsShownSchema,
+    ports: PortsResponseSchema,
   })
   .meta({ id: 'Topology' })
 export type Topology = z.infer<typeof TopologySchema>

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 
 /** One version of a program, and the hosts that run it. */
-export const VersionShownSchema = z
+export const VersionResponseSchema = z
   .strictObject({
     cluster: ClusterNameSchema.nullable().describe('null: hosts without a cluster, or the coordinator'),
     program: z.enum(['k3s', 'drover-agent', 'coordinator']),
@@ -26,4 +26,4 @@ export const VersionShownSchema = z
       ),
   })
   .meta({ id: 'Version' })
-export type VersionShown = z.infer<typeof VersionShownSchema>
+export type VersionResponse = z.infer<typeof VersionResponseSchema>

@@ -6,7 +6,7 @@ import { type RouteName, ROUTES } from './table.ts'
  * Documents a route's responses: `good` describes a success, and `errors` lists the errors specific to the
  * route.
  */
-type Answers = {
+type RouteResponses = {
   readonly good: string
   /** The media type, if the response is not JSON. */
   readonly media?: string
@@ -27,7 +27,7 @@ const SNAPSHOT_CHOICE = [
  * The documented responses of each route. Returning an error that `routeErrorCodes` doesn't list is a bug:
  * the coordinator logs it, and any test that sees it fails.
  */
-export const ANSWERS: { readonly [K in RouteName]: Answers } = {
+export const ROUTE_RESPONSES: { readonly [K in RouteName]: RouteResponses } = {
   'api.start': { good: 'The routes to begin with; for browsers, a page', media: 'application/json' },
   'api.description': { good: 'The description, in OpenAPI 3.1', media: 'application/json' },
   'level.read': { good: 'The default API levels' },
@@ -175,24 +175,22 @@ const COMMON_ERRORS = [
 ] as const satisfies readonly ErrorCode[]
 
 /** The errors implied by a route's access rule: an invalid token, or a token for another cluster. */
-const errorsOfAccess = ({ right, about, path }: Route): readonly ErrorCode[] => {
+const authErrorCodes = ({ right, about, path }: Route): readonly ErrorCode[] => {
   if (right === 'public') return []
   if (right === 'ticket') return ['copy.ticket']
   return about !== 'site' && path.includes(':') ? ['auth.missing', 'resource.unknown'] : ['auth.missing']
 }
 
-/**
- * Returns every error that a route can return: its own, plus those implied by its entry in the route table.
- */
-export const errorsOf = (name: RouteName): readonly ErrorCode[] => {
+/** Returns every error that a route can return: its own, plus those implied by its entry in the route table. */
+export const routeErrorCodes = (name: RouteName): readonly ErrorCode[] => {
   const route: Route = ROUTES[name]
   const { method, answersSecret } = route
-  const given: readonly (readonly ErrorCode[])[] = [
+  const groups: readonly (readonly ErrorCode[])[] = [
     COMMON_ERRORS,
-    errorsOfAccess(route),
+    authErrorCodes(route),
     method === 'GET' ? [] : ['request.json', 'request.media', 'request.too-large'],
     method === 'POST' && answersSecret !== true ? ['idempotency.conflict'] : [],
-    ANSWERS[name].errors ?? [],
+    ROUTE_RESPONSES[name].errors ?? [],
   ]
-  return [...new Set(given.flat())]
+  return [...new Set(groups.flat())]
 }

@@ -1,9 +1,9 @@
-import { LEVEL_ROUTES } from './level-routes.ts'
+import { API_LEVEL_ROUTES } from './level-routes.ts'
 import type { Route } from './route.ts'
 
 /** The part of the route table for the coordinator's own keys, tokens and status. */
 export const COORDINATOR_ROUTES = {
-  ...LEVEL_ROUTES,
+  ...API_LEVEL_ROUTES,
   'access.own': {
     method: 'GET',
     path: '/api/v1/access/own',

@@ -1,12 +1,12 @@
 /** The path parameters and query of an API call. */
-export type Parts = {
+export type UrlParts = {
   readonly params?: Readonly<Record<string, string>>
   readonly query?: Readonly<Record<string, string | undefined>>
 }
 
 /** Fills in a path template and appends the query, percent-encoding the values. */
-export const fillPath = (form: string, { params = {}, query = {} }: Parts): string => {
-  const path = form.replaceAll(/:(\w+)/g, (_, place: string) => encodeURIComponent(params[place] ?? ''))
+export const fillPath = (template: string, { params = {}, query = {} }: UrlParts): string => {
+  const path = template.replaceAll(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''))
   const pairs = Object.entries(query).flatMap(([key, value]) =>
     value === undefined ? [] : [`${key}=${encodeURIComponent(value)}`],
   )

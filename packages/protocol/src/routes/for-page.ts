@@ -4,7 +4,7 @@ import type { RouteName } from './table.ts'
  * The routes that a web page session may call, subject to its role. The join command is the only secret that
  * any of them returns.
  */
-const FOR_PAGE = [
+const PAGE_ALLOWLIST = [
   'session.read',
   'session.input',
   'session.end',
@@ -47,6 +47,6 @@ const FOR_PAGE = [
 ] as const satisfies readonly RouteName[]
 
 /** A route that a web page session may call. */
-export type PageRoute = (typeof FOR_PAGE)[number]
+export type PageRoute = (typeof PAGE_ALLOWLIST)[number]
 
-export const isForPage = (name: string): boolean => FOR_PAGE.includes(name as PageRoute)
+export const isAllowedForPage = (name: string): boolean => PAGE_ALLOWLIST.includes(name as PageRoute)

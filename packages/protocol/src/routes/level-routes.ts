@@ -1,7 +1,7 @@
 import type { Route } from './route.ts'
 
 /** The part of the route table for reading and setting the default API level. */
-export const LEVEL_ROUTES = {
+export const API_LEVEL_ROUTES = {
   'level.read': {
     method: 'GET',
     path: '/api/v1/api-level',

@@ -1,5 +1,5 @@
-import type { Right } from '../roles.ts'
-import type { Subject } from './subject.ts'
+import type { Permission } from '../roles.ts'
+import type { RouteSubject } from './subject.ts'
 
 /** A route's rate-limit class. Each class has its own budget. */
 export type RateClass =
@@ -16,12 +16,12 @@ export type RateClass =
  * A route is open to everyone, to a host with an order's ticket, or to a user whose token covers the route's
  * resource.
  */
-type Guard =
+type AccessRule =
   | { readonly right: 'public' | 'ticket'; readonly about?: never }
-  | { readonly right: Exclude<Right, 'public' | 'ticket'>; readonly about: Subject }
+  | { readonly right: Exclude<Permission, 'public' | 'ticket'>; readonly about: RouteSubject }
 
 /** A route's metadata. Its request and response schemas are in `schemas.ts`. */
-export type Route = Guard & {
+export type Route = AccessRule & {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
   /** The path template, with `:name` parameters. */
   readonly path: `/${string}`

@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest'
-import { urlOf } from './url-of.ts'
+import { routeUrl } from './url-of.ts'
 
 it('fills in every path parameter', () => {
-  expect(urlOf('copy.download', { params: { name: 'home', snapshot: 'nightly-1' } })).toBe(
+  expect(routeUrl('copy.download', { params: { name: 'home', snapshot: 'nightly-1' } })).toBe(
     '/api/v1/clusters/home/snapshots/nightly-1/copy',
   )
 })
 
 it("percent-encodes path parameters so that they can't alter the path", () => {
-  expect(urlOf('host.read', { params: { name: '../runs?x=1' } })).toBe('/api/v1/hosts/..%2Fruns%3Fx%3D1')
+  expect(routeUrl('host.read', { params: { name: '../runs?x=1' } })).toBe('/api/v1/hosts/..%2Fruns%3Fx%3D1')
 })
 
 it('omits undefined query parameters', () => {
-  expect(urlOf('event.follow', { query: {} })).toBe('/api/v1/events')
-  expect(urlOf('event.follow', { query: { after: undefined } })).toBe('/api/v1/events')
-  expect(urlOf('host.logs', { params: { name: 'one' }, query: { unit: 'k3s', lines: '5' } })).toBe(
+  expect(routeUrl('event.follow', { query: {} })).toBe('/api/v1/events')
+  expect(routeUrl('event.follow', { query: { after: undefined } })).toBe('/api/v1/events')
+  expect(routeUrl('host.logs', { params: { name: 'one' }, query: { unit: 'k3s', lines: '5' } })).toBe(
     '/api/v1/hosts/one/logs?unit=k3s&lines=5',
   )
 })

@@ -1,5 +1,5 @@
 /** Messages about add-ons, for plans and cluster status. */
-export const ADDON_SENTENCES = {
+export const ADDON_MESSAGES = {
   'why.manifests': "the manifests of {names} on {host} don't match the spec",
   'why.manifests.leaving': "add-on {names} isn't in the spec any more",
   'why.manifests.changed': 'someone has changed the manifests of {names} on {host}',

@@ -1,5 +1,5 @@
 /** Messages about the settings of an adopted k3s. */
-export const ADOPTION_SENTENCES = {
+export const ADOPTION_MESSAGES = {
   'finding.adopt.differs': 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
   'finding.adopt.s3':
     "{host} stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
@@ -23,11 +23,11 @@ export const ADOPTION_SENTENCES = {
   'why.repair-settings': 'an earlier version of Drover wrote them wrongly on {host}; nothing restarts',
 } as const
 
-const ADOPTED = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
+const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
 
 /** The remedy for each adoption finding. */
 export const ADOPTION_FIXES = {
-  'finding.adopt.differs': `approve if that is fine; to go back later, set {option} in ${ADOPTED} on {host}`,
+  'finding.adopt.differs': `approve if that is fine; to go back later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
   'finding.adopt.s3':
     'Drover backs up snapshots to the coordinator; copy them off-site from there. What is in S3 stays, and the S3 settings are kept in /etc/rancher/k3s/before-drover',
   'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
@@ -43,7 +43,7 @@ export const ADOPTION_FIXES = {
     'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
   'finding.settings-repairable':
     "don't restart k3s there; run drover apply with the spec of {cluster}, and approve the repair",
-  'finding.settings-damaged': `before k3s restarts, correct them in ${ADOPTED} on {host}; a dual-stack host needs both addresses in node-ip`,
+  'finding.settings-damaged': `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}; a dual-stack host needs both addresses in node-ip`,
   'finding.settings-unchecked':
     'before k3s restarts there, update the Drover agent, which checks them: run drover install-line, then run the command that it prints on {host}',
 } as const

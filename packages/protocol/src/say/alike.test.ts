@@ -1,16 +1,19 @@
 import { expect, it } from 'vitest'
-import type { Said } from '../said.ts'
-import { say } from './render.ts'
-import { groupAlike, renderAlike } from './alike.ts'
+import type { Message } from '../said.ts'
+import { createMessage } from './render.ts'
+import { groupSimilar, formatMessageGroup } from './alike.ts'
 
-const host = (name: string, said: Said): { readonly said: Said; readonly on: readonly string[] } => ({
-  said,
+const host = (
+  name: string,
+  message: Message,
+): { readonly said: Message; readonly on: readonly string[] } => ({
+  said: message,
   on: [name],
 })
 const texts = (items: readonly ReturnType<typeof host>[]): readonly string[] =>
-  groupAlike(items, (item) => item).map(renderAlike)
+  groupSimilar(items, (item) => item).map(formatMessageGroup)
 const memory = (name: string, have: number): ReturnType<typeof host> =>
-  host(name, say('finding.memory', { host: name, have, role: 'agent', need: 512 }))
+  host(name, createMessage('finding.memory', { host: name, have, role: 'agent', need: 512 }))
 
 it('merges similar messages into one, listing the hosts first and showing numbers as a range', () => {
   expect(texts([memory('node-10', 300), memory('node-9', 256), memory('node-8', 256)])).toEqual([
@@ -20,7 +23,7 @@ it('merges similar messages into one, listing the hosts first and showing number
 
 it('keeps messages separate and in order when other arguments differ', () => {
   const port = (name: string, what: string): ReturnType<typeof host> =>
-    host(name, say('finding.used-port', { host: name, port: what }))
+    host(name, createMessage('finding.used-port', { host: name, port: what }))
   expect(
     texts([port('a', 'tcp/6443'), memory('a', 256), port('b', 'tcp/80'), port('c', 'tcp/6443')]),
   ).toEqual([
@@ -32,7 +35,7 @@ it('keeps messages separate and in order when other arguments differ', () => {
 
 it('combines the host lists of merged messages', () => {
   const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
-    host(name, say('wait.witness', { witnesses, ports: '22' }))
+    host(name, createMessage('wait.witness', { witnesses, ports: '22' }))
   expect(texts([wait('a', 'node-1, node-2'), wait('b', 'node-2, node-3')])).toEqual([
     'a, b: testing its new firewall rules: connections from node-1, node-2, node-3 to 22',
   ])

@@ -1,23 +1,25 @@
-import type { Said } from '../said.ts'
-import { isKnownCode, say, render } from './render.ts'
-import { byName, shortNames } from './host-names.ts'
-import { SENTENCES } from './sentences.ts'
+import type { Message } from '../said.ts'
+import { isKnownMessageCode, createMessage, formatMessage } from './render.ts'
+import { compareNames, formatNameList } from './host-names.ts'
+import { MESSAGES } from './sentences.ts'
 
 /** A message and the hosts that it applies to. */
-export type About = { readonly said: Said; readonly on: readonly string[] }
+export type HostsMessage = { readonly said: Message; readonly on: readonly string[] }
 
 /** Message arguments that list hosts or addresses. They are combined when similar messages are merged. */
-const LISTS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
+const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
 
 /**
  * Messages are similar if they have the same key, which covers everything except the host, numbers and host
  * lists.
  */
-export const alikeKey = ({ code, args, text }: Said): string =>
+export const similarityKey = ({ code, args, text }: Message): string =>
   JSON.stringify([
-    isKnownCode(code) ? code : (text ?? code),
+    isKnownMessageCode(code) ? code : (text ?? code),
     ...Object.entries(args)
-      .filter(([name, value]) => name !== 'host' && typeof value !== 'number' && !LISTS.includes(name))
+      .filter(
+        ([name, value]) => name !== 'host' && typeof value !== 'number' && !HOST_LIST_ARGS.includes(name),
+      )
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
   ])
 
@@ -25,10 +27,10 @@ export const alikeKey = ({ code, args, text }: Said): string =>
  * Matches templates in which the host is part of a command. A merged message shows a `HOST` placeholder
  * there.
  */
-const COMMAND = /(?:drover [^.;)]*|--without )\{host\}/
+const COMMAND_WITH_HOST = /(?:drover [^.;)]*|--without )\{host\}/
 
-const eachHost = (code: Said['code']): string =>
-  COMMAND.test(SENTENCES[code]) ? 'HOST' : render(say('hosts.each'))
+const hostPlaceholder = (code: Message['code']): string =>
+  COMMAND_WITH_HOST.test(MESSAGES[code]) ? 'HOST' : formatMessage(createMessage('hosts.each'))
 
 const mergeValues = (values: readonly (string | number)[]): string | number => {
   const [first = ''] = values
@@ -36,13 +38,13 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
   const numbers = values.filter((value) => typeof value === 'number')
   if (numbers.length === values.length)
     return `${String(Math.min(...numbers))} to ${String(Math.max(...numbers))}`
-  return shortNames(values.flatMap((value) => String(value).split(', ')))
+  return formatNameList(values.flatMap((value) => String(value).split(', ')))
 }
 
 /** Merges similar messages into one. Differing hosts become "each", and differing numbers become a range. */
-export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
+export const mergeMessages = (all: readonly [Message, ...Message[]]): Message => {
   const [first] = all
-  if (!isKnownCode(first.code)) return first
+  if (!isKnownMessageCode(first.code)) return first
   const names = Object.keys(first.args)
   const isOneHost = all.every(({ args }) => args['host'] === first.args['host'])
   return {
@@ -51,7 +53,7 @@ export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
       names.map((name) => [
         name,
         name === 'host' && !isOneHost
-          ? eachHost(first.code)
+          ? hostPlaceholder(first.code)
           : mergeValues(all.map(({ args }) => args[name] ?? '')),
       ]),
     ),
@@ -59,17 +61,17 @@ export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
 }
 
 /** A group of items with similar messages, and their merged message. */
-export type Alike<T> = About & { readonly all: readonly [T, ...T[]] }
+export type MessageGroup<T> = HostsMessage & { readonly all: readonly [T, ...T[]] }
 
 /** Groups items whose messages are similar, in order of first appearance. */
-export const groupAlike = <T>(
+export const groupSimilar = <T>(
   items: readonly T[],
-  about: (item: T) => About & { readonly apart?: string },
-): readonly Alike<T>[] => {
+  messageOf: (item: T) => HostsMessage & { readonly apart?: string },
+): readonly MessageGroup<T>[] => {
   const groups = new Map<string, [T, ...T[]]>()
   for (const item of items) {
-    const { said, apart = '' } = about(item)
-    const key = `${apart} ${alikeKey(said)}`
+    const { said: message, apart = '' } = messageOf(item)
+    const key = `${apart} ${similarityKey(message)}`
     const group = groups.get(key)
     if (group === undefined) groups.set(key, [item])
     else group.push(item)
@@ -78,12 +80,12 @@ export const groupAlike = <T>(
     const [first, ...rest] = all
     return {
       all,
-      said: mergeSaid([about(first).said, ...rest.map((item) => about(item).said)]),
-      on: [...new Set(all.flatMap((item) => about(item).on))].toSorted(byName),
+      said: mergeMessages([messageOf(first).said, ...rest.map((item) => messageOf(item).said)]),
+      on: [...new Set(all.flatMap((item) => messageOf(item).on))].toSorted(compareNames),
     }
   })
 }
 
 /** Formats a group's message, prefixed with the host names if the group has several items. */
-export const renderAlike = ({ said, on, all }: Alike<unknown>): string =>
-  all.length === 1 ? render(said) : `${shortNames(on)}: ${render(said)}`
+export const formatMessageGroup = ({ said: message, on, all }: MessageGroup<unknown>): string =>
+  all.length === 1 ? formatMessage(message) : `${formatNameList(on)}: ${formatMessage(message)}`

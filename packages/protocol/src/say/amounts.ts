@@ -1,5 +1,5 @@
 /** Formats milliseconds as a rounded duration: 4 s, 3 min, 2 h, 5 d. */
-export const span = (ms: number): string => {
+export const formatDuration = (ms: number): string => {
   const seconds = Math.max(0, Math.round(ms / 1000))
   if (seconds < 120) return `${String(seconds)} s`
   if (seconds < 7200) return `${String(Math.round(seconds / 60))} min`
@@ -8,15 +8,16 @@ export const span = (ms: number): string => {
     : `${String(Math.round(seconds / 86_400))} d`
 }
 
-const grouped = (whole: number): string => String(whole).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')
+const withThousandsSeparators = (integer: number): string =>
+  String(integer).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')
 
 /** Formats a count with its noun: "1 server", "2 servers". */
-export const count = (number: number, noun: string): string =>
-  `${grouped(number)} ${noun}${number === 1 ? '' : 's'}`
+export const pluralize = (number: number, noun: string): string =>
+  `${withThousandsSeparators(number)} ${noun}${number === 1 ? '' : 's'}`
 
 /** Joins items as "a, b and c". */
-export const listed = (parts: readonly string[]): string =>
+export const formatList = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join('') : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1) ?? ''}`
 
 /** Appends a full stop unless the text already ends with a full stop or question mark. */
-export const asSentence = (text: string): string => (/[.?]$/.test(text) ? text : `${text}.`)
+export const ensureFullStop = (text: string): string => (/[.?]$/.test(text) ? text : `${text}.`)

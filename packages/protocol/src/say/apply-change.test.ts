@@ -1,19 +1,25 @@
-import { buildLive, liveHost } from '@drover/test/kit/builders/live.ts'
+import { buildTestOverview, buildOverviewHost } from '@drover/test/kit/builders/live.ts'
 import { expect, it } from 'vitest'
-import { applyChange, changesIn } from './apply-change.ts'
+import { applyOverviewChange, parseOverviewChanges } from './apply-change.ts'
 
-const live = { ...buildLive(), seq: 5 }
+const live = { ...buildTestOverview(), seq: 5 }
 
 it('replaces, adds and removes overview entries, and keeps the identity of unchanged ones', () => {
-  const hosts = [liveHost('s1'), liveHost('new')]
-  const next = applyChange(live, { after: 5, seq: 6, at: 9, hosts, gone: { clusters: [], hosts: ['s2'] } })
+  const hosts = [buildOverviewHost('s1'), buildOverviewHost('new')]
+  const next = applyOverviewChange(live, {
+    after: 5,
+    seq: 6,
+    at: 9,
+    hosts,
+    gone: { clusters: [], hosts: ['s2'] },
+  })
   expect(next).toEqual({ ...live, seq: 6, at: 9, hosts: [hosts[0], live.hosts[2], hosts[1]] })
   expect([next?.clusters === live.clusters, next?.hosts[1] === live.hosts[2]]).toEqual([true, true])
 })
 
 it('ignores an outdated change, and returns null when a change is missing', () => {
-  expect(applyChange(live, { after: 3, seq: 4, at: 0, hosts: [liveHost('s1')] })).toBe(live)
-  expect(applyChange(live, { after: 6, seq: 7, at: 0 })).toBeNull()
+  expect(applyOverviewChange(live, { after: 3, seq: 4, at: 0, hosts: [buildOverviewHost('s1')] })).toBe(live)
+  expect(applyOverviewChange(live, { after: 6, seq: 7, at: 0 })).toBeNull()
 })
 
 it('parses changes regardless of where the stream is split', async () => {
@@ -23,7 +29,7 @@ it('parses changes regardless of where the stream is split', async () => {
     const pieces = async function* (): AsyncGenerator<string> {
       yield* [text.slice(0, cut), text.slice(cut)]
     }
-    for await (const { seq } of changesIn(pieces())) seen.push(seq)
+    for await (const { seq } of parseOverviewChanges(pieces())) seen.push(seq)
     expect(seen).toEqual([1, 2])
   }
 })

@@ -1,6 +1,6 @@
-import type { Live, LiveChange } from '../resources/live.ts'
+import type { Overview, OverviewChange } from '../resources/live.ts'
 
-const merged = <T extends { readonly name: string }>(
+const mergeByName = <T extends { readonly name: string }>(
   all: T[],
   changed: readonly T[] = [],
   gone: readonly string[] = [],
@@ -12,27 +12,27 @@ const merged = <T extends { readonly name: string }>(
 }
 
 /** Returns the overview with a change applied, or null if earlier changes are missing. */
-export const applyChange = (
-  live: Live,
-  { after, seq, at, clusters, hosts, gone }: LiveChange,
-): Live | null => {
+export const applyOverviewChange = (
+  live: Overview,
+  { after, seq, at, clusters, hosts, gone }: OverviewChange,
+): Overview | null => {
   if (after > live.seq) return null
   if (seq < live.seq) return live
   return {
     ...live,
     seq,
     at,
-    clusters: merged(live.clusters, clusters, gone?.clusters),
-    hosts: merged(live.hosts, hosts, gone?.hosts),
+    clusters: mergeByName(live.clusters, clusters, gone?.clusters),
+    hosts: mergeByName(live.hosts, hosts, gone?.hosts),
   }
 }
 
 /** Parses overview changes from a server-sent event stream, however the text is split into chunks. */
-export async function* changesIn(pieces: AsyncIterable<string>): AsyncGenerator<LiveChange> {
+export async function* parseOverviewChanges(chunks: AsyncIterable<string>): AsyncGenerator<OverviewChange> {
   let rest = ''
-  for await (const piece of pieces) {
-    const lines = (rest + piece).split('\n')
+  for await (const chunk of chunks) {
+    const lines = (rest + chunk).split('\n')
     rest = lines.pop() ?? ''
-    for (const line of lines) if (line.startsWith('data: ')) yield JSON.parse(line.slice(6)) as LiveChange
+    for (const line of lines) if (line.startsWith('data: ')) yield JSON.parse(line.slice(6)) as OverviewChange
   }
 }

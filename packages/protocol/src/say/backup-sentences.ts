@@ -1,5 +1,5 @@
 /** Messages about backups, and about which snapshot a restore uses. */
-export const BACKUP_SENTENCES = {
+export const BACKUP_MESSAGES = {
   'snapshot.copy-damaged':
     'the backup of snapshot {name} of {cluster} is damaged and no longer counts: {reason}',
   'finding.backup-late':

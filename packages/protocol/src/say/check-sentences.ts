@@ -20,7 +20,7 @@ export type CheckText = {
 }
 
 /** The preflight checks for installing k3s on a host, in display order. */
-export const CHECKS = {
+export const HOST_CHECKS = {
   'finding.controllers': {
     about: 'cgroup controllers',
     is: '{host} runs without the cgroup controller {missing}',
@@ -184,15 +184,15 @@ export const CHECKS = {
 } as const satisfies Readonly<Record<`finding.${string}`, CheckText>>
 
 /** A host check's code, which is also the code of its finding. */
-export type CheckCode = keyof typeof CHECKS
+export type CheckCode = keyof typeof HOST_CHECKS
 
 const textsOf = (of: (text: CheckText) => string): Readonly<Record<CheckCode, string>> =>
-  Object.fromEntries(Object.entries(CHECKS).map(([code, text]) => [code, of(text)])) as Record<
+  Object.fromEntries(Object.entries(HOST_CHECKS).map(([code, text]) => [code, of(text)])) as Record<
     CheckCode,
     string
   >
 
 /** The message that a plan shows for each failed host check. */
-export const CHECK_SENTENCES = textsOf(({ is, why }) => `${is}; ${why}`)
+export const CHECK_MESSAGES = textsOf(({ is, why }) => `${is}; ${why}`)
 /** The remedy for each failed host check. */
 export const CHECK_FIXES = textsOf(({ fix }) => fix)

@@ -1,5 +1,5 @@
 /** Messages about older Drover agents and API clients. */
-export const COMPATIBILITY_SENTENCES = {
+export const COMPATIBILITY_MESSAGES = {
   'finding.agent-too-old': 'the Drover agent on {host} is too old for {what}',
   'agent-too-old.step': 'the step {step}',
   'agent-too-old.rotation': 'replacing {what}',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { deedText } from './deeds.ts'
+import { formatAuditAction } from './deeds.ts'
 
 it.each([
   ['host.approve', 'a', 'done', 'let a in'],
@@ -8,6 +8,7 @@ it.each([
   ['access.make', 'ben', 'asked', 'asked to create an API token for ben'],
   ['access.make', '', 'done', 'created an API token'],
   ['of.a-newer-version', 'x', 'done', 'called of.a-newer-version x'],
-] as const)('formats the audit action for route %s, target %s and outcome %s', (...[what, on, outcome, words]) =>
-  expect(deedText({ what, on, outcome })).toBe(words),
+] as const)(
+  'formats the audit action for route %s, target %s and outcome %s',
+  (...[what, on, outcome, words]) => expect(formatAuditAction({ what, on, outcome })).toBe(words),
 )

@@ -2,7 +2,7 @@ import type { AuditEntry } from '../resources/audit.ts'
 import type { RouteName, ROUTES } from '../routes/table.ts'
 
 /** The routes called by users that change state or return a secret. */
-type Recorded = {
+type AuditedRoute = {
   [K in RouteName]: (typeof ROUTES)[K] extends
     | { readonly right: 'ticket' }
     | { readonly method: 'GET'; readonly right: 'public' | 'read' }
@@ -14,7 +14,7 @@ type Recorded = {
  * The audit log phrase for each route, with `#` standing for its target. Null means that the route is not
  * logged.
  */
-export const DEEDS: Readonly<Record<Recorded, string | null>> = {
+export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'host.approve': 'let # in',
   'host.remove': 'remove the host #',
   'host.replace': 'plan to replace #',
@@ -56,10 +56,10 @@ export const DEEDS: Readonly<Record<Recorded, string | null>> = {
 }
 
 /** Returns a route's audit log phrase, or null if the route is not logged. */
-export const deedOf = (route: string): string | null =>
-  Object.hasOwn(DEEDS, route) ? DEEDS[route as Recorded] : null
+export const auditActionOf = (route: string): string | null =>
+  Object.hasOwn(AUDIT_ACTIONS, route) ? AUDIT_ACTIONS[route as AuditedRoute] : null
 
-const PAST: Readonly<Record<string, string>> = {
+const IRREGULAR_PAST_TENSE: Readonly<Record<string, string>> = {
   let: 'let',
   plan: 'planned',
   retry: 'retried',
@@ -69,10 +69,14 @@ const PAST: Readonly<Record<string, string>> = {
 }
 
 /** Formats an audit entry's action, such as `approved plan …` or `tried to approve plan …`. */
-export const deedText = ({ what, on, outcome }: Pick<AuditEntry, 'what' | 'on' | 'outcome'>): string => {
-  const deed = (deedOf(what) ?? `call ${what} #`).replace(/(?: for)? #/, (place) =>
-    on === '' ? '' : `${place.slice(0, -1)}${on}`,
+export const formatAuditAction = ({
+  what,
+  on,
+  outcome,
+}: Pick<AuditEntry, 'what' | 'on' | 'outcome'>): string => {
+  const action = (auditActionOf(what) ?? `call ${what} #`).replace(/(?: for)? #/, (placeholder) =>
+    on === '' ? '' : `${placeholder.slice(0, -1)}${on}`,
   )
-  if (outcome !== 'done') return `${outcome === 'asked' ? 'asked' : 'tried'} to ${deed}`
-  return deed.replace(/^\w+/, (verb) => PAST[verb] ?? `${verb.replace(/e$/, '')}ed`)
+  if (outcome !== 'done') return `${outcome === 'asked' ? 'asked' : 'tried'} to ${action}`
+  return action.replace(/^\w+/, (verb) => IRREGULAR_PAST_TENSE[verb] ?? `${verb.replace(/e$/, '')}ed`)
 }

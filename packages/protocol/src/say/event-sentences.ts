@@ -1,5 +1,5 @@
 /** Messages used only in events. The web page receives events as text, so it doesn't include these. */
-export const EVENT_SENTENCES = {
+export const EVENT_MESSAGES = {
   'cluster.restored':
     'cluster {cluster} has been restored from snapshot {snapshot}: {was} objects in the snapshot, {now} now',
   'cluster.released': 'cluster {cluster} is no longer managed by Drover; k3s keeps running on its hosts',

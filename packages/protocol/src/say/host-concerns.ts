@@ -1,54 +1,61 @@
-import type { LiveHost } from '../resources/live.ts'
-import { asSentence, count } from './amounts.ts'
-import { type Cause, causes } from './causes.ts'
-import { type Answer, type Concern, type Sight, spareOf } from './concern.ts'
-import { hasFailed, heardOf } from './heard-of.ts'
-import { shortNames } from './host-names.ts'
+import type { HostOverview } from '../resources/live.ts'
+import { ensureFullStop, pluralize } from './amounts.ts'
+import { type Outage, groupIntoOutages } from './causes.ts'
+import { type Summary, type Concern, type ConcernContext, spareVoters } from './concern.ts'
+import { hasK3sFailed, describeUnreachableHost } from './heard-of.ts'
+import { formatNameList } from './host-names.ts'
 
-const namesOf = (hosts: readonly LiveHost[]): readonly string[] => hosts.map(({ name }) => name)
+const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
 
-const linkTo = ({ cluster }: Sight, hosts: readonly LiveHost[], differs: string): Answer['to'] => {
+const linkTo = (
+  { cluster }: ConcernContext,
+  hosts: readonly HostOverview[],
+  differs: string,
+): Summary['to'] => {
   const [name = '', ...others] = namesOf(hosts)
   return others.length === 0
     ? { path: `/h/${name}`, text: `See ${name}` }
     : {
         path: `/hosts?cluster=${cluster.name}&differs=${differs}`,
-        text: `See the ${count(hosts.length, 'host')}`,
+        text: `See the ${pluralize(hosts.length, 'host')}`,
       }
 }
 
-const isRunning = (host: LiveHost): boolean => heardOf(host) === 'silent; k3s is still running'
+const isRunning = (host: HostOverview): boolean =>
+  describeUnreachableHost(host) === 'silent; k3s is still running'
 
 /** Returns true for an online host whose k3s has stopped or whose etcd member is not voting. */
-const isOut = (host: LiveHost): boolean =>
-  hasFailed(host) || (host.silentSince === null && host.member === 'voter' && host.others.reached === false)
+const isOutOfService = (host: HostOverview): boolean =>
+  hasK3sFailed(host) ||
+  (host.silentSince === null && host.member === 'voter' && host.others.reached === false)
 
 /**
  * Returns the servers that are not voting. A server that only just disconnected is excluded, because its
  * Drover agent may simply be restarting.
  */
-const lostServers = ({ hosts, silent }: Sight): readonly LiveHost[] =>
+const lostServers = ({ hosts, silent }: ConcernContext): readonly HostOverview[] =>
   hosts.filter(
     (host) =>
-      host.role === 'server' && (isOut(host) || (silent.includes(host) && host.others.reached !== true)),
+      host.role === 'server' &&
+      (isOutOfService(host) || (silent.includes(host) && host.others.reached !== true)),
   )
 
-const hearsServer = ({ hosts }: Sight): boolean =>
+const hasOnlineServer = ({ hosts }: ConcernContext): boolean =>
   hosts.some(({ role, silentSince }) => role === 'server' && silentSince === null)
 
-const fatalLines = (hosts: readonly LiveHost[]): readonly string[] =>
+const fatalLines = (hosts: readonly HostOverview[]): readonly string[] =>
   hosts
     .flatMap(({ name, fatal }) => (fatal === null ? [] : [`Last fatal line on ${name}: ${fatal}`]))
     .slice(0, 1)
 
-const whoIsLeft = (
+const describeRemainingServers = (
   {
     cluster: {
       votes: { of, needed },
     },
     hosts,
-  }: Sight,
-  gone: readonly LiveHost[],
+  }: ConcernContext,
+  gone: readonly HostOverview[],
 ): string => {
   const left = hosts.filter(({ role }) => role === 'server').length - gone.length
   if (of === 1) return "k3s isn't running on its only server"
@@ -61,15 +68,17 @@ const whoIsLeft = (
  * Reports a lost etcd quorum, as seen by an online server. Without a quorum, k3s also exits on the remaining
  * servers.
  */
-export const noWrites: Concern = (sight) => {
-  const [{ name }, lost] = [sight.cluster, lostServers(sight)]
-  if (spareOf(sight.cluster) >= 0 || lost.length === 0 || !hearsServer(sight)) return []
+export const quorumLostConcern: Concern = (context) => {
+  const [{ name }, lost] = [context.cluster, lostServers(context)]
+  if (spareVoters(context.cluster) >= 0 || lost.length === 0 || !hasOnlineServer(context)) return []
   const gone = lost.filter(
     ({ silentSince, k3s }) => silentSince !== null || k3s === 'stopped' || k3s === 'failed',
   )
-  const left = whoIsLeft(sight, gone)
+  const left = describeRemainingServers(context, gone)
   const first =
-    gone.length === 0 ? 'Check the network between the servers' : `Bring ${shortNames(namesOf(gone))} back`
+    gone.length === 0
+      ? 'Check the network between the servers'
+      : `Bring ${formatNameList(namesOf(gone))} back`
   const next = `Pods keep running. ${first}, or restore ${name} from a snapshot; Drover resets nothing by itself.`
   return [
     {
@@ -84,7 +93,7 @@ export const noWrites: Concern = (sight) => {
 }
 
 /** Reports that all of a cluster's hosts are unreachable, so its state is unknown. */
-export const allSilent: Concern = ({ cluster: { name }, hosts, silent, clock }) =>
+export const allUnreachableConcern: Concern = ({ cluster: { name }, hosts, silent, clock }) =>
   hosts.length === 0 || silent.length < hosts.length
     ? []
     : [
@@ -100,35 +109,35 @@ export const allSilent: Concern = ({ cluster: { name }, hosts, silent, clock }) 
         },
       ]
 
-const howLost = ({ clock }: Sight, lost: readonly LiveHost[]): string => {
-  const [names, since] = [shortNames(namesOf(lost)), lost.flatMap(({ silentSince }) => silentSince ?? [])]
-  if (lost.every(hasFailed)) return `k3s isn't running on ${names}`
+const describeLostHosts = ({ clock }: ConcernContext, lost: readonly HostOverview[]): string => {
+  const [names, since] = [formatNameList(namesOf(lost)), lost.flatMap(({ silentSince }) => silentSince ?? [])]
+  if (lost.every(hasK3sFailed)) return `k3s isn't running on ${names}`
   if (since.length < lost.length) return `${names} ${lost.length === 1 ? "isn't" : "aren't"} voting`
-  const word = lost.every((host) => heardOf(host) === 'down') ? 'down' : 'silent'
+  const word = lost.every((host) => describeUnreachableHost(host) === 'down') ? 'down' : 'silent'
   return `${names} ${lost.length === 1 ? 'has' : 'have'} been ${word} since ${clock(Math.max(...since))}`
 }
 
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
-export const noSpare: Concern = (sight) => {
-  const { name, votes } = sight.cluster
-  const lost = lostServers(sight)
-  if (votes.of < 3 || spareOf(sight.cluster) !== 0 || lost.length === 0) return []
+export const noRedundancyConcern: Concern = (context) => {
+  const { name, votes } = context.cluster
+  const lost = lostServers(context)
+  if (votes.of < 3 || spareVoters(context.cluster) !== 0 || lost.length === 0) return []
   return [
     {
       kind: 'no-spare',
       mark: 'lost',
       about: namesOf(lost),
-      sentence: `${howLost(sight, lost)}. ${name} can't lose another server.`,
+      sentence: `${describeLostHosts(context, lost)}. ${name} can't lose another server.`,
       lines: [
         ...fatalLines(lost),
         `${name} is running on the others. A server that comes back catches up on its own, with nothing to approve; replace one that is gone for good.`,
       ],
-      to: linkTo(sight, lost, 'silent'),
+      to: linkTo(context, lost, 'silent'),
     },
   ]
 }
 
-const silenceLine = (hosts: readonly LiveHost[]): string => {
+const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
   const [it, they] = hosts.length === 1 ? ['it', 'it reconnects'] : ['them', 'they reconnect']
   if (hosts.every(isRunning)) return `k3s is still running there. Drover can't change ${it} until ${they}.`
   return hosts.some(({ others }) => others.node === 'notReady')
@@ -136,59 +145,68 @@ const silenceLine = (hosts: readonly LiveHost[]): string => {
     : 'Nothing tells whether k3s is still running there.'
 }
 
-const ofCause = (sight: Sight, { hosts, since, shared }: Cause): Omit<Answer, 'cluster'> => {
-  const isDown = hosts.every((host) => heardOf(host) === 'down')
+const summarizeOutage = (
+  context: ConcernContext,
+  { hosts, since, shared }: Outage,
+): Omit<Summary, 'cluster'> => {
+  const isDown = hosts.every((host) => describeUnreachableHost(host) === 'down')
   const who =
     hosts.length === 1
       ? `${namesOf(hosts).join()} has`
-      : `${count(hosts.length, 'host')} in ${sight.cluster.name} have`
+      : `${pluralize(hosts.length, 'host')} in ${context.cluster.name} have`
   const why = shared === null ? '' : `: all ${shared}`
   return {
     kind: 'silent',
     mark: isDown ? 'lost' : 'silent',
     about: namesOf(hosts),
-    sentence: `${who} been ${isDown ? 'down' : 'silent'} since ${sight.clock(since)}${why}.`,
+    sentence: `${who} been ${isDown ? 'down' : 'silent'} since ${context.clock(since)}${why}.`,
     lines: [
-      silenceLine(hosts),
+      describeOutageImpact(hosts),
       shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
     ],
-    to: linkTo(sight, hosts, 'silent'),
+    to: linkTo(context, hosts, 'silent'),
   }
 }
 
 /** Reports hosts that recently became unreachable. */
-export const silentHosts: Concern = (sight) => {
-  const { live, silent, now, newsMs } = sight
-  const news = silent.filter(({ silentSince }) => now - (silentSince ?? 0) < newsMs)
-  if (news.length === 0) return []
-  const heard = live.hosts.filter(({ silentSince }) => silentSince === null)
-  return causes(news, heard).map((cause) => ofCause(sight, cause))
+export const unreachableHostsConcern: Concern = (context) => {
+  const { live, silent, now, newsMs } = context
+  const recent = silent.filter(({ silentSince }) => now - (silentSince ?? 0) < newsMs)
+  if (recent.length === 0) return []
+  const online = live.hosts.filter(({ silentSince }) => silentSince === null)
+  return groupIntoOutages(recent, online).map((cause) => summarizeOutage(context, cause))
 }
 
 /** Reports hosts where k3s stopped unexpectedly, and servers that are cut off from the others. */
-export const failedHosts: Concern = (sight) => {
-  const failed = sight.hosts.filter(isOut)
-  if (failed.length === 0 || sight.cluster.run !== null) return []
+export const failedHostsConcern: Concern = (context) => {
+  const failed = context.hosts.filter(isOutOfService)
+  if (failed.length === 0 || context.cluster.run !== null) return []
   return [
     {
       kind: 'failed',
       mark: 'lost',
       about: namesOf(failed),
-      sentence: asSentence(howLost(sight, failed)),
+      sentence: ensureFullStop(describeLostHosts(context, failed)),
       lines: [...fatalLines(failed), 'Its service log says why.'],
-      to: linkTo(sight, failed, 'failed'),
+      to: linkTo(context, failed, 'failed'),
     },
   ]
 }
 
 /** Reports hosts where k3s is running or starting but the Node is not Ready. */
-export const unreadyHosts: Concern = (sight) => {
-  const unready = sight.hosts.filter(
+export const unreadyHostsConcern: Concern = (context) => {
+  const unready = context.hosts.filter(
     (host) =>
-      host.silentSince === null && host.does === null && host.others.node === 'notReady' && !isOut(host),
+      host.silentSince === null &&
+      host.does === null &&
+      host.others.node === 'notReady' &&
+      !isOutOfService(host),
   )
-  if (unready.length === 0 || sight.cluster.run !== null) return []
-  const [names, isStarting] = [shortNames(namesOf(unready)), unready.every(({ k3s }) => k3s === 'starting')]
+  if (unready.length === 0 || context.cluster.run !== null) return []
+  const [names, isStarting] = [
+    formatNameList(namesOf(unready)),
+    unready.every(({ k3s }) => k3s === 'starting'),
+  ]
   const [nodes, are] = unready.length === 1 ? ['Node', "isn't"] : ['Nodes', "aren't"]
   return [
     {
@@ -199,7 +217,7 @@ export const unreadyHosts: Concern = (sight) => {
       lines: [
         'Kubernetes starts no pods there until it is Ready. If that lasts, the service log of k3s says why.',
       ],
-      to: linkTo(sight, unready, 'failed'),
+      to: linkTo(context, unready, 'failed'),
     },
   ]
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { byName, shortNames } from './host-names.ts'
+import { compareNames, formatNameList } from './host-names.ts'
 
 const nodes = (first: number, last: number): readonly string[] =>
   Array.from({ length: last - first + 1 }, (_, at) => `node-${String(first + at)}`)
@@ -28,7 +28,7 @@ it.each<[string, readonly string[], string]>([
   ],
   ['each once', ['a', 'a'], 'a'],
   ['nobody', [], ''],
-])('formats a name list: %s', (_what, names, text) => expect(shortNames(names)).toBe(text))
+])('formats a name list: %s', (_what, names, text) => expect(formatNameList(names)).toBe(text))
 
 it('sorts names like Intl.Collator with numeric ordering', () => {
   const names =
@@ -36,5 +36,5 @@ it('sorts names like Intl.Collator with numeric ordering', () => {
   const [all, { compare }] = [names.split(' '), new Intl.Collator('en', { numeric: true })]
   const signs = (by: typeof compare): unknown =>
     all.map((a) => all.map((b) => `${a} ${b} ${String(Math.sign(by(a, b)))}`))
-  expect(signs(byName)).toEqual(signs(compare))
+  expect(signs(compareNames)).toEqual(signs(compare))
 })

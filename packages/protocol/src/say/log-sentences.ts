@@ -1,5 +1,5 @@
 /** Messages that explain gaps in a component's logs. The web page doesn't include them. */
-export const LOG_SENTENCES = {
+export const LOG_MESSAGES = {
   'log.dropped':
     'the journal on {host} dropped lines of k3s here, because they came too fast (lines: {count})',
   'log.begins.boot': 'the journal on {host} begins here: it is lost at each reboot',

@@ -1,5 +1,5 @@
 /** Messages about network paths between hosts, host addresses, and existing host firewalls. */
-export const NETWORK_SENTENCES = {
+export const NETWORK_MESSAGES = {
   'finding.port-closed': '{port} ({what}) on {host} is closed to {others}: something on the way rejects it',
   'finding.port-silent': '{port} ({what}) on {host} is silent to {others}: something on the way drops it',
   'finding.path-mtu':
@@ -40,17 +40,17 @@ export const NETWORK_SENTENCES = {
     "{frontEnd} on {host} will have only its own rules again, which may close k3s's ports",
 } as const
 
-const AGAIN = 'then check again'
+const CHECK_AGAIN = 'then check again'
 
 /** The remedy for each network finding. */
 export const NETWORK_FIXES = {
-  'finding.port-closed': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${AGAIN}`,
-  'finding.port-silent': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${AGAIN}`,
-  'finding.path-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, or raise it on the way between them; ${AGAIN}`,
-  'finding.path-loss': `look for a bad cable, a full link or an address that two machines have (ip -s link shows errors); ${AGAIN}`,
-  'finding.overlay-cut': `let the nodes reach each other on {port}, and let in traffic from the pods' network on {host}; on VMware, also try ethtool -K flannel.1 tx-checksum-ip-generic off; ${AGAIN}`,
-  'finding.overlay-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one after the other, and have the pods made anew; ${AGAIN}`,
-  'finding.pod-unreached': `look on {host} for a rule that drops forwarded packets (nft list ruleset, iptables -S FORWARD); ${AGAIN}`,
+  'finding.port-closed': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
+  'finding.port-silent': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
+  'finding.path-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, or raise it on the way between them; ${CHECK_AGAIN}`,
+  'finding.path-loss': `look for a bad cable, a full link or an address that two machines have (ip -s link shows errors); ${CHECK_AGAIN}`,
+  'finding.overlay-cut': `let the nodes reach each other on {port}, and let in traffic from the pods' network on {host}; on VMware, also try ethtool -K flannel.1 tx-checksum-ip-generic off; ${CHECK_AGAIN}`,
+  'finding.overlay-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one after the other, and have the pods made anew; ${CHECK_AGAIN}`,
+  'finding.pod-unreached': `look on {host} for a rule that drops forwarded packets (nft list ruleset, iptables -S FORWARD); ${CHECK_AGAIN}`,
   'finding.tunnel-gone': 'run this on {host}: systemctl restart {unit}',
   'finding.unprobed.silent': 'see whether it is connected: drover describe host {host}',
   'finding.unprobed.old': 'run an install line on {host} again',

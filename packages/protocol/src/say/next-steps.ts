@@ -1,6 +1,6 @@
-import type { Said, SaidCode } from '../said.ts'
-import { fill } from './render.ts'
-import { rangesToSet } from '../net/usual-ranges.ts'
+import type { Message, MessageCode } from '../said.ts'
+import { fillTemplate } from './render.ts'
+import { suggestNetworkRanges } from '../net/usual-ranges.ts'
 import { BACKUP_FIXES } from './backup-sentences.ts'
 import { ADOPTION_FIXES } from './adoption-sentences.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
@@ -8,12 +8,12 @@ import { COMPATIBILITY_FIXES } from './compatibility-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'
 import { RECOVERY_FIXES } from './recovery-sentences.ts'
 
-type FindingCode = Extract<SaidCode, `finding.${string}`>
+type FindingCode = Extract<MessageCode, `finding.${string}`>
 
-const FAULT = 'nothing is sent; this is a bug in Drover, so please report it with this plan'
+const REPORT_A_BUG = 'nothing is sent; this is a bug in Drover, so please report it with this plan'
 
 /** The remedy for each finding. A remedy can use the same arguments as its finding. */
-export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
+export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
   ...ADOPTION_FIXES,
   ...CHECK_FIXES,
@@ -23,8 +23,8 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover install-line',
   'finding.no-server': 'add a host with drover install-line, or change servers in the spec',
   'finding.no-address': 'set network.node to the right network or interface, or give {host} an address there',
-  'finding.only-ipv4': `in the spec, set ${rangesToSet(4)}`,
-  'finding.only-ipv6': `in the spec, set ${rangesToSet(6)}`,
+  'finding.only-ipv4': `in the spec, set ${suggestNetworkRanges(4)}`,
+  'finding.only-ipv6': `in the spec, set ${suggestNetworkRanges(6)}`,
   'finding.other-cluster':
     'choose another host, or delete cluster {cluster} first; if that cluster no longer exists, run k3s-uninstall.sh (k3s-agent-uninstall.sh) on {host}',
   'finding.kernel-defaults':
@@ -96,7 +96,7 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.catch-up-blocked': 'see the plan with drover apply and the spec of {cluster}, and approve it',
   'finding.missed-turn':
     'turn it on, and Drover catches up there by itself; if it is gone for good, run drover replace host {host}, or take it out of the spec and apply that',
-  'finding.no-plan': FAULT,
+  'finding.no-plan': REPORT_A_BUG,
   'finding.no-agents':
     'check the labels with drover get hosts -o wide, add a host with drover install-line --label {selector}, or approve it as it is',
   'finding.lost-named':
@@ -123,8 +123,8 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.rotate-hostless':
     'if their machines are gone for good, run kubectl delete node {nodes}, then try again',
   'finding.rotate-old-agent': 'run drover install-line and paste the line there, then try again',
-  'finding.unasked-removal': FAULT,
-  'finding.removal-quorum': FAULT,
+  'finding.unasked-removal': REPORT_A_BUG,
+  'finding.removal-quorum': REPORT_A_BUG,
   'finding.released': 'when the run is done, run systemctl restart k3s on each server, one at a time',
   'finding.left-behind': "when it's back, run sudo {script} there, then drover remove host {host}",
   'finding.vip-host': 'set vip.address to an address that nothing has',
@@ -143,10 +143,10 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
     'add by: keepalived to vip, or set network.node to a network in which all of them have the same NIC',
   'finding.vip-tools':
     'run this on {host}: sudo apt install {packages}; or, where there is no apt, sudo dnf install {packages}',
-  'finding.has-route': FAULT,
+  'finding.has-route': REPORT_A_BUG,
   'finding.overridden': 'remove the key from that file and set it under options in the spec',
-  'finding.two-changes': FAULT,
-  'finding.unsettled': FAULT,
+  'finding.two-changes': REPORT_A_BUG,
+  'finding.unsettled': REPORT_A_BUG,
   'finding.no-inventory':
     "check that it's connected (drover get hosts) and that its Drover agent is running (drover logs {host})",
   'finding.etcd-first': 'set k3s.version to {first} and apply, then to {want} and apply again',
@@ -182,14 +182,14 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.same-address': 'give one of them another address, or set network.node to another network',
   'finding.endpoint':
     'set apiEndpoint to a DNS name that covers all servers, or to a floating IP; until then, drover kubeconfig CLUSTER --server HOST gives you one for another server',
-  'finding.second-init': FAULT,
-  'finding.two-seeds': FAULT,
-  'finding.not-reachable': FAULT,
-  'finding.agents-first': FAULT,
-  'finding.not-first-last': FAULT,
+  'finding.second-init': REPORT_A_BUG,
+  'finding.two-seeds': REPORT_A_BUG,
+  'finding.not-reachable': REPORT_A_BUG,
+  'finding.agents-first': REPORT_A_BUG,
+  'finding.not-first-last': REPORT_A_BUG,
   'finding.copies-stay':
     'nothing to do; list them with drover get snapshots {cluster}, delete one with drover snapshot delete {cluster} NAME',
-  'finding.unasked-restore': FAULT,
+  'finding.unasked-restore': REPORT_A_BUG,
   'finding.restore-absent':
     'turn them back on, or make sure they stay off for good and restore with --without and their names',
   'finding.restore-without':
@@ -199,9 +199,9 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
     'name {host} under servers in your own spec file too, with datastore: etcd if there were several servers; keep {gone} off, or run the uninstall script there first',
   'finding.restore-k3s': 'set k3s.version to {want} in your own spec file too',
   'finding.restore-seed': 'nothing to do',
-  'finding.wrong-aside': FAULT,
-  'finding.wrong-claim': FAULT,
-  'finding.two-clusters': FAULT,
+  'finding.wrong-aside': REPORT_A_BUG,
+  'finding.wrong-claim': REPORT_A_BUG,
+  'finding.two-clusters': REPORT_A_BUG,
   'finding.firewall-backend': 'install the nftables package on {host}, or remove firewall from the spec',
   'finding.external-none':
     'correct network.external, or remove it if outsiders use the same interface as nodes',
@@ -225,8 +225,8 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.coordinator-port':
     'if others need to reach it, add { ports: [{port}], to: anyone } under firewall.expose',
   'finding.operator': 'run drover apply --wait and keep it running until the run is done',
-  'finding.unwitnessed': FAULT,
-  'finding.two-firewalls': FAULT,
+  'finding.unwitnessed': REPORT_A_BUG,
+  'finding.two-firewalls': REPORT_A_BUG,
   'finding.no-snapshot':
     'fix that on {host}; Drover retries by itself, or take one now with drover snapshot now {cluster}',
   'finding.snapshot-late':
@@ -281,17 +281,17 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
     'choose servers that are closer together and make distant hosts agents, or give your reason in servers.accept.distance',
   'finding.etcd-timing':
     'expect an occasional leader election while a disk or link is slow, or choose faster hosts as servers',
-  'finding.to-etcd-wrong': FAULT,
-  'finding.to-etcd-uncopied': FAULT,
-  'finding.to-etcd-no-snapshot': FAULT,
-  'finding.early-join': FAULT,
-  'finding.join-api-down': FAULT,
-  'finding.promoter': FAULT,
-  'finding.quorum': FAULT,
+  'finding.to-etcd-wrong': REPORT_A_BUG,
+  'finding.to-etcd-uncopied': REPORT_A_BUG,
+  'finding.to-etcd-no-snapshot': REPORT_A_BUG,
+  'finding.early-join': REPORT_A_BUG,
+  'finding.join-api-down': REPORT_A_BUG,
+  'finding.promoter': REPORT_A_BUG,
+  'finding.quorum': REPORT_A_BUG,
 }
 
-const isFinding = (code: SaidCode): code is FindingCode => Object.hasOwn(NEXT_STEPS, code)
+const isFinding = (code: MessageCode): code is FindingCode => Object.hasOwn(FINDING_REMEDIES, code)
 
 /** Returns the formatted remedy for a finding, or null if the message is not a finding. */
-export const nextStep = ({ code, args, nextStep: given }: Said): string | null =>
-  isFinding(code) ? fill(NEXT_STEPS[code], args) : (given ?? null)
+export const remedyFor = ({ code, args, nextStep: given }: Message): string | null =>
+  isFinding(code) ? fillTemplate(FINDING_REMEDIES[code], args) : (given ?? null)

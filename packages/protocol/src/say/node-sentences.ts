@@ -1,5 +1,5 @@
 /** Plan messages about labels, taints, GPUs and per-architecture images. */
-export const NODE_SENTENCES = {
+export const NODE_MESSAGES = {
   'gpu.found': '{host} gets the label gpu={gpu}, by its hardware',
   'gpu.none': '{host} has no GPU, so it gets no label gpu',
   'gpu.unknown':

@@ -1,5 +1,5 @@
 /** Phrases that summarise a plan. Each one continues the sentence "This plan …". */
-export const OUTLINE_SENTENCES = {
+export const OUTLINE_MESSAGES = {
   'outline.create': 'creates {cluster} with {hosts}',
   'outline.delete': 'deletes {cluster} with all its data',
   'outline.release': 'lets go of {cluster}, whose k3s keeps running',

@@ -1,20 +1,20 @@
-import { randomFrom } from '@drover/test/kit/builders/random.ts'
+import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { describe, expect, it } from 'vitest'
-import { type Placed, placeSteps } from './place-steps.ts'
+import { type GroupableStep, groupSteps } from './place-steps.ts'
 
 /**
  * Steps are written as `round host step`. Upper-case steps can't be moved, and `a.x` and `a.y` belong to the
  * same family.
  */
-const placed = (text: string): readonly string[] => {
-  const steps = text.split(', ').map((one): Placed => {
+const groupsOf = (text: string): readonly string[] => {
+  const steps = text.split(', ').map((one): GroupableStep => {
     const [round = '', host = '', step = ''] = one.split(' ')
     const isFree = step.toUpperCase() !== step
     const [family = ''] = step.split('.')
     const key = isFree ? step : `${step}${round}`
-    return { host, round: Number(round), key, isFree, isMain: !isFree, family }
+    return { host, round: Number(round), key, isMovable: isFree, isMain: !isFree, family }
   })
-  return placeSteps(steps).map((line) => `${line[0].key} ${line.map(({ host }) => host).join('')}`)
+  return groupSteps(steps).map((line) => `${line[0].key} ${line.map(({ host }) => host).join('')}`)
 }
 
 describe('groupSteps', () => {
@@ -47,25 +47,25 @@ describe('groupSteps', () => {
       '1 a let, 1 c let, 2 a let, 2 b let, 3 c GO, 4 a let, 4 b let',
       ['let c', 'GO3 c', 'let aabab'],
     ],
-  ])('equal steps %s', (_what, text, lines) => expect(placed(text)).toEqual(lines))
+  ])('equal steps %s', (_what, text, lines) => expect(groupsOf(text)).toEqual(lines))
 
   it("preserves the order of each host's steps", () => {
     const text = '1 a get, 1 b get, 2 a set, 3 a GO, 4 c get, 5 c set, 5 b set, 6 b GO, 7 c GO'
-    expect(placed(text)).toEqual(['get abc', 'set acb', 'GO3 a', 'GO6 b', 'GO7 c'])
+    expect(groupsOf(text)).toEqual(['get abc', 'set acb', 'GO3 a', 'GO6 b', 'GO7 c'])
   })
 
   it('keeps every step and respects dependencies in random plans', () => {
     for (let seed = 0; seed < 500; seed += 1) {
-      const random = randomFrom(seed)
+      const random = seededRandom(seed)
       const pick = (count: number): number => Math.floor(random() * count)
-      const steps = Array.from({ length: 12 }, (_, at): Placed => {
+      const steps = Array.from({ length: 12 }, (_, at): GroupableStep => {
         const [round, isFree, family] = [Math.floor(at / 2), pick(3) > 0, String(pick(2))]
         const key = `${family}.${String(pick(2))}${isFree ? '' : `!${String(round)}`}`
-        return { host: String(pick(3)), round, key, isFree, isMain: !isFree, family }
+        return { host: String(pick(3)), round, key, isMovable: isFree, isMain: !isFree, family }
       })
-      const all = placeSteps(steps).flat()
+      const all = groupSteps(steps).flat()
       expect(new Set(all)).toEqual(new Set(steps))
-      const wrong = all.filter((step, at) =>
+      const misordered = all.filter((step, at) =>
         all
           .slice(0, at)
           .some(
@@ -75,7 +75,7 @@ describe('groupSteps', () => {
               (before.isMain || step.isMain || before.family === step.family),
           ),
       )
-      expect([seed, wrong]).toEqual([seed, []])
+      expect([seed, misordered]).toEqual([seed, []])
     }
   })
 })

@@ -2,12 +2,12 @@
  * The fields needed to group and order a step for display: its host, its round, and a key that equal steps
  * share.
  */
-export type Placed = {
+export type GroupableStep = {
   readonly host: string
   readonly round: number
   readonly key: string
   /** The step may be shown in any round, as long as its order relative to its host's other steps is kept. */
-  readonly isFree: boolean
+  readonly isMovable: boolean
   /** A main step is one that the host's other steps prepare for or clean up after. */
   readonly isMain: boolean
   /** Within a family, each step depends on the previous one. */
@@ -15,27 +15,27 @@ export type Placed = {
 }
 
 /** The first and last round in which a host runs a group's step. */
-type Rounds = { readonly first: number; readonly last: number }
-type Line<T> = Pick<Placed, 'key' | 'isFree' | 'isMain' | 'family'> & {
+type RoundRange = { readonly first: number; readonly last: number }
+type StepGroup<T> = Pick<GroupableStep, 'key' | 'isMovable' | 'isMain' | 'family'> & {
   readonly steps: [T, ...T[]]
-  readonly hosts: Map<string, Rounds>
+  readonly hosts: Map<string, RoundRange>
 }
 
 /** Returns true if some host runs the first group's step in an earlier round than the second group's. */
-const mustPrecede = <T>(one: Line<T>, other: Line<T>): boolean =>
+const mustPrecede = <T>(one: StepGroup<T>, other: StepGroup<T>): boolean =>
   [...one.hosts].some(([host, { first }]) => first < (other.hosts.get(host)?.last ?? -1))
 
 /**
  * Reorders the groups from `limit` on, so that the one at `at` and its prerequisites come first. Returns null
  * if a prerequisite can't be moved.
  */
-const forward = <T>(
-  lines: readonly Line<T>[],
+const moveEarlier = <T>(
+  lines: readonly StepGroup<T>[],
   { limit, at }: { readonly limit: number; readonly at: number },
-  stays: (line: Line<T>) => boolean,
-): readonly Line<T>[] | null => {
+  stays: (line: StepGroup<T>) => boolean,
+): readonly StepGroup<T>[] | null => {
   const moved = lines.slice(at, at + 1)
-  const stay: Line<T>[] = []
+  const stay: StepGroup<T>[] = []
   for (const other of lines.slice(limit, at).toReversed()) {
     const isNeeded = moved.some((one) => mustPrecede(other, one))
     if (isNeeded && stays(other)) return null
@@ -49,13 +49,13 @@ const forward = <T>(
  * Finds steps that one host runs more than once, such as admitting members one by one. They have no single
  * position to move to.
  */
-const findRepeated = (steps: readonly Placed[]): ReadonlySet<string> => {
+const findRepeated = (steps: readonly GroupableStep[]): ReadonlySet<string> => {
   const seen = new Set<string>()
   return new Set(
     steps.flatMap(({ key, host }) => {
-      const taken = `${key} ${host}`
-      if (seen.has(taken)) return [key]
-      seen.add(taken)
+      const id = `${key} ${host}`
+      if (seen.has(id)) return [key]
+      seen.add(id)
       return []
     }),
   )
@@ -65,12 +65,12 @@ const findRepeated = (steps: readonly Placed[]): ReadonlySet<string> => {
  * Returns the existing group that a step can join, moving groups earlier if necessary, or null if there is
  * none.
  */
-const lineFor = <T extends Placed>(
-  lines: Line<T>[],
-  { host, round, key, isFree, isMain, family }: T,
+const findGroupFor = <T extends GroupableStep>(
+  lines: StepGroup<T>[],
+  { host, round, key, isMovable: isFree, isMain, family }: T,
   repeated: ReadonlySet<string>,
-): Line<T> | null => {
-  const isLater = (line: Line<T>): boolean =>
+): StepGroup<T> | null => {
+  const isLater = (line: StepGroup<T>): boolean =>
     (isMain || line.isMain || line.family === family) && (line.hosts.get(host)?.last ?? -1) > round
   const later = lines.findIndex(isLater)
   const limit = later === -1 ? lines.length : later
@@ -79,7 +79,7 @@ const lineFor = <T extends Placed>(
   const at = lines.findIndex((line) => line.key === key)
   const line = lines[at]
   if (line === undefined || !isFree || repeated.has(key)) return null
-  const reordered = forward(lines, { limit, at }, (other) => !other.isFree || isLater(other))
+  const reordered = moveEarlier(lines, { limit, at }, (other) => !other.isMovable || isLater(other))
   if (reordered === null) return null
   lines.splice(limit, lines.length, ...reordered)
   return line
@@ -91,16 +91,18 @@ const lineFor = <T extends Placed>(
  * As a result, preparation comes before the step that it prepares, and each group is as close to its last
  * step as that allows.
  */
-export const placeSteps = <T extends Placed>(steps: readonly T[]): readonly (readonly [T, ...T[]])[] => {
+export const groupSteps = <T extends GroupableStep>(
+  steps: readonly T[],
+): readonly (readonly [T, ...T[]])[] => {
   const repeated = findRepeated(steps)
-  const lines: Line<T>[] = []
+  const lines: StepGroup<T>[] = []
   for (const step of steps.toReversed()) {
-    const { host, round, key, isFree, isMain, family } = step
-    const line = lineFor(lines, step, repeated)
+    const { host, round, key, isMovable: isFree, isMain, family } = step
+    const line = findGroupFor(lines, step, repeated)
     if (line === null) {
       lines.unshift({
         key,
-        isFree,
+        isMovable: isFree,
         isMain,
         family,
         steps: [step],

@@ -1,5 +1,5 @@
 /** Messages for findings, and for the reasons that actions are planned. */
-export const PLAN_SENTENCES = {
+export const PLAN_MESSAGES = {
   'why.binary': '{host} has {have}; the spec wants {want}',
   'have.none': 'no k3s',
   'have.no-firewall': 'no firewall from Drover',

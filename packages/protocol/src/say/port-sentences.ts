@@ -1,5 +1,5 @@
 /** Messages that describe the purpose of each open port. */
-export const PORT_SENTENCES = {
+export const PORT_MESSAGES = {
   'port.ssh': 'SSH',
   'port.api': 'Kubernetes API',
   'port.kubelet': 'kubelet: logs, exec and metrics',

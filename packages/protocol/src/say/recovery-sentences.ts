@@ -1,5 +1,5 @@
 /** Messages about a coordinator whose database was restored and is older than its hosts' state. */
-export const RECOVERY_SENTENCES = {
+export const RECOVERY_MESSAGES = {
   'step.tokens.read': 'read the tokens of {cluster}, encrypted for the coordinator',
   'why.tokens.read': "the coordinator doesn't have the tokens that {host} uses",
   'run.paused.restore':

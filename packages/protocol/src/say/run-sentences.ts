@@ -1,5 +1,5 @@
 /** Messages about events in runs, orders and hosts. */
-export const RUN_SENTENCES = {
+export const RUN_MESSAGES = {
   'run.started': 'run started: {who} approved plan {forecast}',
   'run.done': 'run done in {seconds} s (steps: {actions})',
   'run.done.without':

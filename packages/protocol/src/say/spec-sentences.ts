@@ -1,5 +1,5 @@
 /** Messages that explain how a spec was interpreted. */
-export const SPEC_SENTENCES = {
+export const SPEC_MESSAGES = {
   'spec.read-as': 'line {line} of the spec: {field} {typed} is read as {read}',
   'spec.left-out': 'line {line} of the spec: {field} is empty, so it counts as left out',
   'spec.release.stable': 'k3s {version}, the release that k3s calls stable now',

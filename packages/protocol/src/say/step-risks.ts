@@ -1,10 +1,10 @@
-import type { Said, SaidCode } from '../said.ts'
-import { say } from './render.ts'
-import { shortNames } from './host-names.ts'
+import type { Message, MessageCode } from '../said.ts'
+import { createMessage } from './render.ts'
+import { formatNameList } from './host-names.ts'
 import type { StepLine } from './step-lines.ts'
 
 /** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
-const RISKS: Readonly<Partial<Record<SaidCode, SaidCode>>> = {
+const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
   'why.restart.server': 'risk.restart',
   'why.renew.server': 'risk.restart',
   'why.restore': 'risk.restore',
@@ -12,10 +12,10 @@ const RISKS: Readonly<Partial<Record<SaidCode, SaidCode>>> = {
 }
 
 /** Returns the warnings that a user should see before approving a plan, beyond its findings. */
-export const stepRisks = (lines: readonly StepLine[]): readonly Said[] =>
-  [...new Set(Object.values(RISKS))].flatMap((risk) => {
+export const stepRisks = (lines: readonly StepLine[]): readonly Message[] =>
+  [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
     const hosts = lines
-      .filter(({ why }) => why.some(({ said }) => RISKS[said.code] === risk))
+      .filter(({ why }) => why.some(({ said: message }) => RISK_BY_REASON[message.code] === risk))
       .flatMap((line) => line.hosts)
-    return hosts.length === 0 ? [] : [say(risk, { hosts: shortNames(hosts) })]
+    return hosts.length === 0 ? [] : [createMessage(risk, { hosts: formatNameList(hosts) })]
   })

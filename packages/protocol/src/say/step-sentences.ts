@@ -1,5 +1,5 @@
 /** Messages that describe each step, for plans, logs and docs. */
-export const STEP_SENTENCES = {
+export const STEP_MESSAGES = {
   'step.binary.install': 'install k3s {version} (origin: {origin})',
   'step.sysctl.set': 'set {values}, now and at every boot',
   'step.k3s.adopt': 'take over the k3s {role} for cluster {cluster}; it keeps running',

@@ -1,5 +1,5 @@
 /** Plan messages about the servers' virtual IP. */
-export const VIP_SENTENCES = {
+export const VIP_MESSAGES = {
   'why.vip': "{host} doesn't share it yet",
   'why.vip.peers': 'the servers that keep {address} have changed',
   'why.vip.none': '{host} still has a part in a shared address, and the spec has none for it',

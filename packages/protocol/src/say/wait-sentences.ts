@@ -1,5 +1,5 @@
 /** Messages that give the reason and the end condition of each wait. */
-export const WAIT_SENTENCES = {
+export const WAIT_MESSAGES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",
   'wait.absent.ends': "it reconnects (if it's gone for good, run drover restore again with --without)",

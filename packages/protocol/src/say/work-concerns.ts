@@ -1,21 +1,24 @@
-import { groupAlike, renderAlike } from './alike.ts'
-import { asSentence, listed } from './amounts.ts'
-import type { Concern, Sight } from './concern.ts'
-import { shortNames } from './host-names.ts'
-import { render } from './render.ts'
-import { tellingWaits, waitText } from './waits.ts'
+import { groupSimilar, formatMessageGroup } from './alike.ts'
+import { ensureFullStop, formatList } from './amounts.ts'
+import type { Concern, ConcernContext } from './concern.ts'
+import { formatNameList } from './host-names.ts'
+import { formatMessage } from './render.ts'
+import { informativeWaits, formatWait } from './waits.ts'
 
 /** A snapshot may start up to an hour after its planned time. */
-const PATIENCE_MS = 3_600_000
+const SNAPSHOT_GRACE_MS = 3_600_000
 
-const planOf = ({ cluster }: Sight, forecast: string): string => `/c/${cluster.name}/plan/${forecast}`
+const planPath = ({ cluster }: ConcernContext, planId: string): string => `/c/${cluster.name}/plan/${planId}`
 
-const nextLines = (next: string | null): readonly string[] =>
-  next === null ? [] : [`Next: ${asSentence(next)}`]
+const remedyLines = (next: string | null): readonly string[] =>
+  next === null ? [] : [`Next: ${ensureFullStop(next)}`]
 
 /** Reports a cluster that has no restore point although its first snapshot is overdue. */
-export const noRestorePoint: Concern = ({ cluster: { name, restorePoint, snapshotDueAt, votes }, now }) =>
-  restorePoint !== null || snapshotDueAt === null || now < snapshotDueAt + PATIENCE_MS || votes.of === 0
+export const noRestorePointConcern: Concern = ({
+  cluster: { name, restorePoint, snapshotDueAt, votes },
+  now,
+}) =>
+  restorePoint !== null || snapshotDueAt === null || now < snapshotDueAt + SNAPSHOT_GRACE_MS || votes.of === 0
     ? []
     : [
         {
@@ -29,8 +32,8 @@ export const noRestorePoint: Concern = ({ cluster: { name, restorePoint, snapsho
       ]
 
 /** Reports a run that is paused or needs the operator's attention. */
-export const runAsks: Concern = (sight) => {
-  const { name, run } = sight.cluster
+export const stoppedRunConcern: Concern = (context) => {
+  const { name, run } = context.cluster
   if (run === null || run.said === null) return []
   const what = run.state === 'paused' ? 'is waiting to be resumed' : 'asks you what to do'
   return [
@@ -38,39 +41,43 @@ export const runAsks: Concern = (sight) => {
       kind: 'asks',
       mark: run.state === 'paused' ? 'wait' : 'ask',
       about: [run.id],
-      sentence: asSentence(`The run on ${name} ${what}: ${render(run.said)}`),
-      lines: nextLines(sight.remedy(run.said)),
-      to: { path: planOf(sight, run.forecast), text: 'See the run' },
+      sentence: ensureFullStop(`The run on ${name} ${what}: ${formatMessage(run.said)}`),
+      lines: remedyLines(context.remedy(run.said)),
+      to: { path: planPath(context, run.forecast), text: 'See the run' },
     },
   ]
 }
 
 /** Reports a plan that is waiting for approval. */
-export const planWaits: Concern = (sight) => {
-  const { name, pending } = sight.cluster
+export const pendingPlanConcern: Concern = (context) => {
+  const { name, pending } = context.cluster
   if (pending === null) return []
-  const does = listed(pending.does.map(render))
+  const does = formatList(pending.does.map(formatMessage))
   return [
     {
       kind: 'plan',
       mark: 'ask',
       about: [pending.forecast],
-      sentence: `A plan for ${name} has been waiting for approval since ${sight.clock(pending.since)}: it ${does}.`,
+      sentence: `A plan for ${name} has been waiting for approval since ${context.clock(pending.since)}: it ${does}.`,
       lines: [],
-      to: { path: planOf(sight, pending.forecast), text: 'Review plan' },
+      to: { path: planPath(context, pending.forecast), text: 'Review plan' },
     },
   ]
 }
 
 /** Reports a run that is progressing normally. */
-export const runGoes: Concern = (sight) => {
-  const { name, run, waits } = sight.cluster
+export const activeRunConcern: Concern = (context) => {
+  const { name, run, waits } = context.cluster
   if (run === null || run.said !== null) return []
-  const steps = sight.hosts.flatMap(({ name: host, does }) =>
+  const steps = context.hosts.flatMap(({ name: host, does }) =>
     does === null ? [] : [{ said: does, on: [host] }],
   )
-  const doing = groupAlike(steps, (step) => step).map(({ said, on }) => `${shortNames(on)}: ${render(said)}.`)
-  const waiting = tellingWaits(waits).map((wait) => `${shortNames(wait.on)}: ${waitText(wait, sight.now)}.`)
+  const doing = groupSimilar(steps, (step) => step).map(
+    ({ said: message, on }) => `${formatNameList(on)}: ${formatMessage(message)}.`,
+  )
+  const waiting = informativeWaits(waits).map(
+    (wait) => `${formatNameList(wait.on)}: ${formatWait(wait, context.now)}.`,
+  )
   return [
     {
       kind: 'run',
@@ -78,21 +85,21 @@ export const runGoes: Concern = (sight) => {
       about: [run.id],
       sentence: `Drover is changing ${name}; ${String(run.done)} of ${String(Math.max(run.planned, run.done))} steps are done.`,
       lines: [...doing.slice(0, 2), ...waiting.slice(0, 1)],
-      to: { path: planOf(sight, run.forecast), text: 'See the run' },
+      to: { path: planPath(context, run.forecast), text: 'See the run' },
     },
   ]
 }
 
 /** Reports the findings above note level, grouping similar ones. */
-export const findings: Concern = ({ cluster, remedy }) =>
-  groupAlike(
+export const findingsConcern: Concern = ({ cluster, remedy }) =>
+  groupSimilar(
     cluster.findings.filter(({ level }) => level !== 'note'),
     (finding) => finding,
-  ).map((alike) => ({
+  ).map((group) => ({
     kind: 'finding',
     mark: 'ask',
-    about: alike.on.length === 0 ? [alike.said.code] : alike.on.map((host) => `${alike.said.code} ${host}`),
-    sentence: asSentence(`${cluster.name} needs a look: ${renderAlike(alike)}`),
-    lines: nextLines(remedy(alike.said)),
+    about: group.on.length === 0 ? [group.said.code] : group.on.map((host) => `${group.said.code} ${host}`),
+    sentence: ensureFullStop(`${cluster.name} needs a look: ${formatMessageGroup(group)}`),
+    lines: remedyLines(remedy(group.said)),
     to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },
   }))

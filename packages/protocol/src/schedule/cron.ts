@@ -9,7 +9,7 @@ export type Cron = {
   readonly anyWeekday: boolean
 }
 
-const FIELDS = [
+const FIELD_RANGES = [
   [0, 59],
   [0, 23],
   [1, 31],
@@ -17,9 +17,9 @@ const FIELDS = [
   [0, 7],
 ] as const
 
-const PART = /^(?:\*|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/
+const TERM_PATTERN = /^(?:\*|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/
 
-type Span = readonly [least: number, most: number]
+type FieldRange = readonly [least: number, most: number]
 
 /**
  * Parses one term, such as `5`, `1-5` or `*` + `/2`, into first, last and step. Returns null if it is
@@ -27,28 +27,28 @@ type Span = readonly [least: number, most: number]
  */
 const boundsOf = (
   part: string,
-  [least, most]: Span,
+  [min, max]: FieldRange,
 ): readonly [from: number, to: number, by: number] | null => {
-  const found = PART.exec(part)
+  const found = TERM_PATTERN.exec(part)
   if (found === null) return null
   const [, first, last, step] = found
   const by = step === undefined ? 1 : Number(step)
-  if (first === undefined) return [least, most, by]
+  if (first === undefined) return [min, max, by]
   if (last === undefined) return step === undefined ? [Number(first), Number(first), 1] : null
   return [Number(first), Number(last), by]
 }
 
 /** Expands one term into its values, or returns null if it is invalid or out of range. */
-const parsePart = (part: string, span: Span): readonly number[] | null => {
-  const bounds = boundsOf(part, span)
+const parsePart = (part: string, range: FieldRange): readonly number[] | null => {
+  const bounds = boundsOf(part, range)
   if (bounds === null) return null
   const [from, to, by] = bounds
-  if (from < span[0] || to > span[1] || from > to || by < 1) return null
+  if (from < range[0] || to > range[1] || from > to || by < 1) return null
   return Array.from({ length: Math.floor((to - from) / by) + 1 }, (_, index) => from + index * by)
 }
 
-const parseField = (text: string, span: Span): readonly number[] | null => {
-  const parts = text.split(',').map((part) => parsePart(part, span))
+const parseField = (text: string, range: FieldRange): readonly number[] | null => {
+  const parts = text.split(',').map((part) => parsePart(part, range))
   if (parts.some((part) => part === null)) return null
   return [...new Set(parts.flatMap((part) => part ?? []))].toSorted((a, b) => a - b)
 }
@@ -60,9 +60,9 @@ const parseField = (text: string, span: Span): readonly number[] | null => {
  */
 export const parseCron = (text: string): Cron | null => {
   const fields = text.split(' ')
-  if (fields.length !== FIELDS.length) return null
+  if (fields.length !== FIELD_RANGES.length) return null
   const [minutes, hours, days, months, weekdays] = fields.map((field, index) =>
-    parseField(field, FIELDS[index] ?? [0, 0]),
+    parseField(field, FIELD_RANGES[index] ?? [0, 0]),
   )
   if (!minutes || !hours || !days || !months || !weekdays) return null
   const [anyDay, anyWeekday] = [fields[2] === '*', fields[4] === '*']

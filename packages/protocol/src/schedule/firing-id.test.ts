@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest'
 import { OrderSchema } from '../order.ts'
 import { OrderIdSchema } from '../ids.ts'
-import { firingId, readFiringId, timeName } from './firing-id.ts'
+import { scheduledJobId, parseScheduledJobId, formatCompactTime } from './firing-id.ts'
 
 const at = Date.parse('2026-11-21T18:05:00Z')
 
 describe('scheduled job ids', () => {
   it('encodes the kind, schedule and planned time, and parses them back', () => {
-    const id = firingId({ what: 'sched', schedule: 'six-hours', at })
+    const id = scheduledJobId({ what: 'sched', schedule: 'six-hours', at })
     expect(id).toBe('sched-six-hours-20261121t1805z')
-    expect(readFiringId(id)).toEqual({ what: 'sched', schedule: 'six-hours', at })
-    expect(readFiringId(firingId({ what: 'prune', schedule: 'a', at }))).toEqual({
+    expect(parseScheduledJobId(id)).toEqual({ what: 'sched', schedule: 'six-hours', at })
+    expect(parseScheduledJobId(scheduledJobId({ what: 'prune', schedule: 'a', at }))).toEqual({
       what: 'prune',
       schedule: 'a',
       at,
     })
-    expect(timeName(at)).toBe('20261121t1805z')
+    expect(formatCompactTime(at)).toBe('20261121t1805z')
   })
 
   it.each([
@@ -26,11 +26,11 @@ describe('scheduled job ids', () => {
     'other-a-20261121t1805z',
     `sched-${'a'.repeat(25)}-20261121t1805z`,
   ])('does not parse %s as a scheduled job id', (id) => {
-    expect(readFiringId(id)).toBeNull()
+    expect(parseScheduledJobId(id)).toBeNull()
   })
 
   it('accepts a job id as an order id, but not in an order signed by the coordinator', () => {
-    const id = firingId({ what: 'sched', schedule: 'a', at })
+    const id = scheduledJobId({ what: 'sched', schedule: 'a', at })
     expect(OrderIdSchema.safeParse(id).success).toBe(true)
     expect(OrderSchema.shape.id.safeParse(id).success).toBe(false)
     expect(OrderSchema.shape.id.safeParse('ord-aaaaaaaaaaaaaaaa').success).toBe(true)

@@ -4,25 +4,26 @@ import { type OrderId, OrderIdSchema, type Time } from '../ids.ts'
  * The jobs that a host starts on its own: `sched` takes a scheduled snapshot, `prune` deletes one, and `tidy`
  * removes old data that Drover kept around changes.
  */
-export type FiringWhat = 'sched' | 'prune' | 'tidy'
+export type ScheduledJobKind = 'sched' | 'prune' | 'tidy'
 /** Identifies one scheduled job. `at` is its planned time, in whole minutes. */
-export type Firing = { readonly what: FiringWhat; readonly schedule: string; readonly at: Time }
+export type ScheduledJob = { readonly what: ScheduledJobKind; readonly schedule: string; readonly at: Time }
 
-const FORM = /^(sched|prune|tidy)-([a-z](?:[a-z0-9-]{0,22}[a-z0-9])?)-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)z$/
+const JOB_ID_PATTERN =
+  /^(sched|prune|tidy)-([a-z](?:[a-z0-9-]{0,22}[a-z0-9])?)-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)z$/
 
 /** Formats a planned time for use in names, such as `20261121t1800z`. */
-export const timeName = (at: Time): string =>
+export const formatCompactTime = (at: Time): string =>
   `${new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()}z`
 
 /** Returns a scheduled job's order id. The id is deterministic, which prevents the job from running twice. */
-export const firingId = ({ what, schedule, at }: Firing): OrderId =>
-  OrderIdSchema.parse(`${what}-${schedule}-${timeName(at)}`)
+export const scheduledJobId = ({ what, schedule, at }: ScheduledJob): OrderId =>
+  OrderIdSchema.parse(`${what}-${schedule}-${formatCompactTime(at)}`)
 
 /** Parses the order id of a scheduled job. Returns null for an order from the coordinator. */
-export const readFiringId = (id: string): Firing | null => {
-  const found = FORM.exec(id)
+export const parseScheduledJobId = (id: string): ScheduledJob | null => {
+  const found = JOB_ID_PATTERN.exec(id)
   if (found === null) return null
   const [, what, schedule = '', ...numbers] = found
   const [year = 0, month = 1, day = 1, hour = 0, minute = 0] = numbers.map(Number)
-  return { what: what as FiringWhat, schedule, at: Date.UTC(year, month - 1, day, hour, minute) }
+  return { what: what as ScheduledJobKind, schedule, at: Date.UTC(year, month - 1, day, hour, minute) }
 }

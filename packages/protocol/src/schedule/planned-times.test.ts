@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type Cron, parseCron } from './cron.ts'
-import { plannedAfter, plannedBefore, type WallClock } from './planned-times.ts'
+import { nextCronTime, previousCronTime, type WallClock } from './planned-times.ts'
 import { wallClockOf } from './wall-clock.ts'
 
 const cronOf = (text: string): Cron => {
@@ -13,15 +13,20 @@ const zone = (name: string): WallClock => {
   if (clock === null) throw new Error(name)
   return clock
 }
-const shown = (at: number | null): string => (at === null ? 'never' : new Date(at).toISOString().slice(0, 16))
+const formatted = (at: number | null): string =>
+  at === null ? 'never' : new Date(at).toISOString().slice(0, 16)
 
 /** Returns the next `count` scheduled times after `from`. */
-const next = (text: string, timeZone: string, about: { from: string; count: number }): readonly string[] => {
+const next = (
+  text: string,
+  timeZone: string,
+  options: { from: string; count: number },
+): readonly string[] => {
   const times: string[] = []
-  let at: number | null = Date.parse(about.from)
-  while (at !== null && times.length < about.count) {
-    at = plannedAfter(cronOf(text), zone(timeZone), at)
-    times.push(shown(at))
+  let at: number | null = Date.parse(options.from)
+  while (at !== null && times.length < options.count) {
+    at = nextCronTime(cronOf(text), zone(timeZone), at)
+    times.push(formatted(at))
   }
   return times
 }
@@ -30,9 +35,9 @@ describe('cron times', () => {
   it('finds the next and previous time, counting an exact match as previous', () => {
     const [cron, utc] = [cronOf('0 */6 * * *'), zone('UTC')]
     const noon = Date.parse('2026-11-21T12:00:00Z')
-    expect(shown(plannedAfter(cron, utc, noon))).toBe('2026-11-21T18:00')
-    expect(shown(plannedBefore(cron, utc, noon))).toBe('2026-11-21T12:00')
-    expect(shown(plannedBefore(cron, utc, noon - 1))).toBe('2026-11-21T06:00')
+    expect(formatted(nextCronTime(cron, utc, noon))).toBe('2026-11-21T18:00')
+    expect(formatted(previousCronTime(cron, utc, noon))).toBe('2026-11-21T12:00')
+    expect(formatted(previousCronTime(cron, utc, noon - 1))).toBe('2026-11-21T06:00')
   })
 
   it('evaluates a schedule in its time zone', () => {
@@ -49,7 +54,7 @@ describe('cron times', () => {
       '2104-02-29T00:00',
     ])
     expect(next('0 0 30 2 *', 'UTC', { from: '2026-01-01T00:00:00Z', count: 1 })).toEqual(['never'])
-    expect(shown(plannedBefore(cronOf('0 0 31 4 *'), zone('UTC'), 0))).toBe('never')
+    expect(formatted(previousCronTime(cronOf('0 0 31 4 *'), zone('UTC'), 0))).toBe('never')
   })
 
   // Berlin: 29 March 2026 02:00 becomes 03:00, 25 October 2026 03:00 becomes 02:00; both at 01:00 UTC.
@@ -81,7 +86,9 @@ describe('cron times', () => {
       '2026-10-25T02:30',
     ])
     expect(
-      shown(plannedBefore(cronOf('30 2 * * *'), zone('Europe/Berlin'), Date.parse('2026-10-25T01:45:00Z'))),
+      formatted(
+        previousCronTime(cronOf('30 2 * * *'), zone('Europe/Berlin'), Date.parse('2026-10-25T01:45:00Z')),
+      ),
     ).toBe('2026-10-25T00:30')
   })
 
@@ -105,10 +112,10 @@ describe('cron times', () => {
       const [cron, clock] = [cronOf(text), zone(name)]
       let at = Date.parse('2026-01-01T00:00:00Z')
       while (at < Date.parse('2027-01-01T00:00:00Z')) {
-        const then = plannedAfter(cron, clock, at)
+        const then = nextCronTime(cron, clock, at)
         if (then === null) throw new Error('never')
-        expect(plannedBefore(cron, clock, then)).toBe(then)
-        expect(plannedBefore(cron, clock, then - 1) ?? 0).toBeLessThanOrEqual(at)
+        expect(previousCronTime(cron, clock, then)).toBe(then)
+        expect(previousCronTime(cron, clock, then - 1) ?? 0).toBeLessThanOrEqual(at)
         at = then
       }
     }
@@ -118,6 +125,6 @@ describe('cron times', () => {
 describe('wallClockOf', () => {
   it('converts to local time, and returns null for an unknown time zone', () => {
     expect(wallClockOf('Europe/Nowhere')).toBeNull()
-    expect(shown(zone('Europe/Berlin')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T14:00')
+    expect(formatted(zone('Europe/Berlin')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T14:00')
   })
 })

@@ -4,15 +4,15 @@ import type { Cron } from './cron.ts'
 /** Converts an instant to a time zone's local time, expressed in ms since 1970 as if it were UTC. */
 export type WallClock = (at: Time) => Time
 
-const MINUTE: Ms = 60_000
-const HOUR: Ms = 3_600_000
-const DAY: Ms = 86_400_000
+const MINUTE_MS: Ms = 60_000
+const HOUR_MS: Ms = 3_600_000
+const DAY_MS: Ms = 86_400_000
 /** Every calendar date, including 29 February, recurs within eight years. */
-const MOST_DAYS = 8 * 366 + 2
+const MAX_SEARCH_DAYS = 8 * 366 + 2
 
-const startOf = (wall: Time): Time => Math.floor(wall / DAY) * DAY
+const startOfDay = (wall: Time): Time => Math.floor(wall / DAY_MS) * DAY_MS
 
-const isDay = (cron: Cron, day: Time): boolean => {
+const matchesDay = (cron: Cron, day: Time): boolean => {
   const date = new Date(day)
   return (
     cron.months.includes(date.getUTCMonth() + 1) &&
@@ -22,7 +22,7 @@ const isDay = (cron: Cron, day: Time): boolean => {
 }
 
 const wallTimes = (cron: Cron, day: Time): readonly Time[] =>
-  cron.hours.flatMap((hour) => cron.minutes.map((minute) => day + hour * HOUR + minute * MINUTE))
+  cron.hours.flatMap((hour) => cron.minutes.map((minute) => day + hour * HOUR_MS + minute * MINUTE_MS))
 
 const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
 
@@ -33,24 +33,24 @@ const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
  */
 const instantsOf = (
   wall: Time,
-  about: { readonly clock: WallClock; readonly before: Ms; readonly after: Ms; readonly hourly: boolean },
+  options: { readonly clock: WallClock; readonly before: Ms; readonly after: Ms; readonly hourly: boolean },
 ): readonly Time[] => {
-  const { clock, before, after, hourly } = about
-  const there = [...new Set([wall - before, wall - after])]
+  const { clock, before, after, hourly } = options
+  const matches = [...new Set([wall - before, wall - after])]
     .filter((at) => clock(at) === wall)
     .toSorted((a, b) => a - b)
-  if (there.length === 0) return hourly ? [] : [wall - before]
-  return hourly ? there : there.slice(0, 1)
+  if (matches.length === 0) return hourly ? [] : [wall - before]
+  return hourly ? matches : matches.slice(0, 1)
 }
 
 /** Returns all scheduled instants of one calendar day, in order. */
 const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] => {
-  if (!isDay(cron, day)) return []
-  const [before, after] = [offsetAt(clock, day - DAY), offsetAt(clock, day + 2 * DAY)]
+  if (!matchesDay(cron, day)) return []
+  const [before, after] = [offsetAt(clock, day - DAY_MS), offsetAt(clock, day + 2 * DAY_MS)]
   const walls = wallTimes(cron, day)
   if (before === after) return walls.map((wall) => wall - before)
-  const about = { clock, before, after, hourly: cron.hours.length === 24 }
-  return [...new Set(walls.flatMap((wall) => instantsOf(wall, about)))].toSorted((a, b) => a - b)
+  const options = { clock, before, after, hourly: cron.hours.length === 24 }
+  return [...new Set(walls.flatMap((wall) => instantsOf(wall, options)))].toSorted((a, b) => a - b)
 }
 
 /**
@@ -58,24 +58,24 @@ const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] =>
  * then continues day by day.
  */
 const search = (
-  about: { readonly cron: Cron; readonly clock: WallClock; readonly at: Time; readonly way: 1 | -1 },
+  options: { readonly cron: Cron; readonly clock: WallClock; readonly at: Time; readonly way: 1 | -1 },
   choose: (instants: readonly Time[]) => Time | undefined,
 ): Time | null => {
-  const { cron, clock, at, way } = about
-  const today = startOf(clock(at))
-  const near = choose([-DAY, 0, DAY].flatMap((days) => instantsIn(cron, clock, today + days)))
+  const { cron, clock, at, way } = options
+  const today = startOfDay(clock(at))
+  const near = choose([-DAY_MS, 0, DAY_MS].flatMap((days) => instantsIn(cron, clock, today + days)))
   if (near !== undefined) return near
-  for (let days = 2; days < MOST_DAYS; days += 1) {
-    const found = choose(instantsIn(cron, clock, today + way * days * DAY))
+  for (let days = 2; days < MAX_SEARCH_DAYS; days += 1) {
+    const found = choose(instantsIn(cron, clock, today + way * days * DAY_MS))
     if (found !== undefined) return found
   }
   return null
 }
 
 /** Returns the latest scheduled time at or before `at`, or null if there is none within eight years. */
-export const plannedBefore = (cron: Cron, clock: WallClock, at: Time): Time | null =>
+export const previousCronTime = (cron: Cron, clock: WallClock, at: Time): Time | null =>
   search({ cron, clock, at, way: -1 }, (instants) => instants.findLast((instant) => instant <= at))
 
 /** Returns the first scheduled time after `at`, or null if there is none within eight years. */
-export const plannedAfter = (cron: Cron, clock: WallClock, at: Time): Time | null =>
+export const nextCronTime = (cron: Cron, clock: WallClock, at: Time): Time | null =>
   search({ cron, clock, at, way: 1 }, (instants) => instants.find((instant) => instant > at))

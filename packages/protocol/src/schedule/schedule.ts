@@ -61,5 +61,5 @@ export const ScheduleSchema = z.lazy(() =>
 export type Schedule = z.infer<typeof ScheduleSchema>
 
 /** Serialises schedules canonically, for comparison. Returns null for an empty list. */
-export const schedulesText = (schedules: readonly Schedule[]): string | null =>
+export const serializeSchedules = (schedules: readonly Schedule[]): string | null =>
   schedules.length === 0 ? null : canonicalJson(schedules as unknown as Json)

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { wallClockOf } from './wall-clock.ts'
-import { opensNext, parseWindow, WindowSchema } from './window.ts'
+import { nextWindowOpening, parseWindow, WindowSchema } from './window.ts'
 
 const next = (window: string, at: string, zone = 'UTC'): string => {
   const clock = wallClockOf(zone)
   if (clock === null) throw new Error(zone)
-  const opens = opensNext(window, clock, Date.parse(at))
+  const opens = nextWindowOpening(window, clock, Date.parse(at))
   return opens === null ? 'open' : new Date(opens).toISOString().slice(0, 16)
 }
 

@@ -1,24 +1,22 @@
 import * as z from 'zod'
 import type { Time } from '../ids.ts'
 import { type Cron, parseCron } from './cron.ts'
-import { plannedAfter, plannedBefore, type WallClock } from './planned-times.ts'
+import { nextCronTime, previousCronTime, type WallClock } from './planned-times.ts'
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const
 const DAY = `(?:${DAYS.join('|')})`
-const SPAN = `${DAY}(?:-${DAY})?`
+const DAY_RANGE = `${DAY}(?:-${DAY})?`
 const CLOCK = '(\\d{1,2}):(\\d\\d)'
-const FORM = new RegExp(`^(?:(${SPAN}(?:,${SPAN})*) )?${CLOCK}-${CLOCK}$`, 'i')
+const WINDOW_PATTERN = new RegExp(`^(?:(${DAY_RANGE}(?:,${DAY_RANGE})*) )?${CLOCK}-${CLOCK}$`, 'i')
 
-/**
- * A time window as two cron schedules: it opens on its listed days, and closes at a fixed time on any day.
- */
+/** A time window as two cron schedules: it opens on its listed days, and closes at a fixed time on any day. */
 type Window = { readonly opens: Cron; readonly closes: Cron }
 
 const dayOf = (name: string): number => DAYS.findIndex((day) => day === name.toLowerCase())
 
 /** Expands a range of weekdays. `Fri-Mon` wraps around the end of the week. */
-const daysOf = (span: string): readonly number[] => {
-  const [first = '', last = first] = span.split('-')
+const daysOf = (range: string): readonly number[] => {
+  const [first = '', last = first] = range.split('-')
   const count = (dayOf(last) - dayOf(first) + 7) % 7
   return Array.from({ length: count + 1 }, (_, at) => (dayOf(first) + at) % 7)
 }
@@ -31,7 +29,7 @@ const timeOf = (hour: string | undefined, minute: string | undefined): string =>
  * is invalid. An end time before the start time is on the next day, and 24:00 is midnight.
  */
 export const parseWindow = (text: string): Window | null => {
-  const found = FORM.exec(text)
+  const found = WINDOW_PATTERN.exec(text)
   if (found === null) return null
   const [, days, hour, minute, lastHour, lastMinute] = found
   const [from, to] = [timeOf(hour, minute), timeOf(lastHour === '24' ? '0' : lastHour, lastMinute)]
@@ -49,10 +47,10 @@ export const WindowSchema = z
   )
 
 /** Returns when a window next opens in the given time zone, or null if it is open now. */
-export const opensNext = (text: string, clock: WallClock, now: Time): Time | null => {
+export const nextWindowOpening = (text: string, clock: WallClock, now: Time): Time | null => {
   const window = parseWindow(text)
   if (window === null) return null
-  const opened = plannedBefore(window.opens, clock, now)
-  const closed = opened === null ? null : plannedAfter(window.closes, clock, opened)
-  return closed !== null && now < closed ? null : plannedAfter(window.opens, clock, now)
+  const opened = previousCronTime(window.opens, clock, now)
+  const closed = opened === null ? null : nextCronTime(window.closes, clock, opened)
+  return closed !== null && now < closed ? null : nextCronTime(window.opens, clock, now)
 }

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
-import { K3S } from '../k3s/paths.ts'
+import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 const ImageSchema = z.strictObject({
@@ -28,14 +28,15 @@ export const binaryInstall = defineStep({
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.binary.install', { version: params.version, origin: params.origin }),
+  describe: (params) =>
+    createMessage('step.binary.install', { version: params.version, origin: params.origin }),
   touches: (params) => [
-    { what: 'file', name: K3S.binary, how: 'made' },
-    ...K3S.links.map((name) => ({ what: 'file' as const, name, how: 'made' as const })),
-    { what: 'file', name: `${K3S.data}/data`, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.binary, how: 'made' },
+    ...K3S_LAYOUT.links.map((name) => ({ what: 'file' as const, name, how: 'made' as const })),
+    { what: 'file', name: `${K3S_LAYOUT.data}/data`, how: 'made' },
     ...params.images.map((image) => ({
       what: 'file' as const,
-      name: `${K3S.images}/${image.name}`,
+      name: `${K3S_LAYOUT.images}/${image.name}`,
       how: 'made' as const,
     })),
   ],

@@ -1,13 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
-import { asNewcomer } from './k3s-set-aside.ts'
+import { k3sWithoutData } from './k3s-set-aside.ts'
 
-/**
- * Discards the etcd member of a server whose address has changed, so that it can rejoin with the new address.
- */
+/** Discards the etcd member of a server whose address has changed, so that it can rejoin with the new address. */
 export const etcdLeave = defineStep({
   kind: 'etcd.leave',
   summary:
@@ -21,15 +19,15 @@ export const etcdLeave = defineStep({
   result: () => z.strictObject({}),
   class: () => 'membership',
   consent: 'allow',
-  describe: ({ ip }) => say('step.etcd.leave', { ip }),
+  describe: ({ ip }) => createMessage('step.etcd.leave', { ip }),
   touches: () => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
-    { what: 'file', name: K3S.movedData, how: 'made' },
-    { what: 'file', name: `${K3S.data}/server/db`, how: 'removed' },
-    { what: 'file', name: DROVER.wasActive, how: 'removed' },
+    { what: 'file', name: K3S_LAYOUT.movedData, how: 'made' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db`, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.wasActive, how: 'removed' },
   ],
   effect: (view, host, { incarnation }) => ({
-    hosts: { [host]: { etcd: 'none', ...asNewcomer(view.hosts[host]?.own.k3s, incarnation) } },
+    hosts: { [host]: { etcd: 'none', ...k3sWithoutData(view.hosts[host]?.own.k3s, incarnation) } },
   }),
   secrets: () => [],
   timeout: 600_000,

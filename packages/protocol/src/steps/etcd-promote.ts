@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -22,12 +22,12 @@ export const etcdPromote = defineStep({
   result: () => z.strictObject({ id: z.string().max(20), voters: z.int().min(1) }),
   class: () => 'membership',
   consent: 'allow',
-  describe: (params) => say('step.etcd.promote', { host: params.node }),
+  describe: (params) => createMessage('step.etcd.promote', { host: params.node }),
   touches: (params) => [{ what: 'member', name: `${params.node} of etcd`, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { etcd: 'voter', listed: 'voter' } } }),
   secrets: () => [],
   timeout: 420_000,
-  undo: { irreversible: say('step.etcd.promote.irreversible') },
+  undo: { irreversible: createMessage('step.etcd.promote.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes another server's etcd member. The step runs on a voting server. */
@@ -21,12 +21,14 @@ export const etcdRemove = defineStep({
   class: () => 'membership',
   consent: 'allow',
   describe: (params) =>
-    say(params.only === 'learner' ? 'step.etcd.remove.learner' : 'step.etcd.remove', { host: params.node }),
+    createMessage(params.only === 'learner' ? 'step.etcd.remove.learner' : 'step.etcd.remove', {
+      host: params.node,
+    }),
   touches: (params) => [{ what: 'member', name: `${params.node} of etcd`, how: 'removed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { listed: 'none', etcd: 'none' } } }),
   secrets: () => [],
   timeout: 120_000,
-  undo: { irreversible: say('step.etcd.remove.irreversible') },
+  undo: { irreversible: createMessage('step.etcd.remove.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,

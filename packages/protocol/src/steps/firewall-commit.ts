@@ -1,9 +1,9 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL } from '../firewall/paths.ts'
-import { DigestsSchema } from '../firewall/ruleset.ts'
+import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Makes the staged firewall rules permanent, and loads them before k3s at every boot. */
@@ -12,16 +12,16 @@ export const firewallCommit = defineStep({
   summary:
     'Keeps the rules on trial that have this digest: cancels both rollback timers and saves the rules, with a unit that loads them before the network and k3s start.',
   params: () => z.strictObject({ rules: Sha256Schema.describe('digest of the rules on trial') }),
-  result: () => DigestsSchema,
+  result: () => RulesetDigestsSchema,
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.firewall.commit', { rules: params.rules.slice(0, 12) }),
+  describe: (params) => createMessage('step.firewall.commit', { rules: params.rules.slice(0, 12) }),
   touches: () => [
-    { what: 'rule', name: `table ${FIREWALL.table}`, how: 'changed' },
-    { what: 'file', name: FIREWALL.active, how: 'changed' },
-    { what: 'file', name: FIREWALL.unitFile, how: 'made' },
-    { what: 'unit', name: `${FIREWALL.unit}.service`, how: 'made' },
-    { what: 'unit', name: FIREWALL.revertTimer, how: 'removed' },
+    { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'changed' },
+    { what: 'file', name: FIREWALL_LAYOUT.active, how: 'changed' },
+    { what: 'file', name: FIREWALL_LAYOUT.unitFile, how: 'made' },
+    { what: 'unit', name: `${FIREWALL_LAYOUT.unit}.service`, how: 'made' },
+    { what: 'unit', name: FIREWALL_LAYOUT.revertTimer, how: 'removed' },
   ],
   effect: (view, host, params) => {
     const firewall = view.hosts[host]?.own.firewall ?? NO_FIREWALL

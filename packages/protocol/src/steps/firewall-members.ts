@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
-import { MEMBER_PARAMS, refOf } from '../firewall/members-ref.ts'
-import { DigestsSchema, rulesDigest } from '../firewall/ruleset.ts'
+import { MEMBER_PARAMS, toMembersRef } from '../firewall/members-ref.ts'
+import { RulesetDigestsSchema, rulesDigest } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Adds and removes individual member addresses in the firewall, without changing the rules. */
@@ -15,14 +15,14 @@ export const firewallMembers = defineStep({
     'Adds and removes single member addresses in the active rules, closes the connections of members that have left, and saves the result.',
   params: () =>
     z.strictObject({ rules: Sha256Schema.describe('digest of the active rules'), ...MEMBER_PARAMS }),
-  result: () => DigestsSchema,
+  result: () => RulesetDigestsSchema,
   class: () => 'prepare',
   consent: 'allow',
   describe: (params) =>
-    say('step.firewall.members', { nodes: params.members.nodes, servers: params.members.servers }),
+    createMessage('step.firewall.members', { nodes: params.members.nodes, servers: params.members.servers }),
   touches: () => [
-    { what: 'rule', name: `table ${FIREWALL.table}`, how: 'changed' },
-    { what: 'file', name: FIREWALL.active, how: 'changed' },
+    { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'changed' },
+    { what: 'file', name: FIREWALL_LAYOUT.active, how: 'changed' },
   ],
   effect: (view, host, params) => ({
     hosts: {
@@ -39,7 +39,7 @@ export const firewallMembers = defineStep({
   undo: 'undoes',
   example: {
     rules: rulesDigest(EXAMPLE_RULESET),
-    members: refOf(EXAMPLE_RULESET),
+    members: toMembersRef(EXAMPLE_RULESET),
     list: { nodes: EXAMPLE_RULESET.nodes, servers: EXAMPLE_RULESET.servers },
   },
 })

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL } from '../firewall/paths.ts'
-import { say } from '../say/render.ts'
+import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes Drover's firewall completely, leaving every port as it was before. */
@@ -13,12 +13,12 @@ export const firewallRemove = defineStep({
   result: () => z.strictObject({ removed: z.array(z.string()).max(16) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: () => say('step.firewall.remove'),
+  describe: () => createMessage('step.firewall.remove'),
   touches: () => [
-    { what: 'rule', name: `table ${FIREWALL.table}`, how: 'removed' },
-    { what: 'file', name: FIREWALL.active, how: 'removed' },
-    { what: 'file', name: FIREWALL.unitFile, how: 'removed' },
-    { what: 'unit', name: `${FIREWALL.unit}.service`, how: 'removed' },
+    { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'removed' },
+    { what: 'file', name: FIREWALL_LAYOUT.active, how: 'removed' },
+    { what: 'file', name: FIREWALL_LAYOUT.unitFile, how: 'removed' },
+    { what: 'unit', name: `${FIREWALL_LAYOUT.unit}.service`, how: 'removed' },
   ],
   effect: (view, host) => ({
     hosts: {

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
-import { FIREWALL } from '../firewall/paths.ts'
-import { say } from '../say/render.ts'
+import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Disables ufw or firewalld on a host that has Drover's committed rules, or enables it again. */
@@ -15,12 +15,12 @@ export const firewallReplace = defineStep({
   class: () => 'prepare',
   consent: 'allow',
   describe: ({ frontEnd, turn }) =>
-    say(turn === 'on' ? 'step.firewall.replace.on' : 'step.firewall.replace.off', { frontEnd }),
+    createMessage(turn === 'on' ? 'step.firewall.replace.on' : 'step.firewall.replace.off', { frontEnd }),
   touches: ({ frontEnd, turn }) => [
     frontEnd === 'ufw'
       ? { what: 'file', name: '/etc/ufw/ufw.conf', how: 'changed' }
       : { what: 'unit', name: 'firewalld.service', how: 'changed' },
-    { what: 'file', name: FIREWALL.replaced, how: turn === 'off' ? 'made' : 'removed' },
+    { what: 'file', name: FIREWALL_LAYOUT.replaced, how: turn === 'off' ? 'made' : 'removed' },
   ],
   effect: (view, host, { frontEnd, turn }) => {
     const { frontEnd: _on, replaced: _off, ...before } = view.hosts[host]?.own.firewall ?? NO_FIREWALL

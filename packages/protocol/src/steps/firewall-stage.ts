@@ -1,22 +1,20 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
-import { MEMBER_PARAMS, toldRuleset } from '../firewall/members-ref.ts'
-import { DigestsSchema, rulesDigest, RulesSchema } from '../firewall/ruleset.ts'
-import { say } from '../say/render.ts'
+import { MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
+import { RulesetDigestsSchema, rulesDigest, FirewallRulesSchema } from '../firewall/ruleset.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/**
- * Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time.
- */
+/** Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time. */
 export const firewallStage = defineStep({
   kind: 'firewall.stage',
   summary:
     'Starts two rollback timers (one in systemd, one in the kernel), then puts the rules in force; unless they are committed in time, the host rolls back by itself.',
   params: () =>
     z.strictObject({
-      ruleset: RulesSchema,
+      ruleset: FirewallRulesSchema,
       ...MEMBER_PARAMS,
       windowMs: z.int().min(2_000).max(600_000).describe('how long the rules last without a commit'),
       keep: z
@@ -26,20 +24,20 @@ export const firewallStage = defineStep({
         .describe('ports that must stay reachable; other machines test them'),
     }),
   result: () =>
-    DigestsSchema.extend({
+    RulesetDigestsSchema.extend({
       deadlineMs: z.int().min(0).describe('uptime of the host in ms at which it rolls back'),
     }),
   class: () => 'prepare',
   consent: 'allow',
   describe: (params) =>
-    say('step.firewall.stage', {
+    createMessage('step.firewall.stage', {
       seconds: Math.round(params.windowMs / 1000),
       nics: params.ruleset.guarded.join(', '),
     }),
   touches: () => [
-    { what: 'rule', name: `table ${FIREWALL.table}`, how: 'changed' },
-    { what: 'unit', name: FIREWALL.revertTimer, how: 'made' },
-    { what: 'file', name: FIREWALL.revert, how: 'made' },
+    { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'changed' },
+    { what: 'unit', name: FIREWALL_LAYOUT.revertTimer, how: 'made' },
+    { what: 'file', name: FIREWALL_LAYOUT.revert, how: 'made' },
   ],
   effect: (view, host, params) => ({
     hosts: {
@@ -55,5 +53,5 @@ export const firewallStage = defineStep({
   secrets: () => [],
   timeout: 180_000,
   undo: 'undoes',
-  example: { ...toldRuleset(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
+  example: { ...toRulesetParams(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
 })

@@ -36,9 +36,7 @@ import { snapshotTake } from './snapshot-take.ts'
 import { snapshotTidy } from './snapshot-tidy.ts'
 import { scheduleSet } from './schedule-set.ts'
 
-/**
- * The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it.
- */
+/** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
 export const STEPS = {
   'binary.install': binaryInstall,
   'sysctl.set': sysctlSet,

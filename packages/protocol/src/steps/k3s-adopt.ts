@@ -2,10 +2,10 @@ import * as z from 'zod'
 import { ClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
-import { K3sConfigSchema, renderConfig } from '../k3s/config.ts'
-import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
+import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
@@ -43,20 +43,22 @@ export const k3sAdopt = defineStep({
     }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ role, claim }) => say('step.k3s.adopt', { role, cluster: claim.cluster }),
+  describe: ({ role, claim }) => createMessage('step.k3s.adopt', { role, cluster: claim.cluster }),
   touches: ({ role, kept }) => [
-    ...(role === 'server' ? [{ what: 'file' as const, name: K3S.serverToken, how: 'made' as const }] : []),
-    { what: 'file', name: K3S.agentToken, how: 'made' },
-    { what: 'file', name: K3S.dropIn, how: 'made' },
-    ...(Object.keys(kept).length > 0
-      ? [{ what: 'file' as const, name: K3S.adopted, how: 'made' as const }]
+    ...(role === 'server'
+      ? [{ what: 'file' as const, name: K3S_LAYOUT.serverToken, how: 'made' as const }]
       : []),
-    { what: 'file', name: K3S.configFile, how: 'removed' },
-    { what: 'unit', name: unitFileOf(role), how: 'changed' },
-    { what: 'file', name: `${unitFileOf(role)}.env`, how: 'changed' },
-    { what: 'file', name: K3S.killall, how: 'changed' },
-    { what: 'file', name: uninstallOf(role), how: 'changed' },
-    { what: 'file', name: DROVER.claim, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.dropIn, how: 'made' },
+    ...(Object.keys(kept).length > 0
+      ? [{ what: 'file' as const, name: K3S_LAYOUT.adopted, how: 'made' as const }]
+      : []),
+    { what: 'file', name: K3S_LAYOUT.configFile, how: 'removed' },
+    { what: 'unit', name: k3sUnitFileOf(role), how: 'changed' },
+    { what: 'file', name: `${k3sUnitFileOf(role)}.env`, how: 'changed' },
+    { what: 'file', name: K3S_LAYOUT.killall, how: 'changed' },
+    { what: 'file', name: uninstallScriptOf(role), how: 'changed' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'made' },
   ],
   effect: (_view, host, params) => {
     const { role, claim, config, version, sha256, datastore } = params
@@ -65,7 +67,7 @@ export const k3sAdopt = defineStep({
       hosts: {
         [host]: {
           binary: { version, sha256 },
-          config: { text: renderConfig(config), overridden: {} },
+          config: { text: renderK3sConfig(config), overridden: {} },
           claim,
           pinned: true,
           given: [],

@@ -2,10 +2,20 @@ import * as z from 'zod'
 import { Capability } from '../capability.ts'
 import { type Claim, ClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
-import { type K3sConfig, K3sConfigSchema, renderConfig, restartText, startText } from '../k3s/config.ts'
-import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
-import { type Held, HeldSchema, isHeld } from '../rotation.ts'
-import { say } from '../say/render.ts'
+import {
+  type K3sConfig,
+  K3sConfigSchema,
+  renderK3sConfig,
+  restartRelevantConfig,
+  withoutJoinSettings,
+} from '../k3s/config.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import {
+  type CredentialGenerations,
+  CredentialGenerationsSchema,
+  hasCredentialGenerations,
+} from '../rotation.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
 
@@ -20,10 +30,10 @@ type Params = {
   readonly role: 'server' | 'agent'
   readonly claim: Claim
   readonly config: K3sConfig
-  readonly held?: Held | undefined
+  readonly held?: CredentialGenerations | undefined
 }
 
-const notYet = ({ role, claim: { incarnation } }: Params): K3s => ({
+const notStartedK3s = ({ role, claim: { incarnation } }: Params): K3s => ({
   role,
   state: 'stopped',
   wasActive: false,
@@ -37,12 +47,16 @@ const notYet = ({ role, claim: { incarnation } }: Params): K3s => ({
  * Predicts the k3s state after a config change. A new claim, join server or set of labels doesn't require a
  * restart.
  */
-const stillAs = (k3s: K3s, { own, capability }: HostView, { claim, config, held }: Params): K3s => {
-  const counts = capability >= Capability.nodeLabels ? restartText : startText
-  const isSame = counts(own.config?.text ?? '') === counts(renderConfig(config))
+const k3sAfterConfigChange = (
+  k3s: K3s,
+  { own, capability }: HostView,
+  { claim, config, held }: Params,
+): K3s => {
+  const relevantConfig = capability >= Capability.nodeLabels ? restartRelevantConfig : withoutJoinSettings
+  const isSame = relevantConfig(own.config?.text ?? '') === relevantConfig(renderK3sConfig(config))
   return {
     ...k3s,
-    current: k3s.current && isSame && isHeld(held, own.config?.held),
+    current: k3s.current && isSame && hasCredentialGenerations(held, own.config?.held),
     incarnation: claim.incarnation,
   }
 }
@@ -57,7 +71,9 @@ export const k3sConfig = defineStep({
       role: z.enum(['server', 'agent']),
       claim: ClaimSchema,
       config: K3sConfigSchema,
-      held: HeldSchema.optional().describe('which tokens and keys it gets; absent: the first of each'),
+      held: CredentialGenerationsSchema.optional().describe(
+        'which tokens and keys it gets; absent: the first of each',
+      ),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which its tokens name; only in the order, where a server has told it",
       ),
@@ -65,27 +81,28 @@ export const k3sConfig = defineStep({
   result: () => z.strictObject({ changed: z.array(z.string()) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.k3s.config', { role: params.role, cluster: params.claim.cluster }),
+  describe: (params) =>
+    createMessage('step.k3s.config', { role: params.role, cluster: params.claim.cluster }),
   touches: (params) => [
-    { what: 'file', name: K3S.dropIn, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.dropIn, how: 'made' },
     ...(params.role === 'server'
-      ? [{ what: 'file' as const, name: K3S.serverToken, how: 'made' as const }]
+      ? [{ what: 'file' as const, name: K3S_LAYOUT.serverToken, how: 'made' as const }]
       : []),
-    { what: 'file', name: K3S.agentToken, how: 'made' },
-    { what: 'unit', name: unitFileOf(params.role), how: 'made' },
-    { what: 'file', name: K3S.killall, how: 'made' },
-    { what: 'file', name: uninstallOf(params.role), how: 'made' },
-    { what: 'file', name: DROVER.claim, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
+    { what: 'unit', name: k3sUnitFileOf(params.role), how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.killall, how: 'made' },
+    { what: 'file', name: uninstallScriptOf(params.role), how: 'made' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'made' },
   ],
   effect: (view, host, params) => {
     const seen = view.hosts[host]
     return {
       hosts: {
         [host]: {
-          config: { text: renderConfig(params.config), overridden: {}, held: params.held ?? {} },
+          config: { text: renderK3sConfig(params.config), overridden: {}, held: params.held ?? {} },
           claim: params.claim,
           pinned: true,
-          k3s: seen?.own.k3s ? stillAs(seen.own.k3s, seen, params) : notYet(params),
+          k3s: seen?.own.k3s ? k3sAfterConfigChange(seen.own.k3s, seen, params) : notStartedK3s(params),
         },
       },
     }

@@ -1,9 +1,9 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
 import { NO_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
-import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../say/render.ts'
+import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -23,15 +23,15 @@ export const k3sRelease = defineStep({
   result: () => z.strictObject({ changed: z.array(z.string()).max(64) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ role, cluster }) => say('step.k3s.release', { role, cluster }),
+  describe: ({ role, cluster }) => createMessage('step.k3s.release', { role, cluster }),
   touches: ({ role }) => [
-    { what: 'file', name: K3S.released, how: 'made' },
-    { what: 'file', name: K3S.dropIn, how: 'removed' },
-    { what: 'unit', name: unitFileOf(role), how: 'changed' },
-    { what: 'file', name: K3S.killall, how: 'changed' },
-    { what: 'file', name: uninstallOf(role), how: 'changed' },
-    { what: 'file', name: DROVER.schedules, how: 'removed' },
-    { what: 'file', name: DROVER.claim, how: 'removed' },
+    { what: 'file', name: K3S_LAYOUT.released, how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.dropIn, how: 'removed' },
+    { what: 'unit', name: k3sUnitFileOf(role), how: 'changed' },
+    { what: 'file', name: K3S_LAYOUT.killall, how: 'changed' },
+    { what: 'file', name: uninstallScriptOf(role), how: 'changed' },
+    { what: 'file', name: DROVER_LAYOUT.schedules, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'removed' },
   ],
   effect: (view, host) => {
     const own = view.hosts[host]?.own
@@ -46,7 +46,7 @@ export const k3sRelease = defineStep({
           sysctls: { ...was, kept: {}, before: {} },
           k3s: null,
           schedule: null,
-          vip: { ...(own?.vip ?? BARE_FACTS.vip), text: null, holds: false },
+          vip: { ...(own?.vip ?? DEFAULT_OWN_FACTS.vip), text: null, holds: false },
         },
       },
     }

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Restores the settings that an earlier adoption damaged. */
@@ -18,8 +18,8 @@ export const k3sRepairSettings = defineStep({
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ keys }) => say('step.k3s.repair-settings', { options: keys.join(', ') }),
-  touches: () => [{ what: 'file', name: K3S.adopted, how: 'changed' }],
+  describe: ({ keys }) => createMessage('step.k3s.repair-settings', { options: keys.join(', ') }),
+  touches: () => [{ what: 'file', name: K3S_LAYOUT.adopted, how: 'changed' }],
   effect: (view, host) => {
     const config = view.hosts[host]?.own.config ?? null
     return config === null ? {} : { hosts: { [host]: { config: { ...config, repairable: undefined } } } }

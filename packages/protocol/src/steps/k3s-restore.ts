@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, RequestIdSchema, Sha256Schema } from '../ids.ts'
-import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
@@ -28,20 +28,20 @@ export const k3sRestore = defineStep({
   class: () => 'destroy',
   consent: 'allow',
   describe: (params) =>
-    say('step.k3s.restore', {
+    createMessage('step.k3s.restore', {
       cluster: params.cluster,
       snapshot: params.snapshot,
       incarnation: params.incarnation,
     }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
-    { what: 'file', name: `${K3S.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },
     {
       what: 'file',
-      name: `${K3S.data}/server/db${params.datastore === 'etcd' ? '/etcd' : '/state.db'}`,
+      name: `${K3S_LAYOUT.data}/server/db${params.datastore === 'etcd' ? '/etcd' : '/state.db'}`,
       how: 'changed',
     },
-    { what: 'file', name: DROVER.claim, how: 'changed' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'changed' },
   ],
   effect: (view, host, params) => {
     const k3s = view.hosts[host]?.own.k3s

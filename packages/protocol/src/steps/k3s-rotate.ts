@@ -1,21 +1,21 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER, K3S } from '../k3s/paths.ts'
-import { KEY_STAGES } from '../rotation.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
+import { KEY_ROTATION_STAGES } from '../rotation.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-const SAID = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const
+const MESSAGE_CODES = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const
 const KEY_STEPS = ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.rotate.key-3'] as const
 
 /**
  * The files on the server that change immediately. The CAs are instead read from the datastore at the next
  * start.
  */
-const FILES = {
-  'server-token': [K3S.serverToken],
+const CHANGED_FILES = {
+  'server-token': [K3S_LAYOUT.serverToken],
   ca: [],
-  'encryption-keys': [`${K3S.data}/server/cred/encryption-config.json`],
+  'encryption-keys': [`${K3S_LAYOUT.data}/server/cred/encryption-config.json`],
 } as const
 
 /** Rotates a token or key that the datastore holds for all servers. The step runs on one running server. */
@@ -37,12 +37,17 @@ export const k3sRotate = defineStep({
   class: () => 'disrupt',
   consent: 'allow',
   describe: ({ cluster, what, to }) =>
-    say(what === 'encryption-keys' ? (KEY_STEPS[(to - 1) % KEY_STAGES] ?? KEY_STEPS[0]) : SAID[what], {
-      cluster,
-    }),
+    createMessage(
+      what === 'encryption-keys'
+        ? (KEY_STEPS[(to - 1) % KEY_ROTATION_STAGES] ?? KEY_STEPS[0])
+        : MESSAGE_CODES[what],
+      {
+        cluster,
+      },
+    ),
   touches: ({ what }) => [
-    ...FILES[what].map((name) => ({ what: 'file', name, how: 'changed' }) as const),
-    { what: 'file', name: DROVER.held, how: 'changed' },
+    ...CHANGED_FILES[what].map((name) => ({ what: 'file', name, how: 'changed' }) as const),
+    { what: 'file', name: DROVER_LAYOUT.held, how: 'changed' },
   ],
   effect: (view, host, { what, to }) => {
     const own = view.hosts[host]?.own
@@ -59,6 +64,6 @@ export const k3sRotate = defineStep({
   secrets: ({ what }) => (what === 'server-token' ? [what] : []),
   // k3s encrypts about five Secrets a second.
   timeout: 3_600_000,
-  undo: { irreversible: say('step.k3s.rotate.irreversible') },
+  undo: { irreversible: createMessage('step.k3s.rotate.irreversible') },
   example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1, what: 'server-token', to: 1 },
 })

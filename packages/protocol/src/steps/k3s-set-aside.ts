@@ -1,12 +1,12 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema } from '../ids.ts'
-import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 
 /** Predicts a server's k3s fact after k3s is stopped and its data is moved away. */
-export const asNewcomer = (
+export const k3sWithoutData = (
   known: HostFacts['k3s'] | undefined,
   incarnation: number,
 ): Partial<Pick<HostFacts, 'k3s'>> => {
@@ -36,17 +36,17 @@ export const k3sSetAside = defineStep({
   class: () => 'destroy',
   consent: 'allow',
   describe: (params) =>
-    say('step.k3s.set-aside', { cluster: params.cluster, incarnation: params.incarnation }),
+    createMessage('step.k3s.set-aside', { cluster: params.cluster, incarnation: params.incarnation }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
-    { what: 'file', name: `${K3S.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },
-    { what: 'file', name: `${K3S.data}/server/db`, how: 'removed' },
-    { what: 'file', name: DROVER.wasActive, how: 'removed' },
-    { what: 'file', name: DROVER.claim, how: 'changed' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db`, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.wasActive, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'changed' },
   ],
   effect: (view, host, params) => {
     const { cluster, incarnation, seed } = params
-    const stopped = asNewcomer(view.hosts[host]?.own.k3s, incarnation)
+    const stopped = k3sWithoutData(view.hosts[host]?.own.k3s, incarnation)
     return {
       hosts: { [host]: { claim: { cluster, incarnation, seed }, etcd: 'none', listed: 'none', ...stopped } },
     }

@@ -1,12 +1,12 @@
 import * as z from 'zod'
 import type { OwnFacts } from '../facts/index.ts'
 import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
-import { unitOf } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { k3sUnitOf } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** The params that determine the state of the running unit. */
-type Up = {
+type StartParams = {
   readonly role: 'server' | 'agent'
   readonly incarnation: number
   readonly datastore: 'sqlite' | 'etcd'
@@ -14,8 +14,8 @@ type Up = {
   readonly certificates?: number | undefined
 }
 
-const upAs = (
-  { role, incarnation, datastore, shared, certificates }: Up,
+const runningK3s = (
+  { role, incarnation, datastore, shared, certificates }: StartParams,
   own?: OwnFacts,
 ): OwnFacts['k3s'] => {
   const runs = own?.binary?.version
@@ -62,17 +62,17 @@ export const k3sStart = defineStep({
   class: ({ role, initialises }) => (role === 'agent' ? 'prepare' : initialises ? 'disrupt' : 'membership'),
   consent: 'allow',
   describe: (params) =>
-    say(params.role === 'server' ? 'step.k3s.start.server' : 'step.k3s.start.agent', {
+    createMessage(params.role === 'server' ? 'step.k3s.start.server' : 'step.k3s.start.agent', {
       cluster: params.cluster,
     }),
-  touches: (params) => [{ what: 'unit', name: `${unitOf(params.role)}.service`, how: 'changed' }],
+  touches: (params) => [{ what: 'unit', name: `${k3sUnitOf(params.role)}.service`, how: 'changed' }],
   effect: (view, host, params) => {
     const { role, datastore } = params
     const isMember = role === 'server' && datastore === 'etcd'
     return {
       hosts: {
         [host]: {
-          k3s: upAs(params, view.hosts[host]?.own),
+          k3s: runningK3s(params, view.hosts[host]?.own),
           // A new Node gets its labels and taints from its config, but has no record that Drover manages
           // them.
           given: view.hosts[host]?.heard.given ?? [],

@@ -1,13 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { K3sConfigSchema, renderConfig } from '../k3s/config.ts'
-import { beforeEtcd, K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
+import { sqliteRollbackPath, K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/**
- * Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts.
- */
+/** Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts. */
 export const k3sToEtcd = defineStep({
   kind: 'k3s.to-etcd',
   summary:
@@ -30,20 +28,20 @@ export const k3sToEtcd = defineStep({
     }),
   class: () => 'disrupt',
   consent: 'allow',
-  describe: (params) => say('step.k3s.to-etcd', { cluster: params.cluster }),
+  describe: (params) => createMessage('step.k3s.to-etcd', { cluster: params.cluster }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
-    { what: 'file', name: beforeEtcd(params.incarnation), how: 'made' },
-    { what: 'file', name: K3S.dropIn, how: 'changed' },
-    { what: 'file', name: `${K3S.data}/server/db/state.db`, how: 'removed' },
-    { what: 'file', name: `${K3S.data}/server/db/etcd`, how: 'made' },
+    { what: 'file', name: sqliteRollbackPath(params.incarnation), how: 'made' },
+    { what: 'file', name: K3S_LAYOUT.dropIn, how: 'changed' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db/state.db`, how: 'removed' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db/etcd`, how: 'made' },
   ],
   effect: (view, host, { config }) => {
     const k3s = view.hosts[host]?.own.k3s
     return {
       hosts: {
         [host]: {
-          config: { text: renderConfig(config), overridden: {} },
+          config: { text: renderK3sConfig(config), overridden: {} },
           ...(k3s
             ? { k3s: { ...k3s, state: 'active' as const, current: true, datastore: 'etcd' as const } }
             : {}),

@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { NO_SYSCTLS, sysctlsToPutBack } from '../k3s/kubelet-sysctls.ts'
-import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
-import { VIP } from '../k3s/vip.ts'
-import { ROUTE } from '../k3s/route.ts'
-import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../say/render.ts'
+import { NO_SYSCTLS, sysctlsToRestore } from '../k3s/kubelet-sysctls.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { VIP_SETTINGS } from '../k3s/vip.ts'
+import { FALLBACK_ROUTE } from '../k3s/route.ts'
+import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Uninstalls k3s and verifies that nothing is left behind. */
@@ -24,31 +24,31 @@ export const k3sUninstall = defineStep({
   result: () => z.strictObject({ removed: z.array(z.string()).max(256), kept: z.array(z.string()).max(64) }),
   class: () => 'destroy',
   consent: 'allow',
-  describe: (params) => say('step.k3s.uninstall', { role: params.role, cluster: params.cluster }),
+  describe: (params) => createMessage('step.k3s.uninstall', { role: params.role, cluster: params.cluster }),
   touches: (params) => [
-    { what: 'unit', name: unitFileOf(params.role), how: 'removed' },
+    { what: 'unit', name: k3sUnitFileOf(params.role), how: 'removed' },
     { what: 'process', name: 'containers of k3s', how: 'removed' },
-    { what: 'link', name: `cni0, flannel.1, ${ROUTE.link}`, how: 'removed' },
+    { what: 'link', name: `cni0, flannel.1, ${FALLBACK_ROUTE.link}`, how: 'removed' },
     ...[
-      DROVER.sysctlFile,
-      K3S.data,
+      DROVER_LAYOUT.sysctlFile,
+      K3S_LAYOUT.data,
       '/etc/rancher/k3s',
       '/var/lib/kubelet',
-      K3S.binary,
-      ...K3S.links,
-      K3S.killall,
-      uninstallOf(params.role),
-      ROUTE.unitFile,
-      VIP.unitFile,
+      K3S_LAYOUT.binary,
+      ...K3S_LAYOUT.links,
+      K3S_LAYOUT.killall,
+      uninstallScriptOf(params.role),
+      FALLBACK_ROUTE.unitFile,
+      VIP_SETTINGS.unitFile,
     ].map((name) => ({ what: 'file' as const, name, how: 'removed' as const })),
-    { what: 'file', name: DROVER.claim, how: 'removed' },
-    { what: 'file', name: DROVER.schedules, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'removed' },
+    { what: 'file', name: DROVER_LAYOUT.schedules, how: 'removed' },
   ],
   effect: (view, host, { request }) => {
     const own = view.hosts[host]?.own
     const was = own?.sysctls ?? NO_SYSCTLS
     const sysctls = {
-      now: { ...was.now, ...sysctlsToPutBack(was) },
+      now: { ...was.now, ...sysctlsToRestore(was) },
       kept: {},
       before: {},
       later: was.later,
@@ -61,7 +61,7 @@ export const k3sUninstall = defineStep({
       sysctls,
       k3s: null,
       schedule: null,
-      vip: { ...(own?.vip ?? BARE_FACTS.vip), text: null, holds: false },
+      vip: { ...(own?.vip ?? DEFAULT_OWN_FACTS.vip), text: null, holds: false },
       etcd: 'none' as const,
     }
     // Deleting a cluster also removes its Nodes. When a single host leaves, a separate step must delete its
@@ -71,7 +71,7 @@ export const k3sUninstall = defineStep({
   },
   secrets: () => [],
   timeout: 300_000,
-  undo: { irreversible: say('step.k3s.uninstall.irreversible') },
+  undo: { irreversible: createMessage('step.k3s.uninstall.irreversible') },
   example: {
     role: 'agent',
     cluster: ClusterNameSchema.parse('home'),

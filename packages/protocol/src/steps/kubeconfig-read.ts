@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { RequestIdSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the key given in the order. */
@@ -21,7 +21,7 @@ export const kubeconfigRead = defineStep({
     z.strictObject({ sealed: z.string().max(60_000).describe('base64url, encrypted for answerTo') }),
   class: () => 'observe',
   consent: 'allow',
-  describe: (params) => say('step.kubeconfig.read', { server: params.server }),
+  describe: (params) => createMessage('step.kubeconfig.read', { server: params.server }),
   touches: () => [],
   effect: (view, _host, params) => ({
     cluster: { answered: { ...view.facts.answered?.value, [params.request]: true } },

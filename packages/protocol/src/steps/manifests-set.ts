@@ -1,12 +1,12 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
-import { chartFile, STATIC_CHARTS } from '../k3s/charts.ts'
+import { chartFileName, STATIC_CHARTS_DIR } from '../k3s/charts.ts'
 import { EMPTY_MANIFEST, manifestPath } from '../k3s/manifest.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import { textDigest } from '../text/text-digest.ts'
 
-const EMPTY = textDigest(EMPTY_MANIFEST)
+const EMPTY_MANIFEST_DIGEST = textDigest(EMPTY_MANIFEST)
 
 /** Writes or removes the listed Drover manifests on a server, leaving all others unchanged. */
 export const manifestsSet = defineStep({
@@ -34,16 +34,17 @@ export const manifestsSet = defineStep({
   consent: 'allow',
   describe: ({ files }) => {
     const names = files.map(({ name }) => name).join(', ')
-    if (files.every(({ sha256 }) => sha256 === null)) return say('step.manifests.set.none', { names })
-    return files.every(({ sha256 }) => sha256 === EMPTY)
-      ? say('step.manifests.set.empty', { names })
-      : say('step.manifests.set', { names })
+    if (files.every(({ sha256 }) => sha256 === null))
+      return createMessage('step.manifests.set.none', { names })
+    return files.every(({ sha256 }) => sha256 === EMPTY_MANIFEST_DIGEST)
+      ? createMessage('step.manifests.set.empty', { names })
+      : createMessage('step.manifests.set', { names })
   },
   touches: ({ files }) =>
     files.flatMap(({ name, sha256, chart }) =>
       [
         manifestPath(name),
-        ...(chart === undefined ? [] : [`${STATIC_CHARTS}/${chartFile(name, chart)}`]),
+        ...(chart === undefined ? [] : [`${STATIC_CHARTS_DIR}/${chartFileName(name, chart)}`]),
       ].map((path) => ({
         what: 'file',
         name: path,

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Deletes the Node of a host that no longer runs k3s. The step runs on a working server. */
@@ -19,7 +19,7 @@ export const nodeDelete = defineStep({
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: ({ role }) => (role === 'server' ? 'membership' : 'disrupt'),
   consent: 'allow',
-  describe: (params) => say('step.node.delete', { host: params.node }),
+  describe: (params) => createMessage('step.node.delete', { host: params.node }),
   touches: (params) => [
     { what: 'node', name: params.node, how: 'removed' },
     ...(params.role === 'server'
@@ -29,7 +29,7 @@ export const nodeDelete = defineStep({
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'absent' } } }),
   secrets: () => [],
   timeout: 180_000,
-  undo: { irreversible: say('step.node.delete.irreversible') },
+  undo: { irreversible: createMessage('step.node.delete.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,

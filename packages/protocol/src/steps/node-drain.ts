@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -31,7 +31,8 @@ export const nodeDrain = defineStep({
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: () => 'disrupt',
   consent: 'allow',
-  describe: ({ node, force }) => say(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),
+  describe: ({ node, force }) =>
+    createMessage(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({
     hosts: {

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { NodeWordsSchema } from '../k3s/node-words.ts'
-import { say } from '../say/render.ts'
+import { LabelsAndTaintsSchema } from '../k3s/node-words.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -18,10 +18,10 @@ export const nodeLabel = defineStep({
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host whose Node it is'),
       node: NameSchema.describe('its Node'),
-      given: NodeWordsSchema.describe(
+      given: LabelsAndTaintsSchema.describe(
         'all labels and taints that the spec has for it, as key=value and key=value:Effect',
       ),
-      gone: NodeWordsSchema.optional().describe(
+      gone: LabelsAndTaintsSchema.optional().describe(
         "those that an earlier spec gave it; one that somebody has changed since isn't removed",
       ),
     }),
@@ -30,14 +30,14 @@ export const nodeLabel = defineStep({
   consent: 'allow',
   describe: ({ node: host, given, gone = [] }) => {
     const words = { host, given: given.join(', '), gone: gone.join(', ') }
-    if (gone.length === 0) return say('step.node.label', words)
-    return say(given.length === 0 ? 'step.node.label.less' : 'step.node.label.other', words)
+    if (gone.length === 0) return createMessage('step.node.label', words)
+    return createMessage(given.length === 0 ? 'step.node.label.less' : 'step.node.label.other', words)
   },
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { given: params.given } } }),
   secrets: () => [],
   timeout: 60_000,
-  undo: { irreversible: say('step.node.label.irreversible') },
+  undo: { irreversible: createMessage('step.node.label.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Uncordons a Node that Drover drained. A Node that was cordoned by anything else stays cordoned. */
@@ -18,12 +18,12 @@ export const nodeUncordon = defineStep({
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.node.uncordon', { host: params.node }),
+  describe: (params) => createMessage('step.node.uncordon', { host: params.node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'ready', drained: false } } }),
   secrets: () => [],
   timeout: 60_000,
-  undo: { irreversible: say('step.node.uncordon.irreversible') },
+  undo: { irreversible: createMessage('step.node.uncordon.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,

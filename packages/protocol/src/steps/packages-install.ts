@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { PACKAGE_SETS, PackageSetSchema, packagesMark } from '../k3s/packages.ts'
-import { say } from '../say/render.ts'
+import { PACKAGE_SETS, PackageSetSchema, packagesMarkerPath } from '../k3s/packages.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Installs the OS packages that an add-on needs. */
@@ -14,13 +14,13 @@ export const packagesInstall = defineStep({
   class: () => 'prepare',
   consent: 'allow',
   describe: ({ addon }) =>
-    say('step.packages.install', {
+    createMessage('step.packages.install', {
       programs: PACKAGE_SETS[addon].programs.join(' and '),
       unit: PACKAGE_SETS[addon].unit,
     }),
   touches: ({ addon }) => [
     { what: 'unit', name: `${PACKAGE_SETS[addon].unit}.service`, how: 'changed' },
-    { what: 'file', name: packagesMark(addon), how: 'made' },
+    { what: 'file', name: packagesMarkerPath(addon), how: 'made' },
   ],
   effect: (view, host, { addon }) => ({
     hosts: {
@@ -31,6 +31,6 @@ export const packagesInstall = defineStep({
   }),
   secrets: () => [],
   timeout: 900_000,
-  undo: { irreversible: say('step.packages.install.irreversible') },
+  undo: { irreversible: createMessage('step.packages.install.irreversible') },
   example: { addon: 'longhorn' },
 })

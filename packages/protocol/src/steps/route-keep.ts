@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { ROUTE } from '../k3s/route.ts'
-import { say } from '../say/render.ts'
+import { FALLBACK_ROUTE } from '../k3s/route.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -9,7 +9,7 @@ import { defineStep } from '../step.ts'
  */
 export const routeKeep = defineStep({
   kind: 'route.keep',
-  summary: `If there is no IPv4 default route, adds one on the link ${ROUTE.link} and a route to the service addresses, in a unit that works without the Drover agent; if there is one, does nothing.`,
+  summary: `If there is no IPv4 default route, adds one on the link ${FALLBACK_ROUTE.link} and a route to the service addresses, in a unit that works without the Drover agent; if there is one, does nothing.`,
   params: () =>
     z.strictObject({
       services: z.cidrv4().describe('the service addresses of the cluster'),
@@ -24,16 +24,16 @@ export const routeKeep = defineStep({
     }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ services, iface }) => say('step.route.keep', { services, iface }),
+  describe: ({ services, iface }) => createMessage('step.route.keep', { services, iface }),
   touches: ({ services, iface }) => [
-    { what: 'unit', name: ROUTE.unitFile, how: 'made' },
-    { what: 'link', name: `${ROUTE.link} with ${ROUTE.address}`, how: 'made' },
+    { what: 'unit', name: FALLBACK_ROUTE.unitFile, how: 'made' },
+    { what: 'link', name: `${FALLBACK_ROUTE.link} with ${FALLBACK_ROUTE.address}`, how: 'made' },
     {
       what: 'route',
-      name: `default via ${ROUTE.gateway} dev ${ROUTE.link} metric ${ROUTE.metric}`,
+      name: `default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${FALLBACK_ROUTE.metric}`,
       how: 'made',
     },
-    { what: 'route', name: `${services} dev ${iface} metric ${ROUTE.metric}`, how: 'made' },
+    { what: 'route', name: `${services} dev ${iface} metric ${FALLBACK_ROUTE.metric}`, how: 'made' },
   ],
   effect: (_view, host) => ({ hosts: { [host]: { route: 'ours' } } }),
   secrets: () => [],

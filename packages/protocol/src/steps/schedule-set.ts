@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
-import { ScheduleSchema, schedulesText } from '../schedule/schedule.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
+import { ScheduleSchema, serializeSchedules } from '../schedule/schedule.ts'
 import { defineStep } from '../step.ts'
 
 /** Replaces all of a host's schedules. The host keeps running them while the coordinator is unreachable. */
@@ -29,20 +29,22 @@ export const scheduleSet = defineStep({
   consent: 'allow',
   describe: ({ schedules }) => {
     const [first] = schedules
-    if (first === undefined) return say('step.schedule.set.none')
+    if (first === undefined) return createMessage('step.schedule.set.none')
     const args = {
       names: schedules.map(({ name }) => name).join(', '),
       cron: first.cron,
       zone: first.timeZone,
     }
     return first.offsetS === undefined
-      ? say('step.schedule.set', args)
-      : say('step.schedule.set.later', { ...args, seconds: first.offsetS })
+      ? createMessage('step.schedule.set', args)
+      : createMessage('step.schedule.set.later', { ...args, seconds: first.offsetS })
   },
   touches: ({ schedules }) => [
-    { what: 'file', name: DROVER.schedules, how: schedules.length === 0 ? 'removed' : 'made' },
+    { what: 'file', name: DROVER_LAYOUT.schedules, how: schedules.length === 0 ? 'removed' : 'made' },
   ],
-  effect: (_view, host, { schedules }) => ({ hosts: { [host]: { schedule: schedulesText(schedules) } } }),
+  effect: (_view, host, { schedules }) => ({
+    hosts: { [host]: { schedule: serializeSchedules(schedules) } },
+  }),
   secrets: () => [],
   timeout: 30_000,
   undo: 'undoes',

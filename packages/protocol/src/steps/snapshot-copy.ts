@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { say } from '../say/render.ts'
+import { createMessage } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
@@ -13,12 +13,13 @@ export const snapshotCopy = defineStep({
   result: () => z.strictObject({ bytes: z.int().min(0).describe('bytes sent by the last attempt') }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ snapshot }) => say('step.snapshot.copy', { name: snapshot.name, cluster: snapshot.cluster }),
+  describe: ({ snapshot }) =>
+    createMessage('step.snapshot.copy', { name: snapshot.name, cluster: snapshot.cluster }),
   touches: () => [],
   effect: () => ({}),
   secrets: () => ['snapshot-key', 'ticket'],
   timeout: 3_600_000,
-  undo: { irreversible: say('step.snapshot.copy.irreversible') },
+  undo: { irreversible: createMessage('step.snapshot.copy.irreversible') },
   example: {
     snapshot: {
       name: 'manual-aaaaaaaaaaaaaaaa',

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
@@ -13,14 +13,14 @@ export const snapshotDelete = defineStep({
   result: () => z.strictObject({ bytes: z.int().min(0).describe('freed') }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.snapshot.delete', { name: params.name, cluster: params.cluster }),
-  touches: (params) => [{ what: 'file', name: `${DROVER.snapshots}/${params.name}`, how: 'removed' }],
+  describe: (params) => createMessage('step.snapshot.delete', { name: params.name, cluster: params.cluster }),
+  touches: (params) => [{ what: 'file', name: `${DROVER_LAYOUT.snapshots}/${params.name}`, how: 'removed' }],
   effect: (view, host, params) => {
-    const { [params.name]: _gone, ...held } = view.hosts[host]?.own.snapshots ?? {}
-    return { hosts: { [host]: { snapshots: held } } }
+    const { [params.name]: _gone, ...remaining } = view.hosts[host]?.own.snapshots ?? {}
+    return { hosts: { [host]: { snapshots: remaining } } }
   },
   secrets: () => [],
   timeout: 60_000,
-  undo: { irreversible: say('step.snapshot.delete.irreversible') },
+  undo: { irreversible: createMessage('step.snapshot.delete.irreversible') },
   example: { name: 'manual-aaaaaaaaaaaaaaaa', cluster: ClusterNameSchema.parse('home') },
 })

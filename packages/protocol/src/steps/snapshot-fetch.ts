@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
@@ -15,8 +15,11 @@ export const snapshotFetch = defineStep({
   result: () => z.strictObject({ bytes: z.int().min(0) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ snapshot }) => say('step.snapshot.fetch', { name: snapshot.name, cluster: snapshot.cluster }),
-  touches: ({ snapshot }) => [{ what: 'file', name: `${DROVER.snapshots}/${snapshot.name}`, how: 'made' }],
+  describe: ({ snapshot }) =>
+    createMessage('step.snapshot.fetch', { name: snapshot.name, cluster: snapshot.cluster }),
+  touches: ({ snapshot }) => [
+    { what: 'file', name: `${DROVER_LAYOUT.snapshots}/${snapshot.name}`, how: 'made' },
+  ],
   effect: (view, host, { snapshot }) => {
     const { name, cluster, incarnation } = snapshot
     return {

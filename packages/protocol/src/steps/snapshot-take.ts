@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { DatastoreSchema } from '../datastore.ts'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
@@ -22,12 +22,12 @@ export const snapshotTake = defineStep({
   result: () => SnapshotSchema,
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) => say('step.snapshot.take', { name: params.name, cluster: params.cluster }),
-  touches: (params) => [{ what: 'file', name: `${DROVER.snapshots}/${params.name}`, how: 'made' }],
+  describe: (params) => createMessage('step.snapshot.take', { name: params.name, cluster: params.cluster }),
+  touches: (params) => [{ what: 'file', name: `${DROVER_LAYOUT.snapshots}/${params.name}`, how: 'made' }],
   effect: (view, host, params) => {
-    const held = view.hosts[host]?.own.snapshots
+    const existing = view.hosts[host]?.own.snapshots
     const { name, cluster, incarnation } = params
-    return { hosts: { [host]: { snapshots: { ...held, [name]: { cluster, incarnation } } } } }
+    return { hosts: { [host]: { snapshots: { ...existing, [name]: { cluster, incarnation } } } } }
   },
   secrets: () => [],
   timeout: 1_800_000,

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
@@ -26,15 +26,15 @@ export const snapshotTidy = defineStep({
     }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: ({ keep, days }) => say('step.snapshot.tidy', { keep, days }),
+  describe: ({ keep, days }) => createMessage('step.snapshot.tidy', { keep, days }),
   touches: () => [
-    { what: 'file', name: `${DROVER.snapshots}/before-…`, how: 'removed' },
-    { what: 'file', name: `${DROVER.snapshots}/restored-…`, how: 'removed' },
-    { what: 'file', name: `${K3S.data}/server/db.before-…`, how: 'removed' },
+    { what: 'file', name: `${DROVER_LAYOUT.snapshots}/before-…`, how: 'removed' },
+    { what: 'file', name: `${DROVER_LAYOUT.snapshots}/restored-…`, how: 'removed' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-…`, how: 'removed' },
   ],
   effect: () => ({}),
   secrets: () => [],
   timeout: 120_000,
-  undo: { irreversible: say('step.snapshot.tidy.irreversible') },
+  undo: { irreversible: createMessage('step.snapshot.tidy.irreversible') },
   example: { cluster: ClusterNameSchema.parse('home'), keep: 3, days: 7 },
 })

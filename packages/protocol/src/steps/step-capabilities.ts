@@ -2,9 +2,7 @@ import { Capability } from '../capability.ts'
 import type { Json } from '../json.ts'
 import type { StepKind } from './index.ts'
 
-/**
- * The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters.
- */
+/** The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters. */
 export type StepCapability = {
   readonly min: number
   /** Parameters added after the step, by dotted path. If one is set, the agent must support it. */

@@ -3,11 +3,11 @@ import {
   KUBELET_SYSCTLS,
   NO_SYSCTLS,
   sysctlEntries,
-  sysctlsBefore,
+  originalSysctls,
   SysctlValuesSchema,
 } from '../k3s/kubelet-sysctls.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Sets the sysctls that the kubelet requires, now and at every boot. */
@@ -29,14 +29,14 @@ export const sysctlSet = defineStep({
   class: () => 'prepare',
   consent: 'allow',
   describe: ({ values }) =>
-    say('step.sysctl.set', {
+    createMessage('step.sysctl.set', {
       values: sysctlEntries(values)
         .map(([name, value]) => `${name} = ${String(value)}`)
         .join(', '),
     }),
   touches: ({ values }) => [
-    { what: 'file', name: DROVER.sysctlFile, how: 'made' },
-    { what: 'file', name: DROVER.sysctlBefore, how: 'made' },
+    { what: 'file', name: DROVER_LAYOUT.sysctlFile, how: 'made' },
+    { what: 'file', name: DROVER_LAYOUT.sysctlBefore, how: 'made' },
     ...sysctlEntries(values).map(([name]) => ({
       what: 'file' as const,
       name: `/proc/sys/${name.replaceAll('.', '/')}`,
@@ -51,7 +51,7 @@ export const sysctlSet = defineStep({
           sysctls: {
             now: { ...was.now, ...values },
             kept: values,
-            before: sysctlsBefore(was, values),
+            before: originalSysctls(was, values),
             later: was.later,
           },
         },

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { HeldSchema } from '../rotation.ts'
-import { say } from '../say/render.ts'
+import { CredentialGenerationsSchema } from '../rotation.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a coordinator that was restored from an older backup the tokens that a running server uses. */
@@ -13,11 +13,11 @@ export const tokensRead = defineStep({
   result: () =>
     z.strictObject({
       sealed: z.string().max(60_000).describe('the tokens, base64url, encrypted for answerTo'),
-      held: HeldSchema.describe('which revision of each token and key the server has'),
+      held: CredentialGenerationsSchema.describe('which revision of each token and key the server has'),
     }),
   class: () => 'observe',
   consent: 'allow',
-  describe: ({ cluster }) => say('step.tokens.read', { cluster }),
+  describe: ({ cluster }) => createMessage('step.tokens.read', { cluster }),
   touches: () => [],
   effect: () => ({}),
   secrets: () => [],

@@ -1,39 +1,43 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { DROVER } from '../k3s/paths.ts'
-import { VIP, VipPartSchema, vipText } from '../k3s/vip.ts'
-import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../say/render.ts'
+import { DROVER_LAYOUT } from '../k3s/paths.ts'
+import { VIP_SETTINGS, VipConfigSchema, serializeVipConfig } from '../k3s/vip.ts'
+import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
+import { createMessage } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Configures or removes the virtual IP service on a server. */
 export const vipSet = defineStep({
   kind: 'vip.set',
-  summary: `Has keepalived, in a service of Drover's own (${VIP.unit}), keep the shared address on one of the servers whose API answers; without an address it removes that service, and the address from the interface.`,
+  summary: `Has keepalived, in a service of Drover's own (${VIP_SETTINGS.unit}), keep the shared address on one of the servers whose API answers; without an address it removes that service, and the address from the interface.`,
   params: () =>
     z.strictObject({
       cluster: ClusterNameSchema.describe('must be the cluster of the claim'),
-      vip: VipPartSchema.nullable().describe('null: this host has no part in it'),
+      vip: VipConfigSchema.nullable().describe('null: this host has no part in it'),
     }),
   result: () => z.strictObject({ address: z.string().nullable().describe('the shared address; null: none') }),
   class: () => 'prepare',
   consent: 'allow',
   describe: ({ vip }) =>
     vip === null
-      ? say('step.vip.set.none')
-      : say('step.vip.set', { address: vip.address, iface: vip.iface, peers: vip.peers.join(', ') || '-' }),
+      ? createMessage('step.vip.set.none')
+      : createMessage('step.vip.set', {
+          address: vip.address,
+          iface: vip.iface,
+          peers: vip.peers.join(', ') || '-',
+        }),
   touches: ({ vip }) => {
     const how = vip === null ? 'removed' : 'made'
     return [
-      { what: 'unit', name: VIP.unitFile, how },
-      { what: 'file', name: VIP.config, how },
-      { what: 'file', name: DROVER.vip, how },
+      { what: 'unit', name: VIP_SETTINGS.unitFile, how },
+      { what: 'file', name: VIP_SETTINGS.config, how },
+      { what: 'file', name: DROVER_LAYOUT.vip, how },
     ]
   },
   effect: (view, host, { vip }) => {
-    const was = view.hosts[host]?.own.vip ?? BARE_FACTS.vip
+    const was = view.hosts[host]?.own.vip ?? DEFAULT_OWN_FACTS.vip
     return {
-      hosts: { [host]: { vip: { ...was, text: vipText(vip), holds: vip !== null && was.holds } } },
+      hosts: { [host]: { vip: { ...was, text: serializeVipConfig(vip), holds: vip !== null && was.holds } } },
     }
   },
   secrets: () => [],

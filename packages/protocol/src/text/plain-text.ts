@@ -1,40 +1,41 @@
-const SPACES = /[\u00A0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000]/g
+const UNICODE_SPACES = /[\u00A0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000]/g
 /** Invisible characters that can be removed without affecting the display order of other characters. */
-const UNSEEN = /[\u0000\u00AD\u180E\u200B-\u200F\u2060-\u2064\uFEFF]/g
+const INVISIBLE_CHARACTERS = /[\u0000\u00AD\u180E\u200B-\u200F\u2060-\u2064\uFEFF]/g
 
 /** Matches a quoted value, in straight or typographic quotes. */
-const QUOTED =
+const QUOTED_VALUE =
   /(?<![^\s[{,(])(?:"(?:[^"\\\n“”„]|\\.)*"|'[^'\n‘’‚]*'|["“”„‟«»]([^"“”„‟«»\n]*)["“”„‟«»]|['‘’‚‛]([^'‘’‚‛\n]*)['‘’‚‛])(?=$|[\s,:\]})])/gm
 
-const straight = (piece: string, double?: string, single?: string): string => {
+const straightenQuotes = (piece: string, double?: string, single?: string): string => {
   if (double !== undefined) return `"${double.replaceAll('\\', '\\\\')}"`
   return single === undefined ? piece : `'${single}'`
 }
 
 /** Converts indentation tabs to spaces, unless the text mixes tabs and spaces, which is ambiguous. */
-const withoutTabs = (text: string): string =>
+const expandIndentTabs = (text: string): string =>
   /^ +\t*[^\s#]/m.test(text) || /^\t+ /m.test(text)
     ? text
     : text.replaceAll(/^\t+/gm, (tabs) => '  '.repeat(tabs.length))
 
-const plainCharacters = (text: string): string =>
+const normalizeWhitespace = (text: string): string =>
   text
     .replaceAll(/\r\n?/g, '\n')
-    .replaceAll(SPACES, ' ')
-    .replaceAll(UNSEEN, '')
+    .replaceAll(UNICODE_SPACES, ' ')
+    .replaceAll(INVISIBLE_CHARACTERS, '')
     .replaceAll(/(?<![ \t])[ \t]+$/gm, '')
 
 /** Cleans up pasted JSON: normalises spaces, removes invisible characters and straightens quotes. */
-export const plainJson = (text: string): string => plainCharacters(text).replaceAll(/[“”„‟«»]/g, '"')
+export const normalizePastedJson = (text: string): string =>
+  normalizeWhitespace(text).replaceAll(/[“”„‟«»]/g, '"')
 
 /**
  * Undoes what editors, chats and web pages do to pasted YAML: unusual spaces and line endings, invisible
  * characters, curly quotes, typographic dashes and bullets, code fences, tab indentation and a trailing empty
  * document. Line numbers are preserved.
  */
-export const plainText = (text: string): string =>
-  withoutTabs(plainCharacters(text))
-    .replaceAll(QUOTED, straight)
+export const normalizePastedYaml = (text: string): string =>
+  expandIndentTabs(normalizeWhitespace(text))
+    .replaceAll(QUOTED_VALUE, straightenQuotes)
     .replaceAll(/(?<=[\s[,])\*\.[\w.-]+/g, '"$&"')
     .replaceAll(/(?<=[^\s-])[‐‑‒–—−](?=[^\s-])/g, '-')
     .replaceAll(/^( *)[–—•·](?= )/gm, '$1-')

@@ -1,5 +1,5 @@
 /** WebSocket close codes that Drover sends itself; 1002 and 1009 come from the WebSocket layer below. */
-export const CLOSE = {
+export const CLOSE_CODES = {
   malformed: 4400,
   badSignature: 4401,
   refused: 4403,
@@ -11,4 +11,4 @@ export const CLOSE = {
   internal: 4500,
 } as const
 
-export type CloseCode = (typeof CLOSE)[keyof typeof CLOSE]
+export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES]

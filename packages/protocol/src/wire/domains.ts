@@ -2,7 +2,7 @@
  * The domain separation string for each kind of signature. The domain and a zero byte precede the signed
  * bytes, so a signature made for one purpose never verifies for another.
  */
-export const DOMAINS = {
+export const SIGNATURE_DOMAINS = {
   helloNode: 'drover1 hello node',
   helloToken: 'drover1 hello token',
   accept: 'drover1 accept',
@@ -22,9 +22,7 @@ export const DOMAINS = {
   catalogue: 'drover1 catalogue',
 } as const
 
-export type Domain = (typeof DOMAINS)[keyof typeof DOMAINS]
+export type SignatureDomain = (typeof SIGNATURE_DOMAINS)[keyof typeof SIGNATURE_DOMAINS]
 
-/**
- * The prefixes of the handshake's transcript hash and session id hash. They are only hashed, never signed.
- */
+/** The prefixes of the handshake's transcript hash and session id hash. They are only hashed, never signed. */
 export const HASH_PREFIXES = { transcript: 'drover1 transcript', session: 'drover1 session' } as const

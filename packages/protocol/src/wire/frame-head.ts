@@ -22,7 +22,7 @@ export const FRAME_OFFSETS = {
 /** Bytes of an Ed25519 signature. */
 export const SIGNATURE_LENGTH = 64
 /** The smallest well-formed frame has only the fixed fields and a signature. */
-export const FRAME_MIN = FRAME_OFFSETS.header + SIGNATURE_LENGTH
+export const MIN_FRAME_BYTES = FRAME_OFFSETS.header + SIGNATURE_LENGTH
 
 /** A frame's JSON header: the message type, its id, and the id of the message that it replies to. */
 export const frameHeaderSchema = z.strictObject({
@@ -38,4 +38,4 @@ export const ackBodySchema = z.strictObject({ ids: z.array(z.uuid()).min(1).max(
 export const byeBodySchema = z.strictObject({ code: z.string().regex(/^[a-z][a-z-]{0,63}$/) })
 
 /** Agent to coordinator (`a2c`) or the reverse (`c2a`). The direction selects the signing domain. */
-export type Direction = 'a2c' | 'c2a'
+export type FrameDirection = 'a2c' | 'c2a'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { bytesText, blobText, pinText, sha256Text } from './bytes-text.ts'
+import { base64UrlOfLength, base64UrlUpTo, tlsPinSchema, sha256HexSchema } from './bytes-text.ts'
 
 const natural = z.int().min(0)
 const version = z.int().min(1).max(255)
@@ -11,9 +11,9 @@ const idText = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/)
  * clock.
  */
 export const challengeSchema = z.strictObject({
-  nonceC: bytesText(32),
+  nonceC: base64UrlOfLength(32),
   versions: z.array(version).min(1).max(16),
-  coordinatorPub: bytesText(32),
+  coordinatorPub: base64UrlOfLength(32),
   bootId,
   serverTime: natural,
 })
@@ -22,14 +22,17 @@ export type Challenge = z.infer<typeof challengeSchema>
 /** An enrolment record permanently binds a key to a host id. `at` is in ms since 1970. */
 export const enrolmentRecordSchema = z.strictObject({
   nodeId: idText,
-  nodePub: bytesText(32),
+  nodePub: base64UrlOfLength(32),
   serial: natural,
   at: natural,
 })
 export type EnrolmentRecord = z.infer<typeof enrolmentRecordSchema>
 
 /** An enrolment record as stored and sent: its exact bytes and the coordinator's signature over them. */
-export const signedEnrolmentSchema = z.strictObject({ record: blobText(512), signature: bytesText(64) })
+export const signedEnrolmentSchema = z.strictObject({
+  record: base64UrlUpTo(512),
+  signature: base64UrlOfLength(64),
+})
 export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>
 
 /**
@@ -38,8 +41,8 @@ export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>
  */
 export const successionRecordSchema = z.strictObject({
   serial: z.int().min(1),
-  key: bytesText(32),
-  pin: pinText,
+  key: base64UrlOfLength(32),
+  pin: tlsPinSchema,
 })
 export type SuccessionRecord = z.infer<typeof successionRecordSchema>
 
@@ -47,31 +50,31 @@ export type SuccessionRecord = z.infer<typeof successionRecordSchema>
  * The coordinator's signed succession records, oldest first. They are public, for clients that pin an older
  * certificate.
  */
-export const SuccessionSchema = z.strictObject({ succession: z.array(blobText(1_024)).max(64) })
+export const SuccessionSchema = z.strictObject({ succession: z.array(base64UrlUpTo(1_024)).max(64) })
 
 /**
  * Hashes that distinguish machines without revealing their identifiers. A value is null if the host doesn't
  * have it.
  */
-export const machineSchema = z.strictObject({
-  machineId: sha256Text.nullable(),
-  productUuid: sha256Text.nullable(),
-  macs: sha256Text.nullable(),
+export const machineIdentitySchema = z.strictObject({
+  machineId: sha256HexSchema.nullable(),
+  productUuid: sha256HexSchema.nullable(),
+  macs: sha256HexSchema.nullable(),
 })
-export type Machine = z.infer<typeof machineSchema>
+export type MachineIdentity = z.infer<typeof machineIdentitySchema>
 
 /** The information about itself that an agent sends in HELLO, besides keys and nonces. */
 export const helloFactsSchema = z.strictObject({
   agentVersion: z.string().min(1).max(64),
-  bundleSha256: sha256Text.nullable(),
-  policyDigest: sha256Text.nullable(),
+  bundleSha256: sha256HexSchema.nullable(),
+  policyDigest: sha256HexSchema.nullable(),
   bootId,
   bootCount: natural,
-  journalHead: z.strictObject({ count: natural, hash: sha256Text.nullable() }),
+  journalHead: z.strictObject({ count: natural, hash: sha256HexSchema.nullable() }),
   maxEpochSeen: natural,
   sealSerial: natural,
   successionSerial: natural,
-  machine: machineSchema,
+  machine: machineIdentitySchema,
   hostname: z.string().regex(/^[A-Za-z0-9_.-]{1,253}$/),
   /**
    * The message types that the agent accepts, plus its capability level (see `capabilityOf`). Omitted at
@@ -89,8 +92,8 @@ export const helloBodySchema = z.strictObject({
   ...helloFactsSchema.shape,
   versions: z.array(version).min(1).max(16),
   minVersion: version,
-  coordinatorPinned: bytesText(32),
-  tlsPin: pinText,
+  coordinatorPinned: base64UrlOfLength(32),
+  tlsPin: tlsPinSchema,
   enrolment: signedEnrolmentSchema.nullable(),
   wallTime: natural,
 })
@@ -102,7 +105,7 @@ export type NodeState = z.infer<typeof nodeStateSchema>
 
 /** Body of ACCEPT, signed by the coordinator together with the transcript. */
 export const acceptSchema = z.strictObject({
-  sessionId: bytesText(32),
+  sessionId: base64UrlOfLength(32),
   nodeId: idText,
   state: nodeStateSchema,
   enrolment: signedEnrolmentSchema,
@@ -123,10 +126,10 @@ export const acceptSchema = z.strictObject({
     inventoryEveryMs: natural,
   }),
   serverTime: natural,
-  succession: z.array(blobText(1_024)).max(64),
-  transcriptHash: bytesText(32),
+  succession: z.array(base64UrlUpTo(1_024)).max(64),
+  transcriptHash: base64UrlOfLength(32),
 })
-export type Accept = z.infer<typeof acceptSchema>
+export type AcceptMessage = z.infer<typeof acceptSchema>
 
 /** The reason for a signed REFUSE. Only `revoked` is permanent for the host's key. */
 export const refuseCodeSchema = z.enum([
@@ -144,6 +147,6 @@ export type RefuseCode = z.infer<typeof refuseCodeSchema>
 export const refuseSchema = z.strictObject({
   code: refuseCodeSchema,
   retryAfterMs: natural,
-  transcriptHash: bytesText(32),
+  transcriptHash: base64UrlOfLength(32),
 })
-export type Refuse = z.infer<typeof refuseSchema>
+export type RefuseMessage = z.infer<typeof refuseSchema>

@@ -1,12 +1,12 @@
 // The entry `@drover/protocol/wire`: frames, handshake and limits of the connection between agent and coordinator.
-export { DOMAINS, HASH_PREFIXES, type Domain } from './domains.ts'
-export { CLOSE, type CloseCode } from './close-codes.ts'
+export { SIGNATURE_DOMAINS, HASH_PREFIXES, type SignatureDomain } from './domains.ts'
+export { CLOSE_CODES, type CloseCode } from './close-codes.ts'
 export {
   AGENT_PATH,
   BODY_LIMITS,
   PROTOCOL_VERSION,
   PROTOCOL_VERSIONS,
-  SESSION_TIMES,
+  SESSION_TIMEOUTS_MS,
   SUBPROTOCOL,
   WIRE_LIMITS,
   type MessageClass,
@@ -14,13 +14,13 @@ export {
 export {
   FRAME_KINDS,
   FRAME_MAGIC,
-  FRAME_MIN,
+  MIN_FRAME_BYTES,
   FRAME_OFFSETS,
   SIGNATURE_LENGTH,
   ackBodySchema,
   byeBodySchema,
   frameHeaderSchema,
-  type Direction,
+  type FrameDirection,
   type FrameHeader,
   type FrameKind,
 } from './frame-head.ts'
@@ -32,33 +32,33 @@ export {
   TOKEN_ID_LENGTH,
   type HelloMode,
 } from './hello-layout.ts'
-export { blobText, bytesText, pinText, sha256Text } from './bytes-text.ts'
+export { base64UrlUpTo, base64UrlOfLength, tlsPinSchema, sha256HexSchema } from './bytes-text.ts'
 export {
   acceptSchema,
   challengeSchema,
   enrolmentRecordSchema,
   helloBodySchema,
   helloFactsSchema,
-  machineSchema,
+  machineIdentitySchema,
   nodeStateSchema,
   refuseCodeSchema,
   refuseSchema,
   signedEnrolmentSchema,
   successionRecordSchema,
-  type Accept,
+  type AcceptMessage,
   type Challenge,
   type EnrolmentRecord,
   type HelloBody,
   type HelloFacts,
-  type Machine,
+  type MachineIdentity,
   type NodeState,
-  type Refuse,
+  type RefuseMessage,
   type RefuseCode,
   type SignedEnrolment,
   type SuccessionRecord,
 } from './handshake.ts'
 export {
-  MAX_SEALED_SECRET,
+  MAX_SEALED_SECRET_BYTES,
   sealContextSchema,
   signedOrderSchema,
   type SealContext,

@@ -1,8 +1,11 @@
 import * as z from 'zod'
-import { blobText, bytesText } from './bytes-text.ts'
+import { base64UrlUpTo, base64UrlOfLength } from './bytes-text.ts'
 
 /** An order on the wire: its exact JSON bytes and the coordinator's signature under the order domain. */
-export const signedOrderSchema = z.strictObject({ order: blobText(46_500), signature: bytesText(64) })
+export const signedOrderSchema = z.strictObject({
+  order: base64UrlUpTo(46_500),
+  signature: base64UrlOfLength(64),
+})
 export type SignedOrderText = z.infer<typeof signedOrderSchema>
 
 /**
@@ -19,4 +22,4 @@ export const sealContextSchema = z.strictObject({
 })
 export type SealContext = z.infer<typeof sealContextSchema>
 
-export const MAX_SEALED_SECRET = 16_384
+export const MAX_SEALED_SECRET_BYTES = 16_384

@@ -13,9 +13,9 @@ it('allows a burst and then the refill rate, and never holds more than the burst
 
 it('give adds one token, but never beyond the burst', () => {
   const bucket = createTokenBucket({ perSecond: 0, burst: 2 })
-  bucket.give(0)
+  bucket.refund(0)
   expect([bucket.take(0), bucket.take(0), bucket.take(0)]).toEqual([true, true, false])
-  bucket.give(0)
+  bucket.refund(0)
   expect([bucket.take(0), bucket.take(0)]).toEqual([true, false])
 })
 

@@ -6,7 +6,7 @@ export type TokenBucket = {
   /** Takes `cost` tokens if they are available. Otherwise takes nothing and returns false. */
   take: (now: number, cost?: number) => boolean
   /** Adds one token, up to the capacity, to allow for a requested message on top of the normal rate. */
-  give: (now: number) => void
+  refund: (now: number) => void
   /** A full bucket can be discarded without changing behaviour. */
   isFull: (now: number) => boolean
   /**
@@ -31,7 +31,7 @@ export const createTokenBucket = (rate: Rate): TokenBucket => {
       level -= cost
       return true
     },
-    give: (now) => {
+    refund: (now) => {
       refill(now)
       level = Math.min(rate.burst, level + 1)
     },

@@ -1,24 +1,24 @@
 import { expect } from 'vitest'
 import { curl } from '../curl.ts'
-import { inOrder } from '../in-order.ts'
+import { findInOrder } from '../in-order.ts'
 import { configureAgent } from '../install.ts'
-import { findNode, readyNode } from '../nodes.ts'
-import type { Chapter, Fact, Site } from '../site.ts'
-import { never, until } from '../until.ts'
+import { findNode, waitForReadyNode } from '../nodes.ts'
+import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import { assertNeverHappens, pollUntil } from '../until.ts'
 
-const joined: Fact = {
+const joined: K3sFact = {
   name: 'systemctl start returns when the agent is up; its Node is registered then and Ready soon',
   check: async ({ server, agent }) => {
     expect(await agent.must('systemctl is-active k3s-agent')).toBe('active\n')
     expect(await findNode(server, agent.name)).toBeDefined()
-    const node = await readyNode(server, agent.name)
+    const node = await waitForReadyNode(server, agent.name)
     expect(node.metadata.labels).toMatchObject({ tier: 'web', gpu: 'true' })
     expect(Object.keys(node.metadata.labels).filter((label) => label.startsWith('node-role.'))).toEqual([])
-    const settled = await until('the first taints are gone', async () => {
+    const resolved = await pollUntil('the first taints are gone', async () => {
       const found = await findNode(server, agent.name)
       return found !== undefined && found.spec.taints.length < 2 && found
     })
-    expect(settled.spec.taints).toEqual([{ key: 'dedicated', value: 'web', effect: 'NoSchedule' }])
+    expect(resolved.spec.taints).toEqual([{ key: 'dedicated', value: 'web', effect: 'NoSchedule' }])
   },
 }
 
@@ -31,14 +31,14 @@ const ORDER = [
   'Started k3s-agent.service',
 ]
 
-const order: Fact = {
+const order: K3sFact = {
   name: 'it says these things in this order',
   check: async ({ agent }) => {
-    expect(inOrder(await agent.journal('k3s-agent'), ORDER)).toEqual(ORDER)
+    expect(findInOrder(await agent.journal('k3s-agent'), ORDER)).toEqual(ORDER)
   },
 }
 
-const balancer: Fact = {
+const balancer: K3sFact = {
   name: 'port 6444 of loopback leads to the server; the kubelet answers on 10248',
   check: async ({ server, agent }) => {
     const here = await curl(agent, 'https://127.0.0.1:6444/cacerts')
@@ -50,7 +50,7 @@ const balancer: Fact = {
   },
 }
 
-const files: Fact = {
+const files: K3sFact = {
   name: 'an agent has its certificates below agent/, a node password, and no server/ folder',
   check: async ({ agent }) => {
     await agent.must(
@@ -62,7 +62,7 @@ const files: Fact = {
   },
 }
 
-const secret: Fact = {
+const secret: K3sFact = {
   name: 'the server keeps a node password secret for each node',
   check: async ({ server, agent }) => {
     const answer = await curl(
@@ -75,7 +75,7 @@ const secret: Fact = {
   },
 }
 
-const noKubectl: Fact = {
+const noKubectl: K3sFact = {
   name: 'kubectl on an agent has no cluster: exit code 1',
   check: async ({ agent }) => {
     const result = await agent.exec(['k3s', 'kubectl', 'get', 'nodes'])
@@ -86,7 +86,7 @@ const noKubectl: Fact = {
   },
 }
 
-const merged: Fact = {
+const merged: K3sFact = {
   name: 'a restart merges changed and added labels; a dropped label and a dropped taint stay',
   check: async (site) => {
     const { agent, server } = site
@@ -95,7 +95,7 @@ const merged: Fact = {
       .replace(/^node-taint:.*\n/m, '')
     await agent.writeFile('/etc/rancher/k3s/config.yaml', text, 0o600)
     await agent.must('systemctl restart k3s-agent')
-    const node = await until('the changed label', async () => {
+    const node = await pollUntil('the changed label', async () => {
       const found = await findNode(server, agent.name)
       return found?.metadata.labels['tier'] === 'db' && found
     })
@@ -104,7 +104,7 @@ const merged: Fact = {
   },
 }
 
-const commandLine: Fact = {
+const commandLine: K3sFact = {
   name: 'a list on the command line adds to the list of the files',
   check: async ({ agent, server }) => {
     await agent.must(
@@ -113,7 +113,7 @@ const commandLine: Fact = {
     await agent.must(
       'sed -i "s/added=1/only-in-file=1/" /etc/rancher/k3s/config.yaml && systemctl restart k3s-agent',
     )
-    const node = await until('the label of the command line', async () => {
+    const node = await pollUntil('the label of the command line', async () => {
       const found = await findNode(server, agent.name)
       return found?.metadata.labels['cli'] === '1' && found
     })
@@ -121,29 +121,29 @@ const commandLine: Fact = {
   },
 }
 
-const deleted: Fact = {
+const deleted: K3sFact = {
   name: 'a Node that is deleted while its agent runs stays away until the agent is started again',
   check: async ({ agent, server }) => {
-    const before = await readyNode(server, agent.name)
+    const before = await waitForReadyNode(server, agent.name)
     // The kubelet updates its Node every ten seconds.
     const staysAway = (): Promise<boolean> =>
-      never('the Node comes back', () => findNode(server, agent.name), 12_000).then(
+      assertNeverHappens('the Node comes back', () => findNode(server, agent.name), 12_000).then(
         () => true,
         () => false,
       )
     const remove = async (): Promise<boolean> => {
-      const said = await server.must(`kubectl delete node ${agent.name}`)
-      expect(said).toMatch(new RegExp(`^node "${agent.name}" deleted`))
+      const output = await server.must(`kubectl delete node ${agent.name}`)
+      expect(output).toMatch(new RegExp(`^node "${agent.name}" deleted`))
       return staysAway()
     }
     // A kubelet that has just restarted may still be about to register, so try twice.
     expect((await remove()) || (await remove())).toBe(true)
     await agent.must('systemctl restart k3s-agent')
-    expect((await readyNode(server, agent.name)).metadata.uid).not.toBe(before.metadata.uid)
+    expect((await waitForReadyNode(server, agent.name)).metadata.uid).not.toBe(before.metadata.uid)
   },
 }
 
-const lostPassword: Fact = {
+const lostPassword: K3sFact = {
   name: 'an agent that lost its node password is refused for ever, until its Node is deleted',
   check: async ({ agent, server }) => {
     await agent.must(
@@ -151,26 +151,26 @@ const lostPassword: Fact = {
     )
     const text =
       "Waiting to retrieve agent configuration; server is not ready: /var/lib/rancher/k3s/agent/serving-kubelet.crt: Node password rejected, duplicate hostname or contents of '/etc/rancher/node/password' may not match server node-passwd entry, try enabling a unique node name with the --with-node-id flag"
-    await until('the refusal', async () => (await agent.journal('k3s-agent')).includes(text))
+    await pollUntil('the refusal', async () => (await agent.journal('k3s-agent')).includes(text))
     expect((await agent.exec(['systemctl', 'is-active', 'k3s-agent'])).stdout).toBe('activating\n')
     expect(await server.must(`kubectl delete node ${agent.name}`)).toMatch(
       new RegExp(`^node "${agent.name}" deleted`),
     )
-    await until(
+    await pollUntil(
       'the agent is up',
       async () => (await agent.exec(['systemctl', 'is-active', 'k3s-agent'])).stdout === 'active\n',
     )
-    await readyNode(server, agent.name)
+    await waitForReadyNode(server, agent.name)
   },
 }
 
-const prepare = async (site: Site): Promise<void> => {
+const prepare = async (site: K3sContractSite): Promise<void> => {
   await configureAgent(site)
   await site.agent.must('systemctl daemon-reload && systemctl start k3s-agent', { timeoutMs: 120_000 })
 }
 
 /** Checks how a k3s agent joins, which files it writes, and how it restarts. */
-export const agent: Chapter = {
+export const agent: K3sChapter = {
   title: 'an agent',
   prepare,
   facts: [joined, order, balancer, files, secret, noKubectl, merged, commandLine, deleted, lostPassword],

@@ -1,15 +1,17 @@
 import { X509Certificate } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import { readyNode } from '../nodes.ts'
-import type { Chapter, Fact } from '../site.ts'
+import { waitForReadyNode } from '../nodes.ts'
+import type { K3sChapter, K3sFact } from '../site.ts'
 
 const DATA = '/var/lib/rancher/k3s'
-const OF_AGENT = ['kubelet', 'kube-proxy', 'k3s-controller'].map((name) => `--service ${name}`).join(' ')
+const AGENT_SERVICE_FLAGS = ['kubelet', 'kube-proxy', 'k3s-controller']
+  .map((name) => `--service ${name}`)
+  .join(' ')
 
-type Seen = { readonly serial: string; readonly issuer: string }
+type CertificateInfo = { readonly serial: string; readonly issuer: string }
 
-const read = async (host: Host, file: string): Promise<Seen> => {
+const read = async (host: Host, file: string): Promise<CertificateInfo> => {
   const { serialNumber, issuer } = new X509Certificate(await host.must(`cat ${DATA}/${file}`))
   return { serial: serialNumber, issuer }
 }
@@ -21,34 +23,37 @@ const read = async (host: Host, file: string): Promise<Seen> => {
 const rotate = async (
   host: Host,
   { unit, file, flags = '' }: { readonly unit: string; readonly file: string; readonly flags?: string },
-): Promise<readonly [Seen, Seen]> => {
+): Promise<readonly [CertificateInfo, CertificateInfo]> => {
   const before = await read(host, file)
   await host.must(`systemctl stop ${unit} && k3s certificate rotate ${flags}`, { timeoutMs: 120_000 })
   await host.must(`systemctl start ${unit}`, { timeoutMs: 180_000 })
   return [before, await read(host, file)]
 }
 
-const ofServer: Fact = {
+const ofServer: K3sFact = {
   name: 'a server that was stopped makes new ones at its next start, signed by the same authority',
   check: async ({ server }) => {
     const file = 'server/tls/serving-kube-apiserver.crt'
     const [before, after] = await rotate(server, { unit: 'k3s', file })
     expect(after.serial).not.toBe(before.serial)
     expect(after.issuer).toBe(before.issuer)
-    await readyNode(server, server.name)
+    await waitForReadyNode(server, server.name)
   },
 }
 
-const ofAgent: Fact = {
+const ofAgent: K3sFact = {
   name: 'an agent gets new ones from its server, where each service is named by a flag of its own',
   check: async ({ server, agent }) => {
     const file = 'agent/client-kubelet.crt'
-    const [before, after] = await rotate(agent, { unit: 'k3s-agent', file, flags: OF_AGENT })
+    const [before, after] = await rotate(agent, { unit: 'k3s-agent', file, flags: AGENT_SERVICE_FLAGS })
     expect(after.serial).not.toBe(before.serial)
     expect(after.issuer).toBe(before.issuer)
-    await readyNode(server, agent.name)
+    await waitForReadyNode(server, agent.name)
   },
 }
 
 /** Checks how k3s certificates are rotated before they expire. */
-export const certificates: Chapter = { title: 'new certificates', facts: [ofServer, ofAgent] }
+export const certificateRotationChapter: K3sChapter = {
+  title: 'new certificates',
+  facts: [ofServer, ofAgent],
+}

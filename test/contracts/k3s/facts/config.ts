@@ -1,24 +1,24 @@
 import { expect } from 'vitest'
 import { findNode, type Node } from '../nodes.ts'
-import type { Chapter, Fact, Site } from '../site.ts'
+import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
 
-const own = async ({ server }: Site): Promise<Node> => {
+const serverNode = async ({ server }: K3sContractSite): Promise<Node> => {
   const node = await findNode(server, server.name)
   if (node === undefined) throw new Error('the server has no Node')
   return node
 }
 
-const last: Fact = {
+const last: K3sFact = {
   name: 'of config.yaml and config.yaml.d/*.yaml, in the order of their names, the last value wins; other suffixes are not read',
   check: async (site) => {
-    expect((await own(site)).metadata.name).toBe(site.server.name)
+    expect((await serverNode(site)).metadata.name).toBe(site.server.name)
   },
 }
 
-const appended: Fact = {
+const appended: K3sFact = {
   name: 'a key with + appends to the list of an earlier file',
   check: async (site) => {
-    expect((await own(site)).metadata.labels).toMatchObject({
+    expect((await serverNode(site)).metadata.labels).toMatchObject({
       'from-file': '1',
       both: 'file',
       'from-drop-in': '2',
@@ -26,7 +26,7 @@ const appended: Fact = {
   },
 }
 
-const unknown: Fact = {
+const unknown: K3sFact = {
   name: 'an unknown key is only warned about',
   check: async ({ server }) => {
     expect(await server.journal('k3s')).toContain(
@@ -35,14 +35,17 @@ const unknown: Fact = {
   },
 }
 
-const shown: Fact = {
+const shown: K3sFact = {
   name: "the Node's node-args annotation shows the merged options, without the secrets",
   check: async (site) => {
-    const text = (await own(site)).metadata.annotations['k3s.io/node-args'] ?? ''
+    const text = (await serverNode(site)).metadata.annotations['k3s.io/node-args'] ?? ''
     expect(text).toContain(`"--node-name","${site.server.name}"`)
     expect(text).not.toContain('contract-')
   },
 }
 
 /** Checks how k3s merges the config files in /etc/rancher/k3s. */
-export const config: Chapter = { title: 'configuration files', facts: [last, appended, unknown, shown] }
+export const configChapter: K3sChapter = {
+  title: 'configuration files',
+  facts: [last, appended, unknown, shown],
+}

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { absolutePath, copyDatabase } from '@drover/agent'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import type { Chapter, Fact } from '../site.ts'
+import type { K3sChapter, K3sFact } from '../site.ts'
 
 const DB = '/var/lib/rancher/k3s/server/db'
 const COUNT = "SELECT count(*) FROM kine WHERE deleted = 0 AND name >= '/registry/' AND name < '/registry0'"
@@ -27,7 +27,7 @@ const copyOf = async ({ root }: Host): Promise<{ readonly bytes: Uint8Array; rea
   }
 }
 
-const startsOnCopy: Fact = {
+const startsOnCopy: K3sFact = {
   name: 'a stopped server starts on a copy of its state.db alone as on its own data: no -wal, no -shm',
   check: async ({ server }) => {
     await server.must('kubectl create configmap contract-copy -n default --from-literal=a=b')
@@ -45,7 +45,7 @@ const startsOnCopy: Fact = {
   },
 }
 
-const writtenLast: Fact = {
+const writtenLast: K3sFact = {
   name: 'what was moved aside says by the times of its files when k3s wrote to it last',
   check: async ({ server }) => {
     const times = (await server.must(`stat -c %Y ${DB}.aside/state.db*`)).trim().split('\n').map(Number)
@@ -59,4 +59,7 @@ const writtenLast: Fact = {
 }
 
 /** Checks the k3s behaviour that SQLite snapshots and restores rely on. */
-export const copy: Chapter = { title: 'a copy of the data', facts: [startsOnCopy, writtenLast] }
+export const sqliteSnapshotChapter: K3sChapter = {
+  title: 'a copy of the data',
+  facts: [startsOnCopy, writtenLast],
+}

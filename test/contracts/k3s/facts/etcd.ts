@@ -1,22 +1,34 @@
 import { createHash } from 'node:crypto'
 import { expect } from 'vitest'
 import { curl } from '../curl.ts'
-import { gateway, memberOf, readHealth, readMembers, readStatus } from '../etcd-members.ts'
-import { activeState, configureMember, type EtcdChapter, type EtcdFact, type EtcdSite } from '../etcd-site.ts'
-import { inOrder } from '../in-order.ts'
-import { findNode, readyNode } from '../nodes.ts'
+import {
+  callEtcdGateway,
+  findHostMember,
+  readEtcdHealth,
+  readEtcdMembers,
+  readEtcdStatus,
+} from '../etcd-members.ts'
+import {
+  readK3sActiveState,
+  configureEtcdServer,
+  type EtcdChapter,
+  type EtcdFact,
+  type EtcdSite,
+} from '../etcd-site.ts'
+import { findInOrder } from '../in-order.ts'
+import { findNode, waitForReadyNode } from '../nodes.ts'
 import { SECRETS } from '../site.ts'
-import { cleanSlate, journalOf } from '../trial.ts'
-import { until } from '../until.ts'
+import { resetK3sHost, journalOf } from '../trial.ts'
+import { pollUntil } from '../until.ts'
 
 const DB = '/var/lib/rancher/k3s/server/db'
 
 const started: EtcdFact = {
   name: 'systemctl start returns when the server is up; its Node gets the roles control-plane and etcd',
   check: async ({ first }) => {
-    expect(await activeState(first)).toBe('active')
-    await readyNode(first, first.name)
-    const node = await until('both roles', async () => {
+    expect(await readK3sActiveState(first)).toBe('active')
+    await waitForReadyNode(first, first.name)
+    const node = await pollUntil('both roles', async () => {
       const found = await findNode(first, first.name)
       return found?.metadata.labels['node-role.kubernetes.io/etcd'] !== undefined && found
     })
@@ -41,7 +53,7 @@ const ORDER = [
 const order: EtcdFact = {
   name: 'it says these things in this order',
   check: async ({ first }) => {
-    expect(inOrder(await first.journal('k3s'), ORDER)).toEqual(ORDER)
+    expect(findInOrder(await first.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
@@ -66,7 +78,7 @@ const files: EtcdFact = {
 const health: EtcdFact = {
   name: '2381 answers health and metrics, on loopback alone',
   check: async ({ first, second }) => {
-    expect(await readHealth(first)).toMatch(/^\{"health":"true"[,}]/)
+    expect(await readEtcdHealth(first)).toMatch(/^\{"health":"true"[,}]/)
     expect(await first.must('curl -sS http://127.0.0.1:2381/metrics | grep ^etcd_server_has_leader')).toBe(
       'etcd_server_has_leader 1\n',
     )
@@ -77,7 +89,7 @@ const health: EtcdFact = {
 const members: EtcdFact = {
   name: 'the gateway on 2382 lists the members and tells the leader, with ids as text; without a client certificate it refuses, and it is on loopback alone',
   check: async ({ first, second }) => {
-    const list = await readMembers(first)
+    const list = await readEtcdMembers(first)
     const name = (await first.must(`cat ${DB}/etcd/name`)).trim()
     const urls = {
       peerURLs: [`https://${first.address}:2380`],
@@ -85,7 +97,7 @@ const members: EtcdFact = {
     }
     expect(list).toEqual([{ ID: list[0]?.ID, name, ...urls, isLearner: false }])
     expect(list[0]?.ID).toMatch(/^\d+$/)
-    const status = await readStatus(first)
+    const status = await readEtcdStatus(first)
     expect([status.header.member_id, status.leader]).toEqual([list[0]?.ID, list[0]?.ID])
     expect(
       (
@@ -107,7 +119,7 @@ const members: EtcdFact = {
 const info: EtcdFact = {
   name: '/db/info gives ids as bare numbers: to everybody on the server, elsewhere to who shows the server token',
   check: async ({ first, second }) => {
-    const [own] = await readMembers(first)
+    const [own] = await readEtcdMembers(first)
     const here = await curl(first, 'https://127.0.0.1:6443/db/info')
     expect([here.status, here.body]).toEqual([
       200,
@@ -135,10 +147,10 @@ const bootstrapData: EtcdFact = {
 const restarted: EtcdFact = {
   name: 'a restart comes back as the same member, with what was written',
   check: async ({ first }) => {
-    const before = await readMembers(first)
+    const before = await readEtcdMembers(first)
     await first.must('kubectl create configmap kept -n default --from-literal=a=b')
     await first.must('systemctl restart k3s')
-    expect(await readMembers(first)).toEqual(before)
+    expect(await readEtcdMembers(first)).toEqual(before)
     expect(await first.must('kubectl get configmap kept -n default -o name')).toBe('configmap/kept\n')
     expect(await first.journal('k3s')).toContain(
       'msg="Managed etcd cluster bootstrap already complete and initialized"',
@@ -156,7 +168,7 @@ const agreed: EtcdFact = {
   name: 'the gateway counts objects, with numbers as text: as far as the leader is, and as far as the member is',
   check: async ({ first }) => {
     for (const range of [ALL, { ...ALL, serializable: true }]) {
-      const answer = JSON.parse((await gateway(first, '/v3/kv/range', range)).body) as {
+      const answer = JSON.parse((await callEtcdGateway(first, '/v3/kv/range', range)).body) as {
         header: { revision: unknown }
         count: unknown
         kvs?: unknown
@@ -172,7 +184,7 @@ const agreed: EtcdFact = {
 }
 
 /** Concatenates the base64 chunks of a snapshot stream. */
-const pieced = (lines: string): Buffer =>
+const joinChunks = (lines: string): Buffer =>
   Buffer.concat(
     lines
       .trimEnd()
@@ -185,8 +197,8 @@ const pieced = (lines: string): Buffer =>
 const copied: EtcdFact = {
   name: 'the gateway gives a copy of the member as lines with pieces in base64, whole pages and behind them their SHA-256',
   check: async ({ first }) => {
-    const { status, body } = await gateway(first, '/v3/maintenance/snapshot')
-    const copy = pieced(body)
+    const { status, body } = await callEtcdGateway(first, '/v3/maintenance/snapshot')
+    const copy = joinChunks(body)
     expect([status, copy.length % 512]).toEqual([200, 32])
     expect(createHash('sha256').update(copy.subarray(0, -32)).digest().equals(copy.subarray(-32))).toBe(true)
     expect(copy.length).toBeLessThanOrEqual(
@@ -195,7 +207,7 @@ const copied: EtcdFact = {
     expect(Math.max(...body.split('\n').map((line) => line.length))).toBeLessThan(64 * 1024)
     await first.must('kubectl create configmap in-the-copy -n default --from-literal=a=b')
     expect(
-      pieced((await gateway(first, '/v3/maintenance/snapshot')).body).includes(
+      joinChunks((await callEtcdGateway(first, '/v3/maintenance/snapshot')).body).includes(
         '/registry/configmaps/default/in-the-copy',
       ),
     ).toBe(true)
@@ -205,12 +217,12 @@ const copied: EtcdFact = {
 const noSuchMember: EtcdFact = {
   name: 'the gateway refuses to promote a member that is not there: 404',
   check: async ({ first }) => {
-    const answer = await gateway(first, '/v3/cluster/member/promote', { ID: '1234567890123456789' })
+    const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', { ID: '1234567890123456789' })
     expect([answer.status, answer.body]).toEqual([
       404,
       expect.stringContaining('etcdserver: member not found'),
     ])
-    expect(memberOf(await readMembers(first), first)).toBeDefined()
+    expect(findHostMember(await readEtcdMembers(first), first)).toBeDefined()
   },
 }
 
@@ -218,9 +230,9 @@ const REFUSED =
   /level=fatal msg="Error: preparing server: failed to bootstrap cluster data: failed to reconcile with local datastore: (no bootstrap data found in datastore - check server token value and verify datastore integrity|failed to create temporary datastore client: failed to read consistent index)"/
 
 /** Kills a first start after etcd has written data but before k3s has saved its bootstrap data. */
-async function cutShort({ subject, agent }: EtcdSite): Promise<void> {
-  await cleanSlate(agent)
-  await configureMember(agent, 'cluster-init: true')
+async function interruptFirstStart({ subject, agent }: EtcdSite): Promise<void> {
+  await resetK3sHost(agent)
+  await configureEtcdServer(agent, 'cluster-init: true')
   await agent.must(
     'sed -i s/Restart=always/Restart=no/ /etc/systemd/system/k3s.service && systemctl daemon-reload',
   )
@@ -228,29 +240,29 @@ async function cutShort({ subject, agent }: EtcdSite): Promise<void> {
     await agent.writeFile('/etc/k3s-double.json', '{"dieAt":"before-bootstrap-save"}')
   await agent.must('systemctl start --no-block k3s')
   if (subject.kind === 'k3s')
-    await until(
+    await pollUntil(
       'its log',
       async () => (await agent.sh(`test -d ${DB}/etcd/member/wal && systemctl kill -s KILL k3s`)).code === 0,
     )
-  await until(
+  await pollUntil(
     'its end',
     async () => (await agent.exec(['systemctl', 'is-failed', 'k3s'])).stdout === 'failed\n',
   )
 }
 
-const cut: EtcdFact = {
+const interrupted: EtcdFact = {
   name: 'a first start that was cut short between its datastore and its bootstrap data is refused for ever, until server/db and server/tls are set aside',
   check: async (site) => {
     const { agent } = site
-    await cutShort(site)
+    await interruptFirstStart(site)
     expect((await agent.exec(['systemctl', 'start', 'k3s'])).code).not.toBe(0)
     expect(await journalOf(agent, 'k3s')).toMatch(REFUSED)
     await agent.must(
       'cd /var/lib/rancher/k3s/server && mv db db-aside && mv tls tls-aside && systemctl start k3s',
     )
-    expect(await activeState(agent)).toBe('active')
+    expect(await readK3sActiveState(agent)).toBe('active')
     await agent.must('systemctl stop k3s')
-    await cleanSlate(agent)
+    await resetK3sHost(agent)
   },
 }
 
@@ -260,7 +272,7 @@ const counted: EtcdFact = {
   name: 'the gateway counts the keys that begin with a prefix, now and at a revision, and tells at which revision a key was made',
   check: async ({ first }) => {
     const range = async (body: object): Promise<unknown> =>
-      JSON.parse((await gateway(first, '/v3/kv/range', body)).body)
+      JSON.parse((await callEtcdGateway(first, '/v3/kv/range', body)).body)
     const all = {
       key: base64('/registry/configmaps/default/counted-'),
       range_end: base64('/registry/configmaps/default/counted.'),
@@ -290,34 +302,34 @@ const migrated: EtcdFact = {
   name: 'a server on SQLite that gets cluster-init has every object in etcd then, state.db is set aside, and the node gets the etcd role',
   check: async ({ agent }) => {
     const count = 'kubectl get configmaps,namespaces,nodes -A -o name | sort'
-    await configureMember(agent, '')
+    await configureEtcdServer(agent, '')
     await agent.must(
       'systemctl start k3s && for i in 1 2 3 4 5; do kubectl create configmap moved-$i -n default --from-literal=a=b; done',
       { timeoutMs: 180_000 },
     )
-    const before = await until('what a new cluster makes by itself', async () => {
+    const before = await pollUntil('what a new cluster makes by itself', async () => {
       const text = await agent.must(count)
       return text.includes('node/') && text.split('kube-root-ca.crt').length === 5 && text
     })
-    await configureMember(agent, 'cluster-init: true')
+    await configureEtcdServer(agent, 'cluster-init: true')
     await agent.must('systemctl restart k3s', { timeoutMs: 180_000 })
     expect(await agent.must(count)).toBe(before)
     await agent.must(`test -f ${DB}/state.db.migrated && ! test -e ${DB}/state.db`)
-    await until(
+    await pollUntil(
       'the role',
       async () =>
         (await findNode(agent, agent.name))?.metadata.labels['node-role.kubernetes.io/etcd'] === 'true',
     )
     await agent.must('systemctl stop k3s')
-    await cleanSlate(agent)
+    await resetK3sHost(agent)
   },
 }
 
 /** Checks the behaviour that Drover relies on in the first server of an etcd cluster. */
-export const etcd: EtcdChapter = {
+export const firstEtcdServerChapter: EtcdChapter = {
   title: 'the first server on etcd',
   prepare: async ({ first }) => {
-    await configureMember(first, 'cluster-init: true')
+    await configureEtcdServer(first, 'cluster-init: true')
     await first.must('systemctl start k3s', { timeoutMs: 180_000 })
   },
   facts: [
@@ -334,6 +346,6 @@ export const etcd: EtcdChapter = {
     agreed,
     copied,
     migrated,
-    cut,
+    interrupted,
   ],
 }

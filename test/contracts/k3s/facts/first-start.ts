@@ -1,31 +1,31 @@
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import { aloneConfig, unitText, writeConfig } from '../install.ts'
-import { inOrder } from '../in-order.ts'
-import type { Chapter, Fact, Site } from '../site.ts'
-import { cleanSlate, journalOf } from '../trial.ts'
-import { until } from '../until.ts'
+import { standaloneConfig, k3sUnitText, writeConfig } from '../install.ts'
+import { findInOrder } from '../in-order.ts'
+import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import { resetK3sHost, journalOf } from '../trial.ts'
+import { pollUntil } from '../until.ts'
 
-const active = async (host: Host): Promise<boolean> =>
+const isActive = async (host: Host): Promise<boolean> =>
   (await host.exec(['systemctl', 'is-active', 'k3s'])).stdout === 'active\n'
 
 /** Returns the journal of the unit's most recent start. */
-const lastStart = async (host: Host): Promise<string> =>
+const lastStartLog = async (host: Host): Promise<string> =>
   (await journalOf(host, 'k3s')).split('Starting k3s.service').at(-1) ?? ''
 
 /** Kills a first start after the datastore and CAs are created but before the bootstrap data is saved. */
-async function cutShort({ subject, spare }: Site): Promise<void> {
-  await cleanSlate(spare)
-  await writeConfig(spare, 'config.yaml', `${aloneConfig(spare)}token: spare-secret\n`)
+async function interruptFirstStart({ subject, spare }: K3sContractSite): Promise<void> {
+  await resetK3sHost(spare)
+  await writeConfig(spare, 'config.yaml', `${standaloneConfig(spare)}token: spare-secret\n`)
   await spare.writeFile(
     '/etc/systemd/system/k3s.service',
-    unitText('server').replace('Restart=always', 'Restart=no'),
+    k3sUnitText('server').replace('Restart=always', 'Restart=no'),
   )
   if (subject.kind === 'stand-in')
     await spare.writeFile('/etc/k3s-double.json', '{"dieAt":"before-bootstrap-save","dieAlways":true}')
   await spare.must('systemctl daemon-reload && systemctl start --no-block k3s')
   if (subject.kind === 'k3s')
-    await until(
+    await pollUntil(
       'the authorities',
       async () =>
         (
@@ -34,21 +34,21 @@ async function cutShort({ subject, spare }: Site): Promise<void> {
           )
         ).code === 0,
     )
-  await until(
+  await pollUntil(
     'its end',
     async () => (await spare.exec(['systemctl', 'is-failed', 'k3s'])).stdout === 'failed\n',
   )
-  expect(await lastStart(spare)).not.toContain('Saving cluster bootstrap data')
+  expect(await lastStartLog(spare)).not.toContain('Saving cluster bootstrap data')
   if (subject.kind === 'stand-in') await spare.writeFile('/etc/k3s-double.json', '{"lockWaitMs":500}')
 }
 
-const waits: Fact = {
+const waits: K3sFact = {
   name: 'cut short on SQLite: the next start waits for the lock it left, takes it over and comes up',
   check: async (site) => {
-    await cutShort(site)
+    await interruptFirstStart(site)
     await site.spare.must('systemctl start --no-block k3s')
-    await until('the server is up', () => active(site.spare), 90_000)
-    const text = await lastStart(site.spare)
+    await pollUntil('the server is up', () => isActive(site.spare), 90_000)
+    const text = await lastStartLog(site.spare)
     expect(text).toContain(
       'msg="Bootstrap key is locked - waiting for data to be populated by another server"',
     )
@@ -56,20 +56,20 @@ const waits: Fact = {
   },
 }
 
-const setAside: Fact = {
+const setAside: K3sFact = {
   name: 'cut short: with server/db and server/tls set aside the next start is a first one',
   check: async (site) => {
-    await cutShort(site)
+    await interruptFirstStart(site)
     await site.spare.must(
       'cd /var/lib/rancher/k3s/server && mv db db-aside && mv tls tls-aside && systemctl start k3s',
     )
-    expect(await active(site.spare)).toBe(true)
-    expect(await lastStart(site.spare)).toContain('Bootstrap key locked for initial create')
-    expect(await lastStart(site.spare)).toContain('generated self-signed CA certificate CN=k3s-server-ca@')
+    expect(await isActive(site.spare)).toBe(true)
+    expect(await lastStartLog(site.spare)).toContain('Bootstrap key locked for initial create')
+    expect(await lastStartLog(site.spare)).toContain('generated self-signed CA certificate CN=k3s-server-ca@')
   },
 }
 
-const copyIsEnough: Fact = {
+const copyIsEnough: K3sFact = {
   name: 'state.db and the token are enough: on a bare server folder the same authorities come back',
   check: async ({ spare }) => {
     const before = await spare.must('cat /var/lib/rancher/k3s/server/token')
@@ -81,7 +81,7 @@ const copyIsEnough: Fact = {
   },
 }
 
-const otherToken: Fact = {
+const otherToken: K3sFact = {
   name: 'a datastore of another token: exit code 1, and nothing is lost by correcting it',
   check: async ({ spare }) => {
     await spare.must(
@@ -96,11 +96,11 @@ const otherToken: Fact = {
     await spare.must(
       "sed -i 's/other-secret/spare-secret/' /etc/rancher/k3s/config.yaml && systemctl start k3s",
     )
-    expect(await active(spare)).toBe(true)
+    expect(await isActive(spare)).toBe(true)
   },
 }
 
-const kernel: Fact = {
+const kernel: K3sFact = {
   name: 'protect-kernel-defaults with another kernel value: a server is up first, then it ends with exit code 1 and names the value',
   check: async ({ spare }) => {
     await spare.must(
@@ -110,26 +110,26 @@ const kernel: Fact = {
       'echo 0 >/run/other && mount --bind /run/other /proc/sys/kernel/panic && systemctl start --no-block k3s',
     )
     try {
-      await until('the refusal', async () =>
+      await pollUntil('the refusal', async () =>
         /invalid kernel flag: kernel\/panic, expected value: 10, actual value: 0/.test(
           await journalOf(spare, 'k3s'),
         ),
       )
-      await until(
+      await pollUntil(
         'its end',
         async () => (await spare.exec(['systemctl', 'is-failed', 'k3s'])).stdout === 'failed\n',
       )
       expect(await spare.must('systemctl show k3s -p ExecMainStatus')).toBe('ExecMainStatus=1\n')
-      expect(inOrder(await lastStart(spare), ['k3s is up and running', 'invalid kernel flag'])).toHaveLength(
-        2,
-      )
+      expect(
+        findInOrder(await lastStartLog(spare), ['k3s is up and running', 'invalid kernel flag']),
+      ).toHaveLength(2)
     } finally {
       await spare.must('systemctl stop k3s || :; umount /proc/sys/kernel/panic')
     }
   },
 }
 
-const portUsed: Fact = {
+const portUsed: K3sFact = {
   name: 'port 6443 is taken: exit code 1, before anything is saved',
   check: async ({ spare }) => {
     await spare.must(
@@ -139,7 +139,7 @@ const portUsed: Fact = {
     try {
       const result = await spare.exec(['systemctl', 'start', 'k3s'])
       expect(result.code).not.toBe(0)
-      expect(await lastStart(spare)).toContain(
+      expect(await lastStartLog(spare)).toContain(
         'level=fatal msg="Error: preparing server: failed to start supervisor listener: listen tcp :6443: bind: address already in use"',
       )
     } finally {
@@ -149,7 +149,7 @@ const portUsed: Fact = {
 }
 
 /** Checks interrupted first starts, and datastores that outlive their server directory. */
-export const firstStart: Chapter = {
+export const firstStartChapter: K3sChapter = {
   title: 'starts that went wrong',
   facts: [waits, setAside, copyIsEnough, otherToken, kernel, portUsed],
 }

@@ -1,10 +1,10 @@
 import { expect } from 'vitest'
-import { curl, type Asking } from '../curl.ts'
-import { SECRETS, type Chapter, type Fact } from '../site.ts'
+import { curl, type CurlOptions } from '../curl.ts'
+import { SECRETS, type K3sChapter, type K3sFact } from '../site.ts'
 
-type Line = readonly [
+type RouteCase = readonly [
   path: string,
-  asking: Asking & { readonly from?: 'agent' },
+  asking: CurlOptions & { readonly from?: 'agent' },
   status: number,
   body: RegExp,
 ]
@@ -13,7 +13,7 @@ const NODE = { user: `node:${SECRETS.agent}` }
 const SERVER = { user: `server:${SECRETS.server}` }
 const ADMIN = { admin: true }
 
-const LINES: readonly Line[] = [
+const ROUTE_CASES: readonly RouteCase[] = [
   ['/ping', {}, 200, /^pong$/],
   ['/cacerts', {}, 200, /^-----BEGIN CERTIFICATE-----\n/],
   ['/readyz', {}, 401, /"reason": "Unauthorized"/],
@@ -42,26 +42,26 @@ const LINES: readonly Line[] = [
   ['/api/v1/nodes/nosuch', ADMIN, 404, /nodes \\"nosuch\\" not found/],
 ]
 
-const told = (asking: Line[1]): string => {
-  const who = asking.admin === true ? 'the administrator' : (asking.user?.split(':')[0] ?? 'nobody')
+const describeCaller = (request: RouteCase[1]): string => {
+  const who = request.admin === true ? 'the administrator' : (request.user?.split(':')[0] ?? 'nobody')
   const wrong =
-    asking.user !== undefined && asking.user !== NODE.user && asking.user !== SERVER.user
+    request.user !== undefined && request.user !== NODE.user && request.user !== SERVER.user
       ? ' (wrong secret)'
       : ''
-  return `${who}${wrong}${asking.from === 'agent' ? ' from another host' : ''}`
+  return `${who}${wrong}${request.from === 'agent' ? ' from another host' : ''}`
 }
 
-const asFact = ([path, asking, status, body]: Line): Fact => ({
-  name: `${path} as ${told(asking)}: ${status}`,
+const asFact = ([path, request, status, body]: RouteCase): K3sFact => ({
+  name: `${path} as ${describeCaller(request)}: ${status}`,
   check: async ({ server, agent }) => {
-    const from = asking.from === 'agent' ? agent : server
-    const address = asking.from === 'agent' ? server.address : '127.0.0.1'
-    const answer = await curl(from, `https://${address}:6443${path}`, asking)
+    const from = request.from === 'agent' ? agent : server
+    const address = request.from === 'agent' ? server.address : '127.0.0.1'
+    const answer = await curl(from, `https://${address}:6443${path}`, request)
     expect([answer.status, answer.body]).toEqual([status, expect.stringMatching(body)])
   },
 })
 
-const names: Fact = {
+const names: K3sFact = {
   name: 'the certificate of 6443 holds the node, its address, every tls-san and the fixed names',
   check: async ({ server }) => {
     const text = await server.must(
@@ -80,20 +80,23 @@ const names: Fact = {
   },
 }
 
-const patch: Fact = {
+const patch: K3sFact = {
   name: 'a Node takes a merge patch from the administrator',
   check: async ({ server }) => {
     const url = `https://127.0.0.1:6443/api/v1/nodes/${server.name}`
-    const ask = (value: string): Asking => ({
+    const patchRequest = (value: string): CurlOptions => ({
       admin: true,
       method: 'PATCH',
       header: 'content-type: application/merge-patch+json',
       body: `{"metadata":{"labels":{"patched":${value}}}}`,
     })
-    expect((await curl(server, url, ask('"yes"'))).body).toMatch(/"patched": ?"yes"/)
-    expect((await curl(server, url, ask('null'))).body).not.toContain('"patched"')
+    expect((await curl(server, url, patchRequest('"yes"'))).body).toMatch(/"patched": ?"yes"/)
+    expect((await curl(server, url, patchRequest('null'))).body).not.toContain('"patched"')
   },
 }
 
 /** Checks the routes and status codes that k3s serves on port 6443. */
-export const http: Chapter = { title: 'port 6443', facts: [...LINES.map(asFact), names, patch] }
+export const httpChapter: K3sChapter = {
+  title: 'port 6443',
+  facts: [...ROUTE_CASES.map(asFact), names, patch],
+}

@@ -1,41 +1,41 @@
 import { expect } from 'vitest'
 import {
-  againstAdding,
-  againstPromoting,
-  againstRemoving,
-  type SeenMember,
+  checkAddLearner,
+  checkPromoteLearner,
+  checkRemoveMember,
+  type LeaderViewMember,
 } from '../../../kit/etcd-model/changes.ts'
-import type { Refusal } from '../../../kit/etcd-model/refusals.ts'
+import type { EtcdRefusal } from '../../../kit/etcd-model/refusals.ts'
 import {
-  gateway,
-  type Member,
-  memberOf,
-  promote,
-  readHealth,
-  readMembers,
-  readStatus,
-  voter,
+  callEtcdGateway,
+  type GatewayMember,
+  findHostMember,
+  promoteLearner,
+  readEtcdHealth,
+  readEtcdMembers,
+  readEtcdStatus,
+  waitForVoter,
 } from '../etcd-members.ts'
 import {
-  activeState,
-  configureMember,
+  readK3sActiveState,
+  configureEtcdServer,
   type EtcdChapter,
   type EtcdFact,
   type EtcdSite,
-  joining,
+  joinConfigFor,
 } from '../etcd-site.ts'
-import { inOrder } from '../in-order.ts'
-import { unitText, writeConfig } from '../install.ts'
-import { findNode, readyNode } from '../nodes.ts'
+import { findInOrder } from '../in-order.ts'
+import { k3sUnitText, writeConfig } from '../install.ts'
+import { findNode, waitForReadyNode } from '../nodes.ts'
 import { SECRETS } from '../site.ts'
-import { cleanSlate, tryK3s } from '../trial.ts'
-import { until } from '../until.ts'
+import { resetK3sHost, runK3sOnce } from '../trial.ts'
+import { pollUntil } from '../until.ts'
 
-const LIMIT = 180_000
-const active = (host: EtcdSite['first']) =>
-  until(`${host.name} is up`, async () => (await activeState(host)) === 'active', LIMIT)
+const TIMEOUT_MS = 180_000
+const waitUntilActive = (host: EtcdSite['first']) =>
+  pollUntil(`${host.name} is up`, async () => (await readK3sActiveState(host)) === 'active', TIMEOUT_MS)
 
-const seenAs = ({ ID, name, isLearner }: Member, self: string): SeenMember => ({
+const seenAs = ({ ID, name, isLearner }: GatewayMember, self: string): LeaderViewMember => ({
   id: ID,
   name,
   learner: isLearner,
@@ -47,18 +47,20 @@ const refusals: EtcdFact = {
   name: 'etcd refuses changes of members where the simulated hosts do, with the same code and words',
   check: async ({ first }) => {
     const url = (last: number): string => `https://10.0.0.${String(last)}:2380`
-    const change = (how: string, body: object) => gateway(first, `/v3/cluster/member/${how}`, body)
+    const change = (how: string, body: object) => callEtcdGateway(first, `/v3/cluster/member/${how}`, body)
     await change('add', { peerURLs: [url(198)], isLearner: true })
-    const members = await readMembers(first)
+    const members = await readEtcdMembers(first)
     const [own = '', learner = ''] = [first.address, '10.0.0.198'].map(
       (ip) => members.find(({ peerURLs }) => peerURLs.includes(`https://${ip}:2380`))?.ID,
     )
     const seen = members.map((member) => seenAs(member, own))
-    const nobody = '1234567890123456789'
-    const changes: readonly (readonly [string, object, Refusal | null])[] = [
-      ['add', { peerURLs: [url(197)], isLearner: true }, againstAdding(seen)],
-      ...[learner, own, nobody].map((ID) => ['promote', { ID }, againstPromoting(seen, ID)] as const),
-      ...[own, nobody].map((ID) => ['remove', { ID }, againstRemoving(seen, ID)] as const),
+    const unknownMember = '1234567890123456789'
+    const changes: readonly (readonly [string, object, EtcdRefusal | null])[] = [
+      ['add', { peerURLs: [url(197)], isLearner: true }, checkAddLearner(seen)],
+      ...[learner, own, unknownMember].map(
+        (ID) => ['promote', { ID }, checkPromoteLearner(seen, ID)] as const,
+      ),
+      ...[own, unknownMember].map((ID) => ['remove', { ID }, checkRemoveMember(seen, ID)] as const),
     ]
     const answers: unknown[] = []
     for (const [how, body] of changes) answers.push(JSON.parse((await change(how, body)).body))
@@ -69,29 +71,30 @@ const refusals: EtcdFact = {
   },
 }
 
-const held: EtcdFact = {
+const blockedByLearner: EtcdFact = {
   name: 'a learner holds up the next joiner, which says so and waits; taken out through the gateway it lets it in',
   check: async ({ first, second }) => {
-    const nobody = 'https://10.0.0.199:2380'
+    const unknownMember = 'https://10.0.0.199:2380'
     expect(
-      (await gateway(first, '/v3/cluster/member/add', { peerURLs: [nobody], isLearner: true })).status,
+      (await callEtcdGateway(first, '/v3/cluster/member/add', { peerURLs: [unknownMember], isLearner: true }))
+        .status,
     ).toBe(200)
-    await configureMember(second, joining(first))
+    await configureEtcdServer(second, joinConfigFor(first))
     await second.must('systemctl start --no-block k3s')
-    const words =
+    const logLine =
       'msg="Waiting for other members to finish joining etcd cluster: etcdserver: too many learner members in cluster"'
-    await until('the words', async () => (await second.journal('k3s')).includes(words), LIMIT)
-    expect([await activeState(second), await readHealth(first)]).toEqual([
+    await pollUntil('the words', async () => (await second.journal('k3s')).includes(logLine), TIMEOUT_MS)
+    expect([await readK3sActiveState(second), await readEtcdHealth(first)]).toEqual([
       'activating',
       expect.stringMatching(/"true"/),
     ])
-    const learner = (await readMembers(first)).find((member) => member.peerURLs.includes(nobody))
+    const learner = (await readEtcdMembers(first)).find((member) => member.peerURLs.includes(unknownMember))
     expect(learner?.isLearner).toBe(true)
-    expect((await gateway(first, '/v3/cluster/member/remove', { ID: learner?.ID })).status).toBe(200)
-    await until(
+    expect((await callEtcdGateway(first, '/v3/cluster/member/remove', { ID: learner?.ID })).status).toBe(200)
+    await pollUntil(
       'the second server is a member',
-      async () => memberOf(await readMembers(first), second),
-      LIMIT,
+      async () => findHostMember(await readEtcdMembers(first), second),
+      TIMEOUT_MS,
     )
   },
 }
@@ -99,11 +102,11 @@ const held: EtcdFact = {
 const promoted: EtcdFact = {
   name: 'promoted through the gateway of a voter it comes up, with both roles',
   check: async ({ first, second }) => {
-    const member = await promote(first, second)
-    await active(second)
-    expect(memberOf(await readMembers(second), second)?.ID).toBe(member.ID)
-    await readyNode(second, second.name)
-    const labels = await until('both roles', async () => {
+    const member = await promoteLearner(first, second)
+    await waitUntilActive(second)
+    expect(findHostMember(await readEtcdMembers(second), second)?.ID).toBe(member.ID)
+    await waitForReadyNode(second, second.name)
+    const labels = await pollUntil('both roles', async () => {
       const found = (await findNode(first, second.name))?.metadata.labels
       return found?.['node-role.kubernetes.io/etcd'] !== undefined && found
     })
@@ -125,15 +128,15 @@ const ORDER = [
 const order: EtcdFact = {
   name: 'a joining server says these things in this order',
   check: async ({ second }) => {
-    expect(inOrder(await second.journal('k3s'), ORDER)).toEqual(ORDER)
+    expect(findInOrder(await second.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
 const again: EtcdFact = {
   name: 'a voter cannot be promoted once more, and the gateway says why',
   check: async ({ first, second }) => {
-    const answer = await gateway(first, '/v3/cluster/member/promote', {
-      ID: memberOf(await readMembers(first), second)?.ID,
+    const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', {
+      ID: findHostMember(await readEtcdMembers(first), second)?.ID,
     })
     // etcd returns 400, or 412 before version 3.5.
     expect(answer.status).toBeGreaterThanOrEqual(400)
@@ -159,39 +162,39 @@ const shared: EtcdFact = {
 const byLeader: EtcdFact = {
   name: 'the leader promotes by itself: a third server comes up with nobody helping',
   check: async ({ first, second, third }) => {
-    await configureMember(third, joining(second))
-    await third.must('systemctl start k3s', { timeoutMs: LIMIT })
-    await voter(first, third)
-    expect((await readMembers(first)).map((member) => member.isLearner)).toEqual([false, false, false])
-    await readyNode(third, third.name)
+    await configureEtcdServer(third, joinConfigFor(second))
+    await third.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
+    await waitForVoter(first, third)
+    expect((await readEtcdMembers(first)).map((member) => member.isLearner)).toEqual([false, false, false])
+    await waitForReadyNode(third, third.name)
   },
 }
 
 const duplicate: EtcdFact = {
   name: 'a joining server with the node name of a member: says so, exit code 0, and the members stay as they are',
   check: async ({ first, second, agent }) => {
-    const before = await readMembers(first)
-    await cleanSlate(agent)
-    await configureMember(agent, `${joining(first)}\n`)
+    const before = await readEtcdMembers(first)
+    await resetK3sHost(agent)
+    await configureEtcdServer(agent, `${joinConfigFor(first)}\n`)
     await writeConfig(agent, 'config.yaml.d/90-name.yaml', `node-name: ${second.name}\n`)
-    const trial = await tryK3s(agent, { words: 'server', until: 'its end' })
+    const trial = await runK3sOnce(agent, { args: 'server', until: 'its end' })
     expect(trial.text).toContain(
       'msg="Shutdown request received: \\"etcd cluster join failed: duplicate node name found, please use a unique name for this node\\""',
     )
     expect([trial.running, trial.code]).toEqual([false, 0])
-    expect(await readMembers(first)).toEqual(before)
-    await cleanSlate(agent)
+    expect(await readEtcdMembers(first)).toEqual(before)
+    await resetK3sHost(agent)
   },
 }
 
 const different: EtcdFact = {
   name: 'a joining server with another value of an option that has to be the same: names it, exit code 1, and the members stay as they are',
   check: async ({ first, agent }) => {
-    const before = await readMembers(first)
-    await cleanSlate(agent)
-    await configureMember(agent, `${joining(first)}\n`)
+    const before = await readEtcdMembers(first)
+    await resetK3sHost(agent)
+    await configureEtcdServer(agent, `${joinConfigFor(first)}\n`)
     await writeConfig(agent, 'config.yaml.d/90-other.yaml', 'disable-helm-controller: false\n')
-    const trial = await tryK3s(agent, { words: 'server', until: 'its end' })
+    const trial = await runK3sOnce(agent, { args: 'server', until: 'its end' })
     expect(trial.text).toContain(
       'level=warning msg="critical configuration mismatched: disable-helm-controller"',
     )
@@ -199,19 +202,19 @@ const different: EtcdFact = {
       'failed to validate server configuration: critical configuration value mismatch between servers"',
     )
     expect([trial.running, trial.code]).toEqual([false, 1])
-    expect(await readMembers(first)).toEqual(before)
-    await cleanSlate(agent)
+    expect(await readEtcdMembers(first)).toEqual(before)
+    await resetK3sHost(agent)
   },
 }
 
 const rejoined: EtcdFact = {
   name: 'a member that is restarted is the same member again, with no join',
   check: async ({ first, second }) => {
-    const before = await readMembers(first)
+    const before = await readEtcdMembers(first)
     const joins = async (): Promise<number> => (await second.journal('k3s')).split('Adding member ').length
     const joined = await joins()
-    await second.must('systemctl restart k3s', { timeoutMs: LIMIT })
-    expect(await readMembers(first)).toEqual(before)
+    await second.must('systemctl restart k3s', { timeoutMs: TIMEOUT_MS })
+    expect(await readEtcdMembers(first)).toEqual(before)
     expect(await joins()).toBe(joined)
   },
 }
@@ -225,14 +228,14 @@ const agentJoins: EtcdFact = {
       'config.yaml',
       `token-file: /etc/rancher/k3s/agent-token\nserver: https://${second.address}:6443\nnode-ip: ${agent.address}\nflannel-iface: eth0\n`,
     )
-    await agent.writeFile('/etc/systemd/system/k3s-agent.service', unitText('agent'))
-    await agent.must('systemctl daemon-reload && systemctl start k3s-agent', { timeoutMs: LIMIT })
-    await readyNode(first, agent.name)
+    await agent.writeFile('/etc/systemd/system/k3s-agent.service', k3sUnitText('agent'))
+    await agent.must('systemctl daemon-reload && systemctl start k3s-agent', { timeoutMs: TIMEOUT_MS })
+    await waitForReadyNode(first, agent.name)
     const state = '/var/lib/rancher/k3s/agent/etc/k3s-agent-load-balancer.json'
-    await until(
+    await pollUntil(
       'it knows every server',
       async () => (await agent.readFile(state)).includes(`${first.address}:6443`),
-      LIMIT,
+      TIMEOUT_MS,
     )
   },
 }
@@ -241,27 +244,27 @@ const power: EtcdFact = {
   name: 'the power of one server of three is cut: the others elect, their API goes on writing, and it comes back as the same member',
   check: async ({ first, second, third }) => {
     for (const host of [first, second, third]) await host.must('systemctl enable -q k3s')
-    const before = await readMembers(second)
+    const before = await readEtcdMembers(second)
     await first.powerCut()
     const wrote = async (): Promise<boolean> =>
       (await second.sh('timeout 10 kubectl create configmap without-first -n default --from-literal=a=b'))
         .code === 0
-    await until('a write', wrote, LIMIT)
-    const status = await readStatus(third)
-    await until(
+    await pollUntil('a write', wrote, TIMEOUT_MS)
+    const status = await readEtcdStatus(third)
+    await pollUntil(
       '/readyz',
       async () => (await third.sh('timeout 10 kubectl get --raw /readyz')).stdout === 'ok',
-      LIMIT,
+      TIMEOUT_MS,
     )
     expect([before.map((member) => member.ID), status.leader]).toEqual([
       expect.arrayContaining([status.leader]),
-      expect.not.stringMatching(`^(0|${memberOf(before, first)?.ID})$`),
+      expect.not.stringMatching(`^(0|${findHostMember(before, first)?.ID})$`),
     ])
-    expect(await readHealth(third)).toMatch(/"true"/)
-    expect(await activeState(second)).toBe('active')
+    expect(await readEtcdHealth(third)).toMatch(/"true"/)
+    expect(await readK3sActiveState(second)).toBe('active')
     await first.boot()
-    await active(first)
-    expect(await readMembers(first)).toEqual(before)
+    await waitUntilActive(first)
+    expect(await readEtcdMembers(first)).toEqual(before)
     expect(await first.must('kubectl get configmap without-first -n default -o name')).toBe(
       'configmap/without-first\n',
     )
@@ -272,24 +275,24 @@ const noQuorum: EtcdFact = {
   name: 'with two of three servers off the third says on 2381 and /readyz that it is not well, and writes nothing',
   check: async ({ first, second, third }) => {
     await Promise.all([first.powerCut(), second.powerCut()])
-    await until('bad health', async () => !(await readHealth(third)).includes('"true"'), LIMIT)
+    await pollUntil('bad health', async () => !(await readEtcdHealth(third)).includes('"true"'), TIMEOUT_MS)
     expect((await third.sh('timeout 10 kubectl get --raw /readyz')).code).not.toBe(0)
     expect(
       (await third.sh('timeout 10 kubectl create configmap without-quorum -n default --from-literal=a=b'))
         .code,
     ).not.toBe(0)
     await Promise.all([first.boot(), second.boot()])
-    for (const host of [first, second, third]) await active(host)
-    await until('good health', async () => (await readHealth(third)).includes('"true"'), LIMIT)
+    for (const host of [first, second, third]) await waitUntilActive(host)
+    await pollUntil('good health', async () => (await readEtcdHealth(third)).includes('"true"'), TIMEOUT_MS)
   },
 }
 
 /** Checks the behaviour that Drover relies on when more servers join an etcd cluster. */
-export const join: EtcdChapter = {
+export const etcdJoinChapter: EtcdChapter = {
   title: 'further servers on etcd',
   facts: [
     refusals,
-    held,
+    blockedByLearner,
     promoted,
     order,
     again,

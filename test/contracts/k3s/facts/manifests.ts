@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import type { Chapter } from '../site.ts'
-import { until } from '../until.ts'
+import type { K3sChapter } from '../site.ts'
+import { pollUntil } from '../until.ts'
 
 const FOLDER = '/var/lib/rancher/k3s/server/manifests'
 const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 const TLS = '/var/lib/rancher/k3s/server/tls'
 
-const map = (name: string): string =>
+const configMapYaml = (name: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: default }\n`
 
 const write = (host: Host, name: string, text: string): Promise<void> =>
@@ -28,7 +28,7 @@ const addons = async (host: Host): Promise<readonly (readonly string[])[]> => {
 }
 
 const applied = (host: Host, name: string, text: string): Promise<unknown> =>
-  until(`${name} to be applied`, async () => {
+  pollUntil(`${name} to be applied`, async () => {
     const sum = createHash('sha256').update(text).digest('hex')
     return (await addons(host)).some((cells) => cells[0] === name && cells[2] === sum)
   })
@@ -38,39 +38,43 @@ const set = async (host: Host, name: string, text: string): Promise<void> => {
   await applied(host, name, text)
 }
 
-const maps = async (host: Host): Promise<readonly string[]> =>
+const listConfigMaps = async (host: Host): Promise<readonly string[]> =>
   (await host.must('kubectl get configmaps -o name'))
     .split('\n')
     .filter((line) => line.includes('trial'))
     .map((line) => line.replace('configmap/', ''))
 
 /** Checks the k3s auto-deploy manifests directory. */
-export const manifests: Chapter = {
+export const manifestsChapter: K3sChapter = {
   title: 'manifests',
   facts: [
     {
       name: 'a file is applied, and its Addon has its SHA-256',
       check: async ({ server }) => {
-        await set(server, 'drover-trial', `# a comment\n${map('trial-a')}---\n${map('trial-b')}`)
-        expect(await maps(server)).toEqual(['trial-a', 'trial-b'])
+        await set(
+          server,
+          'drover-trial',
+          `# a comment\n${configMapYaml('trial-a')}---\n${configMapYaml('trial-b')}`,
+        )
+        expect(await listConfigMaps(server)).toEqual(['trial-a', 'trial-b'])
       },
     },
     {
       name: 'what is no longer in it is deleted, and all of it where only comments are left',
       check: async ({ server }) => {
-        await set(server, 'drover-trial', map('trial-b'))
-        expect(await maps(server)).toEqual(['trial-b'])
+        await set(server, 'drover-trial', configMapYaml('trial-b'))
+        expect(await listConfigMaps(server)).toEqual(['trial-b'])
         await set(server, 'drover-trial', '# nothing\n# at all\n')
-        expect(await maps(server)).toEqual([])
+        expect(await listConfigMaps(server)).toEqual([])
       },
     },
     {
       name: 'nothing happens where a file is gone',
       check: async ({ server }) => {
-        await set(server, 'drover-trial', map('trial-c'))
+        await set(server, 'drover-trial', configMapYaml('trial-c'))
         await server.must(`rm ${FOLDER}/drover-trial.yaml`)
-        await set(server, 'drover-later', map('trial-d'))
-        expect(await maps(server)).toEqual(['trial-c', 'trial-d'])
+        await set(server, 'drover-later', configMapYaml('trial-d'))
+        expect(await listConfigMaps(server)).toEqual(['trial-c', 'trial-d'])
       },
     },
     {
@@ -81,7 +85,7 @@ export const manifests: Chapter = {
           'drover-trial',
           'apiVersion: example.com/v1\nkind: Thing\nmetadata: { name: trial }\n',
         )
-        await until('the event', async () =>
+        await pollUntil('the event', async () =>
           (
             await server.must(
               'kubectl get events -n kube-system --field-selector involvedObject.name=drover-trial -o json',

@@ -1,17 +1,17 @@
 import { expect } from 'vitest'
 import { writeConfig } from '../install.ts'
-import type { Chapter, Site } from '../site.ts'
-import { cleanSlate, tryK3s } from '../trial.ts'
+import type { K3sChapter, K3sContractSite } from '../site.ts'
+import { resetK3sHost, runK3sOnce } from '../trial.ts'
 
 /** Removes the spare host's default route, calls `run`, and restores the route. */
-const without = async ({ spare }: Site, run: () => Promise<void>): Promise<void> => {
-  await cleanSlate(spare)
-  const [had = ''] = (await spare.must('ip -4 route show default')).split('\n')
+const withoutDefaultRoute = async ({ spare }: K3sContractSite, run: () => Promise<void>): Promise<void> => {
+  await resetK3sHost(spare)
+  const [original = ''] = (await spare.must('ip -4 route show default')).split('\n')
   await spare.must('ip -4 route flush exact default')
   try {
     await run()
   } finally {
-    await spare.must(`ip -4 route replace ${had.trim()}`)
+    await spare.must(`ip -4 route replace ${original.trim()}`)
   }
 }
 
@@ -22,15 +22,15 @@ const explicit = (ip: string): string =>
  * Checks k3s on a host without a default route. This is why Drover configures every address explicitly and
  * still adds a route.
  */
-export const noDefaultRoute: Chapter = {
+export const noDefaultRouteChapter: K3sChapter = {
   title: 'no default route',
   facts: [
     {
       name: 'with no address named a server ends with exit code 1',
       check: (site) =>
-        without(site, async () => {
+        withoutDefaultRoute(site, async () => {
           await writeConfig(site.spare, 'config.yaml', 'token: x\n')
-          const trial = await tryK3s(site.spare, { words: 'server', until: 'its end' })
+          const trial = await runK3sOnce(site.spare, { args: 'server', until: 'its end' })
           expect(trial.text).toContain(
             'no default routes found in \\"/proc/net/route\\" or \\"/proc/net/ipv6_route\\"',
           )
@@ -40,9 +40,9 @@ export const noDefaultRoute: Chapter = {
     {
       name: 'with every address named it comes up, and the host still has no way to a service address',
       check: (site) =>
-        without(site, async () => {
+        withoutDefaultRoute(site, async () => {
           await writeConfig(site.spare, 'config.yaml', explicit(site.spare.address))
-          const trial = await tryK3s(site.spare, { words: 'server', until: /k3s is up and running/ })
+          const trial = await runK3sOnce(site.spare, { args: 'server', until: /k3s is up and running/ })
           expect(trial.running).toBe(true)
           expect((await site.spare.exec(['ip', '-4', 'route', 'get', '10.43.0.1'])).stderr).toContain(
             'Network is unreachable',

@@ -1,57 +1,57 @@
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import { memberOf, readMembers, voter } from '../etcd-members.ts'
-import { configureMember, type EtcdChapter, type EtcdFact, type EtcdSite } from '../etcd-site.ts'
-import { inOrder } from '../in-order.ts'
+import { findHostMember, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
+import { configureEtcdServer, type EtcdChapter, type EtcdFact, type EtcdSite } from '../etcd-site.ts'
+import { findInOrder } from '../in-order.ts'
 import { writeConfig } from '../install.ts'
 import { saveSnapshot } from '../save-snapshot.ts'
-import { cleanSlate, tryK3s } from '../trial.ts'
-import { until } from '../until.ts'
+import { resetK3sHost, runK3sOnce } from '../trial.ts'
+import { pollUntil } from '../until.ts'
 
-const LIMIT = 180_000
+const TIMEOUT_MS = 180_000
 const SERVER = '/var/lib/rancher/k3s/server'
-const KEPT = '/root/kept.db'
+const SNAPSHOT_FILE = '/root/kept.db'
 
 const prepare = async ({ first }: EtcdSite): Promise<void> => {
-  await cleanSlate(first)
-  await configureMember(first, 'cluster-init: true')
-  await first.must('systemctl start k3s', { timeoutMs: LIMIT })
+  await resetK3sHost(first)
+  await configureEtcdServer(first, 'cluster-init: true')
+  await first.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
   await first.must('kubectl create configmap contract-kept -n default --from-literal=a=b')
-  await saveSnapshot(first, KEPT)
+  await saveSnapshot(first, SNAPSHOT_FILE)
   await first.must('kubectl delete configmap contract-kept -n default')
   await first.must(`cp ${SERVER}/db/etcd/name /root/name-before; systemctl stop k3s`)
 }
 
 const reset = (host: Host, more: string) =>
-  tryK3s(host, { words: `server --cluster-reset ${more}`, until: 'its end' })
+  runK3sOnce(host, { args: `server --cluster-reset ${more}`, until: 'its end' })
 const restorePath = (path: string): string => `--cluster-reset-restore-path=${path}`
 
 const refusals: EtcdFact = {
   name: 'a reset refuses a server to join, a path that is not there, a snapshot that is cut short and a folder without a token of its own, each with exit code 1',
   check: async ({ first }) => {
-    const told = async (more: string): Promise<string> => {
+    const failureLog = async (more: string): Promise<string> => {
       const { code, text } = await reset(first, more)
       expect(code).toBe(1)
       return text
     }
-    expect(await told('--server=https://192.0.2.1:6443')).toContain(
+    expect(await failureLog('--server=https://192.0.2.1:6443')).toContain(
       'cannot perform cluster-reset while server URL is set - remove server from configuration before resetting',
     )
-    expect(await told(restorePath('/nosuch'))).toContain('etcd: snapshot path does not exist: /nosuch')
-    await first.must(`head -c 20001 ${KEPT} > /root/cut.db`)
-    expect(await told(restorePath('/root/cut.db'))).toMatch(/level=fatal.*snapshot missing hash/)
+    expect(await failureLog(restorePath('/nosuch'))).toContain('etcd: snapshot path does not exist: /nosuch')
+    await first.must(`head -c 20001 ${SNAPSHOT_FILE} > /root/cut.db`)
+    expect(await failureLog(restorePath('/root/cut.db'))).toMatch(/level=fatal.*snapshot missing hash/)
     await first.must(`mv ${SERVER}/token /root/own-token`)
-    expect(await told(restorePath(KEPT))).toContain(
+    expect(await failureLog(restorePath(SNAPSHOT_FILE))).toContain(
       `${SERVER}/token does not exist, please pass --token to complete the restoration`,
     )
     await first.must(`mv /root/own-token ${SERVER}/token`)
-    expect((await tryK3s(first, { words: `server ${restorePath(KEPT)}`, until: 'its end' })).text).toContain(
-      'invalid flag use; --cluster-reset required with --cluster-reset-restore-path',
-    )
+    expect(
+      (await runK3sOnce(first, { args: `server ${restorePath(SNAPSHOT_FILE)}`, until: 'its end' })).text,
+    ).toContain('invalid flag use; --cluster-reset required with --cluster-reset-restore-path')
   },
 }
 
-const WORDS = [
+const LOG_LINES = [
   'Starting etcd for new cluster, cluster-reset=true',
   'Cluster reset: backing up certificates directory to',
   'Managed etcd cluster membership has been reset, restart without --cluster-reset flag now',
@@ -61,10 +61,10 @@ const restored: EtcdFact = {
   name: 'with a snapshot it makes a cluster of one on a bare folder and ends with exit code 0; an empty --server= wins over server: of config.yaml',
   check: async ({ first }) => {
     await first.must(`rm -rf ${SERVER}/db.aside; mv ${SERVER}/db ${SERVER}/db.aside`)
-    await configureMember(first, 'server: https://192.0.2.1:6443')
-    const { code, text } = await reset(first, `--server= ${restorePath(KEPT)}`)
+    await configureEtcdServer(first, 'server: https://192.0.2.1:6443')
+    const { code, text } = await reset(first, `--server= ${restorePath(SNAPSHOT_FILE)}`)
     expect(code).toBe(0)
-    expect(WORDS.filter((words) => text.includes(words))).toEqual(WORDS)
+    expect(LOG_LINES.filter((words) => text.includes(words))).toEqual(LOG_LINES)
     await first.must(
       `test -f ${SERVER}/db/reset-flag && test -d ${SERVER}/db/etcd/member/wal && ls -d ${SERVER}/db/etcd-old-* ${SERVER}/tls-[0-9]*`,
     )
@@ -86,16 +86,18 @@ const again: EtcdFact = {
 const goesOn: EtcdFact = {
   name: 'the next start goes on as the only member with what the snapshot holds, whatever server: names, and takes the flag away',
   check: async ({ first }) => {
-    await first.must('systemctl start k3s', { timeoutMs: LIMIT })
-    await voter(first, first)
-    expect(await readMembers(first)).toHaveLength(1)
-    expect(memberOf(await readMembers(first), first)?.peerURLs).toEqual([`https://${first.address}:2380`])
-    await until(
+    await first.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
+    await waitForVoter(first, first)
+    expect(await readEtcdMembers(first)).toHaveLength(1)
+    expect(findHostMember(await readEtcdMembers(first), first)?.peerURLs).toEqual([
+      `https://${first.address}:2380`,
+    ])
+    await pollUntil(
       'the config map',
       async () =>
         (await first.exec(['kubectl', 'get', 'configmap', 'contract-kept', '-n', 'default'])).code === 0,
     )
-    await until(
+    await pollUntil(
       'the flag is gone',
       async () => (await first.exec(['test', '-e', `${SERVER}/db/reset-flag`])).code === 1,
     )
@@ -107,14 +109,14 @@ const otherToken: EtcdFact = {
   check: async ({ first }) => {
     await first.must(`systemctl stop k3s; rm -rf ${SERVER}/db`)
     await writeConfig(first, 'server-token', 'another-secret\n')
-    const { code, text } = await reset(first, `--server= ${restorePath(KEPT)}`)
+    const { code, text } = await reset(first, `--server= ${restorePath(SNAPSHOT_FILE)}`)
     expect(code).toBe(1)
-    expect(inOrder(text, ['encrypted with different token'])).toHaveLength(1)
+    expect(findInOrder(text, ['encrypted with different token'])).toHaveLength(1)
   },
 }
 
 /** Checks restoring a cluster from a snapshot with `--cluster-reset`. */
-export const clusterReset: EtcdChapter = {
+export const clusterResetChapter: EtcdChapter = {
   title: 'a cluster that goes back to a snapshot',
   prepare,
   facts: [refusals, restored, again, goesOn, otherToken],

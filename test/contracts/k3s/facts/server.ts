@@ -1,12 +1,12 @@
 import { expect } from 'vitest'
 import { CERTIFICATE_FILES } from '../../../../packages/agent/src/core/k3s/certificates.ts'
-import { findNode, readyNode } from '../nodes.ts'
-import { until } from '../until.ts'
+import { findNode, waitForReadyNode } from '../nodes.ts'
+import { pollUntil } from '../until.ts'
 import { configureServer, writeStaticPod } from '../install.ts'
-import type { Chapter, Fact, Site } from '../site.ts'
+import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
 import { SECRETS } from '../site.ts'
 import { curl } from '../curl.ts'
-import { inOrder } from '../in-order.ts'
+import { findInOrder } from '../in-order.ts'
 import { createHash } from 'node:crypto'
 
 const MODES: readonly (readonly [mode: string, path: string])[] = [
@@ -24,7 +24,7 @@ const MODES: readonly (readonly [mode: string, path: string])[] = [
   ['600', 'server/cred/passwd'],
 ]
 
-const paths: Fact = {
+const paths: K3sFact = {
   name: 'files below server/ have these modes',
   check: async ({ server }) => {
     const found = await server.must(
@@ -34,7 +34,7 @@ const paths: Fact = {
   },
 }
 
-const certificates: Fact = {
+const certificates: K3sFact = {
   name: 'all certificates of which Drover tells the end are there, in PEM',
   check: async ({ server }) => {
     const { leaves, authorities } = CERTIFICATE_FILES.server
@@ -44,7 +44,7 @@ const certificates: Fact = {
   },
 }
 
-const links: Fact = {
+const links: K3sFact = {
   name: 'node-token is a link to token; agent-token is a file of its own when the agent token is',
   check: async ({ server }) => {
     const found = await server.must(
@@ -54,7 +54,7 @@ const links: Fact = {
   },
 }
 
-const tokens: Fact = {
+const tokens: K3sFact = {
   name: 'both tokens are in the secure form, and its hash is the SHA-256 of the PEM that /cacerts gives',
   check: async ({ server }) => {
     const { body } = await curl(server, 'https://127.0.0.1:6443/cacerts')
@@ -66,7 +66,7 @@ const tokens: Fact = {
   },
 }
 
-const kubeconfig: Fact = {
+const kubeconfig: K3sFact = {
   name: 'k3s.yaml is 0600, names https://127.0.0.1:6443, and holds one client certificate in this shape',
   check: async ({ server }) => {
     expect(await server.must('stat -c %a /etc/rancher/k3s/k3s.yaml')).toBe('600\n')
@@ -102,14 +102,14 @@ const ORDER = [
   'Started k3s.service',
 ]
 
-const order: Fact = {
+const order: K3sFact = {
   name: 'a first start says these things in this order, and systemd says Started only after "k3s is up and running"',
   check: async ({ server }) => {
-    expect(inOrder(await server.journal('k3s'), ORDER)).toEqual(ORDER)
+    expect(findInOrder(await server.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
-const unit: Fact = {
+const unit: K3sFact = {
   name: 'systemctl start returns when the unit is active; the main process is the one that was started',
   check: async ({ server }) => {
     const state = await server.must('systemctl show k3s -p ActiveState,SubState,NRestarts,Result')
@@ -122,7 +122,7 @@ const unit: Fact = {
   },
 }
 
-const version: Fact = {
+const version: K3sFact = {
   name: '--version names the release on the first line and Go on the second',
   check: async ({ server }) => {
     expect(await server.must('k3s --version')).toMatch(
@@ -131,7 +131,7 @@ const version: Fact = {
   },
 }
 
-const datastore: Fact = {
+const datastore: K3sFact = {
   name: 'server/db/state.db is SQLite in WAL mode with its -wal and -shm beside it; there is no server/db/etcd/member',
   check: async ({ server }) => {
     const head = await server.must(
@@ -145,10 +145,10 @@ const datastore: Fact = {
   },
 }
 
-const node: Fact = {
+const node: K3sFact = {
   name: 'its own Node becomes Ready with the address, the role and the release',
   check: async ({ server }) => {
-    const own = await readyNode(server, server.name)
+    const own = await waitForReadyNode(server, server.name)
     expect(own.metadata.labels).toMatchObject({ 'kubernetes.io/hostname': server.name })
     expect(own.status.addresses).toEqual(
       expect.arrayContaining([{ type: 'InternalIP', address: server.address }]),
@@ -158,10 +158,10 @@ const node: Fact = {
   },
 }
 
-const settled: Fact = {
+const resolved: K3sFact = {
   name: 'the role label and the end of the first taints come some time after Ready, not with it',
   check: async ({ server }) => {
-    const own = await until('role and no taints', async () => {
+    const own = await pollUntil('role and no taints', async () => {
       const found = await findNode(server, server.name)
       return (
         found?.metadata.labels['node-role.kubernetes.io/control-plane'] === 'true' &&
@@ -173,7 +173,7 @@ const settled: Fact = {
   },
 }
 
-const ports: Fact = {
+const ports: K3sFact = {
   name: 'once it has settled it listens on 6443 and 10250 of every address, and on these ports of loopback',
   check: async ({ server }) => {
     const wanted = [
@@ -187,14 +187,14 @@ const ports: Fact = {
       '127.0.0.1:10258',
       '127.0.0.1:10259',
     ]
-    await until(wanted.join(' '), async () => {
+    await pollUntil(wanted.join(' '), async () => {
       const open = (await server.must("ss -Hltn | awk '{print $4}'")).split('\n')
       return wanted.every((port) => open.includes(port))
     })
   },
 }
 
-const snapshot: Fact = {
+const snapshot: K3sFact = {
   name: 'etcd-snapshot save fails on SQLite with exit code 1',
   check: async ({ server }) => {
     const result = await server.exec(['k3s', 'etcd-snapshot', 'save'])
@@ -208,21 +208,21 @@ const snapshot: Fact = {
   },
 }
 
-const password: Fact = {
+const password: K3sFact = {
   name: '/etc/rancher/node/password is made, 0600',
   check: async ({ server }) => {
     expect(await server.must('stat -c %a /etc/rancher/node/password')).toBe('600\n')
   },
 }
 
-const prepare = async (site: Site): Promise<void> => {
+const prepare = async (site: K3sContractSite): Promise<void> => {
   await configureServer(site)
   await writeStaticPod(site.server)
   await site.server.must('systemctl daemon-reload && systemctl start k3s', { timeoutMs: 120_000 })
 }
 
 /** Checks a server's first start, the files it writes and its Node. */
-export const server: Chapter = {
+export const server: K3sChapter = {
   title: 'a first server on SQLite',
   prepare,
   facts: [
@@ -236,7 +236,7 @@ export const server: Chapter = {
     order,
     datastore,
     node,
-    settled,
+    resolved,
     ports,
     snapshot,
     password,

@@ -1,15 +1,15 @@
 import { expect } from 'vitest'
 import { curl } from '../curl.ts'
-import { findNode, readyNode } from '../nodes.ts'
-import type { Chapter, Fact } from '../site.ts'
-import { until } from '../until.ts'
+import { findNode, waitForReadyNode } from '../nodes.ts'
+import type { K3sChapter, K3sFact } from '../site.ts'
+import { pollUntil } from '../until.ts'
 
 const SHIMS = "ps -e -o args= | grep -c '^/var/lib/rancher/k3s/data/[^/]*/bin/containerd-shim' || :"
 
-const survivors: Fact = {
+const survivors: K3sFact = {
   name: 'systemctl stop leaves shims, links, mounts and folders; the exit code is 0',
   check: async ({ server }) => {
-    await until('a pod', async () => Number(await server.must(SHIMS)) > 0, 90_000)
+    await pollUntil('a pod', async () => Number(await server.must(SHIMS)) > 0, 90_000)
     await server.must('systemctl stop k3s')
     expect(Number(await server.must(SHIMS))).toBeGreaterThan(0)
     expect(await server.must('systemctl show k3s -p ActiveState,ExecMainStatus')).toBe(
@@ -22,7 +22,7 @@ const survivors: Fact = {
   },
 }
 
-const closed: Fact = {
+const closed: K3sFact = {
   name: 'a stopped server: port 6443 is closed and kubectl says so with exit code 1',
   check: async ({ server }) => {
     await expect(curl(server, 'https://127.0.0.1:6443/ping')).rejects.toThrow(/exit 7/)
@@ -34,7 +34,7 @@ const closed: Fact = {
   },
 }
 
-const again: Fact = {
+const again: K3sFact = {
   name: 'started again: the same authorities and uid of kube-system, no second Node, the agent comes back by itself',
   check: async ({ server, agent }) => {
     const token = await server.must('cat /var/lib/rancher/k3s/server/token')
@@ -48,12 +48,12 @@ const again: Fact = {
         (await server.must('journalctl -q -o cat -u k3s | grep -c "generated self-signed CA" || :')).trim(),
       ),
     ).toBe(before)
-    await readyNode(server, server.name)
-    await readyNode(server, agent.name)
+    await waitForReadyNode(server, server.name)
+    await waitForReadyNode(server, agent.name)
     const first = (await findNode(server, agent.name))?.status.conditions.find((one) => one.type === 'Ready')
     expect(first?.status).toBe('True')
   },
 }
 
 /** Checks what stopping k3s leaves behind, and how k3s starts again afterwards. */
-export const stop: Chapter = { title: 'stop and start', facts: [survivors, closed, again] }
+export const stopChapter: K3sChapter = { title: 'stop and start', facts: [survivors, closed, again] }

@@ -21,7 +21,7 @@ export function readText(file: string): string | undefined {
 }
 
 /** Writes a file through a rename, creating its directory (0700) if needed. */
-export function writeWhole(file: string, text: string | Uint8Array, mode = 0o600): void {
+export function writeAtomically(file: string, text: string | Uint8Array, mode = 0o600): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   writeFileSync(`${file}.tmp`, text, { mode })
   renameSync(`${file}.tmp`, file)
@@ -38,7 +38,7 @@ export function readLink(link: string): string | undefined {
 }
 
 /** Creates or replaces a symlink. */
-export function linkTo(link: string, target: string): void {
+export function replaceSymlink(link: string, target: string): void {
   rmSync(link, { force: true })
   symlinkSync(target, link)
 }

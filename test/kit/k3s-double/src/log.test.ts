@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { logLine } from './log.ts'
+import { formatLogLine } from './log.ts'
 
 const at = new Date('2026-11-21T09:38:21.535Z')
 
@@ -12,5 +12,5 @@ it.each([
   ],
   ['a "b"\n', {}, 'time="2026-11-21T09:38:21Z" level=info msg="a \\"b\\"\\n"\n'],
 ])('formats %j like logrus', (message, fields, line) => {
-  expect(logLine(at, 'info', { message, fields })).toBe(line)
+  expect(formatLogLine(at, 'info', { message, fields })).toBe(line)
 })

@@ -1,14 +1,14 @@
 import { basename } from 'node:path'
-import type { Started } from './cli/run-node.ts'
+import type { Invocation } from './cli/run-node.ts'
 import { printHelp, unknownCommand } from './cli/help.ts'
-import { Fatal, makeLog } from './log.ts'
+import { FatalError, makeLog } from './log.ts'
 import { longVersion } from './world.ts'
 
 declare const K3S_DOUBLE_VERSION: string
 
 const toErr = (text: string): void => void process.stderr.write(text)
 
-type Run = (from: Started & { readonly out: (text: string) => void }) => Promise<number> | number
+type Run = (from: Invocation & { readonly out: (text: string) => void }) => Promise<number> | number
 
 const help: Run = (from) => printHelp(from.out, from.version)
 
@@ -48,7 +48,7 @@ void dispatch(basename(process.argv[1] ?? 'k3s'), process.argv.slice(2))
   .catch((error: unknown) => {
     makeLog(toErr)(
       'fatal',
-      error instanceof Fatal
+      error instanceof FatalError
         ? error.message
         : `Error: ${error instanceof Error ? error.stack : String(error)}`,
     )

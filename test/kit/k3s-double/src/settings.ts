@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { LOOKS_EVERY } from '../../etcd-model/learners.ts'
+import { LEARNER_CHECK_INTERVAL_MS } from '../../etcd-model/learners.ts'
 
 /** The points at which a test can make the stand-in crash, as in a power cut. */
-export const DIE_POINTS = [
+export const CRASH_POINTS = [
   'unpacked',
   'datastore-made',
   'tls-made',
@@ -13,10 +13,10 @@ export const DIE_POINTS = [
   'after-ready',
 ] as const
 
-export type DiePoint = (typeof DIE_POINTS)[number]
+export type CrashPoint = (typeof CRASH_POINTS)[number]
 
 /** Test settings for the stand-in, read from `/etc/k3s-double.json`. Times are in milliseconds. */
-export type Settings = {
+export type StandInSettings = {
   readonly unpackMs: number
   readonly apiMs: number
   readonly kubeletMs: number
@@ -34,7 +34,7 @@ export type Settings = {
    * The process kills itself with SIGKILL at this point. It does so once per host, tracked by a marker file,
    * or on every start with `dieAlways`.
    */
-  readonly dieAt: DiePoint | undefined
+  readonly dieAt: CrashPoint | undefined
   readonly dieAlways: boolean
   /** How often the etcd leader checks for learners to promote. */
   readonly promoteMs: number
@@ -53,7 +53,7 @@ export type Settings = {
   readonly sideEffects: boolean
 }
 
-const DEFAULTS: Settings = {
+const DEFAULTS: StandInSettings = {
   unpackMs: 50,
   apiMs: 150,
   kubeletMs: 100,
@@ -65,7 +65,7 @@ const DEFAULTS: Settings = {
   graceMs: 50_000,
   dieAt: undefined,
   dieAlways: false,
-  promoteMs: LOOKS_EVERY,
+  promoteMs: LEARNER_CHECK_INTERVAL_MS,
   manifestsMs: 1000,
   etcdTestMs: 500,
   etcd: '/usr/lib/drover-lab/etcd',
@@ -84,16 +84,16 @@ const readJson = (file: string): Record<string, unknown> => {
 }
 
 /** Reads the stand-in's settings. Throws on an unknown key or wrong type, so typos in tests are noticed. */
-export function readSettings(file: string): Settings {
-  const given = readJson(file)
-  for (const [key, value] of Object.entries(given)) {
+export function readSettings(file: string): StandInSettings {
+  const overrides = readJson(file)
+  for (const [key, value] of Object.entries(overrides)) {
     if (!(key in DEFAULTS)) throw new Error(`${file}: unknown setting ${key}`)
     const wanted = Object.entries(DEFAULTS).find(([name]) => name === key)?.[1]
     if (wanted !== undefined && typeof value !== typeof wanted)
       throw new Error(`${file}: ${key} must be a ${typeof wanted}`)
   }
-  const dieAt = DIE_POINTS.find((point) => point === given['dieAt'])
-  if (given['dieAt'] !== undefined && dieAt === undefined)
-    throw new Error(`${file}: dieAt must be one of ${DIE_POINTS.join(', ')}`)
-  return { ...DEFAULTS, ...given, dieAt }
+  const dieAt = CRASH_POINTS.find((point) => point === overrides['dieAt'])
+  if (overrides['dieAt'] !== undefined && dieAt === undefined)
+    throw new Error(`${file}: dieAt must be one of ${CRASH_POINTS.join(', ')}`)
+  return { ...DEFAULTS, ...overrides, dieAt }
 }

@@ -1,7 +1,7 @@
-import type { Options } from './config/options.ts'
+import type { K3sOptions } from './config/options.ts'
 import { readText } from './files.ts'
-import { Fatal } from './log.ts'
-import { pause, type World } from './world.ts'
+import { FatalError } from './log.ts'
+import { pause, type StandInContext } from './world.ts'
 
 const LIMIT_MS = 240_000
 
@@ -9,13 +9,13 @@ const LIMIT_MS = 240_000
  * Waits for the files named by `token-file` and `agent-token-file`. Like k3s, it waits up to four minutes and
  * logs a line on each poll.
  */
-export async function waitForTokenFiles(world: World, options: Options): Promise<void> {
+export async function waitForTokenFiles(context: StandInContext, options: K3sOptions): Promise<void> {
   const end = performance.now() + LIMIT_MS
   for (const file of [options.one('agent-token-file'), options.one('token-file')]) {
-    while (file !== undefined && file !== '' && readText(file) === undefined && !world.stopping.aborted) {
-      if (performance.now() > end) throw new Fatal('Error: context deadline exceeded')
-      world.log('info', `Waiting for file "${file}" to be created\n`)
-      await pause(world, world.settings.retryMs)
+    while (file !== undefined && file !== '' && readText(file) === undefined && !context.stopping.aborted) {
+      if (performance.now() > end) throw new FatalError('Error: context deadline exceeded')
+      context.log('info', `Waiting for file "${file}" to be created\n`)
+      await pause(context, context.settings.retryMs)
     }
   }
 }

@@ -1,22 +1,22 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { appendLedger, type LedgerEvent } from '../ledger.ts'
-import { writeWhole } from './files.ts'
+import { writeAtomically } from './files.ts'
 import type { Log } from './log.ts'
 import type { Paths } from './paths.ts'
-import type { DiePoint, Settings } from './settings.ts'
+import type { CrashPoint, StandInSettings } from './settings.ts'
 
 /** The context that is shared by all parts of a running stand-in server or agent. */
-export type World = {
+export type StandInContext = {
   readonly version: string
   readonly node: string
   readonly paths: Paths
-  readonly settings: Settings
+  readonly settings: StandInSettings
   readonly log: Log
   /** Appends an event to the ledger and fsyncs it. */
   readonly note: (event: LedgerEvent) => void
   /** Kills the process if the test's settings name this crash point. */
-  readonly reached: (point: DiePoint) => void
+  readonly reached: (point: CrashPoint) => void
   /** Registers a cleanup that runs before the process exits. */
   readonly onStop: (end: () => Promise<void>) => void
   /** Aborted when SIGTERM was received. */
@@ -24,19 +24,19 @@ export type World = {
 }
 
 /** The commit hash that the real k3s release reports. */
-export const COMMIT = 'af977adfe73957fa0dd678056876b9c18b201eab'
+export const K3S_COMMIT = 'af977adfe73957fa0dd678056876b9c18b201eab'
 
 /** `v1.36.2+k3s1 (af977adf)`, as every start and `--version` print it. */
-export const longVersion = (version: string): string => `${version} (${COMMIT.slice(0, 8)})`
+export const longVersion = (version: string): string => `${version} (${K3S_COMMIT.slice(0, 8)})`
 
-export function makeWorld(from: Omit<World, 'note' | 'reached'>): World {
+export function createStandInContext(from: Omit<StandInContext, 'note' | 'reached'>): StandInContext {
   const note = (event: LedgerEvent): void =>
     appendLedger(from.paths.ledger, { at: new Date().toISOString(), node: from.node, ...event })
-  const reached = (point: DiePoint): void => {
+  const reached = (point: CrashPoint): void => {
     if (from.settings.dieAt !== point) return
     const mark = `${from.paths.marks}/died-${point}`
     if (existsSync(mark) && !from.settings.dieAlways) return
-    writeWhole(mark, '')
+    writeAtomically(mark, '')
     note({ event: 'died', point })
     process.kill(process.pid, 'SIGKILL')
   }
@@ -44,6 +44,6 @@ export function makeWorld(from: Omit<World, 'note' | 'reached'>): World {
 }
 
 /** Sleeps, but returns early when the process is stopping. */
-export async function pause(world: Pick<World, 'stopping'>, milliseconds: number): Promise<void> {
-  await wait(milliseconds, undefined, { signal: world.stopping }).catch(() => undefined)
+export async function pause(context: Pick<StandInContext, 'stopping'>, milliseconds: number): Promise<void> {
+  await wait(milliseconds, undefined, { signal: context.stopping }).catch(() => undefined)
 }

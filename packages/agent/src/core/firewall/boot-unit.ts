@@ -1,15 +1,15 @@
-import { FIREWALL } from '@drover/protocol'
-import { OURS } from '../k3s/unit.ts'
+import { FIREWALL_LAYOUT } from '@drover/protocol'
+import { DROVER_FILE_HEADER } from '../k3s/unit.ts'
 
 /**
  * Renders the systemd unit that loads the saved firewall rules at boot, before the network and k3s, and again
  * after nftables.service flushes the ruleset. Stopping the unit leaves the rules in place.
  */
-export const renderBootUnit = (nft: string): string => `${OURS}
+export const renderFirewallBootUnit = (nft: string): string => `${DROVER_FILE_HEADER}
 [Unit]
-Description=Firewall rules that Drover keeps (table ${FIREWALL.table})
+Description=Firewall rules that Drover keeps (table ${FIREWALL_LAYOUT.table})
 DefaultDependencies=no
-ConditionPathExists=${FIREWALL.active}
+ConditionPathExists=${FIREWALL_LAYOUT.active}
 Wants=network-pre.target
 Before=network-pre.target k3s.service k3s-agent.service shutdown.target
 After=local-fs.target systemd-modules-load.service nftables.service
@@ -20,8 +20,8 @@ ReloadPropagatedFrom=nftables.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=${nft} -j -f ${FIREWALL.active}
-ExecReload=${nft} -j -f ${FIREWALL.active}
+ExecStart=${nft} -j -f ${FIREWALL_LAYOUT.active}
+ExecReload=${nft} -j -f ${FIREWALL_LAYOUT.active}
 ExecStop=/bin/true
 
 [Install]

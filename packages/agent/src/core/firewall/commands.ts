@@ -1,53 +1,68 @@
-import { canonicalRuleset, type Members, type Ruleset, rulesDigest } from '@drover/protocol'
-import { chainOf, elementsOf, generationOf, makeGeneration, MEMBER_SETS } from './generation.ts'
+import { canonicalRuleset, type FirewallMembers, type Ruleset, rulesDigest } from '@drover/protocol'
 import {
-  add,
-  ARMED,
-  chain,
-  edgeChain,
-  EDGE,
-  element,
-  flush,
-  goTo,
-  match,
-  meta,
+  generationChainName,
+  memberSetElements,
+  generationIdOf,
+  createGenerationCommands,
+  MEMBER_SETS,
+} from './generation.ts'
+import {
+  nftAdd,
+  ARMED_SET,
+  nftChain,
+  nftBaseChain,
+  BASE_CHAIN,
+  nftElement,
+  nftFlush,
+  nftGoto,
+  nftMatch,
+  nftMeta,
   type NftCommand,
-  remove,
-  rule,
-  set,
-  TABLE,
+  nftDelete,
+  nftRule,
+  nftSet,
+  NFT_TABLE,
 } from './nft.ts'
 
-const armedSet = set(ARMED, { type: 'nf_proto', flags: ['timeout'] })
+const armedSet = nftSet(ARMED_SET, { type: 'nf_proto', flags: ['timeout'] })
 
 /** The nft expression that jumps to a rule generation until the elements of the `armed` set time out. */
-export const armedGoto = (id: string) => [match(meta('nfproto'), `@${ARMED}`), goTo(chainOf(id))]
+export const trialGotoExpr = (id: string) => [
+  nftMatch(nftMeta('nfproto'), `@${ARMED_SET}`),
+  nftGoto(generationChainName(id)),
+]
 
 /** Commands that delete Drover's nftables table, whether or not it exists. */
-export const dropTable: readonly NftCommand[] = [add(TABLE), remove(TABLE)]
+export const dropTableCommands: readonly NftCommand[] = [nftAdd(NFT_TABLE), nftDelete(NFT_TABLE)]
 
 /** The first half of staging a ruleset: creates the new rule generation without sending traffic to it. */
-export const prepare = (ruleset: Ruleset): readonly NftCommand[] => [
-  add(TABLE),
-  ...makeGeneration(canonicalRuleset(ruleset)),
+export const prepareGenerationCommands = (ruleset: Ruleset): readonly NftCommand[] => [
+  nftAdd(NFT_TABLE),
+  ...createGenerationCommands(canonicalRuleset(ruleset)),
 ]
 
 /**
  * The second half of staging, in the same transaction: sends new connections through the new generation for
  * `windowMs`. The kernel then falls back to the previous generation, or to no filtering if there is none.
  */
-export const arm = (rules: string, active: string | null, windowMs: number): readonly NftCommand[] => {
+export const startTrialCommands = (
+  rules: string,
+  active: string | null,
+  windowMs: number,
+): readonly NftCommand[] => {
   const timeout = Math.ceil(windowMs / 1000)
   return [
-    add(armedSet),
-    flush(set(ARMED)),
-    add(edgeChain),
-    flush(chain(EDGE.name)),
-    add(rule(EDGE.name, armedGoto(generationOf(rules)))),
-    ...(active === null ? [] : [add(rule(EDGE.name, [goTo(chainOf(generationOf(active)))]))]),
-    add(
-      element(
-        ARMED,
+    nftAdd(armedSet),
+    nftFlush(nftSet(ARMED_SET)),
+    nftAdd(nftBaseChain),
+    nftFlush(nftChain(BASE_CHAIN.name)),
+    nftAdd(nftRule(BASE_CHAIN.name, trialGotoExpr(generationIdOf(rules)))),
+    ...(active === null
+      ? []
+      : [nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(generationIdOf(active)))]))]),
+    nftAdd(
+      nftElement(
+        ARMED_SET,
         ['ipv4', 'ipv6'].map((val) => ({ elem: { val, timeout } })),
       ),
     ),
@@ -55,16 +70,16 @@ export const arm = (rules: string, active: string | null, windowMs: number): rea
 }
 
 const dropGeneration = (id: string): readonly NftCommand[] => [
-  flush(chain(chainOf(id))),
-  remove(chain(chainOf(id))),
-  ...MEMBER_SETS.map(({ prefix }) => remove(set(prefix + id))),
+  nftFlush(nftChain(generationChainName(id))),
+  nftDelete(nftChain(generationChainName(id))),
+  ...MEMBER_SETS.map(({ prefix }) => nftDelete(nftSet(prefix + id))),
 ]
 
 /** Makes a rule generation permanent and deletes the others. */
-export const keep = (rules: string, others: readonly string[]): readonly NftCommand[] => [
-  flush(chain(EDGE.name)),
-  add(rule(EDGE.name, [goTo(chainOf(generationOf(rules)))])),
-  flush(set(ARMED)),
+export const commitGenerationCommands = (rules: string, others: readonly string[]): readonly NftCommand[] => [
+  nftFlush(nftChain(BASE_CHAIN.name)),
+  nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(generationIdOf(rules)))])),
+  nftFlush(nftSet(ARMED_SET)),
   ...others.flatMap(dropGeneration),
 ]
 
@@ -72,15 +87,15 @@ export const keep = (rules: string, others: readonly string[]): readonly NftComm
  * Replaces the entire table with the given ruleset in one transaction. Used at boot and after another tool
  * has flushed the rules.
  */
-export const whole = (ruleset: Ruleset): readonly NftCommand[] => {
-  const id = generationOf(rulesDigest(ruleset))
+export const replaceTableCommands = (ruleset: Ruleset): readonly NftCommand[] => {
+  const id = generationIdOf(rulesDigest(ruleset))
   return [
-    ...dropTable,
-    add(TABLE),
-    add(armedSet),
-    ...makeGeneration(canonicalRuleset(ruleset)),
-    add(edgeChain),
-    add(rule(EDGE.name, [goTo(chainOf(id))])),
+    ...dropTableCommands,
+    nftAdd(NFT_TABLE),
+    nftAdd(armedSet),
+    ...createGenerationCommands(canonicalRuleset(ruleset)),
+    nftAdd(nftBaseChain),
+    nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(id))])),
   ]
 }
 
@@ -88,17 +103,21 @@ export const whole = (ruleset: Ruleset): readonly NftCommand[] => {
  * Returns the set element changes that turn the current members into the desired ones, or nothing if they are
  * equal. Both inputs must be canonical.
  */
-export const changeMembers = (rules: string, from: Members, to: Members): readonly NftCommand[] => {
-  const id = generationOf(rules)
+export const updateMembersCommands = (
+  rules: string,
+  from: FirewallMembers,
+  to: FirewallMembers,
+): readonly NftCommand[] => {
+  const id = generationIdOf(rules)
   return MEMBER_SETS.flatMap((of) => {
-    const [had, wanted] = [elementsOf(from, of), elementsOf(to, of)]
-    const [old, next] = [new Set(had), new Set(wanted)]
+    const [current, wanted] = [memberSetElements(from, of), memberSetElements(to, of)]
+    const [old, next] = [new Set(current), new Set(wanted)]
     const added = wanted.filter((one) => !old.has(one))
-    const gone = had.filter((one) => !next.has(one))
+    const removed = current.filter((one) => !next.has(one))
     const name = of.prefix + id
     return [
-      ...(added.length === 0 ? [] : [add(element(name, added))]),
-      ...(gone.length === 0 ? [] : [remove(element(name, gone))]),
+      ...(added.length === 0 ? [] : [nftAdd(nftElement(name, added))]),
+      ...(removed.length === 0 ? [] : [nftDelete(nftElement(name, removed))]),
     ]
   })
 }

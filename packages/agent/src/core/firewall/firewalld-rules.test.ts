@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { firewalldRulesOf, parsePolicy } from './firewalld-rules.ts'
+import { firewalldRulesOf, parseFirewalldPolicy } from './firewalld-rules.ts'
 
 it('parses a policy file back into the rich rules that were given to firewalld', () => {
   const xml = `<?xml version="1.0" encoding="utf-8"?>
@@ -16,7 +16,7 @@ it('parses a policy file back into the rich rules that were given to firewalld',
   </rule>
   <ingress-zone name="ANY"/>
 </policy>`
-  expect(parsePolicy('drover', xml)).toEqual([
+  expect(parseFirewalldPolicy('drover', xml)).toEqual([
     ...firewalldRulesOf({ kind: 'tcp', from: 'fd00::11', ports: ['2379-2380'] }),
     ...firewalldRulesOf({ kind: 'vrrp', from: '10.0.0.11' }),
   ])

@@ -1,45 +1,45 @@
 import { cidrsBetween, type Json, mergeCidrs, mergePorts } from '@drover/protocol'
-import type { Expr } from './nft.ts'
+import type { NftExpr } from './nft.ts'
 
-type Fields = { readonly [key: string]: Json }
-const isFields = (value: Json | undefined): value is Fields =>
+type JsonObject = { readonly [key: string]: Json }
+const isObject = (value: Json | undefined): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns the value at a path in nested JSON objects, or undefined if the path doesn't exist. */
-export const fieldOf = (value: Json | undefined, ...path: readonly string[]): Json | undefined =>
-  path.reduce<Json | undefined>((at, key) => (isFields(at) ? at[key] : undefined), value)
+export const jsonField = (value: Json | undefined, ...path: readonly string[]): Json | undefined =>
+  path.reduce<Json | undefined>((at, key) => (isObject(at) ? at[key] : undefined), value)
 
 /** Returns the value if it is an array, and an empty array otherwise. */
-export const listOf = (value: Json | undefined): readonly Json[] =>
+export const jsonArray = (value: Json | undefined): readonly Json[] =>
   Array.isArray(value) ? (value as readonly Json[]) : []
 
 const networkOf = (value: Json): readonly string[] => {
-  const [addr, len] = [fieldOf(value, 'prefix', 'addr'), fieldOf(value, 'prefix', 'len')]
+  const [addr, len] = [jsonField(value, 'prefix', 'addr'), jsonField(value, 'prefix', 'len')]
   if (typeof addr === 'string' && typeof len === 'number') return [`${addr}/${String(len)}`]
-  const [first, last] = listOf(fieldOf(value, 'range'))
+  const [first, last] = jsonArray(jsonField(value, 'range'))
   if (typeof first === 'string' && typeof last === 'string') return cidrsBetween(first, last)
   return typeof value === 'string' ? [value] : []
 }
 
-const isName = (value: Json | undefined): value is string =>
+const isSetReference = (value: Json | undefined): value is string =>
   typeof value === 'string' && value.startsWith('@')
 
 /** Returns the values in the right operand of an nft match, which is a single value or an anonymous set. */
-export const valuesOf = (right: Json | undefined): readonly Json[] => {
-  const members = fieldOf(right, 'set')
-  if (members !== undefined) return listOf(members)
+export const operandValues = (right: Json | undefined): readonly Json[] => {
+  const members = jsonField(right, 'set')
+  if (members !== undefined) return jsonArray(members)
   return right === undefined ? [] : [right]
 }
 
 /** Returns the merged CIDRs in the right operand of an nft address match. */
-export const networksIn = (right: Json | undefined): string[] =>
-  mergeCidrs(valuesOf(right).flatMap(networkOf))
+export const operandNetworks = (right: Json | undefined): string[] =>
+  mergeCidrs(operandValues(right).flatMap(networkOf))
 
 /** Returns the merged ports in the right operand of an nft port match. */
-export const portsIn = (right: Json | undefined): (number | string)[] =>
+export const operandPorts = (right: Json | undefined): (number | string)[] =>
   mergePorts(
-    valuesOf(right).flatMap((value) => {
-      const [first, last] = listOf(fieldOf(value, 'range'))
+    operandValues(right).flatMap((value) => {
+      const [first, last] = jsonArray(jsonField(value, 'range'))
       if (typeof first === 'number' && typeof last === 'number')
         return [first === last ? first : `${String(first)}-${String(last)}`]
       return typeof value === 'number' ? [value] : []
@@ -47,46 +47,52 @@ export const portsIn = (right: Json | undefined): (number | string)[] =>
   )
 
 /** nft prints protocols by name if the system has a protocol list, so convert them back to numbers. */
-const wordOf = (value: Json): string => {
+const operandString = (value: Json): string => {
   if (value === 'igmp') return '2'
   if (value === 'vrrp') return '112'
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
 /** Returns the values in the right operand of an nft match as sorted strings. */
-export const wordsIn = (right: Json | undefined): string[] => {
-  const values = Array.isArray(right) ? (right as readonly Json[]) : valuesOf(right)
-  return values.map(wordOf).toSorted()
+export const operandStrings = (right: Json | undefined): string[] => {
+  const values = Array.isArray(right) ? (right as readonly Json[]) : operandValues(right)
+  return values.map(operandString).toSorted()
 }
 
 const rightSide = (left: Json | undefined, right: Json | undefined): Json => {
-  if (isName(right)) return right
-  const name = fieldOf(left, 'payload', 'field')
-  if (name === 'saddr' || name === 'daddr') return networksIn(right)
-  return name === 'dport' || name === 'sport' ? portsIn(right) : wordsIn(right)
+  if (isSetReference(right)) return right
+  const name = jsonField(left, 'payload', 'field')
+  if (name === 'saddr' || name === 'daddr') return operandNetworks(right)
+  return name === 'dport' || name === 'sport' ? operandPorts(right) : operandStrings(right)
 }
 
 /** Newer nft versions print a single flag without an enclosing array. */
 const leftSide = (left: Json | undefined): Json => {
-  const flags = fieldOf(left, 'fib', 'flags')
+  const flags = jsonField(left, 'fib', 'flags')
   return flags === undefined
     ? (left ?? null)
-    : ['fib', fieldOf(left, 'fib', 'result') ?? null, Array.isArray(flags) ? flags : [flags]]
+    : ['fib', jsonField(left, 'fib', 'result') ?? null, Array.isArray(flags) ? flags : [flags]]
 }
 
-const normalOne = (part: Json): Json => {
-  const matched = fieldOf(part, 'match')
+const normalizeStatement = (part: Json): Json => {
+  const matched = jsonField(part, 'match')
   if (matched !== undefined) {
-    const [left, right, op] = [fieldOf(matched, 'left'), fieldOf(matched, 'right'), fieldOf(matched, 'op')]
+    const [left, right, op] = [
+      jsonField(matched, 'left'),
+      jsonField(matched, 'right'),
+      jsonField(matched, 'op'),
+    ]
     return ['match', leftSide(left), op === 'in' ? '==' : (op ?? null), rightSide(left, right)]
   }
-  if (fieldOf(part, 'counter') !== undefined) return ['counter']
-  const limit = fieldOf(part, 'limit')
-  return limit === undefined ? part : ['limit', fieldOf(limit, 'rate') ?? null, fieldOf(limit, 'per') ?? null]
+  if (jsonField(part, 'counter') !== undefined) return ['counter']
+  const limit = jsonField(part, 'limit')
+  return limit === undefined
+    ? part
+    : ['limit', jsonField(limit, 'rate') ?? null, jsonField(limit, 'per') ?? null]
 }
 
 /**
  * Normalizes a rule so that Drover's version can be compared with the kernel's. Counter values are removed,
  * and sets are merged and sorted.
  */
-export const normalRule = (expr: Expr): string => JSON.stringify(expr.map(normalOne))
+export const normalizeNftRule = (expr: NftExpr): string => JSON.stringify(expr.map(normalizeStatement))

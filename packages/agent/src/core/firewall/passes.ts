@@ -1,11 +1,9 @@
-import { canonicalRuleset, type Ports, type Ruleset, type Source } from '@drover/protocol'
-import { cover } from './cover.ts'
+import { canonicalRuleset, type PortOrRange, type Ruleset, type FirewallSource } from '@drover/protocol'
+import { aggregateCidrs } from './cover.ts'
 
-/**
- * Traffic that a firewall front end (ufw or firewalld) must allow, so that only Drover's own rules filter it.
- */
-export type Pass = { readonly from: string } & (
-  | { readonly kind: 'tcp' | 'udp'; readonly ports: readonly Ports[] }
+/** Traffic that a firewall front end (ufw or firewalld) must allow, so that only Drover's own rules filter it. */
+export type FirewallAllowance = { readonly from: string } & (
+  | { readonly kind: 'tcp' | 'udp'; readonly ports: readonly PortOrRange[] }
   | { readonly kind: 'vrrp' }
   /** Traffic from pods to their host, and traffic forwarded to and from pods. */
   | { readonly kind: 'pods' }
@@ -15,17 +13,24 @@ export type Pass = { readonly from: string } & (
  * A firewall front end takes about 250 ms per rule. Above this many sources it gets aggregated networks, and
  * only Drover's table lists the individual addresses.
  */
-const MOST = 12
+const MAX_SOURCES = 12
 
 /** Cached because the agent needs the result every few seconds, usually for the same ruleset. */
-const KNOWN = new WeakMap<Ruleset, readonly Pass[]>()
+const CACHE = new WeakMap<Ruleset, readonly FirewallAllowance[]>()
 
-const make = ({ admit, admins, nodes, servers, overlay, vrrp }: Ruleset): readonly Pass[] => {
-  const sources: Readonly<Record<Source, readonly string[]>> = {
+const buildAllowances = ({
+  admit,
+  admins,
+  nodes,
+  servers,
+  overlay,
+  vrrp,
+}: Ruleset): readonly FirewallAllowance[] => {
+  const sources: Readonly<Record<FirewallSource, readonly string[]>> = {
     anyone: ['0.0.0.0/0', '::/0'],
-    admins: cover(admins, MOST),
-    nodes: cover(nodes, MOST),
-    servers: cover(servers, MOST),
+    admins: aggregateCidrs(admins, MAX_SOURCES),
+    nodes: aggregateCidrs(nodes, MAX_SOURCES),
+    servers: aggregateCidrs(servers, MAX_SOURCES),
   }
   return [
     ...admit.flatMap(({ from: who, proto, ports }) =>
@@ -37,8 +42,8 @@ const make = ({ admit, admins, nodes, servers, overlay, vrrp }: Ruleset): readon
 }
 
 /** Returns the traffic that ufw or firewalld must allow for a ruleset to work. */
-export const passesOf = (ruleset: Ruleset): readonly Pass[] => {
-  const passes = KNOWN.get(ruleset) ?? make(canonicalRuleset(ruleset))
-  KNOWN.set(ruleset, passes)
-  return passes
+export const firewallAllowancesOf = (ruleset: Ruleset): readonly FirewallAllowance[] => {
+  const allowances = CACHE.get(ruleset) ?? buildAllowances(canonicalRuleset(ruleset))
+  CACHE.set(ruleset, allowances)
+  return allowances
 }

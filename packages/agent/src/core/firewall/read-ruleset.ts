@@ -1,39 +1,52 @@
 import {
-  type Admit,
+  type AllowRule,
   canonicalRuleset,
   type Json,
-  type Members,
+  type FirewallMembers,
   type Ruleset,
   rulesDigest,
-  type Source,
+  type FirewallSource,
 } from '@drover/protocol'
-import { chainOf, generationOf, MEMBER_SETS, rulesOf, VRRP } from './generation.ts'
-import type { Expr } from './nft.ts'
-import { fieldOf, networksIn, normalRule, portsIn, valuesOf, wordsIn } from './normal.ts'
-import type { Table } from './table.ts'
+import {
+  generationChainName,
+  generationIdOf,
+  MEMBER_SETS,
+  generationRules,
+  VRRP_PROTOCOL,
+} from './generation.ts'
+import type { NftExpr } from './nft.ts'
+import {
+  jsonField,
+  operandNetworks,
+  normalizeNftRule,
+  operandPorts,
+  operandValues,
+  operandStrings,
+} from './normal.ts'
+import type { NftTable } from './table.ts'
 
 type Match = { readonly field: string; readonly protocol: string; readonly right: Json | undefined }
 
-const matchesOf = (expr: Expr): readonly Match[] =>
+const matchesOf = (expr: NftExpr): readonly Match[] =>
   expr.flatMap((part) => {
-    const left = fieldOf(part, 'match', 'left', 'payload')
-    const [name, protocol] = [fieldOf(left, 'field'), fieldOf(left, 'protocol')]
+    const left = jsonField(part, 'match', 'left', 'payload')
+    const [name, protocol] = [jsonField(left, 'field'), jsonField(left, 'protocol')]
     return typeof name === 'string' && typeof protocol === 'string'
-      ? [{ field: name, protocol, right: fieldOf(part, 'match', 'right') }]
+      ? [{ field: name, protocol, right: jsonField(part, 'match', 'right') }]
       : []
   })
 
-const sourceOf = (right: Json | undefined): Source => {
+const sourceOf = (right: Json | undefined): FirewallSource => {
   if (typeof right === 'string' && right.startsWith('@node')) return 'nodes'
   return typeof right === 'string' && right.startsWith('@srv') ? 'servers' : 'admins'
 }
 
-type Found = { readonly admit: Admit; readonly admins: readonly string[] }
+type ParsedAdmit = { readonly admit: AllowRule; readonly admins: readonly string[] }
 
-const isAccept = (expr: Expr): boolean => fieldOf(expr.at(-1), 'accept') !== undefined
+const isAccept = (expr: NftExpr): boolean => jsonField(expr.at(-1), 'accept') !== undefined
 
 /** Parses an nft rule that opens ports. Returns null for any other rule. */
-const admitOf = (expr: Expr): Found | null => {
+const admitOf = (expr: NftExpr): ParsedAdmit | null => {
   const matches = matchesOf(expr)
   const [port, ...others] = matches.filter(({ field }) => field === 'dport')
   if (
@@ -46,43 +59,43 @@ const admitOf = (expr: Expr): Found | null => {
   if (port.protocol !== 'tcp' && port.protocol !== 'udp') return null
   const address = matches.find(({ field }) => field === 'saddr')
   const from = address === undefined ? 'anyone' : sourceOf(address.right)
-  const admins = from === 'admins' ? networksIn(address?.right) : []
-  return { admit: { from, proto: port.protocol, ports: portsIn(port.right) }, admins }
+  const admins = from === 'admins' ? operandNetworks(address?.right) : []
+  return { admit: { from, proto: port.protocol, ports: operandPorts(port.right) }, admins }
 }
 
-const overlayOf = (rules: readonly Expr[]): readonly string[] =>
+const overlayOf = (rules: readonly NftExpr[]): readonly string[] =>
   rules.flatMap((expr) =>
-    matchesOf(expr).flatMap(({ field, right }) => (field === 'daddr' ? networksIn(right) : [])),
+    matchesOf(expr).flatMap(({ field, right }) => (field === 'daddr' ? operandNetworks(right) : [])),
   )
 
-const guardedOf = (rules: readonly Expr[]): readonly string[] => {
+const guardedOf = (rules: readonly NftExpr[]): readonly string[] => {
   const first = rules
     .map(([part]) => part)
-    .find((part) => fieldOf(part, 'match', 'left', 'meta', 'key') === 'iifname')
-  return wordsIn(fieldOf(first, 'match', 'right'))
+    .find((part) => jsonField(part, 'match', 'left', 'meta', 'key') === 'iifname')
+  return operandStrings(jsonField(first, 'match', 'right'))
 }
 
 /** Returns the interfaces that the rules for cluster members exclude. */
-const outsideOf = (rules: readonly Expr[]): readonly string[] => {
+const outsideOf = (rules: readonly NftExpr[]): readonly string[] => {
   const forMembers = rules.find((expr) =>
-    expr.some((part) => /^@(?:node|srv)/.test(wordsIn(fieldOf(part, 'match', 'right')).join(' '))),
+    expr.some((part) => /^@(?:node|srv)/.test(operandStrings(jsonField(part, 'match', 'right')).join(' '))),
   )
-  const nic = forMembers?.find((part) => fieldOf(part, 'match', 'left', 'meta', 'key') === 'iifname')
-  return wordsIn(fieldOf(nic, 'match', 'right'))
+  const nic = forMembers?.find((part) => jsonField(part, 'match', 'left', 'meta', 'key') === 'iifname')
+  return operandStrings(jsonField(nic, 'match', 'right'))
 }
 
-const admitsVrrp = (expr: Expr): boolean =>
+const admitsVrrp = (expr: NftExpr): boolean =>
   expr.some(
     (part) =>
-      fieldOf(part, 'match', 'left', 'meta', 'key') === 'l4proto' &&
-      wordsIn(fieldOf(part, 'match', 'right')).includes(String(VRRP)),
+      jsonField(part, 'match', 'left', 'meta', 'key') === 'l4proto' &&
+      operandStrings(jsonField(part, 'match', 'right')).includes(String(VRRP_PROTOCOL)),
   )
 
-const membersOf = (table: Table, id: string): Members => {
+const membersOf = (table: NftTable, id: string): FirewallMembers => {
   const of = (list: 'nodes' | 'servers'): string[] =>
     MEMBER_SETS.filter((one) => one.list === list).flatMap(({ prefix }) =>
       (table.sets.get(prefix + id) ?? []).flatMap((one) =>
-        valuesOf(one).filter((value) => typeof value === 'string'),
+        operandValues(one).filter((value) => typeof value === 'string'),
       ),
     )
   return { nodes: of('nodes'), servers: of('servers') }
@@ -92,8 +105,8 @@ const membersOf = (table: Table, id: string): Members => {
  * Reconstructs the ruleset behind a generation from its nft rules. Returns null unless that ruleset would
  * generate exactly the same rules.
  */
-export const readRuleset = (table: Table, id: string): Ruleset | null => {
-  const rules = table.rules.get(chainOf(id)) ?? []
+export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null => {
+  const rules = table.rules.get(generationChainName(id)) ?? []
   const found = rules.map(admitOf).filter((one) => one !== null)
   const outside = [...outsideOf(rules)]
   const ruleset = canonicalRuleset({
@@ -105,8 +118,8 @@ export const readRuleset = (table: Table, id: string): Ruleset | null => {
     ...(outside.length === 0 ? {} : { outside }),
     ...(rules.some(admitsVrrp) ? { vrrp: true } : {}),
   })
-  const wanted = rulesOf(ruleset, id).map(normalRule)
+  const wanted = generationRules(ruleset, id).map(normalizeNftRule)
   const isExact =
-    wanted.length === rules.length && rules.every((expr, index) => normalRule(expr) === wanted[index])
-  return isExact && generationOf(rulesDigest(ruleset)) === id ? ruleset : null
+    wanted.length === rules.length && rules.every((expr, index) => normalizeNftRule(expr) === wanted[index])
+  return isExact && generationIdOf(rulesDigest(ruleset)) === id ? ruleset : null
 }

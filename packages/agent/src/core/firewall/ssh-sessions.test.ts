@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { sshPorts, sshSessions } from './ssh-sessions.ts'
+import { parseSshPorts, parseSshSessions } from './ssh-sessions.ts'
 
 const LISTENING = `LISTEN 0 128 0.0.0.0:2222 0.0.0.0:* users:(("sshd",pid=70,fd=3))
 LISTEN 0 128 [::]:2222 [::]:* users:(("sshd",pid=70,fd=4))
@@ -17,12 +17,12 @@ const ESTABLISHED = `0 0 10.0.0.11:2222 10.0.0.2:50000
 `
 
 test('finds the ports that sshd listens on and always includes 22', () => {
-  expect(sshPorts(LISTENING)).toEqual([22, 2222])
-  expect(sshPorts('')).toEqual([22])
+  expect(parseSshPorts(LISTENING)).toEqual([22, 2222])
+  expect(parseSshPorts('')).toEqual([22])
 })
 
 test('finds inbound SSH sessions and unwraps IPv4-mapped addresses', () => {
-  expect(sshSessions(ESTABLISHED, [22, 2222])).toEqual([
+  expect(parseSshSessions(ESTABLISHED, [22, 2222])).toEqual([
     { local: '10.0.0.11', port: 2222, peer: '10.0.0.2' },
     { local: '10.0.0.11', port: 22, peer: '10.0.0.3' },
     { local: 'fe80::1', port: 22, peer: 'fe80::2' },

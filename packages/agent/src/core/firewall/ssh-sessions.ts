@@ -10,7 +10,7 @@ const endpoint = (text: string): { readonly ip: string; readonly port: number } 
  * Parses sshd's listening ports from `ss -tlnpH` output. Port 22 is always included, which also covers
  * systemd socket activation.
  */
-export const sshPorts = (listening: string): readonly number[] => {
+export const parseSshPorts = (listening: string): readonly number[] => {
   const lines = listening.split('\n').filter((line) => line.includes('"sshd"') || line.includes('"systemd"'))
   const ports = lines.flatMap((line) => {
     const port = Number(/:(\d+)$/.exec(line.trim().split(/\s+/)[3] ?? '')?.[1] ?? 0)
@@ -20,7 +20,7 @@ export const sshPorts = (listening: string): readonly number[] => {
 }
 
 /** Parses the inbound sessions on the given ports from `ss -tnH state established` output. */
-export const sshSessions = (established: string, ports: readonly number[]): readonly SshSession[] =>
+export const parseSshSessions = (established: string, ports: readonly number[]): readonly SshSession[] =>
   established.split('\n').flatMap((line) => {
     const words = line.trim().split(/\s+/)
     const [local, peer] = [endpoint(words[2] ?? ''), endpoint(words[3] ?? '')]

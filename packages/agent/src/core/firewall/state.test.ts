@@ -1,10 +1,16 @@
 import { readFileSync } from 'node:fs'
-import { type Json, digestsOf, type Ruleset, EXAMPLE_RULESET } from '@drover/protocol'
+import { type Json, rulesetDigests, type Ruleset, EXAMPLE_RULESET } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { arm, changeMembers, keep, prepare, whole } from './commands.ts'
-import { transaction } from './nft.ts'
-import { NO_TABLE, stateOf } from './state.ts'
-import { parseTable } from './table.ts'
+import {
+  startTrialCommands,
+  updateMembersCommands,
+  commitGenerationCommands,
+  prepareGenerationCommands,
+  replaceTableCommands,
+} from './commands.ts'
+import { renderNftTransaction } from './nft.ts'
+import { NO_TABLE, firewallStateOf } from './state.ts'
+import { parseNftTable } from './table.ts'
 
 const BASE = EXAMPLE_RULESET
 const RULES: Ruleset = {
@@ -29,8 +35,8 @@ const LISTED = readFileSync(
   'utf8',
 )
 
-const file = (ruleset: Ruleset): string => transaction(whole(ruleset))
-const read = (text: string): ReturnType<typeof stateOf> => stateOf(parseTable(text))
+const file = (ruleset: Ruleset): string => renderNftTransaction(replaceTableCommands(ruleset))
+const read = (text: string): ReturnType<typeof firewallStateOf> => firewallStateOf(parseNftTable(text))
 
 /** Returns the nft listing with one object modified. */
 const changed = (find: RegExp, change: (text: string) => string): string => {
@@ -47,27 +53,27 @@ const changed = (find: RegExp, change: (text: string) => string): string => {
 describe('reading the nftables table', () => {
   it('derives the same ruleset digests from the kernel listing and from the saved file', () => {
     expect(read(LISTED)).toMatchObject({
-      active: { digests: digestsOf(RULES) },
+      active: { digests: rulesetDigests(RULES) },
       staged: null,
       expired: false,
     })
-    expect(read(file(RULES)).active?.digests).toEqual(digestsOf(RULES))
+    expect(read(file(RULES)).active?.digests).toEqual(rulesetDigests(RULES))
     expect(read(LISTED).active?.ruleset).toEqual(read(file(RULES)).active?.ruleset)
   })
 
   it('detects the VRRP rule whether nft prints the protocol by number or by name', () => {
     const shared: Ruleset = { ...RULES, vrrp: true }
-    expect(digestsOf(shared).rules).not.toBe(digestsOf(RULES).rules)
+    expect(rulesetDigests(shared).rules).not.toBe(rulesetDigests(RULES).rules)
     for (const text of [file(shared), file(shared).replace('"right":112', '"right":"vrrp"')])
-      expect(read(text).active?.digests).toEqual(digestsOf(shared))
+      expect(read(text).active?.digests).toEqual(rulesetDigests(shared))
   })
 
   it('reads back the interfaces excluded from the rules for members', () => {
     for (const outside of [['eth1'], ['eth1', 'eth2']]) {
-      const apart: Ruleset = { ...RULES, outside, vrrp: true }
-      expect(digestsOf(apart).rules).not.toBe(digestsOf({ ...RULES, vrrp: true }).rules)
-      expect(read(file(apart)).active).toEqual({
-        digests: digestsOf(apart),
+      const withOutside: Ruleset = { ...RULES, outside, vrrp: true }
+      expect(rulesetDigests(withOutside).rules).not.toBe(rulesetDigests({ ...RULES, vrrp: true }).rules)
+      expect(read(file(withOutside)).active).toEqual({
+        digests: rulesetDigests(withOutside),
         ruleset: expect.objectContaining({ outside }) as unknown,
       })
     }
@@ -83,34 +89,37 @@ describe('reading the nftables table', () => {
     ['another policy', /"hook"/, ['"policy":"accept"', '"policy":"drop"']],
   ])('detects %s as a change made outside Drover', (_what, find, [from = '', to = '']) => {
     const state = read(changed(find, (text) => text.replace(from, to)))
-    expect(state.active?.digests).not.toEqual(digestsOf(RULES))
+    expect(state.active?.digests).not.toEqual(rulesetDigests(RULES))
   })
 
   it('reflects a removed member address in the digests', () => {
     const less = read(
       changed(/"node4_/, (text) => text.replace('"10.0.0.77",', '').replace(',"10.0.0.77"', '')),
     )
-    expect(less.active?.digests).toEqual(digestsOf({ ...RULES, nodes: ['10.0.0.11'] }))
+    expect(less.active?.digests).toEqual(rulesetDigests({ ...RULES, nodes: ['10.0.0.11'] }))
   })
 
   it('reports no active rules when the table is missing or only prepared', () => {
     expect(read('{"nftables":[]}')).toEqual(NO_TABLE)
-    expect(read(transaction(prepare(RULES)))).toMatchObject({
+    expect(read(renderNftTransaction(prepareGenerationCommands(RULES)))).toMatchObject({
       active: null,
       staged: null,
-      generations: [digestsOf(RULES).rules.slice(0, 12)],
+      generations: [rulesetDigests(RULES).rules.slice(0, 12)],
     })
   })
 
   it('distinguishes a running firewall trial from an expired one', () => {
-    const staged = [...prepare(RULES), ...arm(digestsOf(RULES).rules, null, 2_500)]
-    expect(read(transaction(staged))).toMatchObject({
+    const staged = [
+      ...prepareGenerationCommands(RULES),
+      ...startTrialCommands(rulesetDigests(RULES).rules, null, 2_500),
+    ]
+    expect(read(renderNftTransaction(staged))).toMatchObject({
       active: null,
-      staged: { digests: digestsOf(RULES) },
+      staged: { digests: rulesetDigests(RULES) },
       expired: false,
     })
     expect(JSON.stringify(staged)).toContain('"timeout":3')
-    expect(read(transaction(staged.slice(0, -1)))).toMatchObject({
+    expect(read(renderNftTransaction(staged.slice(0, -1)))).toMatchObject({
       active: null,
       staged: null,
       expired: true,
@@ -120,17 +129,17 @@ describe('reading the nftables table', () => {
 
 describe('updating the nftables table', () => {
   it('commits one rule generation and deletes the listed others', () => {
-    const text = JSON.stringify(keep(digestsOf(RULES).rules, ['abcdefabcdef']))
+    const text = JSON.stringify(commitGenerationCommands(rulesetDigests(RULES).rules, ['abcdefabcdef']))
     expect(text).toContain('gen_abcdefabcdef')
     expect(text.match(/"delete"/g)).toHaveLength(5)
   })
 
   it('adds and removes only the member addresses that changed', () => {
     const to = { nodes: ['10.0.0.11', 'fd00::9'], servers: ['10.0.0.11'] }
-    const text = JSON.stringify(changeMembers(digestsOf(RULES).rules, RULES, to))
+    const text = JSON.stringify(updateMembersCommands(rulesetDigests(RULES).rules, RULES, to))
     expect(text).toMatch(/add.*node6_.*fd00::9/)
     expect(text).toMatch(/delete.*node4_\w+","elem":\["10.0.0.77"\]/)
     expect(text).not.toContain('"rule"')
-    expect(changeMembers(digestsOf(RULES).rules, to, to)).toEqual([])
+    expect(updateMembersCommands(rulesetDigests(RULES).rules, to, to)).toEqual([])
   })
 })

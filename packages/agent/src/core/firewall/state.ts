@@ -1,25 +1,25 @@
-import { type Digests, digestsOf, type Ruleset } from '@drover/protocol'
-import { armedGoto } from './commands.ts'
-import { chainOf } from './generation.ts'
-import { ARMED, EDGE, type Expr, goTo } from './nft.ts'
-import { fieldOf, normalRule } from './normal.ts'
-import { readRuleset } from './read-ruleset.ts'
-import type { Table } from './table.ts'
+import { type RulesetDigests, rulesetDigests, type Ruleset } from '@drover/protocol'
+import { trialGotoExpr } from './commands.ts'
+import { generationChainName } from './generation.ts'
+import { ARMED_SET, BASE_CHAIN, type NftExpr, nftGoto } from './nft.ts'
+import { jsonField, normalizeNftRule } from './normal.ts'
+import { reconstructRuleset } from './read-ruleset.ts'
+import type { NftTable } from './table.ts'
 
 /**
  * A rule generation that is loaded in the kernel. `ruleset` is null if the rules were modified outside
  * Drover.
  */
-export type Held = { readonly digests: Digests; readonly ruleset: Ruleset | null }
+export type LoadedGeneration = { readonly digests: RulesetDigests; readonly ruleset: Ruleset | null }
 
 /** The current state of Drover's nftables table. */
 export type FirewallState = {
-  readonly active: Held | null
+  readonly active: LoadedGeneration | null
   /**
    * The generation on trial. Null once the kernel timer has expired, although its rules may still be in the
    * table.
    */
-  readonly staged: Held | null
+  readonly staged: LoadedGeneration | null
   /** True if an expired trial left its rules in the table. */
   readonly expired: boolean
   /** The IDs of all generations in the table, whether in use or not. */
@@ -30,29 +30,32 @@ export type FirewallState = {
 export const NO_TABLE: FirewallState = { active: null, staged: null, expired: false, generations: [] }
 
 /** Placeholder digests that match no ruleset, used for rules modified outside Drover. */
-const CHANGED: Digests = { rules: '0'.repeat(64), members: '0'.repeat(64) }
+const MODIFIED_DIGESTS: RulesetDigests = { rules: '0'.repeat(64), members: '0'.repeat(64) }
 
-const PREFIX = chainOf('')
+const PREFIX = generationChainName('')
 
-const heldOf = (table: Table, id: string): Held => {
-  const ruleset = readRuleset(table, id)
-  return { digests: ruleset === null ? CHANGED : digestsOf(ruleset), ruleset }
+const loadedGeneration = (table: NftTable, id: string): LoadedGeneration => {
+  const ruleset = reconstructRuleset(table, id)
+  return { digests: ruleset === null ? MODIFIED_DIGESTS : rulesetDigests(ruleset), ruleset }
 }
 
-const targetOf = (expr: Expr | undefined): string | null => {
-  const target = expr === undefined ? undefined : fieldOf(expr.at(-1), 'goto', 'target')
+const targetOf = (expr: NftExpr | undefined): string | null => {
+  const target = expr === undefined ? undefined : jsonField(expr.at(-1), 'goto', 'target')
   return typeof target === 'string' && target.startsWith(PREFIX) ? target.slice(PREFIX.length) : null
 }
 
-const isEdge = (table: Table): boolean =>
-  Object.entries(EDGE).every(([key, value]) => fieldOf(table.chains.get(EDGE.name), key) === value)
+const hasExpectedBaseChain = (table: NftTable): boolean =>
+  Object.entries(BASE_CHAIN).every(
+    ([key, value]) => jsonField(table.chains.get(BASE_CHAIN.name), key) === value,
+  )
 
-type Dispatch = { readonly staged: string | null; readonly active: string | null; readonly whole: boolean }
+type Dispatch = { readonly staged: string | null; readonly active: string | null; readonly isIntact: boolean }
 
-const dispatchOf = (rules: readonly Expr[]): Dispatch => {
+const dispatchOf = (rules: readonly NftExpr[]): Dispatch => {
   const first = rules[0]
   const id = targetOf(first)
-  const isArmed = id !== null && first !== undefined && normalRule(first) === normalRule(armedGoto(id))
+  const isArmed =
+    id !== null && first !== undefined && normalizeNftRule(first) === normalizeNftRule(trialGotoExpr(id))
   const staged = isArmed ? id : null
   const rest = isArmed ? rules.slice(1) : rules
   const active = targetOf(rest[0])
@@ -61,31 +64,31 @@ const dispatchOf = (rules: readonly Expr[]): Dispatch => {
       ? rest.length === 0
       : rest.length === 1 &&
         rest[0] !== undefined &&
-        normalRule(rest[0]) === normalRule([goTo(chainOf(active))])
-  return { staged, active, whole: plain && (staged !== null || active !== null) }
+        normalizeNftRule(rest[0]) === normalizeNftRule([nftGoto(generationChainName(active))])
+  return { staged, active, isIntact: plain && (staged !== null || active !== null) }
 }
 
 /**
  * Determines which rule generations are active and staged. Anything unexpected counts as modified outside
  * Drover.
  */
-export const stateOf = (table: Table): FirewallState => {
+export const firewallStateOf = (table: NftTable): FirewallState => {
   const generations = [...table.chains.keys()]
     .filter((name) => name.startsWith(PREFIX))
     .map((name) => name.slice(PREFIX.length))
-  if (!table.chains.has(EDGE.name)) return { ...NO_TABLE, generations }
-  const { staged, active, whole } = dispatchOf(table.rules.get(EDGE.name) ?? [])
-  if (!isEdge(table) || !whole)
-    return { active: { digests: CHANGED, ruleset: null }, staged: null, expired: false, generations }
-  const isArmed = (table.sets.get(ARMED) ?? []).length > 0
+  if (!table.chains.has(BASE_CHAIN.name)) return { ...NO_TABLE, generations }
+  const { staged, active, isIntact } = dispatchOf(table.rules.get(BASE_CHAIN.name) ?? [])
+  if (!hasExpectedBaseChain(table) || !isIntact)
+    return { active: { digests: MODIFIED_DIGESTS, ruleset: null }, staged: null, expired: false, generations }
+  const isArmed = (table.sets.get(ARMED_SET) ?? []).length > 0
   return {
-    active: active === null ? null : heldOf(table, active),
-    staged: staged !== null && isArmed ? heldOf(table, staged) : null,
+    active: active === null ? null : loadedGeneration(table, active),
+    staged: staged !== null && isArmed ? loadedGeneration(table, staged) : null,
     expired: staged !== null && !isArmed,
     generations,
   }
 }
 
 /** Returns the rulesets that apply on a host: the saved one and the one on trial, if present. */
-export const rulesetsIn = ({ staged }: FirewallState, kept: Ruleset | null): readonly Ruleset[] =>
-  [kept, staged?.ruleset ?? null].filter((ruleset) => ruleset !== null)
+export const effectiveRulesets = ({ staged }: FirewallState, saved: Ruleset | null): readonly Ruleset[] =>
+  [saved, staged?.ruleset ?? null].filter((ruleset) => ruleset !== null)

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { parseUfwRules, ufwCommand, ufwRulesOf } from './ufw-rules.ts'
+import { parseUfwRules, ufwArguments, ufwRulesOf } from './ufw-rules.ts'
 
 const commands = (...given: Parameters<typeof ufwRulesOf>): readonly string[] =>
-  ufwRulesOf(...given).map((rule) => ufwCommand('add', rule).join(' '))
+  ufwRulesOf(...given).map((rule) => ufwArguments('add', rule).join(' '))
 
 it('splits a long port list across several ufw rules', () => {
   expect(commands({ kind: 'udp', from: '::/0', ports: [1, 2, 3, 4, 5, 6, '7-9', 11] })).toEqual([
@@ -17,7 +17,7 @@ it('allows pod traffic to the host and forwarding in both directions', () => {
     'route allow from 10.42.0.0/15 to 0.0.0.0/0 comment drover',
     'route allow from 0.0.0.0/0 to 10.42.0.0/15 comment drover',
   ])
-  expect(ufwCommand('delete', 'route:allow any any 0.0.0.0/0 any 10.42.0.0/15 in').slice(0, 3)).toEqual([
+  expect(ufwArguments('delete', 'route:allow any any 0.0.0.0/0 any 10.42.0.0/15 in').slice(0, 3)).toEqual([
     'route',
     'delete',
     'allow',

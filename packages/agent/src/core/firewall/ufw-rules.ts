@@ -1,10 +1,10 @@
-import type { Pass } from './passes.ts'
+import type { FirewallAllowance } from './passes.ts'
 
 const COMMENT = 'drover'
 /** The comment in hex, which is how ufw stores it. */
 const STORED_COMMENT = 'comment=64726f766572'
 /** A ufw rule takes at most 15 ports, and a range counts as two. */
-const PORTS_A_RULE = 7
+const PORTS_PER_RULE = 7
 
 const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
 
@@ -12,25 +12,25 @@ const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0
  * Returns the ufw rules for an allowance, in the format of ufw's rules file: action, protocol, ports,
  * destination, source port, source, direction.
  */
-export const ufwRulesOf = (pass: Pass): readonly string[] => {
-  const { from } = pass
+export const ufwRulesOf = (allowance: FirewallAllowance): readonly string[] => {
+  const { from } = allowance
   const all = `any any ${anywhere(from)} any ${from} in`
-  if (pass.kind === 'pods')
+  if (allowance.kind === 'pods')
     return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
   // ufw only supports the VRRP protocol from version 0.36.2.
-  if (pass.kind === 'vrrp') return [`allow ${all}`]
-  const ports = pass.ports.map((one) => String(one).replace('-', ':'))
+  if (allowance.kind === 'vrrp') return [`allow ${all}`]
+  const ports = allowance.ports.map((one) => String(one).replace('-', ':'))
   return ports
-    .flatMap((_, at) => (at % PORTS_A_RULE === 0 ? [ports.slice(at, at + PORTS_A_RULE).join(',')] : []))
-    .map((some) => `allow ${pass.kind} ${some} ${anywhere(from)} any ${from} in`)
+    .flatMap((_, at) => (at % PORTS_PER_RULE === 0 ? [ports.slice(at, at + PORTS_PER_RULE).join(',')] : []))
+    .map((some) => `allow ${allowance.kind} ${some} ${anywhere(from)} any ${from} in`)
 }
 
 /** Returns the `ufw` arguments that add or delete a rule. */
-export const ufwCommand = (does: 'add' | 'delete', rule: string): readonly string[] => {
+export const ufwArguments = (action: 'add' | 'delete', rule: string): readonly string[] => {
   const [, proto, ports, to, , from] = rule.split(' ')
   return [
     ...(rule.startsWith('route:') ? ['route'] : []),
-    ...(does === 'delete' ? ['delete'] : []),
+    ...(action === 'delete' ? ['delete'] : []),
     'allow',
     ...(proto === 'any' ? [] : ['proto', proto]),
     'from',
@@ -38,7 +38,7 @@ export const ufwCommand = (does: 'add' | 'delete', rule: string): readonly strin
     'to',
     to,
     ...(ports === 'any' ? [] : ['port', ports]),
-    ...(does === 'add' ? ['comment', COMMENT] : []),
+    ...(action === 'add' ? ['comment', COMMENT] : []),
   ].map(String)
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { droppingLine, dropsAll, foreignChains, ufwIsOn } from './who-is-in-charge.ts'
+import { findIptablesDropAll, chainDropsAll, parseForeignChains, isUfwEnabled } from './who-is-in-charge.ts'
 
 const listed = (...objects: readonly unknown[]): string => JSON.stringify({ nftables: objects })
 const chain = (family: string, table: string, more: Readonly<Record<string, unknown>>): unknown => ({
@@ -14,8 +14,8 @@ test("lists only the input and prerouting base chains that don't belong to Drove
     chain('bridge', 'filter', { hook: 'input' }),
     chain('inet', 'mine', {}),
   )
-  expect(foreignChains(text)).toEqual([{ family: 'ip', table: 'filter', name: 'in', policy: 'drop' }])
-  expect(foreignChains('no json')).toEqual([])
+  expect(parseForeignChains(text)).toEqual([{ family: 'ip', table: 'filter', name: 'in', policy: 'drop' }])
+  expect(parseForeignChains('no json')).toEqual([])
 })
 
 test.each([
@@ -25,7 +25,7 @@ test.each([
   [[{ xt: null }, { drop: null }], false],
   [[{ accept: null }], false],
 ])('nft rule %j drops all traffic: %s', (expr, wanted) => {
-  expect(dropsAll(listed({ rule: { expr } }))).toBe(wanted)
+  expect(chainDropsAll(listed({ rule: { expr } }))).toBe(wanted)
 })
 
 test.each([
@@ -35,14 +35,14 @@ test.each([
   ['-A KUBE-FIREWALL -j DROP', false],
   [':FORWARD DROP [0:0]', false],
 ])('iptables line %s blocks all inbound traffic: %s', (line, wanted) => {
-  expect(droppingLine(`*filter\n${line}\nCOMMIT\n`)).toBe(wanted ? line : null)
+  expect(findIptablesDropAll(`*filter\n${line}\nCOMMIT\n`)).toBe(wanted ? line : null)
 })
 
 test('treats ufw as enabled only when ufw.conf sets ENABLED=yes', () => {
   expect([
-    ufwIsOn('# x\nENABLED=yes\nLOGLEVEL=low'),
-    ufwIsOn('ENABLED=no'),
-    ufwIsOn('#ENABLED=yes'),
-    ufwIsOn(''),
+    isUfwEnabled('# x\nENABLED=yes\nLOGLEVEL=low'),
+    isUfwEnabled('ENABLED=no'),
+    isUfwEnabled('#ENABLED=yes'),
+    isUfwEnabled(''),
   ]).toEqual([true, false, false, false])
 })

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { controllersOfV1, controllersOfV2 } from './controllers.ts'
+import { parseCgroupV1Controllers, parseCgroupV2Controllers } from './controllers.ts'
 
 it('parses the cgroup v2 controllers of Debian 12 and Raspberry Pi OS', () => {
-  expect(controllersOfV2('cpuset cpu io memory hugetlb pids rdma misc\n')).toContain('memory')
-  expect(controllersOfV2('cpuset cpu io pids\n')).toEqual(['cpuset', 'cpu', 'io', 'pids'])
+  expect(parseCgroupV2Controllers('cpuset cpu io memory hugetlb pids rdma misc\n')).toContain('memory')
+  expect(parseCgroupV2Controllers('cpuset cpu io pids\n')).toEqual(['cpuset', 'cpu', 'io', 'pids'])
 })
 
 it('omits disabled cgroup v1 controllers', () => {
@@ -14,5 +14,5 @@ it('omits disabled cgroup v1 controllers', () => {
     'memory\t0\t74\t0',
     '',
   ].join('\n')
-  expect(controllersOfV1(text)).toEqual(['cpuset', 'cpu'])
+  expect(parseCgroupV1Controllers(text)).toEqual(['cpuset', 'cpu'])
 })

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { parseIpAddr, type Link } from '../parse/ip-addr.ts'
+import { parseIpAddr, type IpLink } from '../parse/ip-addr.ts'
 import { parseIpRoute, type IpRoute } from '../parse/ip-route.ts'
 import { chooseDefaultRoute } from './default-route.ts'
 
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
-const link = (name: string, more: Partial<Link> = {}): Link => ({
+const link = (name: string, more: Partial<IpLink> = {}): IpLink => ({
   name,
   mac: '',
   mtu: 1500,
@@ -45,7 +45,7 @@ describe('chooseDefaultRoute', () => {
     })
   })
 
-  it.each<[string, Partial<Link>]>([
+  it.each<[string, Partial<IpLink>]>([
     ['wg0', {}],
     ['tailscale0', {}],
     ['zt5u4y6m2n', {}],
@@ -70,7 +70,7 @@ describe('chooseDefaultRoute', () => {
     ).toBe('eth0')
   })
 
-  it.each<[string, Partial<Link>]>([
+  it.each<[string, Partial<IpLink>]>([
     ['br0', { kind: 'bridge' }],
     ['bond0', { kind: 'bond' }],
     ['eth0.5', { kind: 'vlan' }],

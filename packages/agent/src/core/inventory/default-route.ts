@@ -1,12 +1,12 @@
 import type { NetworkSection } from '@drover/protocol'
-import type { Link } from '../parse/ip-addr.ts'
+import type { IpLink } from '../parse/ip-addr.ts'
 import type { IpRoute } from '../parse/ip-route.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
 /** The route that the kernel picks for an external address, according to `ip -j route get`. */
-export type KernelAnswer = { readonly dev: string; readonly table: string | null }
+export type KernelRouteLookup = { readonly dev: string; readonly table: string | null }
 
-type Chosen = NonNullable<NetworkSection['defaultRoute']>
+type DefaultRoute = NonNullable<NetworkSection['defaultRoute']>
 
 /**
  * Picks the default route that a cluster can rely on: main table, lowest metric, IPv4 before IPv6, first hop
@@ -14,10 +14,10 @@ type Chosen = NonNullable<NetworkSection['defaultRoute']>
  * which includes policy routing.
  */
 export const chooseDefaultRoute = (
-  links: readonly Link[],
+  links: readonly IpLink[],
   routes: readonly IpRoute[],
-  kernel: KernelAnswer | null,
-): Chosen | null => {
+  kernel: KernelRouteLookup | null,
+): DefaultRoute | null => {
   const usable = routes.filter((route) => isCandidate(links, route))
   const best = lowest(usable.filter((route) => route.family === 4)) ?? lowest(usable)
   if (best?.dev === undefined || best.dev === null) return null
@@ -33,7 +33,7 @@ export const chooseDefaultRoute = (
 const isDefault = (route: IpRoute): boolean =>
   route.dst === 'default' && route.table === 'main' && route.dev !== null
 
-const isCandidate = (links: readonly Link[], route: IpRoute): boolean => {
+const isCandidate = (links: readonly IpLink[], route: IpRoute): boolean => {
   const link = links.find((one) => one.name === route.dev)
   if (!isDefault(route) || link === undefined || !route.alive) return false
   return !link.loopback && !isTunnelLink(link) && !isContainerLink(link)
@@ -42,20 +42,20 @@ const isCandidate = (links: readonly Link[], route: IpRoute): boolean => {
 const lowest = (routes: readonly IpRoute[]): IpRoute | undefined =>
   routes.toSorted((a, b) => a.metric - b.metric)[0]
 
-type Seen = {
+type RouteContext = {
   readonly usable: readonly IpRoute[]
   readonly routes: readonly IpRoute[]
-  readonly links: readonly Link[]
-  readonly kernel: KernelAnswer | null
+  readonly links: readonly IpLink[]
+  readonly kernel: KernelRouteLookup | null
 }
 
-const notesOn = (best: IpRoute, seen: Seen): readonly string[] => {
+const notesOn = (best: IpRoute, seen: RouteContext): readonly string[] => {
   const others = seen.usable.filter((route) => route !== best && route.family === best.family)
-  const passed = seen.routes.filter((route) => isDefault(route) && !isCandidate(seen.links, route))
+  const skipped = seen.routes.filter((route) => isDefault(route) && !isCandidate(seen.links, route))
   return [
     ...(best.hops > 1 ? [`first of ${String(best.hops)} equal paths`] : []),
     ...others.map((route) => `also ${route.line}`),
-    ...passed.map((route) => `not ${route.line}`),
+    ...skipped.map((route) => `not ${route.line}`),
     ...(seen.kernel === null || seen.kernel.dev === best.dev
       ? []
       : [
@@ -64,7 +64,7 @@ const notesOn = (best: IpRoute, seen: Seen): readonly string[] => {
   ]
 }
 
-const sourceOf = (links: readonly Link[], route: IpRoute): string | null => {
+const sourceOf = (links: readonly IpLink[], route: IpRoute): string | null => {
   const addresses = links.find((link) => link.name === route.dev)?.addresses ?? []
   const own = addresses.filter((address) => address.ip.includes(':') === (route.family === 6))
   return (own.find(({ passing }) => passing === undefined) ?? own[0])?.ip ?? null

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { foreignK3s, K3S_TRACES } from './foreign-k3s.ts'
+import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from './foreign-k3s.ts'
 
 it.each<{ host: string; present: readonly string[]; marked?: true; found: readonly string[] }>([
   { host: 'a bare host', present: [], found: [] },
-  { host: 'a k3s of its own installer', present: K3S_TRACES, found: K3S_TRACES },
+  { host: 'a k3s of its own installer', present: K3S_INSTALL_INDICATORS, found: K3S_INSTALL_INDICATORS },
   {
     host: 'what an uninstall left',
     present: ['/var/lib/rancher/k3s/server/db/state.db'],
@@ -19,7 +19,7 @@ it.each<{ host: string; present: readonly string[]; marked?: true; found: readon
     present: ['/var/lib/rancher/k3s/agent/images', '/etc/rancher/node/password'],
     found: [],
   },
-  { host: 'a k3s that Drover installed', present: K3S_TRACES, marked: true, found: [] },
+  { host: 'a k3s that Drover installed', present: K3S_INSTALL_INDICATORS, marked: true, found: [] },
 ])('detects whether k3s is unmanaged, given $host', ({ present, marked, found }) => {
-  expect(foreignK3s(new Set(present), marked ?? false)).toEqual(found)
+  expect(findUnmanagedK3sFiles(new Set(present), marked ?? false)).toEqual(found)
 })

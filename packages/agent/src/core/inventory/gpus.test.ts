@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { gpuVendors, pageKb } from './gpus.ts'
+import { gpuVendors, parsePageSizeKb } from './gpus.ts'
 
 const VGA = '0x030000'
 
@@ -41,6 +41,6 @@ it.each([
 
 it('reads the same page size as getconf', () => {
   const bytes = Number(execFileSync('getconf', ['PAGESIZE'], { encoding: 'utf8' }))
-  expect(pageKb(readFileSync('/proc/self/auxv'))).toBe(bytes / 1024)
-  expect(pageKb(new Uint8Array(20))).toBeNull()
+  expect(parsePageSizeKb(readFileSync('/proc/self/auxv'))).toBe(bytes / 1024)
+  expect(parsePageSizeKb(new Uint8Array(20))).toBeNull()
 })

@@ -1,6 +1,4 @@
-/**
- * PCI IDs of vendors whose GPUs support compute. Server console and virtual machine display adapters don't.
- */
+/** PCI IDs of vendors whose GPUs support compute. Server console and virtual machine display adapters don't. */
 const VENDORS: Readonly<Record<string, 'nvidia' | 'amd' | 'intel'>> = {
   '0x10de': 'nvidia',
   '0x1002': 'amd',
@@ -29,10 +27,10 @@ export const gpuVendors = (
  * Parses the memory page size in KiB from a 64-bit process's auxiliary vector. Returns null if it isn't
  * there.
  */
-export const pageKb = (vector: Uint8Array): number | null => {
+export const parsePageSizeKb = (vector: Uint8Array): number | null => {
   const view = new DataView(vector.buffer, vector.byteOffset, vector.byteLength)
   for (let at = 0; at + 16 <= vector.byteLength; at += 16)
-    if (view.getBigUint64(at, true) === PAGE_SIZE) return Number(view.getBigUint64(at + 8, true)) / 1024
+    if (view.getBigUint64(at, true) === AT_PAGESZ) return Number(view.getBigUint64(at + 8, true)) / 1024
   return null
 }
-const PAGE_SIZE = 6n
+const AT_PAGESZ = 6n

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { K3S_MODULES, kernelModules } from './kernel-modules.ts'
+import { K3S_MODULES, kernelModuleStates } from './kernel-modules.ts'
 
 const builtin = 'kernel/fs/overlayfs/overlay.ko\nkernel/net/netfilter/nf_conntrack.ko\n'
 const available =
@@ -10,9 +10,9 @@ it('classifies kernel modules as loaded, built in, available or missing', () => 
     loaded: 'ip_tables 32768 1 iptable_nat, Live 0x0\niptable_nat 16384 0 - Live 0x0\n',
     builtin,
     available,
-    signs: new Set<string>(),
+    existingPaths: new Set<string>(),
   }
-  expect(kernelModules(sources)).toEqual({
+  expect(kernelModuleStates(sources)).toEqual({
     overlay: 'builtin',
     br_netfilter: 'available',
     nf_conntrack: 'builtin',
@@ -30,7 +30,7 @@ it('classifies kernel modules as loaded, built in, available or missing', () => 
 
 it("reports only detected modules when the kernel's module lists are unreadable", () => {
   const signs = new Set([K3S_MODULES['overlay'] ?? ''])
-  expect(kernelModules({ loaded: null, builtin: null, available: null, signs })).toEqual({
+  expect(kernelModuleStates({ loaded: null, builtin: null, available: null, existingPaths: signs })).toEqual({
     overlay: 'builtin',
   })
 })

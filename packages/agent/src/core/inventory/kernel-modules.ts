@@ -27,34 +27,39 @@ export type ModuleSources = {
   readonly loaded: string | null
   readonly builtin: string | null
   readonly available: string | null
-  readonly signs: ReadonlySet<string>
+  readonly existingPaths: ReadonlySet<string>
 }
 
 /**
  * Returns the state of each required kernel module. A module is only reported missing if modules.dep was
  * readable.
  */
-export const kernelModules = (sources: ModuleSources): HostStateSection['modules'] => {
+export const kernelModuleStates = (sources: ModuleSources): HostStateSection['modules'] => {
   const loaded = new Set((sources.loaded ?? '').split('\n').map((line) => line.split(' ')[0] ?? ''))
   const found: HostStateSection['modules'] = {}
-  for (const [name, sign] of Object.entries(K3S_MODULES)) {
-    const state = stateOf({ name, sign, loaded, sources })
+  for (const [name, indicatorPath] of Object.entries(K3S_MODULES)) {
+    const state = moduleState({ name, sign: indicatorPath, loaded, sources })
     if (state !== null) found[name] = state
   }
   return found
 }
 
-type Asked = {
+type ModuleQuery = {
   readonly name: string
   readonly sign: string
   readonly loaded: ReadonlySet<string>
   readonly sources: ModuleSources
 }
 
-const stateOf = ({ name, sign, loaded, sources }: Asked): HostStateSection['modules'][string] | null => {
+const moduleState = ({
+  name,
+  sign: indicatorPath,
+  loaded,
+  sources,
+}: ModuleQuery): HostStateSection['modules'][string] | null => {
   if (loaded.has(name)) return 'loaded'
-  if (listed(sources.builtin, name) || sources.signs.has(sign)) return 'builtin'
-  if (listed(sources.available, name)) return 'available'
+  if (isListed(sources.builtin, name) || sources.existingPaths.has(indicatorPath)) return 'builtin'
+  if (isListed(sources.available, name)) return 'available'
   return sources.available === null ? null : 'missing'
 }
 
@@ -62,7 +67,7 @@ const stateOf = ({ name, sign, loaded, sources }: Asked): HostStateSection['modu
  * Lines in modules.builtin and modules.dep start with a path such as kernel/net/bridge/br_netfilter.ko.xz.
  * Dashes and underscores are interchangeable.
  */
-const listed = (text: string | null, name: string): boolean => {
+const isListed = (text: string | null, name: string): boolean => {
   if (text === null) return false
   const pattern = name.replaceAll('_', '[_-]')
   return new RegExp(`(?:^|/)${pattern}\\.ko(?:\\.(?:xz|gz|zst))?(?::|$)`, 'm').test(text)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseIpAddr } from '../parse/ip-addr.ts'
 import { parseIpRoute } from '../parse/ip-route.ts'
-import { networkSection } from './network-section.ts'
+import { buildNetworkSection } from './network-section.ts'
 
 /** `ip -j -d addr` output of a host with a DHCP address, a keepalived address and IPv6 privacy extensions. */
 const ADDR = JSON.stringify([
@@ -34,7 +34,7 @@ const ROUTES = JSON.stringify([
   { dst: '10.0.0.0/24', dev: 'eth0', protocol: 'kernel', scope: 'link', prefsrc: '10.0.0.30', flags: [] },
 ])
 const addressesWith = (routes: string): readonly unknown[] =>
-  networkSection({
+  buildNetworkSection({
     links: parseIpAddr(ADDR),
     routes: parseIpRoute(routes, 4),
     physical: new Set(),

@@ -1,5 +1,5 @@
-import { ROUTE } from '@drover/protocol'
-import type { Link } from '../parse/ip-addr.ts'
+import { FALLBACK_ROUTE } from '@drover/protocol'
+import type { IpLink } from '../parse/ip-addr.ts'
 
 const CONTAINER_NAMES =
   /^(?:cni0|flannel[.-].*|cali.*|lxc.*|cilium_.*|kube-.*|nodelocaldns|docker0|docker_gwbridge|br-[0-9a-f]{12}|virbr\d.*|podman\d+)$/
@@ -19,8 +19,8 @@ const TUNNEL_KINDS: ReadonlySet<string> = new Set([
  * Returns true for an interface created for containers, virtual machines or Drover's dummy default route,
  * rather than for the host's own networks.
  */
-export const isContainerLink = (link: Link): boolean =>
-  link.name === ROUTE.link ||
+export const isContainerLink = (link: IpLink): boolean =>
+  link.name === FALLBACK_ROUTE.link ||
   CONTAINER_NAMES.test(link.name) ||
   (link.kind === 'veth' && link.master !== null)
 
@@ -28,5 +28,5 @@ export const isContainerLink = (link: Link): boolean =>
  * Returns true for a VPN or other tunnel interface. A spec may name one, but Drover never picks one
  * automatically.
  */
-export const isTunnelLink = (link: Link): boolean =>
+export const isTunnelLink = (link: IpLink): boolean =>
   link.pointToPoint || TUNNEL_NAMES.test(link.name) || (link.kind !== null && TUNNEL_KINDS.has(link.kind))

@@ -3,14 +3,14 @@ import { NetworkSectionSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseIpAddr } from '../parse/ip-addr.ts'
 import { parseIpRoute } from '../parse/ip-route.ts'
-import { networkSection } from './network-section.ts'
+import { buildNetworkSection } from './network-section.ts'
 
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
 describe('buildNetworkSection', () => {
   it("lists the host's interfaces and routes without those of containers", () => {
-    const section = networkSection({
+    const section = buildNetworkSection({
       links: parseIpAddr(fixture('ubuntu-24.04-bond/ip-addr.json')),
       routes: parseIpRoute(fixture('ubuntu-24.04-bond/ip-4-route.json'), 4),
       physical: new Set(['eno1', 'eno2']),
@@ -43,7 +43,7 @@ describe('buildNetworkSection', () => {
       ),
       4,
     )
-    const section = networkSection({ links, routes, physical: new Set(), kernel: null })
+    const section = buildNetworkSection({ links, routes, physical: new Set(), kernel: null })
     expect(NetworkSectionSchema.safeParse(section).success).toBe(true)
     expect([section.nics.length, section.routes.length]).toEqual([512, 1024])
   })

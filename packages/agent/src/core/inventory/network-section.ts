@@ -1,18 +1,16 @@
 import type { NetworkSection } from '@drover/protocol'
-import type { Link } from '../parse/ip-addr.ts'
+import type { IpLink } from '../parse/ip-addr.ts'
 import type { IpRoute } from '../parse/ip-route.ts'
-import { chooseDefaultRoute, type KernelAnswer } from './default-route.ts'
-import { withSource } from './kernel-source.ts'
+import { chooseDefaultRoute, type KernelRouteLookup } from './default-route.ts'
+import { withSourceRoute } from './kernel-source.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
-/**
- * The input for the inventory's network section. `physical` names the interfaces that are backed by a device.
- */
+/** The input for the inventory's network section. `physical` names the interfaces that are backed by a device. */
 export type NetworkInput = {
-  readonly links: readonly Link[]
+  readonly links: readonly IpLink[]
   readonly routes: readonly IpRoute[]
   readonly physical: ReadonlySet<string>
-  readonly kernel: KernelAnswer | null
+  readonly kernel: KernelRouteLookup | null
   /** UDP ports of tunnels, by interface name. */
   readonly vpnPorts?: ReadonlyMap<string, number>
 }
@@ -21,7 +19,7 @@ export type NetworkInput = {
  * Builds the host's list of NICs, addresses and routes. Loopback and container interfaces are omitted, and
  * lists are truncated to the schema's limits.
  */
-export const networkSection = (input: NetworkInput): NetworkSection => {
+export const buildNetworkSection = (input: NetworkInput): NetworkSection => {
   const own = input.links.filter((link) => !link.loopback && !isContainerLink(link))
   const names = new Set(own.map((link) => link.name))
   return {
@@ -32,7 +30,7 @@ export const networkSection = (input: NetworkInput): NetworkSection => {
       state: link.state,
       physical: input.physical.has(link.name),
       kind: link.kind,
-      addresses: link.addresses.slice(0, 64).map((address) => withSource(address, link, input.routes)),
+      addresses: link.addresses.slice(0, 64).map((address) => withSourceRoute(address, link, input.routes)),
       ...(isTunnelLink(link) ? { vpn: { port: input.vpnPorts?.get(link.name) ?? null } } : {}),
     })),
     routes: input.routes

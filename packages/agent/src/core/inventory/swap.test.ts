@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { swapMb } from './swap.ts'
+import { parseSwapMb } from './swap.ts'
 
 const HEAD = 'Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n'
 
@@ -8,4 +8,4 @@ it.each([
   [HEAD, 0],
   [`${HEAD}/swap.img                               file\t\t4194300\t\t268\t\t-2\n`, 4095],
   [`${HEAD}/dev/zram0                              partition\t8388604\t\t0\t\t100\n`, 0],
-])('computes the swap size, excluding zram, from %j', (text, mb) => expect(swapMb(text)).toBe(mb))
+])('computes the swap size, excluding zram, from %j', (text, mb) => expect(parseSwapMb(text)).toBe(mb))

@@ -1,5 +1,5 @@
 /** Returns the active swap in MB from /proc/swaps, excluding zram. */
-export const swapMb = (text: string): number =>
+export const parseSwapMb = (text: string): number =>
   text
     .split('\n')
     .slice(1)

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Socket } from '../parse/proc-sockets.ts'
-import { k3sSockets, usedPorts } from './used-ports.ts'
+import type { ListeningSocket } from '../parse/proc-sockets.ts'
+import { socketsOnK3sPorts, findPortConflicts } from './used-ports.ts'
 
-const tcp = (port: number, inode: string): Socket => ({ proto: 'tcp', port, inode })
-const vxlan: Socket = { proto: 'udp', port: 8472, inode: '0' }
+const tcp = (port: number, inode: string): ListeningSocket => ({ proto: 'tcp', port, inode })
+const vxlan: ListeningSocket = { proto: 'udp', port: 8472, inode: '0' }
 
 describe('findPortConflicts', () => {
   it('lists each conflicting k3s port once with its process, sorted', () => {
@@ -20,7 +20,7 @@ describe('findPortConflicts', () => {
       ['1', { name: 'nginx', ours: false }],
       ['2', { name: 'nginx', ours: false }],
     ])
-    expect(usedPorts(sockets, owners, false)).toEqual(['tcp/10250', 'tcp/6443 (nginx)', 'udp/8472'])
+    expect(findPortConflicts(sockets, owners, false)).toEqual(['tcp/10250', 'tcp/6443 (nginx)', 'udp/8472'])
   })
 
   it("ignores ports of Drover's k3s, and unknown owners while that k3s runs", () => {
@@ -28,12 +28,12 @@ describe('findPortConflicts', () => {
       ['1', { name: 'k3s-server', ours: true }],
       ['3', { name: 'haproxy', ours: false }],
     ])
-    expect(usedPorts([tcp(6443, '1'), tcp(6444, '2'), tcp(10250, '3'), vxlan], owners, true)).toEqual([
-      'tcp/10250 (haproxy)',
-    ])
+    expect(findPortConflicts([tcp(6443, '1'), tcp(6444, '2'), tcp(10250, '3'), vxlan], owners, true)).toEqual(
+      ['tcp/10250 (haproxy)'],
+    )
   })
 
   it('selects only the sockets on ports that k3s needs', () => {
-    expect(k3sSockets([tcp(22, '1'), tcp(10259, '2')])).toEqual([tcp(10259, '2')])
+    expect(socketsOnK3sPorts([tcp(22, '1'), tcp(10259, '2')])).toEqual([tcp(10259, '2')])
   })
 })

@@ -1,7 +1,7 @@
-import type { Socket } from '../parse/proc-sockets.ts'
+import type { ListeningSocket } from '../parse/proc-sockets.ts'
 
 /** Traefik's default ports, which ServiceLB binds on every host. */
-const WEB = [80, 443]
+const INGRESS_PORTS = [80, 443]
 
 /**
  * Ports that a k3s server or agent opens with flannel's VXLAN, per the k3s requirements page, plus its
@@ -9,29 +9,29 @@ const WEB = [80, 443]
  * and the registry (5001).
  */
 const PORTS: Readonly<Record<'tcp' | 'udp', ReadonlySet<number>>> = {
-  tcp: new Set([6443, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...WEB]),
+  tcp: new Set([6443, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...INGRESS_PORTS]),
   udp: new Set([8472]),
 }
 
-export const k3sSockets = (sockets: readonly Socket[]): readonly Socket[] =>
+export const socketsOnK3sPorts = (sockets: readonly ListeningSocket[]): readonly ListeningSocket[] =>
   sockets.filter((socket) => PORTS[socket.proto].has(socket.port))
 
 /** The process that owns a socket. `ours` is true for a k3s that Drover installed. */
-export type Owner = { readonly name: string; readonly ours: boolean }
+export type SocketOwner = { readonly name: string; readonly ours: boolean }
 
 /**
  * Lists the k3s ports that other processes use, such as `tcp/6443 (nginx)`. A socket with an unknown owner
  * only counts while Drover's k3s isn't running.
  */
-export const usedPorts = (
-  sockets: readonly Socket[],
-  owners: ReadonlyMap<string, Owner>,
+export const findPortConflicts = (
+  sockets: readonly ListeningSocket[],
+  owners: ReadonlyMap<string, SocketOwner>,
   ourK3sRuns: boolean,
 ): readonly string[] => {
-  const held = k3sSockets(sockets).flatMap((socket) => {
+  const conflicts = socketsOnK3sPorts(sockets).flatMap((socket) => {
     const owner = owners.get(socket.inode)
     if (owner?.ours === true || (owner === undefined && ourK3sRuns)) return []
     return [`${socket.proto}/${String(socket.port)}${owner === undefined ? '' : ` (${owner.name})`}`]
   })
-  return [...new Set(held)].toSorted().slice(0, 256)
+  return [...new Set(conflicts)].toSorted().slice(0, 256)
 }

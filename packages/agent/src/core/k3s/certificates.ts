@@ -6,10 +6,13 @@ import type { Role } from '@drover/protocol'
  */
 export type CertificateFiles = { readonly leaves: readonly string[]; readonly authorities: readonly string[] }
 
-const OF_NODE = ['client-kubelet', 'serving-kubelet', 'client-kube-proxy', 'client-k3s-controller'].map(
-  (name) => `agent/${name}.crt`,
-)
-const ofServer = (names: readonly string[]): readonly string[] =>
+const NODE_CERTIFICATES = [
+  'client-kubelet',
+  'serving-kubelet',
+  'client-kube-proxy',
+  'client-k3s-controller',
+].map((name) => `agent/${name}.crt`)
+const serverCertificatePaths = (names: readonly string[]): readonly string[] =>
   names.map((name) => `server/tls/${name}.crt`)
 
 /**
@@ -17,10 +20,10 @@ const ofServer = (names: readonly string[]): readonly string[] =>
  * hosts also have stale, unused certificates.
  */
 export const CERTIFICATE_FILES: Readonly<Record<Role, CertificateFiles>> = {
-  agent: { leaves: OF_NODE, authorities: [] },
+  agent: { leaves: NODE_CERTIFICATES, authorities: [] },
   server: {
     leaves: [
-      ...ofServer([
+      ...serverCertificatePaths([
         'client-admin',
         'client-supervisor',
         'client-controller',
@@ -33,8 +36,14 @@ export const CERTIFICATE_FILES: Readonly<Record<Role, CertificateFiles>> = {
         'etcd/server-client',
         'etcd/peer-server-client',
       ]),
-      ...OF_NODE,
+      ...NODE_CERTIFICATES,
     ],
-    authorities: ofServer(['server-ca', 'client-ca', 'request-header-ca', 'etcd/server-ca', 'etcd/peer-ca']),
+    authorities: serverCertificatePaths([
+      'server-ca',
+      'client-ca',
+      'request-header-ca',
+      'etcd/server-ca',
+      'etcd/peer-ca',
+    ]),
   },
 }

@@ -1,25 +1,25 @@
 import {
   type Claim,
-  DROVER,
-  type Held,
-  K3S,
+  DROVER_LAYOUT,
+  type CredentialGenerations,
+  K3S_LAYOUT,
   type K3sConfig,
-  renderConfig,
+  renderK3sConfig,
   type Role,
-  uninstallOf,
-  unitFileOf,
+  uninstallScriptOf,
+  k3sUnitFileOf,
 } from '@drover/protocol'
-import { renderKillall } from './killall-script.ts'
-import { renderHeld, renderMark } from './marks.ts'
-import { wholeToken } from './token.ts'
-import { renderUninstall } from './uninstall-script.ts'
-import { renderUnit } from './unit.ts'
+import { renderKillallScript } from './killall-script.ts'
+import { renderCredentialsMarker, renderMarker } from './marks.ts'
+import { toSecureToken } from './token.ts'
+import { renderUninstallScript } from './uninstall-script.ts'
+import { renderK3sUnit } from './unit.ts'
 
 /** A file that should exist, with its full contents and mode. */
-export type WantedFile = { readonly path: string; readonly text: string; readonly mode: number }
+export type DesiredFile = { readonly path: string; readonly text: string; readonly mode: number }
 
 /** The input of the `k3s.config` step. */
-export type Settings = {
+export type K3sConfigInput = {
   readonly role: Role
   readonly claim: Claim
   readonly config: K3sConfig
@@ -29,7 +29,7 @@ export type Settings = {
    */
   readonly ca?: string | undefined
   /** The generation of each cluster token and key that the host gets. Defaults to the first. */
-  readonly held?: Held | undefined
+  readonly held?: CredentialGenerations | undefined
   /** Hashes of previous server tokens; see `CredentialsMarker`. */
   readonly earlier?: readonly string[]
   readonly secrets: Readonly<Record<string, string>>
@@ -39,7 +39,7 @@ export type Settings = {
  * Returns all k3s files for a role in write order. The claim comes last, because its presence means that the
  * other files are in place.
  */
-export const wantedFiles = ({
+export const desiredK3sFiles = ({
   role,
   claim,
   config,
@@ -47,23 +47,33 @@ export const wantedFiles = ({
   ca,
   held,
   earlier = [],
-}: Settings): readonly WantedFile[] => [
+}: K3sConfigInput): readonly DesiredFile[] => [
   ...(role === 'server'
     ? [
         {
-          path: K3S.serverToken,
-          text: `${wholeToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
+          path: K3S_LAYOUT.serverToken,
+          text: `${toSecureToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
           mode: 0o600,
         },
       ]
     : []),
-  { path: K3S.agentToken, text: `${wholeToken(secrets['agent-token'] ?? '', 'node', ca)}\n`, mode: 0o600 },
-  { path: K3S.dropIn, text: renderConfig(config), mode: 0o600 },
-  { path: K3S.killall, text: renderKillall(), mode: 0o755 },
-  { path: uninstallOf(role), text: renderUninstall(role), mode: 0o755 },
-  { path: unitFileOf(role), text: renderUnit(role), mode: 0o644 },
+  {
+    path: K3S_LAYOUT.agentToken,
+    text: `${toSecureToken(secrets['agent-token'] ?? '', 'node', ca)}\n`,
+    mode: 0o600,
+  },
+  { path: K3S_LAYOUT.dropIn, text: renderK3sConfig(config), mode: 0o600 },
+  { path: K3S_LAYOUT.killall, text: renderKillallScript(), mode: 0o755 },
+  { path: uninstallScriptOf(role), text: renderUninstallScript(role), mode: 0o755 },
+  { path: k3sUnitFileOf(role), text: renderK3sUnit(role), mode: 0o644 },
   ...(held === undefined
     ? []
-    : [{ path: DROVER.held, text: renderHeld({ held, earlier: [...earlier] }), mode: 0o600 }]),
-  { path: DROVER.claim, text: renderMark(claim), mode: 0o644 },
+    : [
+        {
+          path: DROVER_LAYOUT.held,
+          text: renderCredentialsMarker({ held, earlier: [...earlier] }),
+          mode: 0o600,
+        },
+      ]),
+  { path: DROVER_LAYOUT.claim, text: renderMarker(claim), mode: 0o644 },
 ]

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import type { ListedMember } from '../parse/etcd-members.ts'
-import { findMember } from './find-member.ts'
+import type { EtcdListMember } from '../parse/etcd-members.ts'
+import { findEtcdMember } from './find-member.ts'
 
-const member = (id: string, name: string, ip: string): ListedMember => ({
+const member = (id: string, name: string, ip: string): EtcdListMember => ({
   id,
   name,
   peer: `https://${ip}:2380`,
   learner: true,
 })
-const voter = (id: string, name: string, ip: string): ListedMember => ({
+const voter = (id: string, name: string, ip: string): EtcdListMember => ({
   ...member(id, name, ip),
   learner: false,
 })
@@ -17,14 +17,17 @@ const LEARNER = { is: 'learner', id: '2', peer: 'https://10.0.0.12:2380' }
 const TWO = { node: 'two', ip: '10.0.0.12' }
 
 it("finds a Node's etcd member as a named learner, an unstarted learner or a voter", () => {
-  expect(findMember([ONE, member('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual(LEARNER)
-  expect(findMember([ONE, member('2', '', '10.0.0.12')], TWO)).toEqual(LEARNER)
-  expect(findMember([ONE, voter('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual({ is: 'voter', id: '2' })
+  expect(findEtcdMember([ONE, member('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual(LEARNER)
+  expect(findEtcdMember([ONE, member('2', '', '10.0.0.12')], TWO)).toEqual(LEARNER)
+  expect(findEtcdMember([ONE, voter('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual({
+    is: 'voter',
+    id: '2',
+  })
 })
 
 it('matches an IPv6 peer address in any notation', () => {
   expect(
-    findMember([member('2', 'two-f4edddc2', '[fd00::12]')], { node: 'two', ip: 'fd00:0:0:0:0:0:0:12' }),
+    findEtcdMember([member('2', 'two-f4edddc2', '[fd00::12]')], { node: 'two', ip: 'fd00:0:0:0:0:0:0:12' }),
   ).toEqual({ ...LEARNER, peer: 'https://[fd00::12]:2380' })
 })
 
@@ -60,13 +63,13 @@ it.each([
     [{ id: '2', name: 'two-f4edddc2', peer: '10.0.0.12', learner: true }],
     'there is no etcd member at 10.0.0.12 yet',
   ],
-] as const)('reports the etcd member as absent when %s', (_name, members, said) => {
-  expect(findMember(members, TWO)).toEqual({ is: 'absent', said })
+] as const)('reports the etcd member as absent when %s', (_name, members, message) => {
+  expect(findEtcdMember(members, TWO)).toEqual({ is: 'absent', said: message })
 })
 
 it('reports two matching etcd members as ambiguous', () => {
   const both = [voter('2', 'two-f4edddc2', '10.0.0.12'), member('3', '', '10.0.0.12')]
-  expect(findMember(both, TWO)).toEqual({
+  expect(findEtcdMember(both, TWO)).toEqual({
     is: 'ambiguous',
     said: 'two etcd members have the address 10.0.0.12: 2 (two-f4edddc2), 3 ()',
   })

@@ -1,45 +1,46 @@
 import { parseAddress } from '@drover/protocol'
-import type { ListedMember } from '../parse/etcd-members.ts'
+import type { EtcdListMember } from '../parse/etcd-members.ts'
 
 /** Identifies a server in the etcd member list by its Node name and node IP. */
-export type Wanted = { readonly node: string; readonly ip: string }
+export type ServerIdentity = { readonly node: string; readonly ip: string }
 
 /** The result of looking up a server's etcd member. It is `ambiguous` if more than one member matches. */
-export type Found =
+export type MemberLookup =
   | { readonly is: 'absent'; readonly said: string }
   | { readonly is: 'ambiguous'; readonly said: string }
   | { readonly is: 'learner'; readonly id: string; readonly peer: string }
   | { readonly is: 'voter'; readonly id: string }
 
-const HOST_OF = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
+const PEER_HOST_PATTERN = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
-const isAt = ({ peer }: ListedMember, ip: string): boolean => {
-  const [, six, four] = HOST_OF.exec(peer) ?? []
+const hasPeerAddress = ({ peer }: EtcdListMember, ip: string): boolean => {
+  const [, six, four] = PEER_HOST_PATTERN.exec(peer) ?? []
   const [wanted, has] = [parseAddress(ip), parseAddress(six ?? four ?? '')]
   return wanted !== null && has !== null && wanted.family === has.family && wanted.value === has.value
 }
 
-/**
- * k3s names an etcd member after its Node plus eight hex digits. A member has no name until it has started.
- */
-const mayBeNamed = ({ name }: ListedMember, node: string): boolean =>
+/** k3s names an etcd member after its Node plus eight hex digits. A member has no name until it has started. */
+const nameMatchesNode = ({ name }: EtcdListMember, node: string): boolean =>
   name === '' || (name.startsWith(`${node}-`) && /^[0-9a-f]{8}$/.test(name.slice(node.length + 1)))
 
 /**
  * Finds a server's etcd member: the one at its IP that is either unnamed or named after its Node. Multiple
  * matches are reported as ambiguous.
  */
-export const findMember = (members: readonly ListedMember[], { node, ip }: Wanted): Found => {
-  const there = members.filter((member) => isAt(member, ip))
-  const [found, another] = there.filter((member) => mayBeNamed(member, node))
+export const findEtcdMember = (
+  members: readonly EtcdListMember[],
+  { node, ip }: ServerIdentity,
+): MemberLookup => {
+  const atAddress = members.filter((member) => hasPeerAddress(member, ip))
+  const [found, another] = atAddress.filter((member) => nameMatchesNode(member, node))
   if (another !== undefined)
     return {
       is: 'ambiguous',
-      said: `two etcd members have the address ${ip}: ${there.map(({ id, name }) => `${id} (${name})`).join(', ')}`,
+      said: `two etcd members have the address ${ip}: ${atAddress.map(({ id, name }) => `${id} (${name})`).join(', ')}`,
     }
   if (found?.learner === true) return { is: 'learner', id: found.id, peer: found.peer }
   if (found !== undefined) return { is: 'voter', id: found.id }
-  const [other] = there
+  const [other] = atAddress
   return {
     is: 'absent',
     said:

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { backendIn, isPartOf, linksOfOthers, podNetworksIn } from './flannel.ts'
+import { parseFlannelBackend, isStrictSubnetOf, staleFlannelLinks, parseFlannelPodCidrs } from './flannel.ts'
 
 describe('flannel', () => {
   it.each([
@@ -9,12 +9,14 @@ describe('flannel', () => {
     ['{"Backend":{"Type":"toString"}}', null],
     ['{"Backend":', null],
     ['', null],
-  ])('net-conf.json %s has the backend %s', (text, backend) => expect(backendIn(text)).toBe(backend))
+  ])('net-conf.json %s has the backend %s', (text, backend) =>
+    expect(parseFlannelBackend(text)).toBe(backend),
+  )
 
   it('selects only the interfaces of other flannel backends as stale', () => {
     const links = ['eth0', 'cni0', 'flannel.1', 'flannel-wg']
-    expect(linksOfOthers('vxlan', links)).toEqual(['flannel-wg'])
-    expect(linksOfOthers('host-gw', links)).toEqual(['flannel.1', 'flannel-wg'])
+    expect(staleFlannelLinks('vxlan', links)).toEqual(['flannel-wg'])
+    expect(staleFlannelLinks('host-gw', links)).toEqual(['flannel.1', 'flannel-wg'])
   })
 
   const both = 'FLANNEL_NETWORK=10.42.0.0/16\nFLANNEL_SUBNET=10.42.1.1/24\nFLANNEL_IPV6_NETWORK=fd42::/48\n'
@@ -28,6 +30,6 @@ describe('flannel', () => {
     ['FLANNEL_SUBNET=10.42.1.1/24\n', '10.42.2.0/24', false],
     ['FLANNEL_NETWORK=10.42.0.0/0\n', '10.42.2.0/24', false],
   ])('given subnet.env %j, %s is a pod subnet: %s', (text, part, is) =>
-    expect(isPartOf(podNetworksIn(text), part)).toBe(is),
+    expect(isStrictSubnetOf(parseFlannelPodCidrs(text), part)).toBe(is),
   )
 })

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { guards, readFullBudgets, readPods, sayForced, sayHeld } from './held-pods.ts'
+import {
+  budgetSelectsPod,
+  parseExhaustedBudgets,
+  parseEvictedPods,
+  describeForcedDrain,
+  describeBlockedPods,
+} from './held-pods.ts'
 
 const PODS = [
   'shop/web-1\tRunning\tReplicaSet\tcache tmp\t\t{"app":"web","tier":"front"}',
@@ -17,8 +23,8 @@ const BUDGETS = [
   'shop/data\t0\t\t{"matchExpressions":[{"key":"app","operator":"In","values":["db","far"]}]}',
 ].join('\n')
 
-const pods = readPods(PODS, VOLUMES)
-const budgets = readFullBudgets(BUDGETS)
+const pods = parseEvictedPods(PODS, VOLUMES)
+const budgets = parseExhaustedBudgets(BUDGETS)
 
 describe('pods that block a drain', () => {
   it('lists the pods that a drain evicts, with their host-local data', () =>
@@ -30,12 +36,14 @@ describe('pods that block a drain', () => {
     ]))
 
   it('names each blocking PodDisruptionBudget, its pods, and when it was exhausted', () =>
-    expect(sayHeld(['shop/web-1', 'shop/db-0'], { pods, budgets })).toBe(
+    expect(describeBlockedPods(['shop/web-1', 'shop/db-0'], { pods, budgets })).toBe(
       'PodDisruptionBudget shop/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds shop/web-1; PodDisruptionBudget shop/data (disruptionsAllowed: 0) holds shop/db-0',
     ))
 
   it('still names the blocked pods when no budget could be read', () =>
-    expect(sayHeld(['shop/web-1'], { pods: [], budgets: [] })).toBe('a PodDisruptionBudget holds shop/web-1'))
+    expect(describeBlockedPods(['shop/web-1'], { pods: [], budgets: [] })).toBe(
+      'a PodDisruptionBudget holds shop/web-1',
+    ))
 
   it.each([
     ['In', ['db'], true],
@@ -43,24 +51,24 @@ describe('pods that block a drain', () => {
     ['Exists', [], true],
     ['DoesNotExist', [], false],
   ])('evaluates the label selector operator %s', (operator, values, wanted) => {
-    const [budget] = readFullBudgets(
+    const [budget] = parseExhaustedBudgets(
       `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
     )
     const [, db] = pods
     if (budget === undefined || db === undefined) throw new Error('not read')
-    expect(guards(budget, db)).toBe(wanted)
+    expect(budgetSelectsPod(budget, db)).toBe(wanted)
   })
 })
 
 describe('describeForcedDrain', () => {
   it('names the pods to be deleted and the local data that would be lost', () =>
-    expect(sayForced(pods)).toBe(
+    expect(describeForcedDrain(pods)).toBe(
       '. Forcing it would delete shop/web-1, shop/db-0, shop/far-0, other/bare; lost with the host: data of shop/web-1 (emptyDir cache, emptyDir tmp), shop/db-0 (PersistentVolume pvc-1)',
     ))
 
   it('truncates a long pod list and counts the rest', () => {
     const many = Array.from({ length: 12 }, (_, at) => ({ name: `a/p${String(at)}`, labels: {}, data: [] }))
-    expect(sayForced(many)).toMatch(/a\/p9 and 2 more; none of them has data on the host$/)
-    expect(sayForced([])).toBe('')
+    expect(describeForcedDrain(many)).toMatch(/a\/p9 and 2 more; none of them has data on the host$/)
+    expect(describeForcedDrain([])).toBe('')
   })
 })

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
 /** Builds a kubectl jsonpath that prints one line per item, with tab-separated fields. */
-const linesOf = (...fields: readonly string[]): string =>
+const tabularJsonPath = (...fields: readonly string[]): string =>
   `jsonpath={range .items[*]}${fields.join(String.raw`{"\t"}`)}${String.raw`{"\n"}{end}`}`
 
 const NAME = '{.metadata.namespace}/{.metadata.name}'
@@ -10,14 +10,14 @@ const NAME = '{.metadata.namespace}/{.metadata.name}'
  * kubectl arguments that list a Node's pods, PodDisruptionBudgets and PersistentVolumes, selecting few fields
  * to keep the output small.
  */
-export const HELD_QUERIES = {
+export const DRAIN_QUERIES = {
   pods: (node: string): readonly string[] => [
     'get',
     'pods',
     '-A',
     `--field-selector=spec.nodeName=${node}`,
     '-o',
-    linesOf(
+    tabularJsonPath(
       NAME,
       '{.status.phase}',
       '{.metadata.ownerReferences[*].kind}',
@@ -31,7 +31,7 @@ export const HELD_QUERIES = {
     'poddisruptionbudgets',
     '-A',
     '-o',
-    linesOf(
+    tabularJsonPath(
       NAME,
       '{.status.disruptionsAllowed}',
       '{.status.conditions[?(@.type=="DisruptionAllowed")].lastTransitionTime}',
@@ -42,7 +42,7 @@ export const HELD_QUERIES = {
     'get',
     'persistentvolumes',
     '-o',
-    linesOf(
+    tabularJsonPath(
       '{.spec.claimRef.namespace}/{.spec.claimRef.name}',
       '{.metadata.name}',
       '{.spec.local.path}{.spec.hostPath.path}',
@@ -57,10 +57,8 @@ export type EvictedPod = {
   readonly data: readonly string[]
 }
 
-/**
- * A PodDisruptionBudget that allows no disruptions. `since` is when that started, if Kubernetes reports it.
- */
-export type FullBudget = {
+/** A PodDisruptionBudget that allows no disruptions. `since` is when that started, if Kubernetes reports it. */
+export type ExhaustedBudget = {
   readonly name: string
   readonly since: string | null
   readonly selector: z.infer<typeof SelectorSchema>
@@ -105,13 +103,16 @@ const localVolumes = (text: string): ReadonlyMap<string, string> =>
   )
 
 /** Pods with these owners stay on a drained Node and disappear with the host. */
-const STAY: readonly string[] = ['DaemonSet', 'Node']
+const UNEVICTED_OWNER_KINDS: readonly string[] = ['DaemonSet', 'Node']
 
 /** Parses the pods that a drain must evict from the output of {@link DRAIN_QUERIES}. */
-export const readPods = (pods: string, volumes: string): readonly EvictedPod[] => {
+export const parseEvictedPods = (pods: string, volumes: string): readonly EvictedPod[] => {
   const local = localVolumes(volumes)
   return rowsOf(pods).flatMap(([name = '', phase = '', owners, dirs, claims, labels]) => {
-    if (['Succeeded', 'Failed'].includes(phase) || wordsOf(owners).some((kind) => STAY.includes(kind)))
+    if (
+      ['Succeeded', 'Failed'].includes(phase) ||
+      wordsOf(owners).some((kind) => UNEVICTED_OWNER_KINDS.includes(kind))
+    )
       return []
     const [namespace = ''] = name.split('/')
     const data = [
@@ -126,7 +127,7 @@ export const readPods = (pods: string, volumes: string): readonly EvictedPod[] =
 }
 
 /** Parses the PodDisruptionBudgets that currently allow no disruptions. */
-export const readFullBudgets = (text: string): readonly FullBudget[] =>
+export const parseExhaustedBudgets = (text: string): readonly ExhaustedBudget[] =>
   rowsOf(text).flatMap(([name = '', allowed, since = '', selector]) => {
     const read = jsonOf(SelectorSchema, selector)
     return allowed !== '0' || read === null
@@ -134,9 +135,9 @@ export const readFullBudgets = (text: string): readonly FullBudget[] =>
       : [{ name, since: since === '' ? null : since, selector: read }]
   })
 
-const meets = (
+const matchesExpression = (
   labels: EvictedPod['labels'],
-  { key, operator, values }: FullBudget['selector']['matchExpressions'][number],
+  { key, operator, values }: ExhaustedBudget['selector']['matchExpressions'][number],
 ): boolean => {
   const value = labels[key]
   const isIn = value !== undefined && values.includes(value)
@@ -144,33 +145,35 @@ const meets = (
 }
 
 /** Returns true if a PodDisruptionBudget is in the pod's namespace and selects its labels. */
-export const guards = ({ name, selector }: FullBudget, pod: EvictedPod): boolean =>
+export const budgetSelectsPod = ({ name, selector }: ExhaustedBudget, pod: EvictedPod): boolean =>
   name.split('/')[0] === pod.name.split('/')[0] &&
   Object.entries(selector.matchLabels).every(([key, value]) => pod.labels[key] === value) &&
-  selector.matchExpressions.every((rule) => meets(pod.labels, rule))
+  selector.matchExpressions.every((rule) => matchesExpression(pod.labels, rule))
 
 /** The maximum number of names listed in a message. */
-const SHOWN = 10
+const MAX_LISTED_NAMES = 10
 
 /** Joins names for a message, ending in "and N more" if there are too many. */
-export const listOf = (names: readonly string[]): string =>
-  names.length <= SHOWN
+export const formatNameList = (names: readonly string[]): string =>
+  names.length <= MAX_LISTED_NAMES
     ? names.join(', ')
-    : `${names.slice(0, SHOWN).join(', ')} and ${String(names.length - SHOWN)} more`
+    : `${names.slice(0, MAX_LISTED_NAMES).join(', ')} and ${String(names.length - MAX_LISTED_NAMES)} more`
 
 /** Describes which PodDisruptionBudgets block which pods from eviction, and since when. */
-export const sayHeld = (
-  held: readonly string[],
-  { pods, budgets }: { readonly pods: readonly EvictedPod[]; readonly budgets: readonly FullBudget[] },
+export const describeBlockedPods = (
+  blocked: readonly string[],
+  { pods, budgets }: { readonly pods: readonly EvictedPod[]; readonly budgets: readonly ExhaustedBudget[] },
 ): string => {
   const found = budgets.flatMap((budget) => {
-    const names = pods.filter((pod) => held.includes(pod.name) && guards(budget, pod)).map(({ name }) => name)
+    const names = pods
+      .filter((pod) => blocked.includes(pod.name) && budgetSelectsPod(budget, pod))
+      .map(({ name }) => name)
     const since = budget.since === null ? '' : ` since ${budget.since}`
     return names.length === 0
       ? []
-      : [`PodDisruptionBudget ${budget.name} (disruptionsAllowed: 0${since}) holds ${listOf(names)}`]
+      : [`PodDisruptionBudget ${budget.name} (disruptionsAllowed: 0${since}) holds ${formatNameList(names)}`]
   })
-  return found.length === 0 ? `a PodDisruptionBudget holds ${listOf(held)}` : found.join('; ')
+  return found.length === 0 ? `a PodDisruptionBudget holds ${formatNameList(blocked)}` : found.join('; ')
 }
 
 const replicaWarning = (volumes: readonly string[] | null): readonly string[] => {
@@ -178,7 +181,7 @@ const replicaWarning = (volumes: readonly string[] | null): readonly string[] =>
   return volumes.length === 0
     ? []
     : [
-        `these Longhorn volumes would go offline, because their last healthy replica is on the host: ${listOf(volumes)}`,
+        `these Longhorn volumes would go offline, because their last healthy replica is on the host: ${formatNameList(volumes)}`,
       ]
 }
 
@@ -187,7 +190,7 @@ const replicaWarning = (volumes: readonly string[] | null): readonly string[] =>
  * `lastReplicas` lists the Longhorn volumes whose last healthy replica is on the host, and is null if
  * unknown.
  */
-export const sayForced = (
+export const describeForcedDrain = (
   pods: readonly EvictedPod[],
   lastReplicas: readonly string[] | null = [],
 ): string => {
@@ -195,9 +198,9 @@ export const sayForced = (
   const withData = pods.filter(({ data }) => data.length > 0)
   const lost = withData.map(({ name, data }) => `${name} (${data.join(', ')})`)
   const effects = [
-    ...(lost.length === 0 ? [] : [`lost with the host: data of ${listOf(lost)}`]),
+    ...(lost.length === 0 ? [] : [`lost with the host: data of ${formatNameList(lost)}`]),
     ...replicaWarning(lastReplicas),
   ]
   const data = effects.length === 0 ? 'none of them has data on the host' : effects.join('; ')
-  return `. Forcing it would delete ${listOf(pods.map(({ name }) => name))}; ${data}`
+  return `. Forcing it would delete ${formatNameList(pods.map(({ name }) => name))}; ${data}`
 }

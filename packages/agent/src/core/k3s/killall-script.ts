@@ -1,14 +1,20 @@
-import { K3S } from '@drover/protocol'
-import { FRONT_ENDS, IDLE_LINE, IPTABLES_TABLES, NFT_TABLES, OWN_RULE } from './packet-rules.ts'
-import { OURS } from './unit.ts'
+import { K3S_LAYOUT } from '@drover/protocol'
+import {
+  IPTABLES_COMMANDS,
+  NOOP_NFT_LINE_PATTERN,
+  IPTABLES_TABLES,
+  K3S_NFT_TABLES,
+  K3S_RULE_PATTERN,
+} from './packet-rules.ts'
+import { DROVER_FILE_HEADER } from './unit.ts'
 
 /**
  * Shell code that removes k3s's iptables and nftables rules with whichever tools exist, like the
  * `k3s.uninstall` step.
  */
-const PACKET_RULES = `OWN='${OWN_RULE}'
-IDLE='${IDLE_LINE}'
-for front in ${FRONT_ENDS.join(' ')}; do
+const REMOVE_NETFILTER_RULES = `OWN='${K3S_RULE_PATTERN}'
+IDLE='${NOOP_NFT_LINE_PATTERN}'
+for front in ${IPTABLES_COMMANDS.join(' ')}; do
     family=ip
     case $front in ip6*) family=ip6 ;; esac
     case $front in *-legacy) grep -q . "/proc/net/\${family}_tables_names" 2>/dev/null || continue ;; esac
@@ -20,7 +26,7 @@ for front in ${FRONT_ENDS.join(' ')}; do
         if ! printf '%s\\n' "$listed" | grep -qvE "$IDLE"; then nft delete table "$family" "$table"; fi
     done
 done
-nft list tables 2>/dev/null | grep -xE 'table (${NFT_TABLES.join('|')})' |
+nft list tables 2>/dev/null | grep -xE 'table (${K3S_NFT_TABLES.join('|')})' |
     while read -r _ family table; do nft delete table "$family" "$table"; done
 `
 
@@ -29,12 +35,12 @@ nft list tables 2>/dev/null | grep -xE 'table (${NFT_TABLES.join('|')})' |
  * kills remaining containers, unmounts their volumes, and removes interfaces and netfilter rules. Data and
  * config are kept.
  */
-export const renderKillall = (): string => `#!/bin/sh
-${OURS}
+export const renderKillallScript = (): string => `#!/bin/sh
+${DROVER_FILE_HEADER}
 # Stops k3s on this host and ends everything that it started. Data and settings stay.
 set -u
 [ "$(id -u)" -eq 0 ] || { echo "k3s-killall.sh: must run as root" >&2; exit 1; }
-DATA=\${K3S_DATA_DIR:-${K3S.data}}
+DATA=\${K3S_DATA_DIR:-${K3S_LAYOUT.data}}
 # k3s brings iptables and nft for hosts that have none.
 PATH=$PATH:/usr/sbin:/sbin:$DATA/data/current/bin/aux
 
@@ -75,4 +81,4 @@ for link in cni0 flannel.1 flannel-v6.1 kube-ipvs0 flannel-wg flannel-wg-v6; do
 done
 for name in cache flannel networks results; do rm -rf "/var/lib/cni/$name"; done
 
-${PACKET_RULES}`
+${REMOVE_NETFILTER_RULES}`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseKubeconfig, renderKubeconfig } from './kubeconfig.ts'
+import { parseAdminKubeconfig, renderKubeconfig } from './kubeconfig.ts'
 
 /** k3s.yaml as written by k3s v1.36. */
 const TEXT = `apiVersion: v1
@@ -24,12 +24,14 @@ users:
 
 describe('parseAdminKubeconfig', () => {
   it('parses k3s.yaml from current and older k3s releases', () => {
-    expect(parseKubeconfig(TEXT)).toEqual({ ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' })
-    expect(parseKubeconfig(TEXT.replace('kind: Config\n', 'kind: Config\npreferences: {}\n'))).not.toBeNull()
+    expect(parseAdminKubeconfig(TEXT)).toEqual({ ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' })
+    expect(
+      parseAdminKubeconfig(TEXT.replace('kind: Config\n', 'kind: Config\npreferences: {}\n')),
+    ).not.toBeNull()
   })
 
   it.each(['0.0.0.0', '10.0.0.11', '[::]'])('accepts the bind-address %s and does not pass it on', (host) => {
-    expect(parseKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
+    expect(parseAdminKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
       ca: 'Y2E=',
       cert: 'Y2VydA==',
       key: 'a2V5',
@@ -57,7 +59,7 @@ describe('parseAdminKubeconfig', () => {
     ['nothing', ''],
     ['half of it', TEXT.slice(0, 200)],
   ])('rejects a kubeconfig with %s', (_name, text) => {
-    expect(parseKubeconfig(text)).toBeNull()
+    expect(parseAdminKubeconfig(text)).toBeNull()
   })
 })
 

@@ -4,7 +4,7 @@ const B64 = '([A-Za-z0-9+/]+=*)'
  * Matches k3s.yaml exactly as k3s writes it, rejecting credential plugins, insecure flags and extra users.
  * Any server host is accepted, because `bind-address` sets it and it is never passed on.
  */
-const SHAPE = new RegExp(
+const K3S_YAML_PATTERN = new RegExp(
   [
     '^apiVersion: v1',
     'clusters:',
@@ -33,14 +33,12 @@ const SHAPE = new RegExp(
 export type AdminKubeconfig = { readonly ca: string; readonly cert: string; readonly key: string }
 
 /** Parses k3s.yaml. Returns null unless it has exactly the format that k3s writes. */
-export const parseKubeconfig = (text: string): AdminKubeconfig | null => {
-  const [, ca, , cert, key] = SHAPE.exec(text) ?? []
+export const parseAdminKubeconfig = (text: string): AdminKubeconfig | null => {
+  const [, ca, , cert, key] = K3S_YAML_PATTERN.exec(text) ?? []
   return ca === undefined || cert === undefined || key === undefined ? null : { ca, cert, key }
 }
 
-/**
- * Renders a kubeconfig for users, with the given server URL and one name for the cluster, context and user.
- */
+/** Renders a kubeconfig for users, with the given server URL and one name for the cluster, context and user. */
 export const renderKubeconfig = (
   admin: AdminKubeconfig,
   server: string,

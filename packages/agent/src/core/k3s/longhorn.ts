@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
 /** The fields of a `replicas.longhorn.io` object that say whether it has its volume's data. */
-export const ReplicaSchema = z.object({
+export const LonghornReplicaSchema = z.object({
   metadata: z.object({ namespace: z.string(), deletionTimestamp: z.string().optional() }),
   spec: z.object({
     volumeName: z.string(),
@@ -10,10 +10,10 @@ export const ReplicaSchema = z.object({
     failedAt: z.string().default(''),
   }),
 })
-export type Replica = z.infer<typeof ReplicaSchema>
+export type LonghornReplica = z.infer<typeof LonghornReplicaSchema>
 
 /** The fields of a `volumes.longhorn.io` object that name its claim. */
-export const VolumeSchema = z.object({
+export const LonghornVolumeSchema = z.object({
   metadata: z.object({ name: z.string() }),
   status: z
     .object({
@@ -35,8 +35,8 @@ export const KubeNodeSchema = z.object({
 
 /** The Longhorn replicas, Longhorn volumes and Nodes listed from the Kubernetes API. */
 export type LonghornLists = {
-  readonly replicas: readonly Replica[]
-  readonly volumes: readonly z.infer<typeof VolumeSchema>[]
+  readonly replicas: readonly LonghornReplica[]
+  readonly volumes: readonly z.infer<typeof LonghornVolumeSchema>[]
   readonly nodes: readonly z.infer<typeof KubeNodeSchema>[]
 }
 
@@ -63,11 +63,11 @@ const claimOf = ({ metadata, status }: LonghornLists['volumes'][number]): string
 export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): readonly LonghornVolume[] => {
   const claims = new Map(volumes.map((volume) => [volume.metadata.name, claimOf(volume)]))
   const available = new Set(nodes.filter(isAvailable).map(({ metadata }) => metadata.name))
-  const filled = replicas.filter(
+  const withData = replicas.filter(
     ({ metadata, spec }) =>
       spec.healthyAt !== '' && spec.nodeID !== '' && metadata.deletionTimestamp === undefined,
   )
-  return [...Map.groupBy(filled, ({ spec }) => spec.volumeName)]
+  return [...Map.groupBy(withData, ({ spec }) => spec.volumeName)]
     .map(([volume, all]) => {
       const healthy = all.filter(({ spec }) => spec.failedAt === '')
       const holders = [

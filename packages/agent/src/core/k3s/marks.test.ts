@@ -1,14 +1,21 @@
 import { HostIdSchema, ClusterNameSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { wantedFiles } from './files.ts'
-import { isCurrent, parseClaim, parseInstalled, parseStarted, renderMark, type Started } from './marks.ts'
+import { desiredK3sFiles } from './files.ts'
+import {
+  isK3sStartCurrent,
+  parseClaim,
+  parseInstalledMarker,
+  parseStartedMarker,
+  renderMarker,
+  type StartedMarker,
+} from './marks.ts'
 
 const claim = {
   cluster: ClusterNameSchema.parse('home'),
   incarnation: 2,
   seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
 }
-const started: Started = {
+const started: StartedMarker = {
   binary: 'a'.repeat(64),
   settings: 'b'.repeat(64),
   before: 'i1',
@@ -26,13 +33,17 @@ describe('k3s marker files', () => {
       links: [],
       images: {},
     }
-    expect(parseClaim(renderMark(claim))).toEqual(claim)
-    expect(parseStarted(renderMark(started))).toEqual(started)
-    expect(parseInstalled(renderMark(installed))).toEqual(installed)
+    expect(parseClaim(renderMarker(claim))).toEqual(claim)
+    expect(parseStartedMarker(renderMarker(started))).toEqual(started)
+    expect(parseInstalledMarker(renderMarker(installed))).toEqual(installed)
   })
 
   it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('parses the corrupt marker %j as null', (text) => {
-    expect([parseClaim(text), parseStarted(text), parseInstalled(text)]).toEqual([null, null, null])
+    expect([parseClaim(text), parseStartedMarker(text), parseInstalledMarker(text)]).toEqual([
+      null,
+      null,
+      null,
+    ])
   })
 })
 
@@ -45,11 +56,11 @@ describe('isK3sStartCurrent', () => {
   }
 
   it('is true once the unit has restarted with the binary and settings on disk', () => {
-    expect(isCurrent(started, now)).toBe(true)
+    expect(isK3sStartCurrent(started, now)).toBe(true)
   })
 
   it('accepts a settings digest computed by an older Drover agent', () => {
-    for (const settings of now.earlier) expect(isCurrent({ ...started, settings }, now)).toBe(true)
+    for (const settings of now.earlier) expect(isK3sStartCurrent({ ...started, settings }, now)).toBe(true)
   })
 
   it.each([
@@ -58,14 +69,14 @@ describe('isK3sStartCurrent', () => {
     ['other settings', started, { ...now, settings: 'd'.repeat(64) }],
     ['another binary', started, { ...now, binary: null }],
   ])('is false when the k3s start is outdated: %s', (_name, mark, onDisk) => {
-    expect(isCurrent(mark, onDisk)).toBe(false)
+    expect(isK3sStartCurrent(mark, onDisk)).toBe(false)
   })
 })
 
 describe('desiredK3sFiles', () => {
   const secrets = { 'server-token': 'server-secret', 'agent-token': 'agent-secret' }
   const of = (role: 'server' | 'agent') =>
-    wantedFiles({ role, claim, config: { 'node-name': 'one' }, secrets })
+    desiredK3sFiles({ role, claim, config: { 'node-name': 'one' }, secrets })
 
   it("doesn't write the server token on an agent node", () => {
     expect(JSON.stringify(of('agent'))).not.toContain('server-secret')
@@ -74,7 +85,7 @@ describe('desiredK3sFiles', () => {
 
   it("includes the cluster's CA hash in each token when it is known", () => {
     const ca = 'a'.repeat(64)
-    const files = wantedFiles({ role: 'server', claim, config: {}, secrets, ca })
+    const files = desiredK3sFiles({ role: 'server', claim, config: {}, secrets, ca })
     expect(files.slice(0, 2).map(({ text }) => text)).toEqual([
       `K10${ca}::server:server-secret\n`,
       `K10${ca}::node:agent-secret\n`,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { againstRemoval } from './may-remove.ts'
+import { checkMemberRemoval } from './may-remove.ts'
 
 const member = (id: string, more: { readonly learner?: boolean; readonly name?: string } = {}) => ({
   id,
@@ -28,6 +28,6 @@ it.each([
     'that would leave 1 of 2 voters running, and it takes 2',
   ],
   ['nobody', THREE, { id: '9', self: '1', only: 'any' }, null],
-] as const)('decides whether an etcd member may be removed: %s', (...[, members, removal, said]) => {
-  expect(againstRemoval(members, removal)).toBe(said)
+] as const)('decides whether an etcd member may be removed: %s', (...[, members, removal, message]) => {
+  expect(checkMemberRemoval(members, removal)).toBe(message)
 })

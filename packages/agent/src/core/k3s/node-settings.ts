@@ -1,11 +1,11 @@
 import * as z from 'zod'
-import { jsonAs } from '../parse/json-as.ts'
+import { parseJsonAs } from '../parse/json-as.ts'
 import {
-  asAnnotated,
+  toAnnotatedArgs,
   parseAnnotatedArgs,
-  type Settings,
-  settingsOf,
-  withEnvironment,
+  type K3sSettings,
+  normalizeK3sFlags,
+  withEnvironmentFlags,
 } from './settings/flags.ts'
 
 const AnnotationsSchema = z.lazy(() =>
@@ -35,7 +35,7 @@ export type NodeSettings = {
   /** Whether pods get both IPv4 and IPv6 addresses. Omitted if the Node has no pod CIDR. */
   readonly dualStack?: boolean
   readonly version: string
-  readonly flags: Settings
+  readonly flags: K3sSettings
 }
 
 const addressesOf = ({
@@ -60,8 +60,8 @@ const addressesOf = ({
  * Strips the trailing arguments that k3s ignores. `--debug true --x` and `--debug=true --x` look the same in
  * the annotation, but in the first, `true` ends flag parsing.
  */
-const withoutTail = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
-  const tail = asAnnotated(ignored)
+const withoutIgnoredArgs = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
+  const tail = toAnnotatedArgs(ignored)
   const at = args.length - tail.length
   const isThere = tail.every((word, index) => [word, '********'].includes(args[at + index] ?? ''))
   return isThere ? args.slice(0, at) : args
@@ -73,18 +73,18 @@ const withoutTail = (args: readonly string[], ignored: readonly string[]): reado
  * Node.
  */
 export const parseNodeSettings = (text: string, ignored: readonly string[] = []): NodeSettings | null => {
-  const node = jsonAs(NodeSchema, text)
+  const node = parseJsonAs(NodeSchema, text)
   if (node === null) return null
   const { name, annotations } = node.metadata
-  const args = jsonAs(z.array(z.string()), annotations['k3s.io/node-args'])
+  const args = parseJsonAs(z.array(z.string()), annotations['k3s.io/node-args'])
   if (args === null) return null
-  const env = jsonAs(z.record(z.string(), z.string()), annotations['k3s.io/node-env']) ?? {}
-  const given = parseAnnotatedArgs(withoutTail(args, ignored))
+  const env = parseJsonAs(z.record(z.string(), z.string()), annotations['k3s.io/node-env']) ?? {}
+  const given = parseAnnotatedArgs(withoutIgnoredArgs(args, ignored))
   const role = args.find((word) => word === 'server' || word === 'agent') ?? 'server'
   return {
     node: name,
     ...addressesOf(node),
     version: node.status.nodeInfo.kubeletVersion,
-    flags: settingsOf(withEnvironment(given, env, role)),
+    flags: normalizeK3sFlags(withEnvironmentFlags(given, env, role)),
   }
 }

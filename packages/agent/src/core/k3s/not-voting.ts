@@ -1,9 +1,9 @@
-import { type EtcdFact, saysItVotes } from '@drover/protocol'
+import { type EtcdFact, reportsVoting } from '@drover/protocol'
 
 /** Returns why a host's etcd member doesn't count as a healthy voter, or null if it does. */
-export const notVoting = (told: EtcdFact | null): string | null => {
-  if (told === null) return "its etcd isn't responding yet"
-  if (told.member === 'learner') return 'its etcd member is still a learner, not a voter'
-  if (told.leader === null) return "its etcd member doesn't know a leader"
-  return saysItVotes(told) ? null : "its etcd member reports that it's unhealthy"
+export const notVotingReason = (etcd: EtcdFact | null): string | null => {
+  if (etcd === null) return "its etcd isn't responding yet"
+  if (etcd.member === 'learner') return 'its etcd member is still a learner, not a voter'
+  if (etcd.leader === null) return "its etcd member doesn't know a leader"
+  return reportsVoting(etcd) ? null : "its etcd member reports that it's unhealthy"
 }

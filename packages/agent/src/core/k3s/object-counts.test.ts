@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { atRest, countObjects, fewer, resourceOf } from './object-counts.ts'
+import {
+  withoutTransientResources,
+  countObjects,
+  describeMissingObjects,
+  resourceOfKey,
+} from './object-counts.ts'
 
 describe('resourceOfKey', () => {
   it.each<[string, string | null]>([
@@ -13,7 +18,7 @@ describe('resourceOfKey', () => {
     ['/registry/k3s.cattle.io/addons', null],
     ['/bootstrap/0a1b2c', null],
     ['compact_rev_key', null],
-  ])('derives the resource from the key %s', (key, resource) => expect(resourceOf(key)).toBe(resource))
+  ])('derives the resource from the key %s', (key, resource) => expect(resourceOfKey(key)).toBe(resource))
 })
 
 it('counts objects by resource, excluding expiring ones', () => {
@@ -29,12 +34,13 @@ it('counts objects by resource, excluding expiring ones', () => {
 })
 
 it('lists only resources that lost objects, with both counts', () => {
-  expect(fewer({ configmaps: 12, secrets: 3, pods: 4 }, { configmaps: 11, secrets: 5 })).toEqual([
-    'configmaps: 12 before, 11 now',
-    'pods: 4 before, 0 now',
-  ])
+  expect(
+    describeMissingObjects({ configmaps: 12, secrets: 3, pods: 4 }, { configmaps: 11, secrets: 5 }),
+  ).toEqual(['configmaps: 12 before, 11 now', 'pods: 4 before, 0 now'])
 })
 
 it('drops the counts of transient resources such as pods and leases', () => {
-  expect(atRest({ configmaps: 1, leases: 4, pods: 2, 'services/endpoints': 1 })).toEqual({ configmaps: 1 })
+  expect(withoutTransientResources({ configmaps: 1, leases: 4, pods: 2, 'services/endpoints': 1 })).toEqual({
+    configmaps: 1,
+  })
 })

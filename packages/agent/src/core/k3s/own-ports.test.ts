@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ownPorts } from './own-ports.ts'
+import { requiredK3sPorts } from './own-ports.ts'
 
 const ETCD = [2379, 2380, 2381, 2382]
 
@@ -9,11 +9,11 @@ it.each([
   ['server', ['token-file'], []],
   ['agent', ['server'], []],
 ] as const)('a k3s %s with config keys %j needs the etcd ports %j', (role, keys, etcd) => {
-  expect(ownPorts(role, keys).filter((port) => port < 3000)).toEqual(etcd)
-  expect(ownPorts(role, keys)).toContain(10250)
+  expect(requiredK3sPorts(role, keys).filter((port) => port < 3000)).toEqual(etcd)
+  expect(requiredK3sPorts(role, keys)).toContain(10250)
 })
 
 it('omits default ports that the config overrides', () => {
-  expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
-  expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
+  expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
+  expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
 })

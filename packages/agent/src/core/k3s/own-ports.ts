@@ -7,19 +7,19 @@ const PORTS: Readonly<Record<Role, readonly number[]>> = {
 }
 
 /** A server runs embedded etcd if it initializes or joins a multi-server cluster. */
-const isMember = (role: Role, keys: readonly string[]): boolean =>
+const runsEtcd = (role: Role, keys: readonly string[]): boolean =>
   role === 'server' && (keys.includes('cluster-init') || keys.includes('server'))
 
 /**
  * Returns the ports that a k3s role needs, given its config keys. Ports that the config overrides are
  * omitted.
  */
-export const ownPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {
+export const requiredK3sPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {
   const moved = (port: number): boolean =>
     (port === 6443 && configKeys.includes('https-listen-port')) ||
     (port === 6444 && configKeys.includes('lb-server-port'))
   return [
     ...PORTS[role].filter((port) => !moved(port)),
-    ...(isMember(role, configKeys) ? Object.values(ETCD_PORTS) : []),
+    ...(runsEtcd(role, configKeys) ? Object.values(ETCD_PORTS) : []),
   ]
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { doesNothing, hasOwnRules, withoutOwnRules } from './packet-rules.ts'
+import { isNoopNftTable, hasK3sRules, withoutK3sRules } from './packet-rules.ts'
 
 describe('k3s iptables rules', () => {
   const saved =
     '# made by kube-\n*nat\n:KUBE-SERVICES - [0:0]\n:MINE - [0:0]\n-A MINE -j ACCEPT\n-A POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG\n-A PREROUTING -j CNI-HOSTPORT-DNAT\nCOMMIT\n'
 
   it("removes k3s's rules and keeps all others", () => {
-    expect(hasOwnRules(saved)).toBe(true)
-    expect(withoutOwnRules(saved)).toBe('# made by kube-\n*nat\n:MINE - [0:0]\n-A MINE -j ACCEPT\nCOMMIT\n')
-    expect(hasOwnRules(withoutOwnRules(saved))).toBe(false)
+    expect(hasK3sRules(saved)).toBe(true)
+    expect(withoutK3sRules(saved)).toBe('# made by kube-\n*nat\n:MINE - [0:0]\n-A MINE -j ACCEPT\nCOMMIT\n')
+    expect(hasK3sRules(withoutK3sRules(saved))).toBe(false)
   })
 })
 
@@ -17,8 +17,8 @@ describe('isNoopNftTable', () => {
     'table ip nat {\n\tchain PREROUTING {\n\t\ttype nat hook prerouting priority dstnat; policy accept;\n\t}\n}\n'
 
   it('is true when all chains are empty and have an accept policy', () => {
-    expect(doesNothing(idle)).toBe(true)
-    expect(doesNothing(`# Warning: managed by iptables-nft\n${idle}`)).toBe(true)
+    expect(isNoopNftTable(idle)).toBe(true)
+    expect(isNoopNftTable(`# Warning: managed by iptables-nft\n${idle}`)).toBe(true)
   })
 
   it.each([
@@ -26,5 +26,5 @@ describe('isNoopNftTable', () => {
     ['closed chain', idle.replace('policy accept', 'policy drop')],
     ['set', idle.replace('table ip nat {', 'table ip nat {\n\tset mine {\n\t\ttype ipv4_addr\n\t}')],
     ['no listing', ''],
-  ])('is false for a table with a %s', (_name, listed) => expect(doesNothing(listed)).toBe(false))
+  ])('is false for a table with a %s', (_name, listed) => expect(isNoopNftTable(listed)).toBe(false))
 })

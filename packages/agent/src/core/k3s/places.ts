@@ -1,24 +1,24 @@
-import { K3S } from '@drover/protocol'
+import { K3S_LAYOUT } from '@drover/protocol'
 
-const DB = '.metadata etcd etcd-* reset-flag snapshots state.db*'
+const DB_ENTRIES = '.metadata etcd etcd-* reset-flag snapshots state.db*'
 
 /**
  * Shell globs for the entries that k3s writes in each of its folders. A symlinked folder may also hold the
  * user's files, so only these entries are deleted from it.
  */
-export const PLACES: Readonly<Record<string, string>> = {
-  [K3S.data]: 'agent data server storage',
-  [`${K3S.data}/agent`]:
+export const K3S_FOLDER_CONTENTS: Readonly<Record<string, string>> = {
+  [K3S_LAYOUT.data]: 'agent data server storage',
+  [`${K3S_LAYOUT.data}/agent`]:
     'client-* containerd etc images k3scontroller.kubeconfig kubelet.kubeconfig kubeproxy.kubeconfig pod-manifests server-ca.crt serving-kubelet.*',
-  [`${K3S.data}/agent/containerd`]: 'bin containerd*.log io.containerd.* lib opt tmpmounts',
-  [`${K3S.data}/data`]: '.lock cni current previous [0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]*',
-  [`${K3S.data}/server`]:
+  [`${K3S_LAYOUT.data}/agent/containerd`]: 'bin containerd*.log io.containerd.* lib opt tmpmounts',
+  [`${K3S_LAYOUT.data}/data`]: '.lock cni current previous [0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]*',
+  [`${K3S_LAYOUT.data}/server`]:
     'agent-token before-etcd-* cred db db.* etc kine.sock* manifests node-token static tls tls-* token',
-  [`${K3S.data}/server/db`]: DB,
+  [`${K3S_LAYOUT.data}/server/db`]: DB_ENTRIES,
   // A restore renames the db folder, or the symlink to it.
-  [`${K3S.data}/server/db.*`]: DB,
-  [`${K3S.data}/server/db/etcd`]: 'config member name',
-  [`${K3S.data}/storage`]: 'pvc-*',
+  [`${K3S_LAYOUT.data}/server/db.*`]: DB_ENTRIES,
+  [`${K3S_LAYOUT.data}/server/db/etcd`]: 'config member name',
+  [`${K3S_LAYOUT.data}/storage`]: 'pvc-*',
   '/run/k3s': 'containerd',
   '/run/flannel': 'subnet.env',
   '/var/lib/kubelet':
@@ -33,10 +33,10 @@ export const PLACES: Readonly<Record<string, string>> = {
  * Folders that hold the user's own files and backups. If one is a symlink or a mount, uninstall keeps it with
  * all its contents.
  */
-export const PEOPLES_PLACES: readonly string[] = [
-  K3S.images,
-  `${K3S.data}/server/manifests`,
-  `${K3S.data}/server/db/snapshots`,
+export const USER_DATA_FOLDERS: readonly string[] = [
+  K3S_LAYOUT.images,
+  `${K3S_LAYOUT.data}/server/manifests`,
+  `${K3S_LAYOUT.data}/server/db/snapshots`,
 ]
 
 const matches = (globs: string, name: string): boolean =>
@@ -46,11 +46,9 @@ const matches = (globs: string, name: string): boolean =>
       new RegExp(`^${glob.replaceAll('.', String.raw`\.`).replaceAll('*', '[^/]*')}$`).test(name),
     )
 
-/**
- * Returns a predicate that tests whether k3s wrote an entry of this folder, or null if the folder is unknown.
- */
-export const writtenIn = (folder: string): ((name: string) => boolean) | null => {
-  const found = Object.entries(PLACES).find(([place]) => matches(place, folder))
+/** Returns a predicate that tests whether k3s wrote an entry of this folder, or null if the folder is unknown. */
+export const k3sEntryMatcher = (folder: string): ((name: string) => boolean) | null => {
+  const found = Object.entries(K3S_FOLDER_CONTENTS).find(([pattern]) => matches(pattern, folder))
   return found === undefined ? null : (name) => matches(found[1], name)
 }
 
@@ -61,9 +59,7 @@ export const writtenIn = (folder: string): ((name: string) => boolean) | null =>
 export const SYSTEM_FOLDERS =
   '/ /bin /boot /dev /etc /home /lib /lib64 /media /opt /proc /root /run /sbin /srv /sys /tmp /usr /usr/local /var /var/cache /var/lib /var/log /var/opt /var/spool /var/tmp'
 
-/**
- * Returns true if a folder is a system folder, or a home folder according to the given /etc/passwd contents.
- */
-export const isSomebodys = (folder: string, passwd: string): boolean =>
+/** Returns true if a folder is a system folder, or a home folder according to the given /etc/passwd contents. */
+export const isSystemOrHomeFolder = (folder: string, passwd: string): boolean =>
   SYSTEM_FOLDERS.split(' ').includes(folder) ||
   passwd.split('\n').some((line) => line.split(':')[5] === folder)

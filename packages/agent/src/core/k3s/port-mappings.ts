@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { jsonAs } from '../parse/json-as.ts'
+import { parseJsonAs } from '../parse/json-as.ts'
 
 /** The CNI result that the container runtime caches so that it can tear down a pod's network. */
 const CacheSchema = z.lazy(() =>
@@ -34,20 +34,23 @@ export type PortMapping = {
  * Parses a file in /var/lib/cni/results. Returns null if the pod has no host ports or a plugin other than
  * portmap handles them.
  */
-export const portMappingOf = (text: string, decodeBase64: (text: string) => string): PortMapping | null => {
-  const cached = jsonAs(CacheSchema, text)
-  const network = cached === null ? null : jsonAs(NetworkSchema, decodeBase64(cached.config))
+export const parsePortMapping = (
+  text: string,
+  decodeBase64: (text: string) => string,
+): PortMapping | null => {
+  const cached = parseJsonAs(CacheSchema, text)
+  const network = cached === null ? null : parseJsonAs(NetworkSchema, decodeBase64(cached.config))
   const plugin = network?.plugins.find(({ type }) => type === 'portmap')
   if (cached === null || network === null || plugin === undefined) return null
   const { containerId: id, ifName, netns, result } = cached
   const { portMappings } = cached.capabilityArgs
-  const isSix = result.ips.every(({ address }) => address.includes(':'))
-  if (!portMappings.some(({ HostIP: ip = '' }) => ip === '' || ip.includes(':') === isSix)) return null
+  const isIpv6 = result.ips.every(({ address }) => address.includes(':'))
+  if (!portMappings.some(({ HostIP: ip = '' }) => ip === '' || ip.includes(':') === isIpv6)) return null
   const { name, cniVersion } = network
   return {
     id,
     netns,
-    family: isSix ? 6 : 4,
+    family: isIpv6 ? 6 : 4,
     env: { CNI_COMMAND: 'ADD', CNI_CONTAINERID: id, CNI_NETNS: netns, CNI_IFNAME: ifName },
     stdin: JSON.stringify({
       ...plugin,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ownPorts } from './own-ports.ts'
-import { versionSaid } from './release.ts'
+import { requiredK3sPorts } from './own-ports.ts'
+import { parseK3sVersionOutput } from './release.ts'
 
 describe('parseK3sVersionOutput', () => {
   it.each([
@@ -11,15 +11,15 @@ describe('parseK3sVersionOutput', () => {
     ['<html>v1.36.2+k3s1</html>', null],
     ['', null],
   ])('extracts the k3s version, if any, from %j', (output, version) => {
-    expect(versionSaid(output)).toBe(version)
+    expect(parseK3sVersionOutput(output)).toBe(version)
   })
 })
 
 describe('requiredK3sPorts', () => {
   it("omits ports that the config overrides or the role doesn't use", () => {
-    expect(ownPorts('server', [])).toContain(6443)
-    expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
-    expect(ownPorts('agent', ['lb-server-port'])).not.toContain(6444)
-    expect(ownPorts('agent', [])).not.toContain(6443)
+    expect(requiredK3sPorts('server', [])).toContain(6443)
+    expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
+    expect(requiredK3sPorts('agent', ['lb-server-port'])).not.toContain(6444)
+    expect(requiredK3sPorts('agent', [])).not.toContain(6443)
   })
 })

@@ -1,14 +1,21 @@
-import { DROVER, K3S, ROUTE, uninstallOf, unitFileOf, VIP } from '@drover/protocol'
+import {
+  DROVER_LAYOUT,
+  K3S_LAYOUT,
+  FALLBACK_ROUTE,
+  uninstallScriptOf,
+  k3sUnitFileOf,
+  VIP_SETTINGS,
+} from '@drover/protocol'
 
 /** The network interfaces created by k3s, flannel and Drover's dummy default route. */
-export const K3S_LINKS = [
+export const K3S_INTERFACES = [
   'cni0',
   'flannel.1',
   'flannel-v6.1',
   'kube-ipvs0',
   'flannel-wg',
   'flannel-wg-v6',
-  ROUTE.link,
+  FALLBACK_ROUTE.link,
 ] as const
 
 /**
@@ -16,7 +23,7 @@ export const K3S_LINKS = [
  * symlinked there.
  */
 export const K3S_FOLDERS = [
-  K3S.data,
+  K3S_LAYOUT.data,
   '/run/k3s',
   '/run/flannel',
   '/var/lib/kubelet',
@@ -27,41 +34,41 @@ export const K3S_FOLDERS = [
 
 /** Files that Drover or k3s wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
-  K3S.dropIn,
-  K3S.adopted,
-  K3S.released,
-  K3S.releasedServerToken,
-  K3S.releasedAgentToken,
-  K3S.serverToken,
-  K3S.agentToken,
-  K3S.kubeconfig,
-  K3S.killall,
-  uninstallOf('server'),
-  uninstallOf('agent'),
-  unitFileOf('server'),
-  unitFileOf('agent'),
-  ROUTE.unitFile,
-  VIP.unitFile,
-  VIP.config,
-  K3S.nextBinary,
-  K3S.binary,
+  K3S_LAYOUT.dropIn,
+  K3S_LAYOUT.adopted,
+  K3S_LAYOUT.released,
+  K3S_LAYOUT.releasedServerToken,
+  K3S_LAYOUT.releasedAgentToken,
+  K3S_LAYOUT.serverToken,
+  K3S_LAYOUT.agentToken,
+  K3S_LAYOUT.kubeconfig,
+  K3S_LAYOUT.killall,
+  uninstallScriptOf('server'),
+  uninstallScriptOf('agent'),
+  k3sUnitFileOf('server'),
+  k3sUnitFileOf('agent'),
+  FALLBACK_ROUTE.unitFile,
+  VIP_SETTINGS.unitFile,
+  VIP_SETTINGS.config,
+  K3S_LAYOUT.nextBinary,
+  K3S_LAYOUT.binary,
 ] as const
 
 /** Drover's marker files for k3s. The claim isn't listed, because it is deleted last. */
-export const K3S_MARKS = [
-  DROVER.schedules,
-  DROVER.fired,
-  DROVER.vip,
-  DROVER.started,
-  DROVER.held,
-  DROVER.installed,
-  DROVER.wasActive,
-  `${DROVER.state}/previous/k3s`,
+export const K3S_MARKER_FILES = [
+  DROVER_LAYOUT.schedules,
+  DROVER_LAYOUT.fired,
+  DROVER_LAYOUT.vip,
+  DROVER_LAYOUT.started,
+  DROVER_LAYOUT.held,
+  DROVER_LAYOUT.installed,
+  DROVER_LAYOUT.wasActive,
+  `${DROVER_LAYOUT.state}/previous/k3s`,
 ] as const
 
 /** Folders that may hold the user's files. Uninstall removes them only if they are empty. */
 export const SHARED_FOLDERS = [
-  K3S.dropIns,
+  K3S_LAYOUT.dropIns,
   '/etc/rancher/k3s',
   '/etc/rancher',
   '/var/lib/rancher',
@@ -69,11 +76,11 @@ export const SHARED_FOLDERS = [
   '/run/nri',
   ...['/volume/exec', '/volume', ''].map((name) => `/usr/libexec/kubernetes/kubelet-plugins${name}`),
   '/usr/libexec/kubernetes',
-  `${DROVER.state}/previous`,
+  `${DROVER_LAYOUT.state}/previous`,
 ]
 
 /** Prefixes of the mount points created by k3s's containers, pods and plugins. */
-const OWN_MOUNTS = [
+const K3S_MOUNT_PREFIXES = [
   '/run/k3s/containerd',
   '/var/lib/kubelet/pods/',
   '/var/lib/kubelet/plugins/',
@@ -81,28 +88,30 @@ const OWN_MOUNTS = [
 ] as const
 
 /** Returns true if a path is inside a folder, at any depth. */
-export const isBelow = (path: string, folder: string): boolean =>
+export const isInsideFolder = (path: string, folder: string): boolean =>
   path.startsWith(folder === '/' ? folder : `${folder}/`)
 
 /** Pairs each k3s folder with its real path after resolving symlinks. */
-export type Whereabouts = readonly (readonly [folder: string, real: string])[]
+export type RealFolderPaths = readonly (readonly [folder: string, real: string])[]
 
 /**
  * Converts a real path back to the path that k3s uses. The kernel reports mounts and executables with
  * symlinks resolved.
  */
-export const asNamed = (where: Whereabouts, path: string): string => {
-  const holding = where.filter(([, real]) => path === real || isBelow(path, real))
-  const [folder, real] = holding.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? ['', '']
+export const toLogicalPath = (realPaths: RealFolderPaths, path: string): string => {
+  const containing = realPaths.filter(([, real]) => path === real || isInsideFolder(path, real))
+  const [folder, real] = containing.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? ['', '']
   return `${folder}${path.slice(real.length)}`
 }
 
 /** Returns the mounts created by k3s, deepest and newest first. */
-export const ownMounts = (mounts: readonly string[], where: Whereabouts = []): readonly string[] =>
-  mounts.filter((point) => OWN_MOUNTS.some((own) => asNamed(where, point).startsWith(own))).toReversed()
+export const k3sMounts = (mounts: readonly string[], realPaths: RealFolderPaths = []): readonly string[] =>
+  mounts
+    .filter((point) => K3S_MOUNT_PREFIXES.some((own) => toLogicalPath(realPaths, point).startsWith(own)))
+    .toReversed()
 
 /** The process details needed to find k3s's processes. */
-export type Seen = {
+export type ProcessEntry = {
   readonly pid: number
   readonly parent: number
   readonly exe: string
@@ -114,11 +123,18 @@ export type Seen = {
  * (k3d) has the same paths and is excluded. Children come first, so that after an interrupted kill the rest
  * can still be found through their parents.
  */
-export const k3sTree = (processes: readonly Seen[], where: Whereabouts = []): readonly number[] => {
+export const k3sProcessTree = (
+  processes: readonly ProcessEntry[],
+  realPaths: RealFolderPaths = [],
+): readonly number[] => {
   const found = new Set(
     processes
       .filter(({ contained }) => contained !== true)
-      .filter(({ exe }) => isBelow(asNamed(where, exe), `${K3S.data}/data`) || exe === K3S.binary)
+      .filter(
+        ({ exe }) =>
+          isInsideFolder(toLogicalPath(realPaths, exe), `${K3S_LAYOUT.data}/data`) ||
+          exe === K3S_LAYOUT.binary,
+      )
       .map((one) => one.pid),
   )
   for (let before = -1; before !== found.size;) {

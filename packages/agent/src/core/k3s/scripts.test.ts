@@ -1,20 +1,20 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { renderKillall } from './killall-script.ts'
-import { renderUninstall } from './uninstall-script.ts'
-import { OURS, renderUnit, unitIsOurs } from './unit.ts'
+import { renderKillallScript } from './killall-script.ts'
+import { renderUninstallScript } from './uninstall-script.ts'
+import { DROVER_FILE_HEADER, renderK3sUnit, hasDroverHeader } from './unit.ts'
 
 const SCRIPTS = {
-  'k3s-killall.sh': renderKillall(),
-  'k3s-uninstall.sh': renderUninstall('server'),
-  'k3s-agent-uninstall.sh': renderUninstall('agent'),
+  'k3s-killall.sh': renderKillallScript(),
+  'k3s-uninstall.sh': renderUninstallScript('server'),
+  'k3s-agent-uninstall.sh': renderUninstallScript('agent'),
 }
 
 describe.each(Object.entries(SCRIPTS))('generated script %s', (_name, text) => {
   it("is valid POSIX sh and carries Drover's header", () => {
     expect(spawnSync('sh', ['-n'], { input: text }).status).toBe(0)
-    expect(text.startsWith(`#!/bin/sh\n${OURS}\n`)).toBe(true)
-    expect(unitIsOurs(text)).toBe(true)
+    expect(text.startsWith(`#!/bin/sh\n${DROVER_FILE_HEADER}\n`)).toBe(true)
+    expect(hasDroverHeader(text)).toBe(true)
   })
 
   it('passes shellcheck', (context) => {
@@ -29,7 +29,7 @@ describe('k3s systemd unit', () => {
     ['server', 'k3s server', 'k3s.service.env'],
     ['agent', 'k3s agent', 'k3s-agent.service.env'],
   ] as const)('has the standard k3s unit settings for the %s role', (role, command, env) => {
-    const unit = renderUnit(role)
+    const unit = renderK3sUnit(role)
     expect(unit).toContain(`\nExecStart=/usr/local/bin/${command}\n`)
     expect(unit).toContain(`\nEnvironmentFile=-/etc/systemd/system/${env}\n`)
     for (const setting of [
@@ -48,6 +48,6 @@ describe('k3s systemd unit', () => {
   })
 
   it("doesn't treat a unit without Drover's header as managed", () => {
-    expect(unitIsOurs('[Unit]\nDescription=Lightweight Kubernetes\n')).toBe(false)
+    expect(hasDroverHeader('[Unit]\nDescription=Lightweight Kubernetes\n')).toBe(false)
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { lastSaid, startFault } from './start-faults.ts'
+import { lastLogMessage, findStartFault } from './start-faults.ts'
 
 const line = (level: string, text: string): string =>
   `time="2026-11-21T09:42:03Z" level=${level} msg="${text}"`
@@ -82,7 +82,7 @@ describe('findStartFault', () => {
     ],
     ['k3s.port', line('fatal', 'starting kubernetes: listen tcp :6443: bind: address already in use')],
   ] as const)('reports %s after a single unambiguous log line', (code, fatal) => {
-    expect(startFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
+    expect(findStartFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
   })
 
   it.each([
@@ -120,23 +120,23 @@ describe('findStartFault', () => {
     ],
     ['k3s.start', line('fatal', 'starting kubernetes: something new')],
   ] as const)('reports %s only after an ambiguous log line repeats', (code, vague) => {
-    expect(startFault([vague, ...NOISE, vague])).toBeNull()
-    expect(startFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
+    expect(findStartFault([vague, ...NOISE, vague])).toBeNull()
+    expect(findStartFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
   })
 
   it('reports a component shutdown only after it happened twice', () => {
     const ended = line('error', String.raw`Shutdown request received: \"flannel exited: no such device\"`)
-    expect(startFault([...NOISE, ended])).toBeNull()
-    expect(startFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
+    expect(findStartFault([...NOISE, ended])).toBeNull()
+    expect(findStartFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
     expect(
-      startFault([line('info', 'Shutdown request received'), line('info', 'Shutdown request received')]),
+      findStartFault([line('info', 'Shutdown request received'), line('info', 'Shutdown request received')]),
     ).toBeNull()
-    expect(lastSaid([ended])).toBe('Shutdown request received: "flannel exited: no such device"')
+    expect(lastLogMessage([ended])).toBe('Shutdown request received: "flannel exited: no such device"')
   })
 
   it('reports no fault while k3s is only waiting', () => {
     expect(
-      startFault([
+      findStartFault([
         ...NOISE,
         line('info', 'Waiting for API server to become available'),
         'I1121 09:40:03.388305 103 iptables.go:101] not authorized',
@@ -144,7 +144,7 @@ describe('findStartFault', () => {
     ).toBeNull()
     const joining = WAITING.map((text) => line('info', text))
     expect(
-      startFault([
+      findStartFault([
         ...NOISE,
         ...Array.from({ length: 99 }, () => joining).flat(),
         line('warning', 'Skipping cluster configuration validation: not authorized'),
@@ -160,7 +160,7 @@ describe('findStartFault', () => {
       'fatal',
       `${prepare} failed to validate server configuration: critical configuration value mismatch between servers`,
     )
-    expect(startFault([...NOISE, ...warned, fatal])?.words).toBe(
+    expect(findStartFault([...NOISE, ...warned, fatal])?.explanation).toBe(
       'settings differ that must be the same on all servers (disable-helm-controller, ClusterIPRange.IP.slice[13])',
     )
   })
@@ -170,20 +170,20 @@ describe('findStartFault', () => {
       'error',
       String.raw`Shutdown request received: \"etcd cluster join failed: rpc error: code = Unavailable\"`,
     )
-    expect(startFault([...NOISE, failed])).toBeNull()
-    expect(startFault([failed, ...NOISE, failed])).toMatchObject({
+    expect(findStartFault([...NOISE, failed])).toBeNull()
+    expect(findStartFault([failed, ...NOISE, failed])).toMatchObject({
       code: 'k3s.join',
-      words: "etcd doesn't accept it as a member",
+      explanation: "etcd doesn't accept it as a member",
     })
   })
 })
 
 describe('lastLogMessage', () => {
   it('returns the last log message, truncated to 200 characters', () => {
-    expect(lastSaid([...NOISE, 'I1121 without a message'])).toBe(
+    expect(lastLogMessage([...NOISE, 'I1121 without a message'])).toBe(
       'Cluster CA certificate is not trusted by the host CA bundle',
     )
-    expect(lastSaid([line('info', 'x'.repeat(300))])).toHaveLength(200)
-    expect(lastSaid([])).toBe('')
+    expect(lastLogMessage([line('info', 'x'.repeat(300))])).toHaveLength(200)
+    expect(lastLogMessage([])).toBe('')
   })
 })

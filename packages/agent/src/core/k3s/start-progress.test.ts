@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { startProgress, withProgress } from './start-progress.ts'
+import { describeStartProgress, withStartProgress } from './start-progress.ts'
 
 const line = (text: string, more = ''): string =>
   `time="2026-11-21T09:42:03Z" level=info msg=${JSON.stringify(text)}${more}`
@@ -45,12 +45,14 @@ describe('k3s startup progress', () => {
     ['ETCD server is now running', 'waiting for its API server'],
     ['Importing images from /var/lib/rancher/k3s/agent/images/a.tar.zst', 'importing images'],
   ])('describes the stage for the log line: %s', (text, words) => {
-    expect(startProgress([line('Adding member two'), line(text), ...NOISE])).toBe(words)
+    expect(describeStartProgress([line('Adding member two'), line(text), ...NOISE])).toBe(words)
   })
 
   it('reports no stage for uninformative log lines', () => {
-    expect(startProgress(NOISE)).toBe('')
-    expect(withProgress('k3s is starting', NOISE)).toBe('k3s is starting')
-    expect(withProgress('k3s is starting', [line('Adding member two')])).toBe('k3s is starting: joining etcd')
+    expect(describeStartProgress(NOISE)).toBe('')
+    expect(withStartProgress('k3s is starting', NOISE)).toBe('k3s is starting')
+    expect(withStartProgress('k3s is starting', [line('Adding member two')])).toBe(
+      'k3s is starting: joining etcd',
+    )
   })
 })

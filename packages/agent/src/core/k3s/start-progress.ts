@@ -1,4 +1,4 @@
-import { lastSaid } from './start-faults.ts'
+import { lastLogMessage } from './start-faults.ts'
 
 /**
  * Maps k3s log messages (observed with v1.36) to the startup stage that they indicate. The last match wins,
@@ -33,12 +33,12 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
 ]
 
 const stageOf = (line: string): string | undefined => {
-  const message = lastSaid([line])
+  const message = lastLogMessage([line])
   return STAGES.find(([pattern]) => pattern.test(message))?.[1]
 }
 
 /** Describes what a starting k3s is doing or waiting for. Returns '' if its log doesn't show that. */
-export const startProgress = (lines: readonly string[]): string => {
+export const describeStartProgress = (lines: readonly string[]): string => {
   for (const line of lines.toReversed()) {
     const stage = stageOf(line)
     if (stage !== undefined) return stage
@@ -47,5 +47,5 @@ export const startProgress = (lines: readonly string[]): string => {
 }
 
 /** Appends the k3s startup stage to a message, if the log shows one. */
-export const withProgress = (text: string, lines: readonly string[]): string =>
-  [text, startProgress(lines)].filter((part) => part !== '').join(': ')
+export const withStartProgress = (text: string, lines: readonly string[]): string =>
+  [text, describeStartProgress(lines)].filter((part) => part !== '').join(': ')

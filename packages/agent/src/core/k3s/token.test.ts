@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest'
-import { bareToken, caOf, wholeToken, withServerToken } from './token.ts'
+import { toShortToken, tokenCaHash, toSecureToken, withServerToken } from './token.ts'
 
 const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
 
 it('adds, replaces and removes the CA hash of a token', () => {
-  const whole = wholeToken('secret\n', 'node', CA)
-  expect(whole).toBe(`K10${CA}::node:secret\n`)
-  expect(caOf(whole)).toBe(CA)
-  expect(wholeToken(whole, 'node', OTHER)).toBe(`K10${OTHER}::node:secret\n`)
-  expect(wholeToken(whole, 'node', null)).toBe('secret\n')
+  const secure = toSecureToken('secret\n', 'node', CA)
+  expect(secure).toBe(`K10${CA}::node:secret\n`)
+  expect(tokenCaHash(secure)).toBe(CA)
+  expect(toSecureToken(secure, 'node', OTHER)).toBe(`K10${OTHER}::node:secret\n`)
+  expect(toSecureToken(secure, 'node', null)).toBe('secret\n')
 })
 
 it.each(['secret', `K10${'a'.repeat(63)}::node:secret`, `K10${CA}::somebody:secret`, ''])(
   'leaves %j unchanged because it has no valid secure prefix',
   (token) => {
-    expect([bareToken(token), caOf(token)]).toEqual([token, null])
+    expect([toShortToken(token), tokenCaHash(token)]).toEqual([token, null])
   },
 )
 

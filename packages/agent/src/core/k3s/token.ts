@@ -1,20 +1,20 @@
 /** The two k3s users, each of which has its own token. */
 export type TokenUser = 'server' | 'node'
 
-const WHOLE = /^K10([0-9a-f]{64})::(?:server|node):/
+const SECURE_TOKEN_PREFIX = /^K10([0-9a-f]{64})::(?:server|node):/
 
 /** Returns the CA hash in a secure-format k3s token, or null for a short token. */
-export const caOf = (token: string): string | null => WHOLE.exec(token)?.[1] ?? null
+export const tokenCaHash = (token: string): string | null => SECURE_TOKEN_PREFIX.exec(token)?.[1] ?? null
 
 /** Strips the CA hash and user from a k3s token, leaving only the secret. */
-export const bareToken = (token: string): string => token.replace(WHOLE, '')
+export const toShortToken = (token: string): string => token.replace(SECURE_TOKEN_PREFIX, '')
 
 /**
  * Returns the token in k3s's secure format, which k3s only sends to a server with a matching CA. Returns the
  * short format if the CA is unknown. Servers accept both.
  */
-export const wholeToken = (token: string, user: TokenUser, ca: string | null = null): string =>
-  ca === null ? bareToken(token) : `K10${ca}::${user}:${bareToken(token)}`
+export const toSecureToken = (token: string, user: TokenUser, ca: string | null = null): string =>
+  ca === null ? toShortToken(token) : `K10${ca}::${user}:${toShortToken(token)}`
 
 const quoted = (field: string): string => (/[",\s]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)
 

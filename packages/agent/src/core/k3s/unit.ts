@@ -1,25 +1,26 @@
-import { DROVER, K3S, type Role, unitOf } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT, type Role, k3sUnitOf } from '@drover/protocol'
 
-const MARKS = `/bin/sh -c 'touch ${DROVER.wasActive}'`
+const TOUCH_WAS_ACTIVE = `/bin/sh -c 'touch ${DROVER_LAYOUT.wasActive}'`
 
 /**
  * Converts a k3s unit to the text that the first Drover release wrote. The differences don't affect how k3s
  * runs, so they must not trigger a restart.
  */
-export const asAtFirst = (unit: string): string => unit.replace(MARKS, `/usr/bin/touch ${DROVER.wasActive}`)
+export const toOriginalUnitFormat = (unit: string): string =>
+  unit.replace(TOUCH_WAS_ACTIVE, `/usr/bin/touch ${DROVER_LAYOUT.wasActive}`)
 
 /** The header line that identifies a unit file or script as written by Drover. */
-export const OURS = '# Written by Drover; changes here are overwritten.'
+export const DROVER_FILE_HEADER = '# Written by Drover; changes here are overwritten.'
 
 /** Returns true if a unit file or script was written by Drover. */
-export const unitIsOurs = (text: string): boolean => text.includes(OURS)
+export const hasDroverHeader = (text: string): boolean => text.includes(DROVER_FILE_HEADER)
 
 /**
  * Renders the systemd unit for a k3s role, with the same settings as the upstream installer. The command has
  * no flags, because settings live in config.yaml. A marker file created after the first READY records that
  * this host was once a working member.
  */
-export const renderUnit = (role: Role): string => `${OURS}
+export const renderK3sUnit = (role: Role): string => `${DROVER_FILE_HEADER}
 [Unit]
 Description=Lightweight Kubernetes, ${role} (k3s)
 Documentation=https://docs.k3s.io
@@ -31,11 +32,11 @@ Type=notify
 User=root
 EnvironmentFile=-/etc/default/%N
 EnvironmentFile=-/etc/sysconfig/%N
-EnvironmentFile=-/etc/systemd/system/${unitOf(role)}.service.env
+EnvironmentFile=-/etc/systemd/system/${k3sUnitOf(role)}.service.env
 ExecStartPre=-/sbin/modprobe br_netfilter
 ExecStartPre=-/sbin/modprobe overlay
-ExecStart=${K3S.binary} ${role}
-ExecStartPost=${MARKS}
+ExecStart=${K3S_LAYOUT.binary} ${role}
+ExecStartPost=${TOUCH_WAS_ACTIVE}
 KillMode=process
 Delegate=yes
 LimitNOFILE=1048576

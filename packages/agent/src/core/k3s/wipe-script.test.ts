@@ -12,33 +12,35 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { WIPE_FUNCTIONS } from './wipe-script.ts'
+import { WIPE_SHELL_FUNCTIONS } from './wipe-script.ts'
 
-const held = { root: '' }
+const fixture = { root: '' }
 beforeEach(() => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-wipe-'))
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-wipe-'))
 })
-afterEach(() => rmSync(held.root, { recursive: true }))
+afterEach(() => rmSync(fixture.root, { recursive: true }))
 
 const put = (...paths: readonly string[]): void => {
   for (const path of paths) {
-    mkdirSync(dirname(`${held.root}/${path}`), { recursive: true })
-    writeFileSync(`${held.root}/${path}`, '')
+    mkdirSync(dirname(`${fixture.root}/${path}`), { recursive: true })
+    writeFileSync(`${fixture.root}/${path}`, '')
   }
 }
 const link = (path: string, to: string): void => {
-  mkdirSync(dirname(`${held.root}/${path}`), { recursive: true })
-  symlinkSync(to.startsWith('/') ? to : `${held.root}/${to}`, `${held.root}/${path}`)
+  mkdirSync(dirname(`${fixture.root}/${path}`), { recursive: true })
+  symlinkSync(to.startsWith('/') ? to : `${fixture.root}/${to}`, `${fixture.root}/${path}`)
 }
 const filesIn = (folder: string): readonly string[] =>
-  readdirSync(`${held.root}/${folder}`, { recursive: true, withFileTypes: true })
+  readdirSync(`${fixture.root}/${folder}`, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())
-    .map((entry) => `${entry.parentPath}/${entry.name}`.slice(held.root.length + 1))
+    .map((entry) => `${entry.parentPath}/${entry.name}`.slice(fixture.root.length + 1))
     .toSorted()
 
 /** Runs the script's functions against a temporary data folder. */
 const run = (call: string) =>
-  spawnSync('sh', ['-uc', `DATA="$1/k3s"; ${WIPE_FUNCTIONS}\n${call}`, 'sh', held.root], { encoding: 'utf8' })
+  spawnSync('sh', ['-uc', `DATA="$1/k3s"; ${WIPE_SHELL_FUNCTIONS}\n${call}`, 'sh', fixture.root], {
+    encoding: 'utf8',
+  })
 
 const OWN = [
   'server/db/state.db',
@@ -52,16 +54,16 @@ describe('wipe', () => {
   it('removes the entire data folder', () => {
     put(...OWN.map((name) => `k3s/${name}`), 'k3s/anything')
     expect(run('wipe "$DATA"')).toMatchObject({ status: 0, stdout: '', stderr: '' })
-    expect(existsSync(`${held.root}/k3s`)).toBe(false)
+    expect(existsSync(`${fixture.root}/k3s`)).toBe(false)
   })
 
   it("removes only k3s's files from a symlinked data folder", () => {
     const mine = ['disk/data/photos/1', 'disk/server/notes', 'disk/todo', 'disk/with space/x']
     put(...OWN.map((name) => `disk/${name}`), ...mine)
     link('k3s', 'disk')
-    expect(run('wipe "$DATA"')).toMatchObject({ stdout: `kept: ${held.root}/k3s\n`, stderr: '' })
+    expect(run('wipe "$DATA"')).toMatchObject({ stdout: `kept: ${fixture.root}/k3s\n`, stderr: '' })
     expect(filesIn('disk')).toEqual(mine)
-    expect(lstatSync(`${held.root}/k3s`).isSymbolicLink()).toBe(true)
+    expect(lstatSync(`${fixture.root}/k3s`).isSymbolicLink()).toBe(true)
   })
 
   it('follows symlinks only at known k3s folders, including one renamed by a restore', () => {
@@ -76,8 +78,8 @@ describe('wipe', () => {
       [],
       ['home/server/db/state.db'],
     ])
-    expect(readdirSync(`${held.root}/k3s`)).toEqual(['server'])
-    expect(readdirSync(`${held.root}/k3s/server`)).toEqual(['db', 'manifests'])
+    expect(readdirSync(`${fixture.root}/k3s`)).toEqual(['server'])
+    expect(readdirSync(`${fixture.root}/k3s/server`)).toEqual(['db', 'manifests'])
   })
 })
 
@@ -87,7 +89,7 @@ describe('refuse_misled', () => {
     expect(run('refuse_misled; echo on')).toMatchObject({
       status: 1,
       stdout: '',
-      stderr: `${held.root}/k3s is a link to ${to}, which is not a folder of k3s alone: nothing was changed\n`,
+      stderr: `${fixture.root}/k3s is a link to ${to}, which is not a folder of k3s alone: nothing was changed\n`,
     })
   })
 

@@ -1,15 +1,15 @@
-import { K3S } from '@drover/protocol'
-import { PEOPLES_PLACES, PLACES, SYSTEM_FOLDERS } from './places.ts'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { USER_DATA_FOLDERS, K3S_FOLDER_CONTENTS, SYSTEM_FOLDERS } from './places.ts'
 import { K3S_FOLDERS } from './remains.ts'
 
 /** Converts a path to a shell pattern that uses the script's $DATA folder. */
-const shown = (path: string): string => path.replace(K3S.data, '"$DATA"')
+const toShellPattern = (path: string): string => path.replace(K3S_LAYOUT.data, '"$DATA"')
 
-const table = Object.entries(PLACES)
-  .flatMap(([place, names]) => [
+const table = Object.entries(K3S_FOLDER_CONTENTS)
+  .flatMap(([folder, names]) => [
     // In a shell `case` pattern, `*` also matches slashes.
-    ...(place.includes('*') ? [`        ${shown(place)}/*) ;;`] : []),
-    `        ${shown(place)}) echo '${names}' ;;`,
+    ...(folder.includes('*') ? [`        ${toShellPattern(folder)}/*) ;;`] : []),
+    `        ${toShellPattern(folder)}) echo '${names}' ;;`,
   ])
   .join('\n')
 
@@ -17,13 +17,13 @@ const table = Object.entries(PLACES)
  * POSIX sh functions that remove k3s's files like the `k3s.uninstall` step. `refuse_misled` exits if a
  * symlink points to a system folder, and `wipe PATH` deletes. Both need $DATA.
  */
-export const WIPE_FUNCTIONS = `# What k3s writes into each of its folders.
+export const WIPE_SHELL_FUNCTIONS = `# What k3s writes into each of its folders.
 written() {
     case $1 in
 ${table}
     esac
 }
-places() { printf '%s\\n' ${Object.keys(PLACES).map(shown).join(' \\\n    ')}; }
+places() { printf '%s\\n' ${Object.keys(K3S_FOLDER_CONTENTS).map(toShellPattern).join(' \\\n    ')}; }
 
 # Where a folder of k3s is a link to one of the system or to a home, it cannot be told what is from k3s.
 refuse_misled() {
@@ -67,7 +67,7 @@ wipe_in() {
 # Removes a path of k3s. Links and mounts of yours stay; "shared": it is behind a link, where files of yours may be.
 wipe() {
     case $1 in
-        ${PEOPLES_PLACES.map(shown).join(' | ')})
+        ${USER_DATA_FOLDERS.map(toShellPattern).join(' | ')})
             if [ -L "$1" ] || is_mounted "$1"; then echo "kept: $1"; return; fi ;;
     esac
     known=$(written "$1")
@@ -85,4 +85,4 @@ wipe() {
 `
 
 /** The folders that the uninstall script passes to `wipe`. */
-export const WIPED = K3S_FOLDERS.map(shown).join(' ')
+export const WIPED_FOLDERS = K3S_FOLDERS.map(toShellPattern).join(' ')

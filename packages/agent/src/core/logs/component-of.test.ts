@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { componentsOf } from './component-of.ts'
-import type { Writer } from './journal-entry.ts'
+import { logComponentsOf } from './component-of.ts'
+import type { JournalWriter } from './journal-entry.ts'
 
 const ANY = 'apiserver scheduler controller-manager kubelet'
 
@@ -51,8 +51,8 @@ const OTHERS: readonly (readonly [component: string, text: string])[] = [
   ['none', ''],
 ]
 
-const named = (writer: Writer, text: string): string =>
-  componentsOf({ at: 0, writer, text })?.join(' ') ?? 'none'
+const named = (writer: JournalWriter, text: string): string =>
+  logComponentsOf({ at: 0, writer, text })?.join(' ') ?? 'none'
 
 describe('logComponentsOf', () => {
   it.each([...SERVER, ...OTHERS])('attributes a line to %s: %s', (component, text) => {

@@ -1,12 +1,12 @@
 import type { LogLine } from '@drover/protocol'
 
 /** Parses containerd's log file. A line without a timestamp inherits the previous line's. */
-export const containerdLines = (text: string): readonly LogLine[] => {
+export const parseContainerdLog = (text: string): readonly LogLine[] => {
   let at = 0
   return text.split('\n').flatMap((line) => {
     if (line === '') return []
-    const said = Date.parse(/^time="([^"]+)"/.exec(line)?.[1] ?? '')
-    at = Number.isNaN(said) ? at : said
+    const timestamp = Date.parse(/^time="([^"]+)"/.exec(line)?.[1] ?? '')
+    at = Number.isNaN(timestamp) ? at : timestamp
     return [{ at, text: line, kind: 'sure' as const }]
   })
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { readEntry } from './journal-entry.ts'
+import { parseJournalEntry } from './journal-entry.ts'
 
 const entry = (fields: object): string =>
   JSON.stringify({ __REALTIME_TIMESTAMP: '1795253901535538', _SYSTEMD_UNIT: 'k3s.service', ...fields })
 
 describe('parseJournalEntry', () => {
   it('parses the timestamp, writer and text of a journal entry', () => {
-    expect(readEntry(entry({ MESSAGE: 'one', SYSLOG_IDENTIFIER: 'k3s' }))).toEqual({
+    expect(parseJournalEntry(entry({ MESSAGE: 'one', SYSLOG_IDENTIFIER: 'k3s' }))).toEqual({
       at: 1795253901535,
       writer: 'server',
       text: 'one',
@@ -18,18 +18,20 @@ describe('parseJournalEntry', () => {
     ['systemd', { _SYSTEMD_UNIT: 'init.scope', SYSLOG_IDENTIFIER: 'systemd' }],
     ['journal', { _SYSTEMD_UNIT: 'systemd-journald.service', SYSLOG_IDENTIFIER: 'systemd-journald' }],
   ])('identifies the writer %s', (writer, fields) => {
-    expect(readEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
+    expect(parseJournalEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
   })
 
   it('decodes a message that journalctl prints as a byte array', () => {
-    expect(readEntry(entry({ MESSAGE: [...Buffer.from('\u001b[31mrød')] }))?.text).toBe('\u001b[31mrød')
-    expect(readEntry(entry({ MESSAGE: [0x61, 0xff] }))?.text).toBe('a\u00ff')
+    expect(parseJournalEntry(entry({ MESSAGE: [...Buffer.from('\u001b[31mrød')] }))?.text).toBe(
+      '\u001b[31mrød',
+    )
+    expect(parseJournalEntry(entry({ MESSAGE: [0x61, 0xff] }))?.text).toBe('a\u00ff')
   })
 
   it.each(['', 'no JSON', '7', 'null', entry({}), '{"MESSAGE":"without a time"}'])(
     'returns null for the invalid entry %j',
     (line) => {
-      expect(readEntry(line)).toBeNull()
+      expect(parseJournalEntry(line)).toBeNull()
     },
   )
 })

@@ -1,14 +1,14 @@
 /** The source of a line in k3s's systemd journal: a k3s server or agent, systemd, or journald itself. */
-export type Writer = 'server' | 'agent' | 'systemd' | 'journal'
+export type JournalWriter = 'server' | 'agent' | 'systemd' | 'journal'
 
 /** One line of k3s's systemd journal. `at` is Unix time in ms. */
-export type JournalEntry = { readonly at: number; readonly writer: Writer; readonly text: string }
+export type JournalEntry = { readonly at: number; readonly writer: JournalWriter; readonly text: string }
 
 /** The fields that {@link parseJournalEntry} needs in addition to those that journalctl always prints. */
-export const ENTRY_FIELDS = 'MESSAGE,_SYSTEMD_UNIT,SYSLOG_IDENTIFIER'
+export const JOURNAL_ENTRY_FIELDS = 'MESSAGE,_SYSTEMD_UNIT,SYSLOG_IDENTIFIER'
 
 /** Parses one line of `journalctl -o json` output. Returns null if it isn't a valid entry. */
-export const readEntry = (line: string): JournalEntry | null => {
+export const parseJournalEntry = (line: string): JournalEntry | null => {
   const fields = parse(line)
   const at = Math.floor(Number(fields['__REALTIME_TIMESTAMP']) / 1000)
   const text = textOf(fields['MESSAGE'])
@@ -32,13 +32,13 @@ const textOf = (message: unknown): string | null => {
   try {
     return decodeURIComponent(bytes.map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join(''))
   } catch {
-    return String.fromCharCode(...bytes.slice(0, LONGEST))
+    return String.fromCharCode(...bytes.slice(0, MAX_MESSAGE_BYTES))
   }
 }
 
-const LONGEST = 4_096
+const MAX_MESSAGE_BYTES = 4_096
 
-const writerOf = (fields: Readonly<Record<string, unknown>>): Writer => {
+const writerOf = (fields: Readonly<Record<string, unknown>>): JournalWriter => {
   const name = fields['SYSLOG_IDENTIFIER']
   if (name === 'systemd-journald') return 'journal'
   if (name === 'systemd') return 'systemd'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { LogComponent } from '@drover/protocol'
 import type { JournalEntry } from './journal-entry.ts'
-import { siftFor } from './sift.ts'
+import { createComponentFilter } from './sift.ts'
 
 const LOG: readonly JournalEntry[] = [
   'E1121 09:38:29.528093     104 kubelet.go:2451] "Failed" err=<',
@@ -13,16 +13,16 @@ const LOG: readonly JournalEntry[] = [
 ].map((text, at) => ({ at, writer: 'server', text }))
 const DROPPED: JournalEntry = { at: 9, writer: 'journal', text: 'Suppressed 120 messages from k3s.service' }
 
-const sifted = (component: LogComponent) =>
+const filtered = (component: LogComponent) =>
   [...LOG, DROPPED]
     .toReversed()
-    .flatMap(siftFor(component))
+    .flatMap(createComponentFilter(component))
     .toSorted((a, b) => a.at - b.at)
     .map(({ at, kind }) => `${String(at)} ${kind}`)
 
 it("returns a component's lines with their continuations, possible matches and journal gaps", () => {
-  expect(sifted('kubelet')).toEqual(['0 sure', '1 sure', '2 sure', '4 maybe', '9 gap'])
-  expect(sifted('k3s')).toEqual(['3 sure', '9 gap'])
-  expect(sifted('etcd')).toEqual(['5 sure', '9 gap'])
-  expect(sifted('scheduler')).toEqual(['4 maybe', '9 gap'])
+  expect(filtered('kubelet')).toEqual(['0 sure', '1 sure', '2 sure', '4 maybe', '9 gap'])
+  expect(filtered('k3s')).toEqual(['3 sure', '9 gap'])
+  expect(filtered('etcd')).toEqual(['5 sure', '9 gap'])
+  expect(filtered('scheduler')).toEqual(['4 maybe', '9 gap'])
 })

@@ -1,32 +1,32 @@
 import type { LogComponent, LogLine } from '@drover/protocol'
-import { componentsOf } from './component-of.ts'
+import { logComponentsOf } from './component-of.ts'
 import type { JournalEntry } from './journal-entry.ts'
 
 /**
  * A stateful filter that takes journal entries newest first and returns the log lines that are complete so
  * far.
  */
-export type Sift = (entry: JournalEntry) => readonly LogLine[]
+export type LogFilter = (entry: JournalEntry) => readonly LogLine[]
 
 /**
  * Creates a filter for one component's log lines. Continuation lines are buffered until their first line
  * arrives, and gaps in the journal are always reported.
  */
-export const siftFor = (component: LogComponent): Sift => {
-  let waiting: readonly JournalEntry[] = []
+export const createComponentFilter = (component: LogComponent): LogFilter => {
+  let pending: readonly JournalEntry[] = []
   return (entry) => {
     if (entry.writer === 'journal') return [{ at: entry.at, text: entry.text, kind: 'gap' }]
-    const components = componentsOf(entry)
+    const components = logComponentsOf(entry)
     if (components === null) {
-      waiting = [...waiting.slice(-MOST_WAITING), entry]
+      pending = [...pending.slice(-MAX_PENDING_LINES), entry]
       return []
     }
-    const whole = [...waiting, entry]
-    waiting = []
+    const lines = [...pending, entry]
+    pending = []
     if (!components.includes(component)) return []
     const kind = components.length === 1 ? 'sure' : 'maybe'
-    return whole.map(({ at, text }) => ({ at, text, kind }))
+    return lines.map(({ at, text }) => ({ at, text, kind }))
   }
 }
 
-const MOST_WAITING = 500
+const MAX_PENDING_LINES = 500

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { EtcdNumberSchema } from './etcd-gateway.ts'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
 /** The number of keys in etcd at a given revision. */
 export type EtcdCount = { readonly count: number; readonly revision: number }
@@ -12,6 +12,6 @@ const CountSchema = z.lazy(() =>
 
 /** Parses the response to a count-only /v3/kv/range request. Returns null if it is invalid. */
 export const parseEtcdCount = (text: string): EtcdCount | null => {
-  const read = jsonAs(CountSchema, text)
+  const read = parseJsonAs(CountSchema, text)
   return read === null ? null : { count: read.count, revision: read.header.revision }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { etcdWords, parseEtcdHealth } from './etcd-gateway.ts'
+import { etcdErrorMessage, parseEtcdHealth } from './etcd-gateway.ts'
 
 it('treats an etcd member as healthy only when /health reports "true"', () => {
   expect(parseEtcdHealth('{"health":"true","reason":""}')).toBe(true)
@@ -9,7 +9,7 @@ it('treats an etcd member as healthy only when /health reports "true"', () => {
 
 it('extracts an etcd error message, falling back to the raw response', () => {
   const words = 'etcdserver: can only promote a learner member which is in sync with leader'
-  expect(etcdWords(JSON.stringify({ code: 9, message: words, details: [] }))).toBe(words)
-  expect(etcdWords('Bad Gateway\n')).toBe('Bad Gateway')
-  expect(etcdWords(`{"message":"${'x'.repeat(500)}"}`)).toHaveLength(200)
+  expect(etcdErrorMessage(JSON.stringify({ code: 9, message: words, details: [] }))).toBe(words)
+  expect(etcdErrorMessage('Bad Gateway\n')).toBe('Bad Gateway')
+  expect(etcdErrorMessage(`{"message":"${'x'.repeat(500)}"}`)).toHaveLength(200)
 })

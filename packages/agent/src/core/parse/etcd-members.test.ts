@@ -62,6 +62,6 @@ it('truncates and sanitizes member names so that the host report stays valid', (
     ),
   )
   expect(members?.map(({ name }) => name)).toEqual([`${'n'.repeat(299)}\uFFFD`, '\uFFFD'])
-  const told = { id: '1', member: 'voter', healthy: true, leader: null, raftIndex: 0, members }
-  expect(HOST_FACTS.etcd.schema.safeParse(told).success).toBe(true)
+  const reported = { id: '1', member: 'voter', healthy: true, leader: null, raftIndex: 0, members }
+  expect(HOST_FACTS.etcd.schema.safeParse(reported).success).toBe(true)
 })

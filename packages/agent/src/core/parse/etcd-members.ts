@@ -1,13 +1,11 @@
-import { MOST_MEMBERS, type EtcdFact } from '@drover/protocol'
+import { MAX_ETCD_MEMBERS, type EtcdFact } from '@drover/protocol'
 import * as z from 'zod'
 import { EtcdIdSchema } from './etcd-gateway.ts'
-import { jsonAs } from './json-as.ts'
-import { shortText } from './short-text.ts'
+import { parseJsonAs } from './json-as.ts'
+import { truncateText } from './short-text.ts'
 
-/**
- * An entry in etcd's member list. IDs are decimal strings, and `name` is empty until the member has started.
- */
-export type ListedMember = NonNullable<EtcdFact['members']>[number]
+/** An entry in etcd's member list. IDs are decimal strings, and `name` is empty until the member has started. */
+export type EtcdListMember = NonNullable<EtcdFact['members']>[number]
 
 /** etcd's gRPC gateway omits zero, false and empty values. */
 const ListSchema = z.lazy(() =>
@@ -23,22 +21,22 @@ const ListSchema = z.lazy(() =>
   }),
 )
 
-const LONGEST = 300
+const MAX_TEXT_LENGTH = 300
 
 /** Members choose their own names, so the length must be limited. */
-const short = (text: string): string => shortText(text, LONGEST)
+const truncate = (text: string): string => truncateText(text, MAX_TEXT_LENGTH)
 
 /**
  * Parses a /v3/cluster/member/list response, sorted by name and ID. Returns null if it is invalid, has a
  * non-string ID, or has more members than a host report allows.
  */
-export const parseEtcdMembers = (text: string): readonly ListedMember[] | null => {
-  const read = jsonAs(ListSchema, text)
-  if (read === null || read.members.length === 0 || read.members.length > MOST_MEMBERS) return null
+export const parseEtcdMembers = (text: string): readonly EtcdListMember[] | null => {
+  const read = parseJsonAs(ListSchema, text)
+  if (read === null || read.members.length === 0 || read.members.length > MAX_ETCD_MEMBERS) return null
   const members = read.members.map(({ ID, name, peerURLs, isLearner }) => ({
     id: ID,
-    name: short(name),
-    peer: short(peerURLs[0] ?? ''),
+    name: truncate(name),
+    peer: truncate(peerURLs[0] ?? ''),
     learner: isLearner,
   }))
   return members.toSorted((a, b) => compare(a.name, b.name) || compare(a.id, b.id))

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { EtcdIdSchema } from './etcd-gateway.ts'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
 const number = () => EtcdIdSchema.transform(Number).pipe(z.int())
 
@@ -13,10 +13,10 @@ const RangeSchema = z.lazy(() =>
  * The number of keys in an etcd range, and the create revision of the first key returned (null if none was
  * returned).
  */
-export type EtcdRange = { readonly count: number; readonly madeAt: number | null }
+export type EtcdRange = { readonly count: number; readonly createRevision: number | null }
 
 /** Parses a /v3/kv/range response. Returns null if it is invalid. */
 export const parseEtcdRange = (text: string): EtcdRange | null => {
-  const read = jsonAs(RangeSchema, text)
-  return read === null ? null : { count: read.count, madeAt: read.kvs[0]?.create_revision ?? null }
+  const read = parseJsonAs(RangeSchema, text)
+  return read === null ? null : { count: read.count, createRevision: read.kvs[0]?.create_revision ?? null }
 }

@@ -16,10 +16,10 @@ it('returns an error for an etcd error line or an unrecognized line', () => {
     parseSnapshotLine(
       `{"error":{"grpc_code":14,"http_code":503,"message":"${words}","http_status":"Service Unavailable"}}`,
     ),
-  ).toEqual({ is: 'refused', words })
-  expect(parseSnapshotLine('Bad Gateway')).toEqual({ is: 'refused', words: 'Bad Gateway' })
+  ).toEqual({ is: 'refused', message: words })
+  expect(parseSnapshotLine('Bad Gateway')).toEqual({ is: 'refused', message: 'Bad Gateway' })
   expect(parseSnapshotLine('{"result":{"blob":7}}')).toEqual({
     is: 'refused',
-    words: '{"result":{"blob":7}}',
+    message: '{"result":{"blob":7}}',
   })
 })

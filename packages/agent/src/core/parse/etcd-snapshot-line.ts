@@ -1,21 +1,21 @@
 import * as z from 'zod'
-import { etcdWords } from './etcd-gateway.ts'
-import { jsonAs } from './json-as.ts'
+import { etcdErrorMessage } from './etcd-gateway.ts'
+import { parseJsonAs } from './json-as.ts'
 
 /** One line of the /v3/maintenance/snapshot stream: a base64 chunk of the snapshot, or an error. */
 export type SnapshotLine =
   | { readonly is: 'piece'; readonly base64: string }
-  | { readonly is: 'refused'; readonly words: string }
+  | { readonly is: 'refused'; readonly message: string }
 
-const PieceSchema = z.lazy(() => z.object({ result: z.object({ blob: z.string().default('') }) }))
-const RefusedSchema = z.lazy(() => z.object({ error: z.object({ message: z.string() }) }))
+const ChunkSchema = z.lazy(() => z.object({ result: z.object({ blob: z.string().default('') }) }))
+const ErrorSchema = z.lazy(() => z.object({ error: z.object({ message: z.string() }) }))
 
 /**
  * Parses one line of etcd's snapshot stream, without its newline. An unrecognized line is treated as an error
  * message.
  */
 export const parseSnapshotLine = (line: string): SnapshotLine => {
-  const piece = jsonAs(PieceSchema, line)
-  if (piece !== null) return { is: 'piece', base64: piece.result.blob }
-  return { is: 'refused', words: etcdWords(jsonAs(RefusedSchema, line)?.error.message ?? line) }
+  const chunk = parseJsonAs(ChunkSchema, line)
+  if (chunk !== null) return { is: 'piece', base64: chunk.result.blob }
+  return { is: 'refused', message: etcdErrorMessage(parseJsonAs(ErrorSchema, line)?.error.message ?? line) }
 }

@@ -20,7 +20,7 @@ const status = (change: object = {}): string =>
     downgradeInfo: {},
     ...change,
   })
-const WHOLE = {
+const EXPECTED = {
   id: '11757004636526054976',
   learner: false,
   leader: '11757004636526054976',
@@ -30,7 +30,7 @@ const WHOLE = {
 }
 
 it("parses a voter's status without rounding its 64-bit ID", () => {
-  expect(parseEtcdStatus(status())).toEqual(WHOLE)
+  expect(parseEtcdStatus(status())).toEqual(EXPECTED)
   expect(parseEtcdStatus(status({ header: { ...header, member_id: '18446744073709551615' } }))).toMatchObject(
     { id: '18446744073709551615' },
   )
@@ -38,7 +38,7 @@ it("parses a voter's status without rounding its 64-bit ID", () => {
 
 it("parses a learner's status", () => {
   expect(parseEtcdStatus(status({ isLearner: true, leader: '8245645759233721186' }))).toEqual({
-    ...WHOLE,
+    ...EXPECTED,
     learner: true,
     leader: '8245645759233721186',
   })
@@ -46,7 +46,7 @@ it("parses a learner's status", () => {
 
 it.each(['0', undefined])('reports no leader when the leader field is %j', (leader) => {
   expect(parseEtcdStatus(status({ leader, errors: ['etcdserver: no leader'] }))).toEqual({
-    ...WHOLE,
+    ...EXPECTED,
     leader: null,
   })
 })

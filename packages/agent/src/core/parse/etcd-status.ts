@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { EtcdIdSchema, EtcdNumberSchema } from './etcd-gateway.ts'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
 /**
  * An etcd member's database size in bytes: in use, on disk, and its quota (null if etcd is too old to report
@@ -42,15 +42,15 @@ const StatusSchema = z.lazy(() =>
 )
 
 /** Returns the member ID if the error is a NOSPACE alarm. */
-const fullIn = (error: string): readonly string[] =>
+const noSpaceAlarmMember = (error: string): readonly string[] =>
   [/^memberID:([0-9]{1,20}) alarm:NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
 
 /** Parses a /v3/maintenance/status response. Returns null if it is invalid or has a non-string ID. */
 export const parseEtcdStatus = (text: string): EtcdStatus | null => {
-  const read = jsonAs(StatusSchema, text)
+  const read = parseJsonAs(StatusSchema, text)
   if (read === null) return null
   const { header, isLearner, leader, raftIndex, dbSize, dbSizeInUse, dbSizeQuota, errors } = read
-  const full = errors.flatMap(fullIn)
+  const full = errors.flatMap(noSpaceAlarmMember)
   return {
     id: header.member_id,
     learner: isLearner,

@@ -1,11 +1,11 @@
 import * as z from 'zod'
-import { givenWords, MarkedNodeSchema } from '../k3s/given-words.ts'
-import { jsonAs } from './json-as.ts'
+import { managedLabelsOf, LabelledNodeSchema } from '../k3s/given-words.ts'
+import { parseJsonAs } from './json-as.ts'
 
 const PageSchema = z.lazy(() =>
   z.object({
     metadata: z.object({ continue: z.string().default('') }).prefault({}),
-    items: z.array(MarkedNodeSchema),
+    items: z.array(LabelledNodeSchema),
   }),
 )
 
@@ -13,17 +13,17 @@ const PageSchema = z.lazy(() =>
  * One page of Node names with their Drover-managed labels and taints, and the continue token for the next
  * page.
  */
-export type GivenPage = {
+export type ManagedLabelsPage = {
   readonly nodes: readonly (readonly [name: string, given: readonly string[]])[]
   readonly next: string
 }
 
 /** Parses one page of a full Node list. Returns null if it is invalid. */
-export const parseGivenPage = (text: string): GivenPage | null => {
-  const page = jsonAs(PageSchema, text)
+export const parseManagedLabelsPage = (text: string): ManagedLabelsPage | null => {
+  const page = parseJsonAs(PageSchema, text)
   if (page === null) return null
   return {
-    nodes: page.items.map((node) => [node.metadata.name, givenWords(node)]),
+    nodes: page.items.map((node) => [node.metadata.name, managedLabelsOf(node)]),
     next: page.metadata.continue,
   }
 }

@@ -1,11 +1,9 @@
-/**
- * Extracts helm's error from the log of a k3s Helm job. Returns null if the last helm command didn't fail.
- */
-export const helmError = (log: string): string | null => {
+/** Extracts helm's error from the log of a k3s Helm job. Returns null if the last helm command didn't fail. */
+export const parseHelmError = (log: string): string | null => {
   // The job echoes each command after a `+`, and continues after some failures.
   const lines = log.split('\n')
   const since = lines.slice(lines.findLastIndex((line) => /^\++ helm/.test(line)) + 1)
   const first = since.findIndex((line) => line.startsWith('Error: '))
-  const said = since.slice(first).filter((line) => !line.startsWith('+'))
-  return first === -1 ? null : said.join(' ').slice('Error: '.length).trim()
+  const errorLines = since.slice(first).filter((line) => !line.startsWith('+'))
+  return first === -1 ? null : errorLines.join(' ').slice('Error: '.length).trim()
 }

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import type { Address } from '@drover/protocol'
 
 /** The value that `ip -j addr` prints for an infinite lifetime. */
-const FOREVER = 4_294_967_295
+const INFINITE_LIFETIME = 4_294_967_295
 
 const AddressRow = z.object({
   local: z.string().optional(),
@@ -34,7 +34,7 @@ const LinkRow = z.object({
  * A network interface from `ip -j -d addr`, with its usable addresses. Host-scope and link-scope addresses,
  * and those that failed duplicate address detection, are excluded.
  */
-export type Link = {
+export type IpLink = {
   readonly name: string
   readonly mac: string
   readonly mtu: number
@@ -50,12 +50,12 @@ export type Link = {
  * Parses `ip -j -d addr` output, and throws if it is invalid. Skips the empty rows that older iproute2 prints
  * for filtered interfaces.
  */
-export const parseIpAddr = (text: string): readonly Link[] => {
+export const parseIpAddr = (text: string): readonly IpLink[] => {
   const rows = z.array(LinkRow).parse(JSON.parse(text.trim() === '' ? '[]' : text))
   return rows.flatMap((row) => (row.ifname === undefined ? [] : [linkOf(row.ifname, row)]))
 }
 
-const linkOf = (name: string, row: z.infer<typeof LinkRow>): Link => ({
+const linkOf = (name: string, row: z.infer<typeof LinkRow>): IpLink => ({
   name,
   mac: row.address.slice(0, 64),
   mtu: row.mtu,
@@ -68,14 +68,14 @@ const linkOf = (name: string, row: z.infer<typeof LinkRow>): Link => ({
 })
 
 /** Ordered from most to least specific, because a temporary IPv6 address is also a secondary one. */
-const PASSING = ['temporary', 'deprecated', 'secondary'] as const
+const UNSTABLE_FLAGS = ['temporary', 'deprecated', 'secondary'] as const
 
 const addressOf = (iface: string, row: z.infer<typeof AddressRow>): readonly Address[] => {
   const { local, prefixlen, scope, tentative, dadfailed } = row
   if (local === undefined || prefixlen === undefined) return []
   if (scope === 'host' || scope === 'link' || tentative === true || dadfailed === true) return []
-  const expires = row.valid_life_time !== undefined && row.valid_life_time < FOREVER
-  const passing = PASSING.find((mark) => row[mark] === true)
+  const expires = row.valid_life_time !== undefined && row.valid_life_time < INFINITE_LIFETIME
+  const passing = UNSTABLE_FLAGS.find((mark) => row[mark] === true)
   return [
     {
       iface,

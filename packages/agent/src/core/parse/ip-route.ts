@@ -79,7 +79,7 @@ const lineOf = (row: z.infer<typeof RouteRow>, via: string | null, dev: string |
     ...(row.metric === 0 ? [] : ['metric', String(row.metric)]),
   ].join(' ')
 
-const AnswerSchema = z
+const RouteGetSchema = z
   .array(z.object({ dev: z.string(), table: z.union([z.string(), z.number()]).optional() }))
   .min(1)
 
@@ -91,7 +91,7 @@ export const parseRouteGet = (
   text: string,
 ): { readonly dev: string; readonly table: string | null } | null => {
   try {
-    const [first] = AnswerSchema.parse(JSON.parse(text))
+    const [first] = RouteGetSchema.parse(JSON.parse(text))
     return first === undefined
       ? null
       : { dev: first.dev, table: first.table === undefined ? null : String(first.table) }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import * as z from 'zod'
-import { jsonAs, parseJson } from './json-as.ts'
+import { parseJsonAs, parseJson } from './json-as.ts'
 
 const schema = z.object({ a: z.int() })
 
 it('returns JSON that matches the schema, and null otherwise', () => {
-  expect(jsonAs(schema, '{"a":1}')).toEqual({ a: 1 })
-  expect(['', '{', 'null', '[]', '{"a":"1"}'].map((text) => jsonAs(schema, text))).toEqual([
+  expect(parseJsonAs(schema, '{"a":1}')).toEqual({ a: 1 })
+  expect(['', '{', 'null', '[]', '{"a":"1"}'].map((text) => parseJsonAs(schema, text))).toEqual([
     null,
     null,
     null,

@@ -10,7 +10,7 @@ export const parseJson = (text: string): unknown => {
 }
 
 /** Parses JSON and validates it against a schema. Returns null if either fails. */
-export const jsonAs = <T>(schema: z.ZodType<T>, text: string): T | null => {
+export const parseJsonAs = <T>(schema: z.ZodType<T>, text: string): T | null => {
   const read = schema.safeParse(parseJson(text))
   return read.success ? read.data : null
 }

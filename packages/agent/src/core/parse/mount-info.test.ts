@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { mountOf } from './mount-info.ts'
+import { findMountOfPath } from './mount-info.ts'
 
 const INFO = `22 1 254:1 / / rw,relatime shared:1 - ext4 /dev/vda1 rw
 23 22 0:21 / /proc rw - proc proc rw
@@ -15,14 +15,14 @@ it.each([
   ['/var/lib/rancherous', { point: '/', filesystem: 'ext4' }],
   ['/mnt/a b/c', { point: '/mnt/a b', filesystem: 'nfs4' }],
 ])('finds the mount that contains %s', (path, expected) => {
-  expect(mountOf(INFO, path)).toMatchObject(expected)
+  expect(findMountOfPath(INFO, path)).toMatchObject(expected)
 })
 
 it('includes both mount options and superblock options', () => {
   const info = '50 22 0:60 / /usr ro,relatime shared:1 - ext4 /dev/vda2 rw,noexec\n'
-  expect(mountOf(info, '/usr/local/bin')?.options).toEqual(['ro', 'relatime', 'rw', 'noexec'])
+  expect(findMountOfPath(info, '/usr/local/bin')?.options).toEqual(['ro', 'relatime', 'rw', 'noexec'])
 })
 
 it('returns null for an empty mountinfo', () => {
-  expect(mountOf('', '/')).toBeNull()
+  expect(findMountOfPath('', '/')).toBeNull()
 })

@@ -9,20 +9,20 @@ export type Mount = {
  * Returns the mount that contains a path: the longest matching mount point, and the latest if several are
  * stacked. Returns null if none matches.
  */
-export const mountOf = (mountinfo: string, path: string): Mount | null => {
-  const holding = mountinfo.split('\n').flatMap((line) => {
+export const findMountOfPath = (mountinfo: string, path: string): Mount | null => {
+  const containing = mountinfo.split('\n').flatMap((line) => {
     const [left = '', right = ''] = line.split(' - ')
     const fields = left.split(' ')
-    const [filesystem = '', , ofAll = ''] = right.split(' ')
+    const [filesystem = '', , superOptions = ''] = right.split(' ')
     const point = unescapeOctal(fields[4] ?? '')
-    const options = [...(fields[5] ?? '').split(','), ...ofAll.split(',')]
-    return point !== '' && holds(point, path) ? [{ point, filesystem, options }] : []
+    const options = [...(fields[5] ?? '').split(','), ...superOptions.split(',')]
+    return point !== '' && containsPath(point, path) ? [{ point, filesystem, options }] : []
   })
-  const longest = holding.reduce((most, mount) => Math.max(most, mount.point.length), -1)
-  return holding.findLast((mount) => mount.point.length === longest) ?? null
+  const longest = containing.reduce((max, mount) => Math.max(max, mount.point.length), -1)
+  return containing.findLast((mount) => mount.point.length === longest) ?? null
 }
 
-const holds = (point: string, path: string): boolean =>
+const containsPath = (point: string, path: string): boolean =>
   point === '/' || path === point || path.startsWith(`${point}/`)
 
 const unescapeOctal = (text: string): string =>

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
 const EventsSchema = z.object({
   items: z.array(
@@ -13,14 +13,14 @@ const EventsSchema = z.object({
 })
 
 /** k3s emits this event at the start of each attempt, before the outcome is known. */
-const BEGUN = 'ApplyingManifest'
+const APPLY_STARTED_REASON = 'ApplyingManifest'
 const PREFIX = /^\w+ manifest at "[^"]*" failed: /
 
 /** Returns the message of a manifest's latest outcome event if it is a warning, and null otherwise. */
-export const newestWarning = (text: string): string | null => {
-  const events = jsonAs(EventsSchema, text)?.items ?? []
+export const latestManifestWarning = (text: string): string | null => {
+  const events = parseJsonAs(EventsSchema, text)?.items ?? []
   const newest = events
-    .filter(({ reason }) => reason !== BEGUN)
+    .filter(({ reason }) => reason !== APPLY_STARTED_REASON)
     .toSorted((a, b) => Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion))[0]
   return newest?.type === 'Warning' ? newest.message.replace(PREFIX, '') : null
 }

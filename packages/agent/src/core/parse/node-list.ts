@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import type { NodeSeen } from '@drover/protocol'
+import type { ObservedNode } from '@drover/protocol'
 import { parseJson } from './json-as.ts'
-import { shortText } from './short-text.ts'
-import { readRows, type Row } from './table.ts'
+import { truncateText } from './short-text.ts'
+import { parseKubeTableRows, type KubeTableRow } from './table.ts'
 
 const NodeSchema = z.lazy(() =>
   z.object({
@@ -19,43 +19,43 @@ const NodeSchema = z.lazy(() =>
 )
 const ListSchema = z.object({ items: z.array(NodeSchema) })
 
-const LONGEST_NAME = 253
+const MAX_NAME_LENGTH = 253
 
 /**
  * Parses an /api/v1/nodes response, as a Table or a list, into Nodes sorted by name. Returns null for any
  * other format. Names over the Kubernetes limit of 253 characters are dropped.
  */
-export const parseNodeList = (text: string): readonly NodeSeen[] | null => {
+export const parseNodeList = (text: string): readonly ObservedNode[] | null => {
   const value = parseJson(text)
-  const rows = readRows(value)
-  if (rows !== null) return inOrder(rows.map(nodeIn))
+  const rows = parseKubeTableRows(value)
+  if (rows !== null) return validSorted(rows.map(nodeFromRow))
   const list = ListSchema.safeParse(value)
-  return list.success ? inOrder(list.data.items.map(nodeOf)) : null
+  return list.success ? validSorted(list.data.items.map(nodeFromObject)) : null
 }
 
 /** Kubelets set these values themselves, and a lone surrogate would get the entire report rejected. */
-const short = (text: string): string => shortText(text, 64)
+const truncate = (text: string): string => truncateText(text, 64)
 
-const inOrder = (nodes: readonly NodeSeen[]): NodeSeen[] =>
+const validSorted = (nodes: readonly ObservedNode[]): ObservedNode[] =>
   nodes
-    .filter(({ name }) => name.length > 0 && name.length <= LONGEST_NAME && !/\p{Surrogate}/u.test(name))
+    .filter(({ name }) => name.length > 0 && name.length <= MAX_NAME_LENGTH && !/\p{Surrogate}/u.test(name))
     .toSorted((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
 
-const nodeIn = (row: Row): NodeSeen => {
+const nodeFromRow = (row: KubeTableRow): ObservedNode => {
   const status = row('Status').split(',')
   return {
     name: row('Name'),
     ready: status.includes('Ready'),
     cordoned: status.includes('SchedulingDisabled'),
-    version: short(row('Version')),
-    ip: short(row('Internal-IP')),
+    version: truncate(row('Version')),
+    ip: truncate(row('Internal-IP')),
   }
 }
 
-const nodeOf = ({ metadata, spec, status }: z.infer<typeof NodeSchema>): NodeSeen => ({
+const nodeFromObject = ({ metadata, spec, status }: z.infer<typeof NodeSchema>): ObservedNode => ({
   name: metadata.name,
   ready: status.conditions.some((one) => one.type === 'Ready' && one.status === 'True'),
   cordoned: spec.unschedulable,
-  version: short(status.nodeInfo.kubeletVersion),
-  ip: short(status.addresses.find((one) => one.type === 'InternalIP')?.address ?? ''),
+  version: truncate(status.nodeInfo.kubeletVersion),
+  ip: truncate(status.addresses.find((one) => one.type === 'InternalIP')?.address ?? ''),
 })

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { parseJson } from './json-as.ts'
-import { readRows, type Row } from './table.ts'
+import { parseKubeTableRows, type KubeTableRow } from './table.ts'
 
 const MetadataSchema = z.lazy(() =>
   z.object({
@@ -28,7 +28,7 @@ export type ListedPod = {
 }
 
 /** Returns true if a pod's table row shows all its containers as ready. */
-export const isPodReady = (pod: Row): boolean => {
+export const isPodReady = (pod: KubeTableRow): boolean => {
   const [ready, all] = pod('Ready').split('/')
   return pod('Status') === 'Running' && ready === all
 }
@@ -39,7 +39,7 @@ export const isPodReady = (pod: Row): boolean => {
  */
 export const parsePodList = (text: string): readonly ListedPod[] | null => {
   const value = parseJson(text)
-  const [rows, objects] = [readRows(value), MetadataSchema.safeParse(value).data?.rows]
+  const [rows, objects] = [parseKubeTableRows(value), MetadataSchema.safeParse(value).data?.rows]
   if (rows === null || objects === undefined) return null
   return rows.flatMap((row, at) => {
     const metadata = objects[at]?.object.metadata

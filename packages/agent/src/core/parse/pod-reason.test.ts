@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { podReason } from './pod-reason.ts'
+import { podNotReadyReason } from './pod-reason.ts'
 
 const pod = (status: object): string => JSON.stringify({ kind: 'Pod', status })
 const container = (state: object, more: object = {}): string =>
@@ -29,4 +29,6 @@ it.each([
   [pod({ reason: 'Evicted', message: 'the node was low on memory' }), 'Evicted: the node was low on memory'],
   [pod({}), null],
   ['ok', null],
-])('derives the not-ready reason from the pod %s', (text, reason) => expect(podReason(text)).toBe(reason))
+])('derives the not-ready reason from the pod %s', (text, reason) =>
+  expect(podNotReadyReason(text)).toBe(reason),
+)

@@ -1,11 +1,11 @@
 import * as z from 'zod'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
-const ended = z.object({ reason: z.string().default(''), message: z.string().default('') }).prefault({})
+const stateDetail = z.object({ reason: z.string().default(''), message: z.string().default('') }).prefault({})
 const ContainerSchema = z.object({
   ready: z.boolean().default(false),
-  state: z.object({ waiting: ended, terminated: ended }).prefault({}),
-  lastState: z.object({ terminated: ended }).prefault({}),
+  state: z.object({ waiting: stateDetail, terminated: stateDetail }).prefault({}),
+  lastState: z.object({ terminated: stateDetail }).prefault({}),
 })
 const PodSchema = z.object({
   status: z.object({
@@ -22,7 +22,7 @@ const PodSchema = z.object({
 type Container = z.infer<typeof ContainerSchema>
 
 /** Container states that every pod passes through during a normal start. */
-const USUAL: readonly string[] = ['', 'ContainerCreating', 'PodInitializing', 'Completed']
+const NORMAL_STARTUP_REASONS: readonly string[] = ['', 'ContainerCreating', 'PodInitializing', 'Completed']
 
 /** The message may be a log excerpt, whose last lines give the cause. */
 const tail = (text: string): string =>
@@ -35,22 +35,22 @@ const tail = (text: string): string =>
 
 const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(': ')
 
-const whyNot = ({ ready, state, lastState }: Container): string | null => {
+const containerNotReadyReason = ({ ready, state, lastState }: Container): string | null => {
   if (ready) return null
   const { waiting, terminated } = state
   const reason = waiting.reason || terminated.reason
-  if (USUAL.includes(reason)) return null
-  const said = [terminated.message, lastState.terminated.message, waiting.message].map(tail)
-  return joined(reason, said.find((text) => text !== '') ?? '')
+  if (NORMAL_STARTUP_REASONS.includes(reason)) return null
+  const messages = [terminated.message, lastState.terminated.message, waiting.message].map(tail)
+  return joined(reason, messages.find((text) => text !== '') ?? '')
 }
 
 /** Returns why a pod isn't ready according to its status, or null if the status shows nothing unusual. */
-export const podReason = (text: string): string | null => {
-  const status = jsonAs(PodSchema, text)?.status
+export const podNotReadyReason = (text: string): string | null => {
+  const status = parseJsonAs(PodSchema, text)?.status
   if (status === undefined) return null
-  const unplaced = status.conditions.find(({ type }) => type === 'PodScheduled')
-  if (unplaced?.status === 'False') return joined('it has no host', unplaced.message)
+  const scheduled = status.conditions.find(({ type }) => type === 'PodScheduled')
+  if (scheduled?.status === 'False') return joined('it has no host', scheduled.message)
   const containers = [...status.initContainerStatuses, ...status.containerStatuses]
-  const [why] = containers.flatMap((container) => whyNot(container) ?? [])
+  const [why] = containers.flatMap((container) => containerNotReadyReason(container) ?? [])
   return why ?? (joined(status.reason, status.message) || null)
 }

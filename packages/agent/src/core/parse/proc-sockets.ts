@@ -1,15 +1,13 @@
 /** A listening TCP socket or a bound UDP socket. */
-export type Socket = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly inode: string }
+export type ListeningSocket = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly inode: string }
 
-/**
- * The state codes in /proc/net/{tcp,tcp6,udp,udp6}: TCP_LISTEN for TCP, and TCP_CLOSE for unconnected UDP.
- */
-const WAITING = { tcp: '0A', udp: '07' } as const
+/** The state codes in /proc/net/{tcp,tcp6,udp,udp6}: TCP_LISTEN for TCP, and TCP_CLOSE for unconnected UDP. */
+const LISTENING_STATE = { tcp: '0A', udp: '07' } as const
 
 /** Parses the listening sockets from /proc/net/tcp, tcp6, udp or udp6, skipping invalid lines. */
-export const parseProcSockets = (proto: 'tcp' | 'udp', text: string): readonly Socket[] =>
+export const parseProcSockets = (proto: 'tcp' | 'udp', text: string): readonly ListeningSocket[] =>
   text.split('\n').flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/)
     const port = Number.parseInt(local.split(':')[1] ?? '', 16)
-    return state === WAITING[proto] && Number.isInteger(port) ? [{ proto, port, inode }] : []
+    return state === LISTENING_STATE[proto] && Number.isInteger(port) ? [{ proto, port, inode }] : []
   })

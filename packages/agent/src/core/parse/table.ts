@@ -1,9 +1,7 @@
 import * as z from 'zod'
 
-/**
- * An Accept header that requests the compact Table format that kubectl prints, falling back to the full list.
- */
-export const TABLE_ACCEPT = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
+/** An Accept header that requests the compact Table format that kubectl prints, falling back to the full list. */
+export const TABLE_ACCEPT_HEADER = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 
 const TableSchema = z.lazy(() =>
   z.object({
@@ -14,10 +12,10 @@ const TableSchema = z.lazy(() =>
 )
 
 /** Looks up a cell of a Kubernetes Table row by column name. Non-string cells read as empty. */
-export type Row = (column: string) => string
+export type KubeTableRow = (column: string) => string
 
 /** Returns the rows of a Kubernetes Table response, or null if the value isn't a Table. */
-export const readRows = (value: unknown): readonly Row[] | null => {
+export const parseKubeTableRows = (value: unknown): readonly KubeTableRow[] | null => {
   const table = TableSchema.safeParse(value)
   if (!table.success) return null
   const at = new Map(table.data.columnDefinitions.map((column, index) => [column.name, index]))

@@ -1,8 +1,8 @@
 /** One assignment in a systemd unit file or drop-in. */
-export type Directive = { readonly key: string; readonly value: string }
+export type UnitDirective = { readonly key: string; readonly value: string }
 
 /** The assignments of a unit file in their order, with continued lines joined. Sections are left out. */
-export const parseUnitFile = (text: string): readonly Directive[] =>
+export const parseUnitFile = (text: string): readonly UnitDirective[] =>
   text
     .split('\n')
     .filter((line) => !/^\s*[#;]/.test(line))
@@ -21,7 +21,7 @@ const unquote = (word: string): string =>
   [...word.matchAll(PART)].map((match) => match.slice(1).join('').replaceAll(/\\(.)/g, '$1')).join('')
 
 /** Splits the value of `ExecStart=` or `Environment=` into words, without their quotes. */
-export const splitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)
+export const splitUnitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)
 
 const assignments = (lines: readonly string[]): readonly (readonly [string, string])[] =>
   lines.flatMap((line) => {
@@ -30,8 +30,8 @@ const assignments = (lines: readonly string[]): readonly (readonly [string, stri
   })
 
 /** Parses the variables of one `Environment=` directive. */
-export const parseEnvironment = (value: string): Readonly<Record<string, string>> =>
-  Object.fromEntries(assignments(splitWords(value)))
+export const parseEnvironmentDirective = (value: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(assignments(splitUnitWords(value)))
 
 /** Parses the variables in a file referenced by `EnvironmentFile=`. */
 export const parseEnvironmentFile = (text: string): Readonly<Record<string, string>> =>
@@ -46,10 +46,10 @@ export const parseEnvironmentFile = (text: string): Readonly<Record<string, stri
  * Splits a systemd command line into words, expanding `$NAME` (to any number of words) and `${NAME}` (within
  * one word).
  */
-export const expandCommand = (value: string, env: Readonly<Record<string, string>>): readonly string[] =>
-  splitWords(value.replaceAll('%%', '%')).flatMap((word) =>
+export const expandUnitCommand = (value: string, env: Readonly<Record<string, string>>): readonly string[] =>
+  splitUnitWords(value.replaceAll('%%', '%')).flatMap((word) =>
     /^\$\w+$/.test(word)
-      ? splitWords(env[word.slice(1)] ?? '')
+      ? splitUnitWords(env[word.slice(1)] ?? '')
       : [
           word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) =>
             name === undefined ? '$' : (env[name] ?? ''),

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { jsonAs } from './json-as.ts'
+import { parseJsonAs } from './json-as.ts'
 
 const ListSchema = z.lazy(() =>
   z.object({
@@ -17,7 +17,7 @@ const ListSchema = z.lazy(() =>
 /** Maps Node names to their EtcdIsVoter condition. Nodes without the condition are omitted. */
 export const parseVoterConditions = (text: string): ReadonlyMap<string, boolean> =>
   new Map(
-    (jsonAs(ListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>
+    (parseJsonAs(ListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>
       status.conditions
         .filter(({ type }) => type === 'EtcdIsVoter')
         .map((condition): [string, boolean] => [metadata.name, condition.status === 'True']),

@@ -1,4 +1,4 @@
-import { renderConfig } from '@drover/protocol'
+import { renderK3sConfig } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { yamlTopKeys } from './yaml-keys.ts'
 
@@ -32,5 +32,5 @@ it('finds every key in a config file rendered by Drover', () => {
     'secrets-encryption': true,
     'https-listen-port': 6443,
   }
-  expect(yamlTopKeys(renderConfig(config))).toEqual(Object.keys(config).toSorted())
+  expect(yamlTopKeys(renderK3sConfig(config))).toEqual(Object.keys(config).toSorted())
 })

@@ -1,7 +1,7 @@
-import { ROUTE } from '@drover/protocol'
+import { FALLBACK_ROUTE } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { ProcRoute } from '../parse/proc-route.ts'
-import { cidrOf, isOurServiceRoute, routeState, takenBy } from './state.ts'
+import { routeCidr, isDroverServiceRoute, defaultRouteState, findConflictingRoute } from './state.ts'
 
 const route = (iface: string, more: Partial<ProcRoute> = {}): ProcRoute => ({
   iface,
@@ -11,7 +11,7 @@ const route = (iface: string, more: Partial<ProcRoute> = {}): ProcRoute => ({
   ...more,
 })
 const lan = route('eth0', { base: 0x0a00_0000, mask: 0xffff_ff00 })
-const ours = route(ROUTE.link, { metric: ROUTE.metric })
+const ours = route(FALLBACK_ROUTE.link, { metric: FALLBACK_ROUTE.metric })
 
 describe('defaultRouteState', () => {
   it.each<[string, readonly ProcRoute[], string]>([
@@ -21,7 +21,9 @@ describe('defaultRouteState', () => {
     ['real beside ours, whatever the metrics', [ours, route('eth0', { metric: 4_000_000_000 })], 'real'],
     ['real through a tunnel', [route('wg0')], 'real'],
     ['real where it refuses', [route('*')], 'real'],
-  ])('classifies the default route as %s', (_name, routes, state) => expect(routeState(routes)).toBe(state))
+  ])('classifies the default route as %s', (_name, routes, state) =>
+    expect(defaultRouteState(routes)).toBe(state),
+  )
 })
 
 describe('findConflictingRoute', () => {
@@ -34,13 +36,15 @@ describe('findConflictingRoute', () => {
       '203.0.113.255/32 dev eth1',
     ],
     ['a neighbour', route('eth0', { base: doc, mask: 0xffff_ff80 }), null],
-    ['our own link', route(ROUTE.link, { base: doc + 254, mask: 0xffff_fffe }), null],
+    ['our own link', route(FALLBACK_ROUTE.link, { base: doc + 254, mask: 0xffff_fffe }), null],
     ['a default route', route('eth0'), null],
-  ])('checks for a conflict with a route for %s', (_name, one, said) => expect(takenBy([lan, one])).toBe(said))
+  ])('checks for a conflict with a route for %s', (_name, one, message) =>
+    expect(findConflictingRoute([lan, one])).toBe(message),
+  )
 })
 
 it("recognizes Drover's service route by its metric", () => {
-  const services = route('eth0', { base: 0x0a2b_0000, mask: 0xffff_0000, metric: ROUTE.metric })
-  expect([services, lan, ours].map(isOurServiceRoute)).toEqual([true, false, false])
-  expect(cidrOf(services)).toBe('10.43.0.0/16')
+  const services = route('eth0', { base: 0x0a2b_0000, mask: 0xffff_0000, metric: FALLBACK_ROUTE.metric })
+  expect([services, lan, ours].map(isDroverServiceRoute)).toEqual([true, false, false])
+  expect(routeCidr(services)).toBe('10.43.0.0/16')
 })

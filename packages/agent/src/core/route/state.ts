@@ -1,28 +1,30 @@
-import { type HostFacts, ROUTE } from '@drover/protocol'
+import { type HostFacts, FALLBACK_ROUTE } from '@drover/protocol'
 import type { ProcRoute } from '../parse/proc-route.ts'
 
 const isDefault = (route: ProcRoute): boolean => route.mask === 0
 
 /** Returns true for the default route on Drover's dummy interface. */
-export const isOurDefault = (route: ProcRoute): boolean => isDefault(route) && route.iface === ROUTE.link
+export const isDummyDefaultRoute = (route: ProcRoute): boolean =>
+  isDefault(route) && route.iface === FALLBACK_ROUTE.link
 
 /** Returns true for any default route that Drover didn't create, including tunnel and reject routes. */
-export const isRealDefault = (route: ProcRoute): boolean => isDefault(route) && route.iface !== ROUTE.link
+export const isRealDefaultRoute = (route: ProcRoute): boolean =>
+  isDefault(route) && route.iface !== FALLBACK_ROUTE.link
 
 /** Computes the host's `route` fact: whether its default route is real, Drover's or missing. */
-export const routeState = (routes: readonly ProcRoute[]): HostFacts['route'] => {
-  if (routes.some(isRealDefault)) return 'real'
-  return routes.some(isOurDefault) ? 'ours' : 'none'
+export const defaultRouteState = (routes: readonly ProcRoute[]): HostFacts['route'] => {
+  if (routes.some(isRealDefaultRoute)) return 'real'
+  return routes.some(isDummyDefaultRoute) ? 'ours' : 'none'
 }
 
 /** Returns true for Drover's route to the service CIDR, which is recognized by its unique metric. */
-export const isOurServiceRoute = (route: ProcRoute): boolean =>
-  !isDefault(route) && route.iface !== ROUTE.link && route.metric === ROUTE.metric
+export const isDroverServiceRoute = (route: ProcRoute): boolean =>
+  !isDefault(route) && route.iface !== FALLBACK_ROUTE.link && route.metric === FALLBACK_ROUTE.metric
 
 const number = (ip: string): number => ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
 
 /** Formats a route's destination as a CIDR. */
-export const cidrOf = ({ base, mask }: ProcRoute): string => {
+export const routeCidr = ({ base, mask }: ProcRoute): string => {
   const parts = [24, 16, 8, 0].map((shift) => Math.floor(base / 2 ** shift) % 256)
   return `${parts.join('.')}/${String(mask.toString(2).replaceAll('0', '').length)}`
 }
@@ -31,10 +33,11 @@ export const cidrOf = ({ base, mask }: ProcRoute): string => {
  * Describes the first existing route that overlaps the addresses of Drover's dummy interface, or returns
  * null.
  */
-export const takenBy = (routes: readonly ProcRoute[]): string | null => {
-  const ours = number(ROUTE.gateway)
+export const findConflictingRoute = (routes: readonly ProcRoute[]): string | null => {
+  const ours = number(FALLBACK_ROUTE.gateway)
   const found = routes.find(
-    (route) => !isDefault(route) && route.iface !== ROUTE.link && (ours & route.mask) >>> 0 === route.base,
+    (route) =>
+      !isDefault(route) && route.iface !== FALLBACK_ROUTE.link && (ours & route.mask) >>> 0 === route.base,
   )
-  return found === undefined ? null : `${cidrOf(found)} dev ${found.iface}`
+  return found === undefined ? null : `${routeCidr(found)} dev ${found.iface}`
 }

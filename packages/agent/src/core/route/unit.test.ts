@@ -1,14 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { unitIsOurs } from '../k3s/unit.ts'
-import { readRouteUnit, renderRouteUnit } from './unit.ts'
+import { hasDroverHeader } from '../k3s/unit.ts'
+import { parseRouteUnit, renderRouteUnit } from './unit.ts'
 
 const wanted = { services: '10.43.0.0/16', iface: 'eth0' }
 const text = renderRouteUnit(wanted)
 
-/**
- * Runs the unit's ExecCondition awk program on a routing table, as systemd would, and returns its exit code.
- */
+/** Runs the unit's ExecCondition awk program on a routing table, as systemd would, and returns its exit code. */
 const condition = (table: string): number | null => {
   const program = /^ExecCondition=awk '(.*)' \/proc\/net\/route$/m.exec(text)?.[1] ?? 'none'
   return spawnSync('awk', [program.replaceAll('$$', '$')], {
@@ -18,10 +16,10 @@ const condition = (table: string): number | null => {
 
 describe('dummy route unit', () => {
   it("carries Drover's header and parses back to the same service route", () => {
-    expect(unitIsOurs(text)).toBe(true)
-    expect(readRouteUnit(text)).toEqual(wanted)
-    expect(readRouteUnit(text.replace('# Written by Drover', '# By hand'))).toBeNull()
-    expect(readRouteUnit('')).toBeNull()
+    expect(hasDroverHeader(text)).toBe(true)
+    expect(parseRouteUnit(text)).toEqual(wanted)
+    expect(parseRouteUnit(text.replace('# Written by Drover', '# By hand'))).toBeNull()
+    expect(parseRouteUnit('')).toBeNull()
   })
 
   it('starts before k3s and uses no shell', () => {
@@ -36,5 +34,7 @@ describe('dummy route unit', () => {
     ['half of all addresses, as a tunnel may have', 'wg0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\n', 0],
     ['one of the host', 'eth0\t00000000\t0100000A\t0003\t0\t0\t1024\t00000000\n', 1],
     ['one that refuses', '*\t00000000\t00000000\t0001\t0\t0\t0\t00000000\n', 1],
-  ])('runs only without a real default route, given %s', (_name, table, code) => expect(condition(table)).toBe(code))
+  ])('runs only without a real default route, given %s', (_name, table, code) =>
+    expect(condition(table)).toBe(code),
+  )
 })

@@ -1,8 +1,8 @@
 import { type Schedule, wallClockOf } from '@drover/protocol'
 import { schedule as cronTask, validate } from 'node-cron'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { due, type DueInput } from './due.ts'
-import { jitterOf } from './jitter.ts'
+import { findDueJobs, type DueJobsInput } from './due.ts'
+import { jobJitterMs } from './jitter.ts'
 
 const at = (text: string): number => Date.parse(`2026-11-${text}:00Z`)
 const SIX: Schedule = {
@@ -14,7 +14,7 @@ const SIX: Schedule = {
   params: { datastore: 'sqlite' },
   keep: 8,
 }
-const BASE: DueInput = {
+const BASE: DueJobsInput = {
   schedules: [SIX],
   since: at('20T00:30'),
   fired: {},
@@ -30,16 +30,20 @@ afterEach(() => {
 
 describe('findDueJobs', () => {
   it('waits for the first planned time after the schedule was installed', () => {
-    expect(due({ ...BASE, since: at('21T12:30') })).toEqual({ fire: [], pass: {}, nextAt: at('21T18:00') })
+    expect(findDueJobs({ ...BASE, since: at('21T12:30') })).toEqual({
+      fire: [],
+      pass: {},
+      nextAt: at('21T18:00'),
+    })
   })
 
   it('runs a job once at its planned time', () => {
-    expect(due({ ...BASE, fired: { six: at('21T06:00') }, now: at('21T12:00') })).toEqual({
+    expect(findDueJobs({ ...BASE, fired: { six: at('21T06:00') }, now: at('21T12:00') })).toEqual({
       fire: [{ name: 'six', at: at('21T12:00') }],
       pass: {},
       nextAt: at('21T18:00'),
     })
-    expect(due({ ...BASE, fired: { six: at('21T12:00') } })).toEqual({
+    expect(findDueJobs({ ...BASE, fired: { six: at('21T12:00') } })).toEqual({
       fire: [],
       pass: {},
       nextAt: at('21T18:00'),
@@ -47,21 +51,27 @@ describe('findDueJobs', () => {
   })
 
   it('catches up on any number of missed runs with a single run', () => {
-    expect(due(BASE).fire).toEqual([{ name: 'six', at: at('21T12:00') }])
-    expect(due({ ...BASE, fired: { six: at('01T06:00') }, since: at('01T00:00') }).fire).toHaveLength(1)
+    expect(findDueJobs(BASE).fire).toEqual([{ name: 'six', at: at('21T12:00') }])
+    expect(findDueJobs({ ...BASE, fired: { six: at('01T06:00') }, since: at('01T00:00') }).fire).toHaveLength(
+      1,
+    )
   })
 
   it("doesn't repeat a job when the clock is set back", () => {
     const back = { ...BASE, fired: { six: at('21T12:00') }, now: at('21T05:00') }
-    expect(due(back)).toEqual({ fire: [], pass: {}, nextAt: at('21T18:00') })
-    expect(due({ ...back, now: at('21T11:00') }).fire).toEqual([])
-    expect(due({ ...back, now: at('21T18:00') }).fire).toEqual([{ name: 'six', at: at('21T18:00') }])
+    expect(findDueJobs(back)).toEqual({ fire: [], pass: {}, nextAt: at('21T18:00') })
+    expect(findDueJobs({ ...back, now: at('21T11:00') }).fire).toEqual([])
+    expect(findDueJobs({ ...back, now: at('21T18:00') }).fire).toEqual([{ name: 'six', at: at('21T18:00') }])
   })
 
   it("delays a job by the host's offset but records it under the planned time", () => {
     const later = { ...BASE, schedules: six({ offsetS: 600 }), fired: { six: at('21T06:00') } }
-    expect(due({ ...later, now: at('21T12:09') })).toEqual({ fire: [], pass: {}, nextAt: at('21T12:10') })
-    expect(due({ ...later, now: at('21T12:10') })).toEqual({
+    expect(findDueJobs({ ...later, now: at('21T12:09') })).toEqual({
+      fire: [],
+      pass: {},
+      nextAt: at('21T12:10'),
+    })
+    expect(findDueJobs({ ...later, now: at('21T12:10') })).toEqual({
       fire: [{ name: 'six', at: at('21T12:00') }],
       pass: {},
       nextAt: at('21T18:10'),
@@ -70,25 +80,32 @@ describe('findDueJobs', () => {
 
   it('restarts the schedule from now when the clock was days ahead at the last run', () => {
     const ahead = { ...BASE, fired: { six: Date.parse('2038-01-19T00:00:00Z') } }
-    expect(due(ahead)).toEqual({ fire: [], pass: { six: BASE.now }, nextAt: at('21T18:00') })
-    expect(due({ ...ahead, fired: { six: BASE.now }, now: at('21T18:00') }).fire).toEqual([
+    expect(findDueJobs(ahead)).toEqual({ fire: [], pass: { six: BASE.now }, nextAt: at('21T18:00') })
+    expect(findDueJobs({ ...ahead, fired: { six: BASE.now }, now: at('21T18:00') }).fire).toEqual([
       { name: 'six', at: at('21T18:00') },
     ])
   })
 
   it("runs no job while the host's clock isn't set", () => {
-    expect(due({ ...BASE, now: 86_400_000 })).toEqual({ fire: [], pass: {}, nextAt: BASE.since })
+    expect(findDueJobs({ ...BASE, now: 86_400_000 })).toEqual({ fire: [], pass: {}, nextAt: BASE.since })
   })
 
   it('applies jitter, and runs a missed job while the next one is still delayed', () => {
     const schedules = six({ cron: '* * * * *', jitterS: 300 })
     const answers = Array.from({ length: 600 }, (_, second) =>
-      due({ ...BASE, schedules, fired: { six: at('21T12:50') }, now: at('21T13:00') + second * 1000 }),
+      findDueJobs({
+        ...BASE,
+        schedules,
+        fired: { six: at('21T12:50') },
+        now: at('21T13:00') + second * 1000,
+      }),
     )
     for (const [second, { fire, nextAt }] of answers.entries()) {
       const now = at('21T13:00') + second * 1000
       for (const one of fire)
-        expect(one.at + jitterOf({ host: BASE.host, name: 'six', at: one.at }, 300)).toBeLessThanOrEqual(now)
+        expect(one.at + jobJitterMs({ host: BASE.host, name: 'six', at: one.at }, 300)).toBeLessThanOrEqual(
+          now,
+        )
       expect(nextAt).toBeGreaterThan(now)
     }
     expect(new Set(answers.flatMap(({ fire }) => fire.map((one) => one.at))).size).toBeGreaterThan(3)
@@ -101,7 +118,7 @@ describe('findDueJobs', () => {
       fired: { six: Date.parse('2026-03-28T01:30:00Z') },
       now: Date.parse('2026-03-29T12:00:00Z'),
     }
-    expect(due(spring)).toMatchObject({
+    expect(findDueJobs(spring)).toMatchObject({
       fire: [{ at: Date.parse('2026-03-29T01:30:00Z') }],
       nextAt: Date.parse('2026-03-30T00:30:00Z'),
     })
@@ -110,28 +127,32 @@ describe('findDueJobs', () => {
       fired: { six: Date.parse('2026-10-25T00:30:00Z') },
       now: Date.parse('2026-10-25T01:45:00Z'),
     }
-    expect(due(autumn)).toMatchObject({ fire: [], nextAt: Date.parse('2026-10-26T01:30:00Z') })
+    expect(findDueJobs(autumn)).toMatchObject({ fire: [], nextAt: Date.parse('2026-10-26T01:30:00Z') })
   })
 
   it('never runs a schedule with an unknown time zone or an invalid or impossible cron expression', () => {
-    expect(due({ ...BASE, schedules: six({ timeZone: 'Europe/Nowhere' }) })).toEqual({
+    expect(findDueJobs({ ...BASE, schedules: six({ timeZone: 'Europe/Nowhere' }) })).toEqual({
       fire: [],
       pass: {},
       nextAt: null,
     })
-    expect(due({ ...BASE, schedules: six({ cron: 'never' }) })).toEqual({ fire: [], pass: {}, nextAt: null })
-    expect(due({ ...BASE, schedules: six({ cron: '0 0 30 2 *' }) })).toEqual({
+    expect(findDueJobs({ ...BASE, schedules: six({ cron: 'never' }) })).toEqual({
       fire: [],
       pass: {},
       nextAt: null,
     })
-    expect(due({ ...BASE, since: at('29T00:00'), schedules: six({ cron: '0 0 30 2 *' }) }).nextAt).toBe(
-      at('29T00:00'),
-    )
+    expect(findDueJobs({ ...BASE, schedules: six({ cron: '0 0 30 2 *' }) })).toEqual({
+      fire: [],
+      pass: {},
+      nextAt: null,
+    })
     expect(
-      due({ ...BASE, fired: { six: at('29T00:00') }, schedules: six({ cron: '0 0 30 2 *' }) }).nextAt,
+      findDueJobs({ ...BASE, since: at('29T00:00'), schedules: six({ cron: '0 0 30 2 *' }) }).nextAt,
+    ).toBe(at('29T00:00'))
+    expect(
+      findDueJobs({ ...BASE, fired: { six: at('29T00:00') }, schedules: six({ cron: '0 0 30 2 *' }) }).nextAt,
     ).toBeNull()
-    expect(due({ ...BASE, schedules: [] }).nextAt).toBeNull()
+    expect(findDueJobs({ ...BASE, schedules: [] }).nextAt).toBeNull()
   })
 
   it.each([
@@ -147,7 +168,7 @@ describe('findDueJobs', () => {
     for (const now of [at('21T13:00'), at('22T00:00') - 1000, Date.parse('2027-02-28T23:59:30Z')]) {
       vi.useFakeTimers({ now })
       const task = cronTask(cron, () => undefined, { timezone: 'UTC' })
-      expect(due({ ...BASE, schedules: six({ cron }), fired: { six: now }, now }).nextAt).toBe(
+      expect(findDueJobs({ ...BASE, schedules: six({ cron }), fired: { six: now }, now }).nextAt).toBe(
         task.getNextRun()?.getTime(),
       )
       void task.destroy()

@@ -2,55 +2,55 @@ import {
   type Claim,
   type Datastore,
   type ErrorCode,
-  type Firing,
-  firingId,
+  type ScheduledJob,
+  scheduledJobId,
   type HostId,
   type Json,
   type Order,
   type OrderId,
-  readFiringId,
+  parseScheduledJobId,
   type StepKind,
   type StepParams,
-  timeName,
+  formatCompactTime,
   type TypedOrder,
-  typeOrder,
+  toTypedOrder,
 } from '@drover/protocol'
 import type { JournalRecord } from '../journal-record.ts'
 
 /** The journal record written before a scheduled job starts. */
-export type Fired = Extract<JournalRecord, { type: 'FIRED' }>
+export type ScheduledJobRecord = Extract<JournalRecord, { type: 'FIRED' }>
 
 /** The only step kinds that a host may run on its own schedule. A signed order can be of any kind. */
-const KINDS = {
+const JOB_STEP_KINDS = {
   sched: 'snapshot.take',
   prune: 'snapshot.delete',
   tidy: 'snapshot.tidy',
-} as const satisfies Record<Firing['what'], StepKind>
+} as const satisfies Record<ScheduledJob['what'], StepKind>
 
 /**
  * Retention for the snapshots and rollback copies made around changes: keep the newest `keep` of each type,
  * and anything younger than `days`.
  */
-export const KEEPS = { keep: 3, days: 7 } as const
+export const TIDY_RETENTION = { keep: 3, days: 7 } as const
 
 /** Returns the name of the snapshot that a schedule takes for a planned time. */
-export const madeName = (firing: Pick<Firing, 'schedule' | 'at'>): string =>
-  `${firing.schedule}-${timeName(firing.at)}`
+export const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): string =>
+  `${job.schedule}-${formatCompactTime(job.at)}`
 
 const paramsOf = (
-  firing: Firing,
+  job: ScheduledJob,
   claim: Claim,
   datastore: Datastore,
-): StepParams<(typeof KINDS)[Firing['what']]> => {
+): StepParams<(typeof JOB_STEP_KINDS)[ScheduledJob['what']]> => {
   const { cluster, incarnation } = claim
-  const name = madeName(firing)
-  switch (firing.what) {
+  const name = scheduledSnapshotName(job)
+  switch (job.what) {
     case 'sched':
       return { name, cluster, incarnation, datastore }
     case 'prune':
       return { name, cluster }
     case 'tidy':
-      return { cluster, ...KEEPS }
+      return { cluster, ...TIDY_RETENTION }
   }
 }
 
@@ -58,18 +58,18 @@ const paramsOf = (
  * Creates the order ID and journal record for a scheduled job. `host` is this host, `datastore` its current
  * datastore, and `at` the time of arrival in ms.
  */
-export const fire = (
-  firing: Firing,
+export const createJobRecord = (
+  job: ScheduledJob,
   about: { readonly claim: Claim; readonly datastore: Datastore; readonly host: HostId; readonly at: number },
-): { readonly id: OrderId; readonly record: Fired } => {
+): { readonly id: OrderId; readonly record: ScheduledJobRecord } => {
   const { claim, datastore, host, at } = about
   const { cluster, incarnation } = claim
   return {
-    id: firingId(firing),
+    id: scheduledJobId(job),
     record: {
       type: 'FIRED',
-      kind: KINDS[firing.what],
-      params: paramsOf(firing, claim, datastore) as Json,
+      kind: JOB_STEP_KINDS[job.what],
+      params: paramsOf(job, claim, datastore) as Json,
       cluster,
       incarnation,
       host,
@@ -82,9 +82,13 @@ export const fire = (
  * Builds the order for a scheduled job's journal record. Returns null if the ID doesn't match the step kind
  * or the params are invalid.
  */
-export const firedOrder = (id: OrderId, record: Fired, attempt: number): TypedOrder | null => {
-  const firing = readFiringId(id)
-  if (firing === null || KINDS[firing.what] !== record.kind) return null
+export const orderFromJobRecord = (
+  id: OrderId,
+  record: ScheduledJobRecord,
+  attempt: number,
+): TypedOrder | null => {
+  const job = parseScheduledJobId(id)
+  if (job === null || JOB_STEP_KINDS[job.what] !== record.kind) return null
   const order: Order = {
     id,
     run: null,
@@ -95,24 +99,24 @@ export const firedOrder = (id: OrderId, record: Fired, attempt: number): TypedOr
     params: record.params,
     incarnation: record.incarnation,
     epoch: 1,
-    fence: { resource: `schedule/${firing.schedule}`, value: 1 },
+    fence: { resource: `schedule/${job.schedule}`, value: 1 },
     attempt,
-    createdAt: firing.at,
+    createdAt: job.at,
     notAfter: Number.MAX_SAFE_INTEGER,
     ttlMs: 7_200_000,
     forecast: null,
-    requestedBy: `schedule ${firing.schedule}`,
+    requestedBy: `schedule ${job.schedule}`,
     sealed: {},
     answerTo: null,
   }
-  return typeOrder(order)
+  return toTypedOrder(order)
 }
 
 /**
  * Returns an error if a scheduled job may no longer run, because the host has since joined another cluster or
  * been restored.
  */
-export const claimFault = (
+export const checkJobClaim = (
   order: Pick<Order, 'cluster' | 'incarnation'>,
   claim: Claim | null | 'damaged',
 ): { readonly code: ErrorCode; readonly message: string } | null => {

@@ -1,22 +1,25 @@
 import {
-  type Firing,
-  isGoodSnapshot,
-  readFiringId,
+  type ScheduledJob,
+  isRestorableSnapshot,
+  parseScheduledJobId,
   type Schedule,
   type SnapshotFact,
   type Time,
 } from '@drover/protocol'
 
 /** Returns the planned time in a snapshot's name, or null if the snapshot isn't from this schedule. */
-const madeFor = (name: string, schedule: string): Time | null => {
-  const firing = readFiringId(`sched-${name}`)
-  return firing?.schedule === schedule ? firing.at : null
+const plannedTimeOf = (name: string, schedule: string): Time | null => {
+  const job = parseScheduledJobId(`sched-${name}`)
+  return job?.schedule === schedule ? job.at : null
 }
 
-type Made = { readonly at: Time; readonly good: boolean }
+type ScheduledSnapshot = { readonly at: Time; readonly good: boolean }
 
 /** Returns the snapshots older than the `keep` newest good ones, or none if there are fewer good ones. */
-const beyondKeep = (oldestFirst: readonly Made[], keep: number): readonly Made[] => {
+const beyondRetention = (
+  oldestFirst: readonly ScheduledSnapshot[],
+  keep: number,
+): readonly ScheduledSnapshot[] => {
   const oldestKept = oldestFirst.filter(({ good }) => good).at(-keep)
   return oldestKept === undefined ? [] : oldestFirst.filter(({ at }) => at < oldestKept.at)
 }
@@ -26,21 +29,22 @@ const beyondKeep = (oldestFirst: readonly Made[], keep: number): readonly Made[]
  * Snapshots dated in the future were taken before the clock was set back, so they never push out others; each
  * new snapshot replaces one of them instead.
  */
-export const toPrune = (
+export const selectPruneJobs = (
   snapshots: readonly SnapshotFact[],
   schedule: Pick<Schedule, 'name' | 'keep'>,
   { cluster, now }: { readonly cluster: string; readonly now: Time },
-): readonly Firing[] => {
-  const made = snapshots
+): readonly ScheduledJob[] => {
+  const scheduled = snapshots
     .flatMap((one) => {
-      const at = one.cluster === cluster ? madeFor(one.name, schedule.name) : null
-      return at === null ? [] : [{ at, good: isGoodSnapshot(one, cluster) }]
+      const at = one.cluster === cluster ? plannedTimeOf(one.name, schedule.name) : null
+      return at === null ? [] : [{ at, good: isRestorableSnapshot(one, cluster) }]
     })
     .toSorted((a, b) => a.at - b.at)
-  const past = made.filter(({ at }) => at <= now)
-  const hasSurplus = past.some(({ good }) => good) && made.filter(({ good }) => good).length > schedule.keep
-  const future = hasSurplus ? made.filter(({ at }) => at > now).slice(0, 1) : []
-  return [...beyondKeep(past, schedule.keep), ...future].map(({ at }) => ({
+  const past = scheduled.filter(({ at }) => at <= now)
+  const hasSurplus =
+    past.some(({ good }) => good) && scheduled.filter(({ good }) => good).length > schedule.keep
+  const future = hasSurplus ? scheduled.filter(({ at }) => at > now).slice(0, 1) : []
+  return [...beyondRetention(past, schedule.keep), ...future].map(({ at }) => ({
     what: 'prune',
     schedule: schedule.name,
     at,

@@ -1,6 +1,6 @@
 import { type Snapshot, SnapshotSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { parseMeta, renderMeta } from './meta.ts'
+import { parseSnapshotMeta, renderSnapshotMeta } from './meta.ts'
 
 /** A meta.json written before etcd snapshots were supported. */
 const OLD =
@@ -21,12 +21,12 @@ const ETCD: Snapshot = {
 
 describe('snapshot meta.json', () => {
   it('round-trips the original SQLite format unchanged', () => {
-    expect(parseMeta(OLD)).toEqual(SQLITE)
-    expect(renderMeta(SQLITE)).toBe(OLD)
+    expect(parseSnapshotMeta(OLD)).toEqual(SQLITE)
+    expect(renderSnapshotMeta(SQLITE)).toBe(OLD)
   })
 
   it('preserves 64-bit etcd member IDs exactly', () => {
-    expect(parseMeta(renderMeta(ETCD))).toEqual(ETCD)
+    expect(parseSnapshotMeta(renderSnapshotMeta(ETCD))).toEqual(ETCD)
   })
 
   it.each<[string, object]>([
@@ -36,6 +36,6 @@ describe('snapshot meta.json', () => {
     ['more members than there are', { etcd: { ...ETCD.etcd, members: Array.from({ length: 17 }, String) } }],
     ['what nobody knows', { place: 'etcd' }],
   ])('rejects snapshot metadata with %s', (_what, change) => {
-    expect(parseMeta(JSON.stringify({ ...ETCD, ...change }))).toBeNull()
+    expect(parseSnapshotMeta(JSON.stringify({ ...ETCD, ...change }))).toBeNull()
   })
 })

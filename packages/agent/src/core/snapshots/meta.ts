@@ -1,11 +1,11 @@
-import { isGoodSnapshot, type Snapshot, type SnapshotFact, SnapshotSchema } from '@drover/protocol'
+import { isRestorableSnapshot, type Snapshot, type SnapshotFact, SnapshotSchema } from '@drover/protocol'
 
 /** Counts the Kubernetes objects in a kine datastore: the keys whose newest row isn't a deletion. */
-export const COUNT_OBJECTS = `SELECT count(*) FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
+export const COUNT_KINE_OBJECTS_SQL = `SELECT count(*) FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
   AND k.id = (SELECT max(id) FROM kine WHERE name = k.name)`
 
 /** Parses a snapshot's meta.json. Returns null if it is corrupt. */
-export const parseMeta = (text: string): Snapshot | null => {
+export const parseSnapshotMeta = (text: string): Snapshot | null => {
   try {
     return SnapshotSchema.parse(JSON.parse(text))
   } catch {
@@ -14,7 +14,7 @@ export const parseMeta = (text: string): Snapshot | null => {
 }
 
 /** Serializes a snapshot's meta.json. */
-export const renderMeta = (snapshot: Snapshot): string => `${JSON.stringify(snapshot)}\n`
+export const renderSnapshotMeta = (snapshot: Snapshot): string => `${JSON.stringify(snapshot)}\n`
 
 /** Sorts snapshots newest first, breaking ties by descending name. */
 export const newestFirst = <S extends Pick<Snapshot, 'at' | 'name'>>(all: readonly S[]): readonly S[] =>
@@ -24,5 +24,5 @@ export const newestFirst = <S extends Pick<Snapshot, 'at' | 'name'>>(all: readon
  * Returns a cluster's good snapshots, newest first. A good snapshot is consistent and can be decrypted with
  * the host's token.
  */
-export const goodOnes = (all: readonly SnapshotFact[], cluster: string): readonly SnapshotFact[] =>
-  newestFirst(all.filter((one) => isGoodSnapshot(one, cluster)))
+export const goodSnapshotsOf = (all: readonly SnapshotFact[], cluster: string): readonly SnapshotFact[] =>
+  newestFirst(all.filter((one) => isRestorableSnapshot(one, cluster)))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { laterFiles, laterValues } from './later-values.ts'
+import { laterSysctlFiles, findSysctlOverrides } from './later-values.ts'
 
 describe('laterSysctlFiles', () => {
   it("lists files that sort after Drover's across all folders, skipping hidden duplicates", () => {
@@ -10,7 +10,7 @@ describe('laterSysctlFiles', () => {
       ['90-drover.conf', '91-vendor.conf', '99-sysctl.conf', '50-default.conf'],
       ['91-vendor.conf'],
     ]
-    expect(laterFiles(names)).toEqual([
+    expect(laterSysctlFiles(names)).toEqual([
       '/usr/lib/sysctl.d/91-vendor.conf',
       '/run/sysctl.d/95-run.conf',
       '/etc/sysctl.d/99-sysctl.conf',
@@ -18,7 +18,7 @@ describe('laterSysctlFiles', () => {
     ])
   })
 
-  it('always includes /etc/sysctl.conf', () => expect(laterFiles([])).toEqual(['/etc/sysctl.conf']))
+  it('always includes /etc/sysctl.conf', () => expect(laterSysctlFiles([])).toEqual(['/etc/sysctl.conf']))
 })
 
 describe('findSysctlOverrides', () => {
@@ -30,10 +30,10 @@ describe('findSysctlOverrides', () => {
       },
       { file: '/etc/sysctl.conf', text: 'kernel/panic=0\n' },
     ]
-    expect(laterValues(files)).toEqual({
+    expect(findSysctlOverrides(files)).toEqual({
       'vm.panic_on_oom': { file: '/etc/sysctl.d/91-a.conf', value: '1' },
       'kernel.panic': { file: '/etc/sysctl.conf', value: '0' },
     })
-    expect(laterValues([])).toEqual({})
+    expect(findSysctlOverrides([])).toEqual({})
   })
 })

@@ -1,17 +1,15 @@
-import { DROVER, sysctlEntries, type SysctlValues } from '@drover/protocol'
+import { DROVER_LAYOUT, sysctlEntries, type SysctlValues } from '@drover/protocol'
 
 /** Renders Drover's file in /etc/sysctl.d. */
 export const renderSysctlFile = (values: SysctlValues): string =>
   `# Written by Drover: k3s runs with protect-kernel-defaults, and the kubelet ends where the kernel has other values.
-# What was there before is noted in ${DROVER.sysctlBefore} and comes back when k3s is uninstalled.
+# What was there before is noted in ${DROVER_LAYOUT.sysctlBefore} and comes back when k3s is uninstalled.
 ${sysctlEntries(values)
   .map(([name, value]) => `${name} = ${String(value)}\n`)
   .join('')}`
 
-/**
- * A sysctl name may be separated by slashes or dots. The first separator in it decides which (sysctl.d(5)).
- */
-const plainName = (name: string): string => {
+/** A sysctl name may be separated by slashes or dots. The first separator in it decides which (sysctl.d(5)). */
+const toDottedName = (name: string): string => {
   const first = /[./]/.exec(name)?.[0]
   return first === '/' ? name.replace(/[./]/g, (one) => (one === '/' ? '.' : '/')) : name
 }
@@ -26,7 +24,7 @@ export const parseSysctlFile = (text: string): ReadonlyMap<string, string> => {
     const line = raw.trim()
     const cut = line.indexOf('=')
     if (cut < 1 || /^[#;]/.test(line)) continue
-    found.set(plainName(line.slice(0, cut).trim().replace(/^-/, '')), line.slice(cut + 1).trim())
+    found.set(toDottedName(line.slice(0, cut).trim().replace(/^-/, '')), line.slice(cut + 1).trim())
   }
   return found
 }

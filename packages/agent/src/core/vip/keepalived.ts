@@ -1,18 +1,16 @@
-import { K3S, VIP, type VipPart } from '@drover/protocol'
-import { OURS } from '../k3s/unit.ts'
+import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
+import { DROVER_FILE_HEADER } from '../k3s/unit.ts'
 
-const TLS = `${K3S.data}/server/tls`
+const TLS = `${K3S_LAYOUT.data}/server/tls`
 
-/**
- * The programs that keepalived and its health check need, keyed by their package name in all distributions.
- */
+/** The programs that keepalived and its health check need, keyed by their package name in all distributions. */
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
 
 /**
  * Checks only the local API server and excludes etcd, because a server without quorum still serves reads. k3s
  * requires a client certificate for its health endpoints.
  */
-const CHECK = [
+const HEALTH_CHECK_COMMAND = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
   `--cert ${TLS}/client-admin.crt --key ${TLS}/client-admin.key`,
   'https://127.0.0.1:6443/livez?exclude=etcd',
@@ -20,16 +18,16 @@ const CHECK = [
 
 const octetsOf = (ip: string): readonly number[] => ip.split('.').map(Number)
 
-const number = (ip: string): number => octetsOf(ip).reduce((sum, part) => sum * 256 + part, 0)
+const number = (ip: string): number => octetsOf(ip).reduce((sum, vip) => sum * 256 + vip, 0)
 
 /**
  * Uses the virtual IP's last octet as the VRRP router ID, by convention, so that two clusters on one network
  * differ.
  */
-const routerOf = (address: string): number => octetsOf(address)[3] || 255
+const routerIdOf = (address: string): number => octetsOf(address)[3] || 255
 
 /** Gives each server a distinct priority, so that two never take the virtual IP at the same time. */
-const priorityOf = ({ self, peers }: VipPart): number =>
+const priorityOf = ({ self, peers }: VipConfig): number =>
   250 - 16 * peers.filter((ip) => number(ip) < number(self)).length
 
 /**
@@ -37,14 +35,14 @@ const priorityOf = ({ self, peers }: VipPart): number =>
  * a higher priority. The check has no weight, so failing it always releases the IP. Peers detect a dead
  * server after 3 to 4 s.
  */
-export const renderKeepalived = (part: VipPart): string => `${OURS}
+export const renderKeepalivedConfig = (vip: VipConfig): string => `${DROVER_FILE_HEADER}
 global_defs {
     script_user root
     enable_script_security
     max_auto_priority 20
 }
 vrrp_script own_api {
-    script "${CHECK}"
+    script "${HEALTH_CHECK_COMMAND}"
     interval 2
     timeout 3
     fall 3
@@ -53,14 +51,14 @@ vrrp_script own_api {
 vrrp_instance drover {
     state BACKUP
     nopreempt
-    interface ${part.iface}
-    virtual_router_id ${String(routerOf(part.address))}
-    priority ${String(priorityOf(part))}
+    interface ${vip.iface}
+    virtual_router_id ${String(routerIdOf(vip.address))}
+    priority ${String(priorityOf(vip))}
     advert_int 1
-    unicast_src_ip ${part.self}
-${part.peers.length === 0 ? '' : `    unicast_peer {\n${part.peers.map((ip) => `        ${ip}\n`).join('')}    }\n`}\
+    unicast_src_ip ${vip.self}
+${vip.peers.length === 0 ? '' : `    unicast_peer {\n${vip.peers.map((ip) => `        ${ip}\n`).join('')}    }\n`}\
     virtual_ipaddress {
-        ${part.address}/32 dev ${part.iface}
+        ${vip.address}/32 dev ${vip.iface}
     }
     track_script {
         own_api
@@ -74,7 +72,7 @@ ${part.peers.length === 0 ? '' : `    unicast_peer {\n${part.peers.map((ip) => `
  * killed keepalived leaves the virtual IP behind, so the unit removes it before each start and after each
  * stop.
  */
-export const renderVipUnit = ({ address, iface }: VipPart): string => `${OURS}
+export const renderVipUnit = ({ address, iface }: VipConfig): string => `${DROVER_FILE_HEADER}
 [Unit]
 Description=The address that the servers of a k3s cluster share (keepalived)
 Wants=network-online.target
@@ -82,7 +80,7 @@ After=network-online.target
 
 [Service]
 ExecStartPre=-ip address flush dev ${iface} to ${address}/32
-ExecStart=keepalived --dont-fork --vrrp --use-file=${VIP.config} --pid=/run/${VIP.unit}.pid --vrrp_pid=/run/${VIP.unit}-vrrp.pid
+ExecStart=keepalived --dont-fork --vrrp --use-file=${VIP_SETTINGS.config} --pid=/run/${VIP_SETTINGS.unit}.pid --vrrp_pid=/run/${VIP_SETTINGS.unit}-vrrp.pid
 ExecReload=kill -HUP $MAINPID
 ExecStopPost=-ip address flush dev ${iface} to ${address}/32
 Restart=always

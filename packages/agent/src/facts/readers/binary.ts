@@ -1,4 +1,4 @@
-import { latestBinary, readInstalled } from '../../host/read/k3s-marks.ts'
+import { latestBinaryPath, readInstalledMarker } from '../../host/read/k3s-marks.ts'
 import type { FactReader } from './reader.ts'
 
 /**
@@ -6,8 +6,14 @@ import type { FactReader } from './reader.ts'
  * match. The binary is never hashed here.
  */
 export const readBinary: FactReader<'binary'> = async (host) => {
-  const [mark, file] = await Promise.all([readInstalled(host), latestBinary(host).then(host.files.stat)])
+  const [marker, file] = await Promise.all([
+    readInstalledMarker(host),
+    latestBinaryPath(host).then(host.files.stat),
+  ])
   const isSame =
-    mark !== null && file?.kind === 'file' && file.bytes === mark.bytes && file.modifiedMs === mark.modifiedMs
-  return isSame ? { version: mark.version, sha256: mark.sha256 } : null
+    marker !== null &&
+    file?.kind === 'file' &&
+    file.bytes === marker.bytes &&
+    file.modifiedMs === marker.modifiedMs
+  return isSame ? { version: marker.version, sha256: marker.sha256 } : null
 }

@@ -1,18 +1,18 @@
-import { K3S, type Role, type ToldFacts } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
 import { overriddenKeys, type DropIn } from '../../core/k3s/overridden-keys.ts'
 import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
-import { isConfigDropIn, readService } from '../../core/k3s/settings/startup.ts'
+import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../../host/host.ts'
-import { AT, readHeld } from '../../host/read/k3s-marks.ts'
-import { fileSourceOf, readDamage } from '../../host/read/k3s-settings.ts'
+import { HOST_PATHS, readCredentialsMarker } from '../../host/read/k3s-marks.ts'
+import { fileSourceOf, readAdoptedConfigDamage } from '../../host/read/k3s-settings.ts'
 import { readRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-type Faults = Pick<NonNullable<ToldFacts['config']>, 'serviceOverrides' | 'repairable' | 'damaged'>
+type Faults = Pick<NonNullable<ReportedFacts['config']>, 'serviceOverrides' | 'repairable' | 'damaged'>
 
 const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
-  const overrides = serviceOverrides(await readService(fileSourceOf(host), role))
-  const { fixes, manual } = await readDamage(host, role)
+  const overrides = serviceOverrides(await readK3sService(fileSourceOf(host), role))
+  const { fixes, manual } = await readAdoptedConfigDamage(host, role)
   const repairable = Object.keys(fixes).toSorted()
   return {
     ...(Object.keys(overrides).length === 0 ? {} : { serviceOverrides: overrides }),
@@ -26,15 +26,17 @@ const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
  * credential generations.
  */
 export const readConfig: FactReader<'config'> = async (host) => {
-  const text = await host.files.text(AT.dropIn)
+  const text = await host.files.text(HOST_PATHS.dropIn)
   if (text === null) return null
   const files = fileSourceOf(host)
-  const ours = { name: K3S.dropIn.slice(K3S.dropIns.length + 1), text }
-  const later = (await files.list(K3S.dropIns)).filter((name) => name > ours.name && isConfigDropIn(name))
-  const others: readonly DropIn[] = await Promise.all(
-    later.map(async (name) => ({ name, text: await files.text(`${K3S.dropIns}/${name}`) })),
+  const ours = { name: K3S_LAYOUT.dropIn.slice(K3S_LAYOUT.dropIns.length + 1), text }
+  const later = (await files.list(K3S_LAYOUT.dropIns)).filter(
+    (name) => name > ours.name && isConfigDropIn(name),
   )
-  const [{ held }, role] = await Promise.all([readHeld(host), readRole(host)])
+  const others: readonly DropIn[] = await Promise.all(
+    later.map(async (name) => ({ name, text: await files.text(`${K3S_LAYOUT.dropIns}/${name}`) })),
+  )
+  const [{ held }, role] = await Promise.all([readCredentialsMarker(host), readRole(host)])
   const faults = role === null ? {} : await readFaults(host, role)
   return { text: text.slice(0, 32_768), overridden: overriddenKeys(ours, others), held, ...faults }
 }

@@ -1,17 +1,17 @@
 import { mkdirSync } from 'node:fs'
 import { HOST_FACTS } from '@drover/protocol'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
 import { expect, it } from 'vitest'
 import { readEtcd } from './etcd.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const OWN = '11757004636526054976'
 const ONE = { id: OWN, name: 'one-56d8ffb8', peer: 'https://10.0.0.11:2380', learner: false }
 
 const setLearner = (root: string): void =>
-  changeWorld(
+  updateHostState(
     root,
     ({ etcd }) =>
       void (
@@ -21,8 +21,8 @@ const setLearner = (root: string): void =>
 
 it('reports an etcd voter with its member list', async () => {
   const root = await fresh('etcd.promote')
-  const told = await readEtcd(hostOf(root))
-  expect(told).toEqual({
+  const fact = await readEtcd(fakeHostAt(root))
+  expect(fact).toEqual({
     id: OWN,
     member: 'voter',
     healthy: true,
@@ -31,15 +31,15 @@ it('reports an etcd voter with its member list', async () => {
     members: [ONE],
     space: { usedMb: 0, diskMb: 0, full: false },
   })
-  expect(HOST_FACTS.etcd.view(told)).toBe('voter')
+  expect(HOST_FACTS.etcd.view(fact)).toBe('voter')
 })
 
 it('reports an etcd learner without a member list', async () => {
   const root = await fresh('etcd.promote')
   setLearner(root)
-  const told = await readEtcd(hostOf(root))
-  expect(told).toMatchObject({ id: OWN, member: 'learner', members: null })
-  expect(HOST_FACTS.etcd.view(told)).toBe('learner')
+  const fact = await readEtcd(fakeHostAt(root))
+  expect(fact).toMatchObject({ id: OWN, member: 'learner', members: null })
+  expect(HOST_FACTS.etcd.view(fact)).toBe('learner')
 })
 
 it.each([
@@ -59,8 +59,10 @@ it.each([
   ],
 ] as const)('reports an etcd member as unhealthy when %s', async (_name, url, answer) => {
   const root = await fresh('etcd.promote')
-  const told = await readEtcd(hostOf(root, (asked) => (asked.url.includes(url) ? answer : undefined)))
-  expect(HOST_FACTS.etcd.view(told)).toBe('unhealthy')
+  const fact = await readEtcd(
+    fakeHostAt(root, (requests) => (requests.url.includes(url) ? answer : undefined)),
+  )
+  expect(HOST_FACTS.etcd.view(fact)).toBe('unhealthy')
 })
 
 it('reports an etcd member as full when NOSPACE is its only alarm', async () => {
@@ -72,10 +74,10 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
       '/health': { status: 503, body: '{"health":"false"}' },
       '/status': { status: 200, body: full(errors) },
     }
-    const told = await readEtcd(
-      hostOf(root, ({ url }) => Object.entries(answers).find(([end]) => url.endsWith(end))?.[1]),
+    const fact = await readEtcd(
+      fakeHostAt(root, ({ url }) => Object.entries(answers).find(([end]) => url.endsWith(end))?.[1]),
     )
-    return [told?.space?.usedMb, HOST_FACTS.etcd.view(told)]
+    return [fact?.space?.usedMb, HOST_FACTS.etcd.view(fact)]
   }
   expect(await seen([`memberID:${OWN} alarm:NOSPACE `])).toEqual([1536, 'full'])
   expect(await seen([`memberID:${OWN} alarm:CORRUPT `])).toEqual([1536, 'unhealthy'])
@@ -83,16 +85,16 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
 
 it("returns null when etcd doesn't respond or sends IDs as rounded numbers", async () => {
   const root = await fresh('etcd.promote')
-  expect(await readEtcd(hostOf(root, () => null))).toBeNull()
+  expect(await readEtcd(fakeHostAt(root, () => null))).toBeNull()
   const rounded = { status: 200, body: `{"header":{"member_id":${OWN}},"leader":"${OWN}","raftIndex":"7"}` }
-  const rounding = hostOf(root, ({ url }) => (url.endsWith('/status') ? rounded : undefined))
+  const rounding = fakeHostAt(root, ({ url }) => (url.endsWith('/status') ? rounded : undefined))
   expect(await readEtcd(rounding)).toBeNull()
 })
 
 it('makes no etcd requests on a host without a member', async () => {
   const root = await fresh('kubeconfig.read')
   mkdirSync(`${root}/var/lib/rancher/k3s/server/db`, { recursive: true })
-  const asked: string[] = []
-  expect(await readEtcd(hostOf(root, ({ url }) => (asked.push(url), null)))).toBeNull()
-  expect(asked).toEqual([])
+  const requests: string[] = []
+  expect(await readEtcd(fakeHostAt(root, ({ url }) => (requests.push(url), null)))).toBeNull()
+  expect(requests).toEqual([])
 })

@@ -1,7 +1,7 @@
 import type { EtcdFact } from '@drover/protocol'
 import type { EtcdSpace } from '../../core/parse/etcd-status.ts'
 import { MIB } from '../../core/space.ts'
-import { DATASTORE } from '../../host/read/datastore.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
 
 const mb = (bytes: number): number => Math.round(bytes / MIB)
@@ -13,11 +13,9 @@ const spaceOf = ({ used, disk, quota, full }: EtcdSpace): NonNullable<EtcdFact['
   full: full.length > 0,
 })
 
-/**
- * Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs only 2 s.
- */
+/** Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs only 2 s. */
 export const readEtcd: FactReader<'etcd'> = async (host) => {
-  if (!(await host.files.has(DATASTORE.member))) return null
+  if (!(await host.files.has(DATASTORE_PATHS.member))) return null
   const [status, healthy, members] = await Promise.all([
     host.etcd.status(),
     host.etcd.isHealthy(),

@@ -1,5 +1,6 @@
-import { readInstalled } from '../../host/read/k3s-marks.ts'
+import { readInstalledMarker } from '../../host/read/k3s-marks.ts'
 import type { FactReader } from './reader.ts'
 
 /** Reads the image archives listed in the marker that the `binary.install` step writes. */
-export const readImages: FactReader<'images'> = async (host) => (await readInstalled(host))?.images ?? {}
+export const readImages: FactReader<'images'> = async (host) =>
+  (await readInstalledMarker(host))?.images ?? {}

@@ -45,7 +45,7 @@ export const FACT_READERS: FactReaders = {
 }
 
 /** Creates the fact readers that keep state between polls. They replace the stateless defaults. */
-export const watchingReaders = (now: () => number): Partial<FactReaders> => ({
+export const createStatefulReaders = (now: () => number): Partial<FactReaders> => ({
   latePods: watchLatePods(now),
   manifests: watchManifests(),
 })

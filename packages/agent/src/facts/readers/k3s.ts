@@ -1,24 +1,24 @@
-import { beforeEtcd, type ToldFacts, type Role, unitFileOf, unitOf } from '@drover/protocol'
-import { isCurrent, type Started } from '../../core/k3s/marks.ts'
-import { refusesFiles } from '../../core/k3s/start-faults.ts'
+import { sqliteRollbackPath, type ReportedFacts, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { isK3sStartCurrent, type StartedMarker } from '../../core/k3s/marks.ts'
+import { isNewerFilesError } from '../../core/k3s/start-faults.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
-import { scrub } from '../../core/scrub.ts'
+import { redactSecrets } from '../../core/scrub.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { readDatastore } from '../../host/read/datastore.ts'
-import { AT, readStarted, settingsDigests } from '../../host/read/k3s-marks.ts'
+import { HOST_PATHS, readStartedMarker, settingsDigests } from '../../host/read/k3s-marks.ts'
 import { absolutePath } from '../../host/path.ts'
-import { unitIsUp } from '../../host/read/unit-is-up.ts'
+import { isK3sUp } from '../../host/read/unit-is-up.ts'
 import { readBinary } from './binary.ts'
 import { readClaim } from './claim.ts'
 import type { FactReader } from './reader.ts'
 
-type K3sFact = NonNullable<ToldFacts['k3s']>
+type K3sFact = NonNullable<ReportedFacts['k3s']>
 
 /** Returns the k3s role whose unit file exists, or null if there is none. */
 export const readRole = async (host: HostReader): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
-    if (await host.files.has(absolutePath(unitFileOf(role)))) return role
+    if (await host.files.has(absolutePath(k3sUnitFileOf(role)))) return role
   }
   return null
 }
@@ -31,13 +31,13 @@ const STATES: Readonly<Record<string, K3sFact['state']>> = {
 }
 
 const readState = async (host: HostReader, role: Role, unit: UnitState): Promise<K3sFact['state']> =>
-  (await unitIsUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
+  (await isK3sUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
 
 /**
  * The datastore counts as SQLite until the migration to etcd is complete. After an interrupted migration, the
  * data may exist only in the rollback copy.
  */
-const readStore = async (
+const readDatastoreKind = async (
   host: HostReader,
   role: Role,
   incarnation: number,
@@ -45,7 +45,7 @@ const readStore = async (
   if (role === 'agent') return {}
   const { sqlite, etcd } = await readDatastore(host)
   if (!sqlite && etcd) return { datastore: 'etcd' }
-  return sqlite || (await host.files.has(absolutePath(beforeEtcd(incarnation))))
+  return sqlite || (await host.files.has(absolutePath(sqliteRollbackPath(incarnation))))
     ? { datastore: 'sqlite' }
     : {}
 }
@@ -56,14 +56,14 @@ const readStore = async (
  */
 const startedWith = (
   role: Role,
-  started: Started | null,
+  started: StartedMarker | null,
 ): Pick<K3sFact, 'runs' | 'shared' | 'certificates'> => ({
   ...(started?.version === undefined ? {} : { runs: started.version }),
   ...(role === 'agent' ? { shared: started?.shared ?? 0 } : {}),
   certificates: started?.certificates ?? 0,
 })
 
-const hasEnded = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
+const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
   state === 'failed' || (state === 'starting' && restarts > 0)
 
 /** Reads the state of the Drover-managed k3s. Returns null without a claim or a unit file. */
@@ -72,26 +72,26 @@ export const readK3s: FactReader<'k3s'> = async (host) => {
   if (claim === null || role === null) return null
   const binary = (await readBinary(host))?.sha256 ?? null
   const [unit, started, settings] = await Promise.all([
-    host.units.state(unitOf(role)),
-    readStarted(host),
+    host.units.state(k3sUnitOf(role)),
+    readStartedMarker(host),
     settingsDigests(host, role),
   ])
-  const seen = await readState(host, role, unit)
+  const observed = await readState(host, role, unit)
   // Only read the log if k3s has exited since it was started, because otherwise there is no fatal line.
-  const lastFatal = hasEnded(seen, unit) ? await readFatal(host, role) : null
+  const lastFatal = hasExited(observed, unit) ? await readFatal(host, role) : null
   return {
     role,
     // With files newer than the datastore, k3s restarts forever and won't come up until an order fixes them.
-    state: refusesFiles(lastFatal) ? 'failed' : seen,
-    wasActive: await host.files.has(AT.wasActive),
-    current: isCurrent(started, { binary, ...settings, invocation: unit.invocation }),
+    state: isNewerFilesError(lastFatal) ? 'failed' : observed,
+    wasActive: await host.files.has(HOST_PATHS.wasActive),
+    current: isK3sStartCurrent(started, { binary, ...settings, invocation: unit.invocation }),
     incarnation: claim.incarnation,
     ...startedWith(role, started),
-    ...(await readStore(host, role, claim.incarnation)),
+    ...(await readDatastoreKind(host, role, claim.incarnation)),
     restarts: unit.restarts,
     lastFatal,
   }
 }
 
 const readFatal = async (host: HostReader, role: Role): Promise<string | null> =>
-  lastFatalLine(scrub((await host.units.log(unitOf(role), '')).lines.join('\n'), []))
+  lastFatalLine(redactSecrets((await host.units.log(k3sUnitOf(role), '')).lines.join('\n'), []))

@@ -1,14 +1,14 @@
-import { K3S } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { newAuthority, signLeaf } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '@drover/test/kit/k3s-double/src/pki/keys.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { HostWriter } from '../../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../../host/kube.ts'
 import { absolutePath } from '../../host/path.ts'
-import { startOnce } from '../../steps/pieces/start-once.ts'
+import { startK3sIfNeeded } from '../../steps/pieces/start-once.ts'
 import { readLatePods, watchLatePods } from './late-pods.ts'
 
 /**
@@ -26,21 +26,21 @@ const tableOf = (pods: readonly string[]): string =>
     }),
   })
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const api = { pods: null as readonly string[] | null, asked: [] as string[] }
 describe('pod recovery after a k3s restart', () => {
   let host: HostWriter
 
   const restartWith = async (file: string): Promise<void> => {
     await host.files.write(absolutePath(file), 'other: true\n', 0o755)
-    await startOnce(host, { role: 'server', order: orderOf('k3s.start', 1).id })
+    await startK3sIfNeeded(host, { role: 'server', order: orderForCase('k3s.start', 1).id })
   }
 
   beforeEach(async () => {
     const root = await fresh('k3s.start')
-    await carryOut({ root, order: orderOf('k3s.start') })
+    await executeTestOrder({ root, order: orderForCase('k3s.start') })
     Object.assign(api, { pods: ['web 1/1 Running', 'db 2/2 Running', 'broken 0/1 Error'], asked: [] })
-    host = hostOf(root, ({ url }) => {
+    host = fakeHostAt(root, ({ url }) => {
       api.asked.push(decodeURIComponent(url))
       return api.pods === null ? null : { status: 200, body: tableOf(api.pods) }
     })
@@ -50,7 +50,7 @@ describe('pod recovery after a k3s restart', () => {
   })
 
   it("lists pods that were ready before an upgrade and aren't now, excluding deleted ones", async () => {
-    await restartWith(K3S.nextBinary)
+    await restartWith(K3S_LAYOUT.nextBinary)
     expect(api.asked).toEqual([expect.stringContaining('spec.nodeName=one,')])
     expect(await readLatePods(host)).toEqual([])
     api.pods = ['web 0/1 CrashLoopBackOff', 'db 1/2 Running', 'broken 0/1 Error', 'new 0/1 Pending']
@@ -62,12 +62,12 @@ describe('pod recovery after a k3s restart', () => {
   })
 
   it("doesn't query pods after a restart that isn't an upgrade", async () => {
-    await restartWith(K3S.dropIn)
+    await restartWith(K3S_LAYOUT.dropIn)
     expect([await readLatePods(host), api.asked]).toEqual([[], []])
   })
 
   it('watches pods for 15 minutes after an upgrade, and a failed pod until it recovers', async () => {
-    await restartWith(K3S.nextBinary)
+    await restartWith(K3S_LAYOUT.nextBinary)
     let now = Date.now()
     const read = watchLatePods(() => now)
     api.pods = ['web 0/1 Error']

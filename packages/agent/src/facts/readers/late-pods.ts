@@ -1,27 +1,27 @@
-import { MOST_LATE_PODS } from '@drover/protocol'
-import { shortText } from '../../core/parse/short-text.ts'
-import { AT, readStarted } from '../../host/read/k3s-marks.ts'
-import { readOwnPods } from '../../host/read/own-pods.ts'
+import { MAX_REPORTED_LATE_PODS } from '@drover/protocol'
+import { truncateText } from '../../core/parse/short-text.ts'
+import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-marks.ts'
+import { readLocalPods } from '../../host/read/own-pods.ts'
 import { readRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
 /** How long after an upgrade a failing pod is attributed to that upgrade. */
-const WATCHED_MS = 15 * 60_000
+const WATCH_WINDOW_MS = 15 * 60_000
 
 /**
  * Lists the pods that were ready before the last k3s upgrade and aren't ready now. The API is queried only if
  * the last start was an upgrade that recorded ready pods.
  */
 export const readLatePods: FactReader<'latePods'> = async (host) => {
-  const before = (await readStarted(host))?.pods
+  const before = (await readStartedMarker(host))?.pods
   if (before === undefined) return []
   const role = await readRole(host)
-  const pods = role === null ? [] : await readOwnPods(host, role)
+  const pods = role === null ? [] : await readLocalPods(host, role)
   if (pods === null) return null
   return pods
     .filter(({ uid, isReady }) => !isReady && before.includes(uid))
-    .slice(0, MOST_LATE_PODS)
-    .map(({ name, state }) => shortText(`${name} (${state})`, 400))
+    .slice(0, MAX_REPORTED_LATE_PODS)
+    .map(({ name, state }) => truncateText(`${name} (${state})`, 400))
 }
 
 /**
@@ -31,8 +31,8 @@ export const readLatePods: FactReader<'latePods'> = async (host) => {
 export const watchLatePods = (now: () => number): FactReader<'latePods'> => {
   let isLate = false
   return async (host) => {
-    const startedAt = (await host.files.stat(AT.started))?.modifiedMs ?? 0
-    if (!isLate && now() - startedAt > WATCHED_MS) return []
+    const startedAt = (await host.files.stat(HOST_PATHS.started))?.modifiedMs ?? 0
+    if (!isLate && now() - startedAt > WATCH_WINDOW_MS) return []
     const late = await readLatePods(host)
     if (late !== null) isLate = late.length > 0
     return late

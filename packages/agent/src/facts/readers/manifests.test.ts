@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { EMPTY_MANIFEST, manifestPath, MANIFESTS, textDigest, writeManifest } from '@drover/protocol'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf } from '@drover/test/contracts/step/step-case.ts'
+import { EMPTY_MANIFEST, manifestPath, MANIFESTS_DIR, textDigest, renderManifest } from '@drover/protocol'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import { watchManifests } from './manifests.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 type Table = readonly Readonly<Record<string, string>>[]
 
@@ -19,26 +19,31 @@ const tableOf = (rows: Table): string => {
 }
 
 /** The fake API server's responses, keyed by path suffix. */
-type World = Readonly<Record<string, Table | object | string>>
+type ApiResponses = Readonly<Record<string, Table | object | string>>
 
-const told = async (text: string, world: World, read = watchManifests()): Promise<unknown> => {
+const readStatus = async (
+  text: string,
+  responses: ApiResponses,
+  read = watchManifests(),
+): Promise<unknown> => {
   const name = 'apps'
   const root = await fresh('manifests.set')
-  mkdirSync(`${root}${MANIFESTS}`, { recursive: true })
+  mkdirSync(`${root}${MANIFESTS_DIR}`, { recursive: true })
   writeFileSync(`${root}${manifestPath(name)}`, text)
-  writeFileSync(`${root}${MANIFESTS}/coredns.yaml`, text)
-  const host = hostOf(root, ({ url }) => {
+  writeFileSync(`${root}${MANIFESTS_DIR}/coredns.yaml`, text)
+  const host = fakeHostAt(root, ({ url }) => {
     const path = new URL(url).pathname
-    const found = Object.entries(world).find(([end]) => path.endsWith(end) || url.endsWith(end))?.[1] ?? []
+    const found =
+      Object.entries(responses).find(([end]) => path.endsWith(end) || url.endsWith(end))?.[1] ?? []
     if (typeof found === 'string') return { status: 200, body: found }
     return { status: 200, body: Array.isArray(found) ? tableOf(found) : JSON.stringify(found) }
   })
   return (await read(host))[name]
 }
 
-const APPS = writeManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
-const CHART = writeManifest({ charts: ['kube-system/apps'], pods: ['apps/'] }, 'kind: HelmChart\n')
-const applied = (text: string): World => ({
+const APPS = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
+const CHART = renderManifest({ charts: ['kube-system/apps'], pods: ['apps/'] }, 'kind: HelmChart\n')
+const applied = (text: string): ApiResponses => ({
   '/addons': [{ Name: 'drover-apps', Checksum: textDigest(text) }],
 })
 const web = (ready: string, status: string): Table => [
@@ -46,19 +51,19 @@ const web = (ready: string, status: string): Table => [
   { Name: 'web-1', Ready: ready, Status: status },
 ]
 const ready = { applied: true, ready: true, said: null }
-const because = (said: string | null): object => ({ applied: true, ready: false, said })
+const notReady = (message: string | null): object => ({ applied: true, ready: false, said: message })
 
 it('reports a manifest as ready once k3s has applied its checksum and its pods are ready', async () => {
-  expect(await told(APPS, { ...applied(APPS), '/pods': web('1/1', 'Running') })).toEqual({
+  expect(await readStatus(APPS, { ...applied(APPS), '/pods': web('1/1', 'Running') })).toEqual({
     sha256: textDigest(APPS),
     changed: false,
     ...ready,
   })
-  expect(await told(APPS, { ...applied(APPS), '/pods': web('1/2', 'Running') })).toMatchObject(
-    because('default/web-1: Running'),
+  expect(await readStatus(APPS, { ...applied(APPS), '/pods': web('1/2', 'Running') })).toMatchObject(
+    notReady('default/web-1: Running'),
   )
-  expect(await told(APPS, { ...applied(APPS), '/pods': [] })).toMatchObject(
-    because('default/web has no pods yet'),
+  expect(await readStatus(APPS, { ...applied(APPS), '/pods': [] })).toMatchObject(
+    notReady('default/web has no pods yet'),
   )
 })
 
@@ -66,8 +71,12 @@ it("reports why a pod isn't ready from the pod's status", async () => {
   const waiting = { reason: 'ErrImageNeverPull', message: 'x is not there' }
   const pod = { status: { containerStatuses: [{ ready: false, state: { waiting } }] } }
   expect(
-    await told(APPS, { ...applied(APPS), '/pods': web('0/1', 'ErrImageNeverPull'), '/pods/web-1': pod }),
-  ).toMatchObject(because('default/web-1: ErrImageNeverPull: x is not there'))
+    await readStatus(APPS, {
+      ...applied(APPS),
+      '/pods': web('0/1', 'ErrImageNeverPull'),
+      '/pods/web-1': pod,
+    }),
+  ).toMatchObject(notReady('default/web-1: ErrImageNeverPull: x is not there'))
 })
 
 it("reports why k3s hasn't applied a manifest, and whether it was edited", async () => {
@@ -82,74 +91,76 @@ it("reports why k3s hasn't applied a manifest, and whether it was edited", async
     ],
   }
   expect(
-    await told(APPS.replace('Deployment', 'Pod'), { ...applied(APPS), '/events': failed }),
+    await readStatus(APPS.replace('Deployment', 'Pod'), { ...applied(APPS), '/events': failed }),
   ).toMatchObject({
     changed: true,
     applied: false,
     ready: false,
     said: 'no YAML',
   })
-  expect(await told('x'.repeat(2_000_000), {})).toMatchObject({ changed: true, applied: false })
+  expect(await readStatus('x'.repeat(2_000_000), {})).toMatchObject({ changed: true, applied: false })
 })
 
 it("waits for a chart's install job and then for its pods", async () => {
-  const job = (completions: string): World => ({
+  const job = (completions: string): ApiResponses => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: completions }],
   })
   const pods = [{ Name: 'a', Ready: '1/1', Status: 'Running' }]
-  expect(await told(CHART, { ...job('1/1'), '/apps/pods': pods })).toMatchObject(ready)
-  expect(await told(CHART, { ...job('0/1'), '/apps/pods': pods })).toMatchObject(
-    because('kube-system/helm-install-apps has no pods yet'),
+  expect(await readStatus(CHART, { ...job('1/1'), '/apps/pods': pods })).toMatchObject(ready)
+  expect(await readStatus(CHART, { ...job('0/1'), '/apps/pods': pods })).toMatchObject(
+    notReady('kube-system/helm-install-apps has no pods yet'),
   )
   const failed = [{ Name: 'helm-install-apps', Completions: '0/1', Status: 'Failed' }]
-  expect(await told(CHART, { ...applied(CHART), '/jobs': failed })).toMatchObject(
-    because('k3s has tried to install chart apps in vain and given up: change its version or values'),
+  expect(await readStatus(CHART, { ...applied(CHART), '/jobs': failed })).toMatchObject(
+    notReady('k3s has tried to install chart apps in vain and given up: change its version or values'),
   )
   const running = [{ Name: 'helm-install-apps-x', Ready: '1/1', Status: 'Running' }]
-  expect(await told(CHART, { ...job('0/1'), '/kube-system/pods': running })).toMatchObject(
-    because('chart apps is being installed'),
+  expect(await readStatus(CHART, { ...job('0/1'), '/kube-system/pods': running })).toMatchObject(
+    notReady('chart apps is being installed'),
   )
 })
 
 it('reports an emptied manifest as ready once its chart and pods are gone', async () => {
   const empty = applied(EMPTY_MANIFEST)
-  expect(await told(EMPTY_MANIFEST, empty)).toMatchObject(ready)
-  expect(await told(EMPTY_MANIFEST, { ...empty, '/v1/pods': [{ Name: 'speaker' }] })).toMatchObject(
-    because('pod speaker is still there'),
+  expect(await readStatus(EMPTY_MANIFEST, empty)).toMatchObject(ready)
+  expect(await readStatus(EMPTY_MANIFEST, { ...empty, '/v1/pods': [{ Name: 'speaker' }] })).toMatchObject(
+    notReady('pod speaker is still there'),
   )
   const deleting = [{ Name: 'helm-delete-drover-apps-x', Ready: '1/1', Status: 'Running' }]
   const charts = { ...empty, '/helmcharts': [{ Name: 'drover-apps' }] }
-  expect(await told(EMPTY_MANIFEST, { ...charts, '/kube-system/pods': deleting })).toMatchObject(
-    because('chart drover-apps is being uninstalled'),
+  expect(await readStatus(EMPTY_MANIFEST, { ...charts, '/kube-system/pods': deleting })).toMatchObject(
+    notReady('chart drover-apps is being uninstalled'),
   )
 })
 
 it("keeps reporting helm's error after the pod is deleted, until a new job starts", async () => {
   const read = watchManifests()
-  const job = (Selector: string, Status: string): World => ({
+  const job = (Selector: string, Status: string): ApiResponses => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: '0/1', Status, Selector }],
   })
   const pods = { '/pods': [{ Name: 'helm-install-apps-x', Ready: '0/1', Status: 'Error' }] }
   const harmless = '+ helm repo remove stable\nError: no repositories configured\n+ true\n++ helm ls\n'
   const log = `${harmless}+ helm install apps\nError: INSTALLATION FAILED: no chart version found\nfor apps-9.9.9\n+ exit\n`
-  const said = because('helm says: INSTALLATION FAILED: no chart version found for apps-9.9.9')
-  expect(await told(CHART, { ...job('uid=1', 'Running'), ...pods, '/log': log }, read)).toMatchObject(said)
-  expect(await told(CHART, job('uid=1', 'Failed'), read)).toMatchObject(said)
-  expect(await told(CHART, { ...job('uid=2', 'Running'), ...pods, '/log': harmless }, read)).toMatchObject(
-    because('kube-system/helm-install-apps-x: Error'),
+  const message = notReady('helm says: INSTALLATION FAILED: no chart version found for apps-9.9.9')
+  expect(await readStatus(CHART, { ...job('uid=1', 'Running'), ...pods, '/log': log }, read)).toMatchObject(
+    message,
   )
+  expect(await readStatus(CHART, job('uid=1', 'Failed'), read)).toMatchObject(message)
+  expect(
+    await readStatus(CHART, { ...job('uid=2', 'Running'), ...pods, '/log': harmless }, read),
+  ).toMatchObject(notReady('kube-system/helm-install-apps-x: Error'))
 })
 
 it('reports a chart as not ready when its latest release failed, even if the job succeeded', async () => {
-  const world = (deployed: string): World => ({
+  const responses = (deployed: string): ApiResponses => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: '1/1' }],
     '/apps/pods': [{ Name: 'a', Ready: '1/1', Status: 'Running' }],
     failed: [{ Name: 'sh.helm.release.v1.apps.v9' }],
     deployed: [{ Name: `sh.helm.release.v1.apps.${deployed}` }],
   })
-  expect(await told(CHART, world('v8'))).toMatchObject({ ready: false })
-  expect(await told(CHART, world('v10'))).toMatchObject(ready)
+  expect(await readStatus(CHART, responses('v8'))).toMatchObject({ ready: false })
+  expect(await readStatus(CHART, responses('v10'))).toMatchObject(ready)
 })

@@ -1,136 +1,151 @@
-import { addonName, EMPTY_MANIFEST, type ManifestWatch, readManifest, type ToldFacts } from '@drover/protocol'
-import { helmError } from '../../core/parse/helm-error.ts'
+import {
+  k3sAddonName,
+  EMPTY_MANIFEST,
+  type ManifestWatch,
+  parseManifestHeader,
+  type ReportedFacts,
+} from '@drover/protocol'
+import { parseHelmError } from '../../core/parse/helm-error.ts'
 import { parseJson } from '../../core/parse/json-as.ts'
-import { newestWarning } from '../../core/parse/newest-warning.ts'
+import { latestManifestWarning } from '../../core/parse/newest-warning.ts'
 import { isPodReady } from '../../core/parse/pod-list.ts'
-import { podReason } from '../../core/parse/pod-reason.ts'
-import { shortText } from '../../core/parse/short-text.ts'
-import { readRows, type Row } from '../../core/parse/table.ts'
+import { podNotReadyReason } from '../../core/parse/pod-reason.ts'
+import { truncateText } from '../../core/parse/short-text.ts'
+import { parseKubeTableRows, type KubeTableRow } from '../../core/parse/table.ts'
 import type { HostReader } from '../../host/host.ts'
 import { type ManifestFile, readManifestFiles } from '../../host/read/manifests.ts'
 import type { FactReader } from './reader.ts'
 
-type Told = ToldFacts['manifests'][string]
+type ManifestFact = ReportedFacts['manifests'][string]
 /** Whether a manifest is applied and ready, and the reason if it isn't. */
-type Seen = Pick<Told, 'applied' | 'ready' | 'said'>
+type ManifestStatus = Pick<ManifestFact, 'applied' | 'ready' | 'said'>
 
-const SYSTEM = 'kube-system'
-const LONGEST = 400
+const SYSTEM_NAMESPACE = 'kube-system'
+const MAX_MESSAGE_LENGTH = 400
 
 /** Helm errors by job. They are cached because a job's pods are deleted after its last attempt. */
-type Heard = Map<string, string>
+type HelmErrorCache = Map<string, string>
 
 /** A client for this server's API that fetches each table once per poll. */
 type Api = {
-  readonly heard: Heard
-  readonly rows: (path: `/${string}`) => Promise<readonly Row[]>
+  readonly helmErrors: HelmErrorCache
+  readonly rows: (path: `/${string}`) => Promise<readonly KubeTableRow[]>
   readonly text: (path: `/${string}`) => Promise<string>
 }
 
-const apiOf = (host: HostReader, heard: Heard): Api => {
-  const asked = new Map<string, Promise<readonly Row[]>>()
-  const ask = async (path: `/${string}`, isTable: boolean): Promise<string> => {
-    const answer = await host.kube.look({ who: 'admin', port: 6443 }, path, isTable)
+const apiOf = (host: HostReader, helmErrors: HelmErrorCache): Api => {
+  const requests = new Map<string, Promise<readonly KubeTableRow[]>>()
+  const get = async (path: `/${string}`, isTable: boolean): Promise<string> => {
+    const answer = await host.kube.get({ who: 'admin', port: 6443 }, path, isTable)
     return answer?.status === 200 ? answer.body : ''
   }
   return {
-    heard,
-    text: (path) => ask(path, false),
+    helmErrors,
+    text: (path) => get(path, false),
     rows: (path) => {
-      const known = asked.get(path) ?? ask(path, true).then((text) => readRows(parseJson(text)) ?? [])
-      asked.set(path, known)
-      return known
+      const cached =
+        requests.get(path) ?? get(path, true).then((text) => parseKubeTableRows(parseJson(text)) ?? [])
+      requests.set(path, cached)
+      return cached
     },
   }
 }
 
 /** Splits a value such as `default/web-` into namespace and name. */
-const split = (place: string): readonly [space: string, name: string] => {
-  const at = place.indexOf('/')
-  return [place.slice(0, at), place.slice(at + 1)]
+const splitNamespacedName = (target: string): readonly [space: string, name: string] => {
+  const at = target.indexOf('/')
+  return [target.slice(0, at), target.slice(at + 1)]
 }
 
-const isUp = (pod: Row): boolean => pod('Status') === 'Completed' || isPodReady(pod)
+const isUp = (pod: KubeTableRow): boolean => pod('Status') === 'Completed' || isPodReady(pod)
 
 /**
  * Returns why the pods matching `namespace/prefix` aren't ready, or null if at least one exists and all are
  * ready.
  */
-const whyPods = async (api: Api, place: string): Promise<string | null> => {
-  const [space, prefix] = split(place)
-  const all = await api.rows(`/api/v1/namespaces/${space}/pods?includeObject=None`)
+const podsNotReadyReason = async (api: Api, target: string): Promise<string | null> => {
+  const [namespace, prefix] = splitNamespacedName(target)
+  const all = await api.rows(`/api/v1/namespaces/${namespace}/pods?includeObject=None`)
   const pods = all.filter((pod) => pod('Name').startsWith(prefix))
-  if (pods.length === 0) return `${place.replace(/[-/]$/, '')} has no pods yet`
+  if (pods.length === 0) return `${target.replace(/[-/]$/, '')} has no pods yet`
   const late = pods.find((pod) => !isUp(pod))
   if (late === undefined) return null
   const name = late('Name')
-  const reason = podReason(await api.text(`/api/v1/namespaces/${space}/pods/${name}`))
-  return `${space}/${name}: ${reason ?? late('Status')}`
+  const reason = podNotReadyReason(await api.text(`/api/v1/namespaces/${namespace}/pods/${name}`))
+  return `${namespace}/${name}: ${reason ?? late('Status')}`
 }
 
 /** A Helm job's pod status doesn't show why it failed, so read the error from its current or previous log. */
-const askHelm = async (api: Api, space: string, job: string): Promise<string | null> => {
-  const pods = await api.rows(`/api/v1/namespaces/${space}/pods?includeObject=None`)
+const readHelmError = async (api: Api, namespace: string, job: string): Promise<string | null> => {
+  const pods = await api.rows(`/api/v1/namespaces/${namespace}/pods?includeObject=None`)
   const pod = pods.find((one) => one('Name').startsWith(`${job}-`) && /Error|CrashLoop/.test(one('Status')))
   if (pod === undefined) return null
-  const log = `/api/v1/namespaces/${space}/pods/${pod('Name')}/log?tailLines=40` as const
-  return helmError(await api.text(log)) ?? helmError(await api.text(`${log}&previous=true`))
+  const log = `/api/v1/namespaces/${namespace}/pods/${pod('Name')}/log?tailLines=40` as const
+  return parseHelmError(await api.text(log)) ?? parseHelmError(await api.text(`${log}&previous=true`))
 }
 
-const halfWay = (name: string): string =>
+const failedReleaseMessage = (name: string): string =>
   `helm has failed half-way (helm history says why); first run kubectl delete secrets -A -l owner=helm,name=${name},status=failed and then apply a corrected spec`
 
 /**
  * After helm fails partway, the job's next attempt succeeds because it finds an unexpected revision. Only
  * helm's release Secrets show the failure, and only their names are fetched.
  */
-const whyRelease = async (api: Api, name: string): Promise<string | null> => {
+const releaseFailureReason = async (api: Api, name: string): Promise<string | null> => {
   const newest = async (status: string): Promise<number> => {
     const selector = encodeURIComponent(`owner=helm,name=${name},status=${status}`)
     const records = await api.rows(`/api/v1/secrets?includeObject=None&labelSelector=${selector}`)
     return Math.max(0, ...records.map((one) => Number(/\d+$/.exec(one('Name'))?.[0] ?? 0)))
   }
   const failed = await newest('failed')
-  return failed > 0 && failed > (await newest('deployed')) ? halfWay(name) : null
+  return failed > 0 && failed > (await newest('deployed')) ? failedReleaseMessage(name) : null
 }
 
 /** Returns why a chart isn't installed, or null if k3s's latest job for it succeeded. */
-const whyChart = async (api: Api, place: string): Promise<string | null> => {
-  const [space, name] = split(place)
-  const jobs = await api.rows(`/apis/batch/v1/namespaces/${space}/jobs?includeObject=None`)
+const chartNotInstalledReason = async (api: Api, target: string): Promise<string | null> => {
+  const [namespace, name] = splitNamespacedName(target)
+  const jobs = await api.rows(`/apis/batch/v1/namespaces/${namespace}/jobs?includeObject=None`)
   const job = jobs.find((one) => one('Name') === `helm-install-${name}`) ?? ((): string => '')
-  if (job('Completions') === '1/1') return whyRelease(api, name)
+  if (job('Completions') === '1/1') return releaseFailureReason(api, name)
   // The selector contains the job's UID. Each change to the chart creates a new job with the same name.
   const id = job('Selector')
-  const said = (await askHelm(api, space, `helm-install-${name}`)) ?? api.heard.get(id)
-  if (said !== undefined) {
-    api.heard.set(id, said)
-    return `helm says: ${said}`
+  const message = (await readHelmError(api, namespace, `helm-install-${name}`)) ?? api.helmErrors.get(id)
+  if (message !== undefined) {
+    api.helmErrors.set(id, message)
+    return `helm says: ${message}`
   }
   if (job('Status') === 'Failed')
     return `k3s has tried to install chart ${name} in vain and given up: change its version or values`
-  const why = (await whyPods(api, `${space}/helm-install-${name}-`)) ?? `chart ${name} is being installed`
-  return why.includes('waiting for operator intervention') ? halfWay(name) : why
+  const why =
+    (await podsNotReadyReason(api, `${namespace}/helm-install-${name}-`)) ??
+    `chart ${name} is being installed`
+  return why.includes('waiting for operator intervention') ? failedReleaseMessage(name) : why
 }
 
-const firstOf = async (api: Api, places: readonly string[], why: typeof whyPods): Promise<string | null> => {
-  for (const place of places) {
-    const said = await why(api, place)
-    if (said !== null) return said
+const firstReason = async (
+  api: Api,
+  targets: readonly string[],
+  why: typeof podsNotReadyReason,
+): Promise<string | null> => {
+  for (const target of targets) {
+    const message = await why(api, target)
+    if (message !== null) return message
   }
   return null
 }
 
 /** Returns why a manifest's charts or pods aren't ready, or null if they are. */
-const whyNotReady = async (api: Api, { charts, pods }: ManifestWatch): Promise<string | null> =>
-  (await firstOf(api, charts, whyChart)) ?? firstOf(api, pods, whyPods)
+const notReadyReason = async (api: Api, { charts, pods }: ManifestWatch): Promise<string | null> =>
+  (await firstReason(api, charts, chartNotInstalledReason)) ?? firstReason(api, pods, podsNotReadyReason)
 
 /** Returns why the resources of an emptied manifest still exist, or null if they are gone. */
-const whyNotGone = async (api: Api, name: string): Promise<string | null> => {
-  const charts = await api.rows(`/apis/helm.cattle.io/v1/namespaces/${SYSTEM}/helmcharts?includeObject=None`)
-  const chart = addonName(name)
+const notRemovedReason = async (api: Api, name: string): Promise<string | null> => {
+  const charts = await api.rows(
+    `/apis/helm.cattle.io/v1/namespaces/${SYSTEM_NAMESPACE}/helmcharts?includeObject=None`,
+  )
+  const chart = k3sAddonName(name)
   if (charts.some((one) => one('Name') === chart)) {
-    const why = await whyPods(api, `${SYSTEM}/helm-delete-${chart}-`)
+    const why = await podsNotReadyReason(api, `${SYSTEM_NAMESPACE}/helm-delete-${chart}-`)
     return `chart ${chart} is being uninstalled${why === null ? '' : `: ${why}`}`
   }
   const [pod] = await api.rows(
@@ -139,42 +154,47 @@ const whyNotGone = async (api: Api, name: string): Promise<string | null> => {
   return pod === undefined ? null : `pod ${pod('Name')} is still there`
 }
 
-const whyNotApplied = (api: Api, name: string): Promise<string | null> =>
+const notAppliedReason = (api: Api, name: string): Promise<string | null> =>
   api
     .text(
-      `/api/v1/namespaces/${SYSTEM}/events?fieldSelector=involvedObject.kind%3DAddon%2CinvolvedObject.name%3D${addonName(name)}`,
+      `/api/v1/namespaces/${SYSTEM_NAMESPACE}/events?fieldSelector=involvedObject.kind%3DAddon%2CinvolvedObject.name%3D${k3sAddonName(name)}`,
     )
-    .then(newestWarning)
+    .then(latestManifestWarning)
 
-const look = async (api: Api, { name, sha256, text }: ManifestFile): Promise<Seen> => {
-  const addons = await api.rows(`/apis/k3s.cattle.io/v1/namespaces/${SYSTEM}/addons?includeObject=None`)
-  const addon = addons.find((one) => one('Name') === addonName(name))
+const readManifestStatus = async (
+  api: Api,
+  { name, sha256, text }: ManifestFile,
+): Promise<ManifestStatus> => {
+  const addons = await api.rows(
+    `/apis/k3s.cattle.io/v1/namespaces/${SYSTEM_NAMESPACE}/addons?includeObject=None`,
+  )
+  const addon = addons.find((one) => one('Name') === k3sAddonName(name))
   if (addon?.('Checksum') !== sha256)
-    return { applied: false, ready: false, said: await whyNotApplied(api, name) }
+    return { applied: false, ready: false, said: await notAppliedReason(api, name) }
   const why =
     text === EMPTY_MANIFEST
-      ? await whyNotGone(api, name)
-      : await whyNotReady(api, readManifest(text) ?? { charts: [], pods: [] })
+      ? await notRemovedReason(api, name)
+      : await notReadyReason(api, parseManifestHeader(text) ?? { charts: [], pods: [] })
   return { applied: true, ready: why === null, said: why }
 }
 
 /** Reads Drover's manifests and the status of each in k3s. The API is queried only if there are manifests. */
 export const readManifests = async (
   host: HostReader,
-  heard: Heard = new Map(),
-): Promise<ToldFacts['manifests']> => {
-  const api = apiOf(host, heard)
-  const told: Record<string, Told> = {}
+  helmErrors: HelmErrorCache = new Map(),
+): Promise<ReportedFacts['manifests']> => {
+  const api = apiOf(host, helmErrors)
+  const facts: Record<string, ManifestFact> = {}
   for (const file of await readManifestFiles(host)) {
-    const seen = await look(api, file)
-    told[file.name] = {
+    const status = await readManifestStatus(api, file)
+    facts[file.name] = {
       sha256: file.sha256,
-      changed: readManifest(file.text) === null,
-      ...seen,
-      said: seen.said === null ? null : shortText(seen.said, LONGEST),
+      changed: parseManifestHeader(file.text) === null,
+      ...status,
+      said: status.said === null ? null : truncateText(status.said, MAX_MESSAGE_LENGTH),
     }
   }
-  return told
+  return facts
 }
 
 /**
@@ -182,6 +202,6 @@ export const readManifests = async (
  * job.
  */
 export const watchManifests = (): FactReader<'manifests'> => {
-  const heard: Heard = new Map()
-  return (host) => readManifests(host, heard)
+  const helmErrors: HelmErrorCache = new Map()
+  return (host) => readManifests(host, helmErrors)
 }

@@ -1,4 +1,4 @@
-import { DATASTORE } from '../../host/read/datastore.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
 
 /**
@@ -6,8 +6,8 @@ import type { FactReader } from './reader.ts'
  * if the host has no member.
  */
 export const readPeers: FactReader<'peers'> = async (host) => {
-  const members = (await host.files.has(DATASTORE.member)) ? await host.etcd.members() : null
+  const members = (await host.files.has(DATASTORE_PATHS.member)) ? await host.etcd.members() : null
   if (members === null) return null
-  const hear = await Promise.all(members.map(({ peer }) => host.etcd.hears(peer)))
-  return members.filter((_, index) => hear[index]).map(({ id }) => id)
+  const reachable = await Promise.all(members.map(({ peer }) => host.etcd.canReachPeer(peer)))
+  return members.filter((_, index) => reachable[index]).map(({ id }) => id)
 }

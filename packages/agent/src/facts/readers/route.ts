@@ -1,6 +1,6 @@
-import { routeState } from '../../core/route/state.ts'
+import { defaultRouteState } from '../../core/route/state.ts'
 import { readRoutes } from '../../host/read/routes.ts'
 import type { FactReader } from './reader.ts'
 
 /** Reads from /proc/net/route whether the IPv4 default route is real, Drover's or missing. */
-export const readRoute: FactReader<'route'> = async (host) => routeState(await readRoutes(host))
+export const readRoute: FactReader<'route'> = async (host) => defaultRouteState(await readRoutes(host))

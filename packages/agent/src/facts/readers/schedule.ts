@@ -1,5 +1,5 @@
-import { schedulesText } from '@drover/protocol'
-import { readFired } from '../../schedule/fired-file.ts'
+import { serializeSchedules } from '@drover/protocol'
+import { readLastRunTimes } from '../../schedule/fired-file.ts'
 import { readSchedules } from '../../schedule/schedule-file.ts'
 import type { FactReader } from './reader.ts'
 
@@ -11,6 +11,6 @@ export const readSchedule: FactReader<'schedule'> = async (host) => {
   const file = await readSchedules(host)
   if (file === null || file === 'damaged') return null
   const names = new Set(file.schedules.map(({ name }) => name))
-  const fired = Object.entries(await readFired(host)).filter(([name]) => names.has(name))
-  return { text: schedulesText(file.schedules) ?? '', fired: Object.fromEntries(fired) }
+  const fired = Object.entries(await readLastRunTimes(host)).filter(([name]) => names.has(name))
+  return { text: serializeSchedules(file.schedules) ?? '', fired: Object.fromEntries(fired) }
 }

@@ -1,27 +1,31 @@
-import { DroverError, FIREWALL } from '@drover/protocol'
-import type { PartsReader, PartsWriter } from '../parts.ts'
-import { isStopped } from '../units.ts'
-import { FIREWALL_AT } from './at.ts'
+import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
+import type { BaseHostReader, BaseHostWriter } from '../parts.ts'
+import { isUnitStopped } from '../units.ts'
+import { FIREWALL_PATHS } from './at.ts'
 
-const SERVICE = FIREWALL.revertTimer.replace(/\.timer$/, '')
+const SERVICE = FIREWALL_LAYOUT.revertTimer.replace(/\.timer$/, '')
 
-const isArmed = async (host: PartsReader): Promise<boolean> =>
-  !isStopped(await host.units.state(FIREWALL.revertTimer))
+const isArmed = async (host: BaseHostReader): Promise<boolean> =>
+  !isUnitStopped(await host.units.state(FIREWALL_LAYOUT.revertTimer))
 
 /**
  * Stops the firewall trial's rollback timer, if there is one, and deletes the rules that it would have
  * loaded.
  */
-export const disarm = async (host: PartsWriter): Promise<void> => {
-  if (await isArmed(host)) await host.units.stop(FIREWALL.revertTimer)
-  await host.files.remove(FIREWALL_AT.revert)
-  await host.files.removeEmpty(FIREWALL_AT.state)
+export const disarmRollbackTimer = async (host: BaseHostWriter): Promise<void> => {
+  if (await isArmed(host)) await host.units.stop(FIREWALL_LAYOUT.revertTimer)
+  await host.files.remove(FIREWALL_PATHS.revert)
+  await host.files.removeEmpty(FIREWALL_PATHS.state)
 }
 
 /** Starts a systemd timer that loads the nft transaction after `windowMs`, even if the agent dies. */
-export const armTimer = async (host: PartsWriter, transaction: string, windowMs: number): Promise<void> => {
-  await disarm(host)
-  await host.files.write(FIREWALL_AT.revert, transaction, 0o600)
+export const armRollbackTimer = async (
+  host: BaseHostWriter,
+  transaction: string,
+  windowMs: number,
+): Promise<void> => {
+  await disarmRollbackTimer(host)
+  await host.files.write(FIREWALL_PATHS.revert, transaction, 0o600)
   const args = [
     `--unit=${SERVICE}`,
     '--collect',
@@ -29,7 +33,14 @@ export const armTimer = async (host: PartsWriter, transaction: string, windowMs:
     `--on-active=${String(windowMs)}ms`,
     '--timer-property=AccuracySec=100ms',
   ]
-  const ran = await host.tools.change('systemd-run', [...args, '--', 'nft', '-j', '-f', FIREWALL.revert])
+  const ran = await host.tools.change('systemd-run', [
+    ...args,
+    '--',
+    'nft',
+    '-j',
+    '-f',
+    FIREWALL_LAYOUT.revert,
+  ])
   if (ran.code !== 0)
     throw new DroverError('step.tool', "the rollback timer can't be started, so nothing was changed", {
       evidence: ran.stderr,

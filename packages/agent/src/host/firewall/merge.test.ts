@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
-import { dropRoot, hostOf, newRoot } from '@drover/test/contracts/step/step-case.ts'
-import { passWindow } from '@drover/test/kit/fake-host/fake-host.ts'
-import { putUfw, runUfw } from '@drover/test/kit/fake-host/sim-ufw.ts'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { expireFirewallTrial } from '@drover/test/kit/fake-host/fake-host.ts'
+import { installSimUfw, runSimUfw } from '@drover/test/kit/fake-host/sim-ufw.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { firewall as upkeep } from '../../upkeep/firewall.ts'
+import { firewallDriftRepair as upkeep } from '../../upkeep/firewall.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,
@@ -15,52 +15,55 @@ const RULES: Ruleset = {
     { from: 'nodes', proto: 'tcp', ports: [6443, 10_250] },
   ],
 }
-const on = { root: '' }
+const fixture = { root: '' }
 const files = (): string =>
-  ['user.rules', 'ufw.conf'].map((name) => readFileSync(`${on.root}/etc/ufw/${name}`, 'utf8')).join('')
+  ['user.rules', 'ufw.conf'].map((name) => readFileSync(`${fixture.root}/etc/ufw/${name}`, 'utf8')).join('')
 const sources = (): readonly string[] => files().match(/(?<=6443,10250 \S+ any )\S+/g) ?? []
-const keep = async (): Promise<void> => {
-  await hostOf(on.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
-  await hostOf(on.root).firewall.commit(RULES)
+const stageAndCommit = async (): Promise<void> => {
+  await fakeHostAt(fixture.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
+  await fakeHostAt(fixture.root).firewall.commit(RULES)
 }
 /** Runs one drift repair pass and returns the fault that it repaired. */
-const lookAfter = async (): Promise<string | null> => {
-  const seen = await upkeep.look(hostOf(on.root))
-  const fault = upkeep.judge(seen)
-  if (fault !== null) await upkeep.mend(hostOf(on.root), fault, seen)
+const repairDrift = async (): Promise<string | null> => {
+  const observed = await upkeep.observe(fakeHostAt(fixture.root))
+  const fault = upkeep.detect(observed)
+  if (fault !== null) await upkeep.repair(fakeHostAt(fixture.root), fault, observed)
   return fault
 }
 
 beforeEach(() => {
-  on.root = newRoot()
-  putUfw(on.root)
+  fixture.root = createHostRoot()
+  installSimUfw(fixture.root)
 })
-afterEach(() => dropRoot(on.root))
+afterEach(() => removeHostRoot(fixture.root))
 
 it("keeps ufw in sync with the members, and on removal restores it including the admin's overlapping rule", async () => {
   const before = files()
-  expect(await hostOf(on.root).firewall.inCharge()).toMatchObject({ frontEnd: 'ufw' })
-  await keep()
+  expect(await fakeHostAt(fixture.root).firewall.inCharge()).toMatchObject({ frontEnd: 'ufw' })
+  await stageAndCommit()
   expect(sources()).toEqual(['10.0.0.11', '10.0.0.12'])
-  await hostOf(on.root).firewall.setMembers({ nodes: ['10.0.0.11', '10.0.0.13'], servers: ['10.0.0.11'] })
-  expect([sources(), await lookAfter()]).toEqual([['10.0.0.11', '10.0.0.13'], null])
-  await hostOf(on.root).firewall.turn('ufw', 'off')
-  await hostOf(on.root).firewall.remove()
+  await fakeHostAt(fixture.root).firewall.setMembers({
+    nodes: ['10.0.0.11', '10.0.0.13'],
+    servers: ['10.0.0.11'],
+  })
+  expect([sources(), await repairDrift()]).toEqual([['10.0.0.11', '10.0.0.13'], null])
+  await fakeHostAt(fixture.root).firewall.turn('ufw', 'off')
+  await fakeHostAt(fixture.root).firewall.remove()
   expect(files()).toBe(before)
 })
 
 it('removes the ufw rules that were added for a rolled-back trial', async () => {
   const before = files()
-  await hostOf(on.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
-  expect([sources().length, await lookAfter()]).toEqual([2, null])
-  passWindow(on.root, 'timer')
-  expect([await lookAfter(), files()]).toEqual(['surplus', before])
+  await fakeHostAt(fixture.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
+  expect([sources().length, await repairDrift()]).toEqual([2, null])
+  expireFirewallTrial(fixture.root, 'timer')
+  expect([await repairDrift(), files()]).toEqual(['surplus', before])
 })
 
 it('adds rules to ufw when it is enabled later', async () => {
-  runUfw(on.root, ['--force', 'disable'])
-  await keep()
+  runSimUfw(fixture.root, ['--force', 'disable'])
+  await stageAndCommit()
   expect(sources()).toEqual([])
-  runUfw(on.root, ['--force', 'enable'])
-  expect([await lookAfter(), sources().length]).toEqual(['lacking', 2])
+  runSimUfw(fixture.root, ['--force', 'enable'])
+  expect([await repairDrift(), sources().length]).toEqual(['lacking', 2])
 })

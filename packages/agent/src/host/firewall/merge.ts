@@ -1,29 +1,29 @@
 import { FRONT_END_NAMES, type FrontEndName, type Ruleset } from '@drover/protocol'
-import { passesOf } from '../../core/firewall/passes.ts'
-import type { PartsReader, PartsWriter } from '../parts.ts'
-import { FIREWALL_AT } from './at.ts'
-import type { Difference, FrontEnd } from './front-end.ts'
-import { FRONT_ENDS } from './front-ends/index.ts'
+import { firewallAllowancesOf } from '../../core/firewall/passes.ts'
+import type { BaseHostReader, BaseHostWriter } from '../parts.ts'
+import { FIREWALL_PATHS } from './at.ts'
+import type { FrontEndDiff, FirewallFrontEnd } from './front-end.ts'
+import { FIREWALL_FRONT_ENDS } from './front-ends/index.ts'
 
 /** Returns the enabled firewall front ends, each with the evidence that it is on. */
-export const frontEndsOn = async (
-  host: PartsReader,
-): Promise<readonly (FrontEnd & { readonly why: string })[]> => {
+export const enabledFrontEnds = async (
+  host: BaseHostReader,
+): Promise<readonly (FirewallFrontEnd & { readonly why: string })[]> => {
   const all = await Promise.all(
-    Object.values(FRONT_ENDS).map(async (one) => ({ ...one, why: await one.whyOn(host) })),
+    Object.values(FIREWALL_FRONT_ENDS).map(async (one) => ({ ...one, why: await one.enabledEvidence(host) })),
   )
   return all.flatMap(({ why, ...one }) => (why === null ? [] : [{ ...one, why }]))
 }
 
 /** Compares each enabled front end with the exact rules it needs to allow these rulesets' traffic. */
 export const compareFrontEnds = async (
-  host: PartsReader,
+  host: BaseHostReader,
   rulesets: readonly Ruleset[],
-): Promise<readonly (Difference & { readonly frontEnd: FrontEnd })[]> =>
+): Promise<readonly (FrontEndDiff & { readonly frontEnd: FirewallFrontEnd })[]> =>
   Promise.all(
-    (await frontEndsOn(host)).map(async (frontEnd) => ({
+    (await enabledFrontEnds(host)).map(async (frontEnd) => ({
       frontEnd,
-      ...(await frontEnd.compare(host, rulesets.flatMap(passesOf))),
+      ...(await frontEnd.compare(host, rulesets.flatMap(firewallAllowancesOf))),
     })),
   )
 
@@ -31,13 +31,13 @@ export const compareFrontEnds = async (
  * Adds the missing rules to each front end. Allowing more traffic can't lock anyone out, so no trial is
  * needed.
  */
-export const openFrontEnds = async (host: PartsWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+export const openFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
     if (lacking.length > 0) await frontEnd.add(host, lacking)
 }
 
 /** Adds the missing rules to each front end, and removes Drover's rules that are no longer needed. */
-export const alignFrontEnds = async (host: PartsWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
     if (lacking.length > 0) await frontEnd.add(host, lacking)
     await frontEnd.remove(host, surplus)
@@ -45,27 +45,27 @@ export const alignFrontEnds = async (host: PartsWriter, rulesets: readonly Rules
 }
 
 /** Returns the firewall front end that Drover disabled, or null. */
-export const readReplaced = async (host: PartsReader): Promise<FrontEndName | null> => {
-  const noted = (await host.files.text(FIREWALL_AT.replaced))?.trim()
-  return FRONT_END_NAMES.find((name) => name === noted) ?? null
+export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<FrontEndName | null> => {
+  const recorded = (await host.files.text(FIREWALL_PATHS.replaced))?.trim()
+  return FRONT_END_NAMES.find((name) => name === recorded) ?? null
 }
 
 /**
  * Enables or disables a front end. A marker file exists for as long as Drover may be the reason that it is
  * off.
  */
-export const turnFrontEnd = async (
-  host: PartsWriter,
+export const setFrontEndState = async (
+  host: BaseHostWriter,
   name: FrontEndName,
   to: 'on' | 'off',
 ): Promise<void> => {
-  if (to === 'off') await host.files.write(FIREWALL_AT.replaced, `${name}\n`, 0o600)
-  await FRONT_ENDS[name].turn(host, to)
-  if (to === 'on') await host.files.remove(FIREWALL_AT.replaced)
+  if (to === 'off') await host.files.write(FIREWALL_PATHS.replaced, `${name}\n`, 0o600)
+  await FIREWALL_FRONT_ENDS[name].turn(host, to)
+  if (to === 'on') await host.files.remove(FIREWALL_PATHS.replaced)
 }
 
 /** Removes all of Drover's rules and files from every front end. */
-export const forgetFrontEnds = async (host: PartsWriter): Promise<void> => {
-  await alignFrontEnds(host, [])
-  for (const frontEnd of Object.values(FRONT_ENDS)) await frontEnd.forget(host)
+export const cleanUpFrontEnds = async (host: BaseHostWriter): Promise<void> => {
+  await syncFrontEnds(host, [])
+  for (const frontEnd of Object.values(FIREWALL_FRONT_ENDS)) await frontEnd.cleanUp(host)
 }

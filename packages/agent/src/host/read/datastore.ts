@@ -1,24 +1,24 @@
 import type { HostReader } from '../host.ts'
-import { AT } from './k3s-marks.ts'
-import { below } from '../path.ts'
+import { HOST_PATHS } from './k3s-marks.ts'
+import { joinPath } from '../path.ts'
 
-export const K3S_SERVER = below(AT.data, 'server')
+export const K3S_SERVER_FOLDER = joinPath(HOST_PATHS.data, 'server')
 
-const DB = below(K3S_SERVER, 'db')
+const DB = joinPath(K3S_SERVER_FOLDER, 'db')
 
 /** The paths that show which datastore a k3s server uses. */
-export const DATASTORE = {
+export const DATASTORE_PATHS = {
   folder: DB,
-  sqlite: below(DB, 'state.db'),
+  sqlite: joinPath(DB, 'state.db'),
   /** Changes that SQLite hasn't yet written to the main file. */
-  sqliteWal: below(DB, 'state.db-wal'),
+  sqliteWal: joinPath(DB, 'state.db-wal'),
   /** k3s renames the SQLite file to this after migrating all its data to etcd. */
-  migrated: below(DB, 'state.db.migrated'),
-  etcd: below(DB, 'etcd'),
+  migrated: joinPath(DB, 'state.db.migrated'),
+  etcd: joinPath(DB, 'etcd'),
   /** Doesn't exist until the host has joined etcd. */
-  member: below(DB, 'etcd', 'member'),
+  member: joinPath(DB, 'etcd', 'member'),
   /** If this exists, k3s treats etcd as initialized regardless of its settings. */
-  wal: below(DB, 'etcd', 'member', 'wal'),
+  wal: joinPath(DB, 'etcd', 'member', 'wal'),
 } as const
 
 /**
@@ -30,7 +30,9 @@ export type DatastoreOnDisk = { readonly sqlite: boolean; readonly etcd: boolean
 /** Checks which datastores exist on disk. Both etcd and SQLite means an interrupted migration. */
 export const readDatastore = async (host: HostReader): Promise<DatastoreOnDisk> => {
   const [sqlite, wal, migrated] = await Promise.all(
-    [DATASTORE.sqlite, DATASTORE.wal, DATASTORE.migrated].map((path) => host.files.has(path)),
+    [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.wal, DATASTORE_PATHS.migrated].map((path) =>
+      host.files.has(path),
+    ),
   )
   return { sqlite: sqlite === true, etcd: wal === true, migrated: migrated === true }
 }
@@ -38,7 +40,7 @@ export const readDatastore = async (host: HostReader): Promise<DatastoreOnDisk> 
 /** Returns the size of the SQLite datastore, including its WAL. */
 export const sqliteBytes = async (host: HostReader): Promise<number> => {
   const stats = await Promise.all(
-    [DATASTORE.sqlite, DATASTORE.sqliteWal].map((path) => host.files.stat(path)),
+    [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.sqliteWal].map((path) => host.files.stat(path)),
   )
   return stats.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0)
 }

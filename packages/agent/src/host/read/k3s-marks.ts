@@ -1,97 +1,102 @@
 import { createHash } from 'node:crypto'
 import {
   type Claim,
-  DROVER,
-  K3S,
-  restartText,
+  DROVER_LAYOUT,
+  K3S_LAYOUT,
+  restartRelevantConfig,
   type Role,
-  startText,
-  unitFileOf,
-  unitOf,
+  withoutJoinSettings,
+  k3sUnitFileOf,
+  k3sUnitOf,
 } from '@drover/protocol'
 import {
-  type Installed,
-  type OnDisk,
+  type InstalledMarker,
+  type InstalledK3sState,
   parseClaim,
-  parseInstalled,
-  parseStarted,
-  type HeldMark,
-  parseHeld,
-  type Started,
+  parseInstalledMarker,
+  parseStartedMarker,
+  type CredentialsMarker,
+  parseCredentialsMarker,
+  type StartedMarker,
 } from '../../core/k3s/marks.ts'
-import { asAtFirst } from '../../core/k3s/unit.ts'
+import { toOriginalUnitFormat } from '../../core/k3s/unit.ts'
 import type { FileStat } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
 
 /** The paths of k3s's and Drover's files, as AbsolutePath values. */
-export const AT = {
-  binary: absolutePath(K3S.binary),
-  nextBinary: absolutePath(K3S.nextBinary),
-  dropIn: absolutePath(K3S.dropIn),
-  serverToken: absolutePath(K3S.serverToken),
-  agentToken: absolutePath(K3S.agentToken),
-  killall: absolutePath(K3S.killall),
-  data: absolutePath(K3S.data),
-  images: absolutePath(K3S.images),
-  kubeconfig: absolutePath(K3S.kubeconfig),
-  claim: absolutePath(DROVER.claim),
-  snapshots: absolutePath(DROVER.snapshots),
-  installed: absolutePath(DROVER.installed),
-  started: absolutePath(DROVER.started),
-  held: absolutePath(DROVER.held),
-  wasActive: absolutePath(DROVER.wasActive),
-  state: absolutePath(DROVER.state),
+export const HOST_PATHS = {
+  binary: absolutePath(K3S_LAYOUT.binary),
+  nextBinary: absolutePath(K3S_LAYOUT.nextBinary),
+  dropIn: absolutePath(K3S_LAYOUT.dropIn),
+  serverToken: absolutePath(K3S_LAYOUT.serverToken),
+  agentToken: absolutePath(K3S_LAYOUT.agentToken),
+  killall: absolutePath(K3S_LAYOUT.killall),
+  data: absolutePath(K3S_LAYOUT.data),
+  images: absolutePath(K3S_LAYOUT.images),
+  kubeconfig: absolutePath(K3S_LAYOUT.kubeconfig),
+  claim: absolutePath(DROVER_LAYOUT.claim),
+  snapshots: absolutePath(DROVER_LAYOUT.snapshots),
+  installed: absolutePath(DROVER_LAYOUT.installed),
+  started: absolutePath(DROVER_LAYOUT.started),
+  held: absolutePath(DROVER_LAYOUT.held),
+  wasActive: absolutePath(DROVER_LAYOUT.wasActive),
+  state: absolutePath(DROVER_LAYOUT.state),
 } as const
 
 /** Reads the host's cluster claim. Returns `damaged` if the file exists but can't be parsed. */
-export const readClaim = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
-  const text = await host.files.text(AT.claim)
+export const readClaimFile = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
+  const text = await host.files.text(HOST_PATHS.claim)
   return text === null ? null : (parseClaim(text) ?? 'damaged')
 }
 
 /** Reads the record of the k3s that Drover installed, or returns null. */
-export const readInstalled = async (host: HostReader): Promise<Installed | null> =>
-  parseInstalled((await host.files.text(AT.installed)) ?? '')
+export const readInstalledMarker = async (host: HostReader): Promise<InstalledMarker | null> =>
+  parseInstalledMarker((await host.files.text(HOST_PATHS.installed)) ?? '')
 /** Reads the record of what k3s was last started with, or returns null. */
-export const readStarted = async (host: HostReader): Promise<Started | null> =>
-  parseStarted((await host.files.text(AT.started)) ?? '')
+export const readStartedMarker = async (host: HostReader): Promise<StartedMarker | null> =>
+  parseStartedMarker((await host.files.text(HOST_PATHS.started)) ?? '')
 
 /** Reads which generation of each cluster token and key this host has. */
-export const readHeld = async (host: HostReader): Promise<HeldMark> =>
-  parseHeld((await host.files.text(AT.held)) ?? '')
+export const readCredentialsMarker = async (host: HostReader): Promise<CredentialsMarker> =>
+  parseCredentialsMarker((await host.files.text(HOST_PATHS.held)) ?? '')
 
 /**
  * Returns the most recently installed k3s binary: a staged upgrade awaiting restart, or else the current
  * binary.
  */
-export const latestBinary = async (host: HostReader): Promise<AbsolutePath> =>
-  (await host.files.has(AT.nextBinary)) ? AT.nextBinary : AT.binary
+export const latestBinaryPath = async (host: HostReader): Promise<AbsolutePath> =>
+  (await host.files.has(HOST_PATHS.nextBinary)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
 
 /** Returns the binary's recorded hash if its size and modification time still match, and null otherwise. */
-export const notedHash = (installed: Installed | null, stat: FileStat | null): string | null =>
+export const recordedBinaryHash = (installed: InstalledMarker | null, stat: FileStat | null): string | null =>
   installed !== null && stat?.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs
     ? installed.sha256
     : null
 
 /** Returns the SHA-256 of the binary that k3s will use at its next start. */
-export const binaryHash = async (host: HostReader, installed: Installed | null): Promise<string | null> => {
-  const path = await latestBinary(host)
+export const binaryHash = async (
+  host: HostReader,
+  installed: InstalledMarker | null,
+): Promise<string | null> => {
+  const path = await latestBinaryPath(host)
   const stat = await host.files.stat(path)
-  return stat === null ? null : (notedHash(installed, stat) ?? host.files.sha256(path))
+  return stat === null ? null : (recordedBinaryHash(installed, stat) ?? host.files.sha256(path))
 }
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
 
-const ownHashes = async (host: HostReader): Promise<readonly (string | null)[]> => {
-  const text = await host.files.text(AT.dropIn)
-  return [restartText, startText].map((counts) => (text === null ? null : sha256(counts(text))))
+const dropInHashes = async (host: HostReader): Promise<readonly (string | null)[]> => {
+  const text = await host.files.text(HOST_PATHS.dropIn)
+  return [restartRelevantConfig, withoutJoinSettings].map((counts) =>
+    text === null ? null : sha256(counts(text)),
+  )
 }
 
 const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | null> => {
   const text = await host.files.text(path)
-  return text === null ? null : sha256(asAtFirst(text))
+  return text === null ? null : sha256(toOriginalUnitFormat(text))
 }
 
 /**
@@ -108,35 +113,39 @@ export const settingsDigest = async (host: HostReader, role: Role): Promise<stri
 export const settingsDigests = async (
   host: HostReader,
   role: Role,
-): Promise<Pick<OnDisk, 'settings' | 'earlier'>> => {
-  const unit = absolutePath(unitFileOf(role))
-  const paths = [AT.dropIn, AT.serverToken, AT.agentToken, unit, AT.claim]
+): Promise<Pick<InstalledK3sState, 'settings' | 'earlier'>> => {
+  const unit = absolutePath(k3sUnitFileOf(role))
+  const paths = [HOST_PATHS.dropIn, HOST_PATHS.serverToken, HOST_PATHS.agentToken, unit, HOST_PATHS.claim]
   const hashOf = (path: AbsolutePath): Promise<string | null> => {
     if (path === unit) return unitHash(host, path)
-    return path === AT.serverToken || path === AT.agentToken ? tokenHash(host, path) : host.files.sha256(path)
+    return path === HOST_PATHS.serverToken || path === HOST_PATHS.agentToken
+      ? tokenHash(host, path)
+      : host.files.sha256(path)
   }
-  const [owns, ...hashes] = await Promise.all([ownHashes(host), ...paths.map(hashOf)])
-  const held = await host.files.text(AT.held)
+  const [owns, ...hashes] = await Promise.all([dropInHashes(host), ...paths.map(hashOf)])
+  const held = await host.files.text(HOST_PATHS.held)
   const lines = hashes.map((hash, index) => `${paths[index] ?? ''} ${hash ?? '-'}\n`)
-  const whole = lines.slice(0, -1)
+  const linesWithoutClaim = lines.slice(0, -1)
   const [settings = '', withLabels = ''] = owns.map((own) =>
     sha256(
       [
-        `${AT.dropIn} ${own ?? '-'}\n`,
-        ...whole.slice(1),
-        ...(held === null ? [] : [`${AT.held} ${JSON.stringify(parseHeld(held).held)}\n`]),
+        `${HOST_PATHS.dropIn} ${own ?? '-'}\n`,
+        ...linesWithoutClaim.slice(1),
+        ...(held === null
+          ? []
+          : [`${HOST_PATHS.held} ${JSON.stringify(parseCredentialsMarker(held).held)}\n`]),
       ].join(''),
     ),
   )
   // The oldest digest formats predate credential rotation, so they only apply to hosts without a credentials
   // marker.
-  const before = held === null ? [sha256(whole.join('')), sha256(lines.join(''))] : []
+  const before = held === null ? [sha256(linesWithoutClaim.join('')), sha256(lines.join(''))] : []
   return { settings, earlier: [withLabels, ...before] }
 }
 
 /** Reads the current k3s binary hash, settings digests and unit invocation ID. */
-export const readOnDisk = async (host: HostReader, role: Role): Promise<OnDisk> => ({
-  binary: await binaryHash(host, await readInstalled(host)),
+export const readInstalledK3sState = async (host: HostReader, role: Role): Promise<InstalledK3sState> => ({
+  binary: await binaryHash(host, await readInstalledMarker(host)),
   ...(await settingsDigests(host, role)),
-  invocation: (await host.units.state(unitOf(role))).invocation,
+  invocation: (await host.units.state(k3sUnitOf(role))).invocation,
 })

@@ -1,10 +1,19 @@
-import { K3S, type Role, unitFileOf } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import { type NodeSettings, parseNodeSettings } from '../../core/k3s/node-settings.ts'
-import { type Damage, findDamage, isSuspect } from '../../core/k3s/settings/damage.ts'
-import { parseCommand } from '../../core/k3s/settings/flags.ts'
-import { argumentsOf, type FileSource, readService, readStartFlags } from '../../core/k3s/settings/startup.ts'
+import {
+  type AdoptedConfigDamage,
+  findAdoptedConfigDamage,
+  mayBeDamagedConfig,
+} from '../../core/k3s/settings/damage.ts'
+import { parseK3sCommand } from '../../core/k3s/settings/flags.ts'
+import {
+  k3sArgumentsOf,
+  type FileSource,
+  readK3sService,
+  readStartFlags,
+} from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../host.ts'
-import { asKubelet } from '../kube.ts'
+import { kubeletIdentity } from '../kube.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
 /** Returns a FileSource that follows symlinks, as k3s and systemd do. */
@@ -26,17 +35,15 @@ export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource =
   }
 }
 
-/**
- * Reads the settings that k3s is running with from the named Node. Returns null if the API doesn't respond.
- */
+/** Reads the settings that k3s is running with from the named Node. Returns null if the API doesn't respond. */
 export const readRunningSettings = async (
   host: Pick<HostReader, 'files' | 'kube'>,
   role: Role,
   node: string,
 ): Promise<NodeSettings | null> => {
-  const answer = await host.kube.look(asKubelet(role), `/api/v1/nodes/${node}`)
-  const { ignored } = parseCommand(argumentsOf(await readService(fileSourceOf(host), role)))
-  return parseNodeSettings(answer?.body ?? '', ignored)
+  const response = await host.kube.get(kubeletIdentity(role), `/api/v1/nodes/${node}`)
+  const { ignored } = parseK3sCommand(k3sArgumentsOf(await readK3sService(fileSourceOf(host), role)))
+  return parseNodeSettings(response?.body ?? '', ignored)
 }
 
 /**
@@ -44,27 +51,34 @@ export const readRunningSettings = async (
  * ones by name.
  */
 const originalFiles = (files: FileSource, role: Role): FileSource => {
-  const replaced: readonly string[] = [unitFileOf(role), `${unitFileOf(role)}.env`, K3S.configFile]
+  const replaced: readonly string[] = [
+    k3sUnitFileOf(role),
+    `${k3sUnitFileOf(role)}.env`,
+    K3S_LAYOUT.configFile,
+  ]
   return {
     text: (path) =>
-      replaced.includes(path) || path.startsWith(`${K3S.dropIns}/`)
-        ? files.text(`${K3S.beforeDrover}${path.slice(path.lastIndexOf('/'))}`)
+      replaced.includes(path) || path.startsWith(`${K3S_LAYOUT.dropIns}/`)
+        ? files.text(`${K3S_LAYOUT.beforeDrover}${path.slice(path.lastIndexOf('/'))}`)
         : files.text(path),
     list: async (folder) =>
-      folder === K3S.dropIns
-        ? (await files.list(K3S.beforeDrover)).filter((name) => name !== 'config.yaml')
+      folder === K3S_LAYOUT.dropIns
+        ? (await files.list(K3S_LAYOUT.beforeDrover)).filter((name) => name !== 'config.yaml')
         : files.list(folder),
   }
 }
 
 /** Finds the errors that an older Drover agent wrote to 60-adopted.yaml. */
-export const readDamage = async (host: Pick<HostReader, 'files'>, role: Role): Promise<Damage> => {
+export const readAdoptedConfigDamage = async (
+  host: Pick<HostReader, 'files'>,
+  role: Role,
+): Promise<AdoptedConfigDamage> => {
   const files = fileSourceOf(host)
-  const adopted = await files.text(K3S.adopted)
-  if (!isSuspect(adopted)) return findDamage(adopted, [])
+  const adopted = await files.text(K3S_LAYOUT.adopted)
+  if (!mayBeDamagedConfig(adopted)) return findAdoptedConfigDamage(adopted, [])
   const original = originalFiles(files, role)
-  const { flags, unreadable } = await readStartFlags(original, await readService(original, role))
-  return findDamage(
+  const { flags, unreadable } = await readStartFlags(original, await readK3sService(original, role))
+  return findAdoptedConfigDamage(
     adopted,
     flags.filter(([name]) => !unreadable.includes(name)),
   )

@@ -1,13 +1,18 @@
 import * as z from 'zod'
-import { KubeNodeSchema, type LonghornLists, ReplicaSchema, VolumeSchema } from '../../core/k3s/longhorn.ts'
-import { jsonAs } from '../../core/parse/json-as.ts'
+import {
+  KubeNodeSchema,
+  type LonghornLists,
+  LonghornReplicaSchema,
+  LonghornVolumeSchema,
+} from '../../core/k3s/longhorn.ts'
+import { parseJsonAs } from '../../core/parse/json-as.ts'
 import type { KubeReader } from '../kube.ts'
 
 /** Where Longhorn's objects are in the Kubernetes API. */
 export const LONGHORN_API = '/apis/longhorn.io/v1beta2'
 
 /** Small enough that a page of Nodes fits within the response size limit. */
-const PAGE = 100
+const PAGE_SIZE = 100
 
 /**
  * Fetches all pages of a list. Returns an empty list if the kind doesn't exist, and null if the request
@@ -18,10 +23,10 @@ const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>)
   const items: T[] = []
   let next = ''
   do {
-    const query = `limit=${String(PAGE)}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`
-    const answer = await kube.look({ who: 'admin', port: 6443 }, `${path}?${query}`)
-    if (answer?.status === 404) return []
-    const page = answer?.status === 200 ? jsonAs(schema, answer.body) : null
+    const query = `limit=${String(PAGE_SIZE)}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`
+    const response = await kube.get({ who: 'admin', port: 6443 }, `${path}?${query}`)
+    if (response?.status === 404) return []
+    const page = response?.status === 200 ? parseJsonAs(schema, response.body) : null
     if (page === null) return null
     items.push(...page.items)
     next = page.metadata.continue
@@ -34,10 +39,10 @@ const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>)
  * answer.
  */
 export const readLonghorn = async (kube: KubeReader): Promise<LonghornLists | null> => {
-  const replicas = await list(kube, `${LONGHORN_API}/replicas`, ReplicaSchema)
+  const replicas = await list(kube, `${LONGHORN_API}/replicas`, LonghornReplicaSchema)
   if (replicas === null) return null
   if (replicas.length === 0) return { replicas, volumes: [], nodes: [] }
-  const volumes = await list(kube, `${LONGHORN_API}/volumes`, VolumeSchema)
+  const volumes = await list(kube, `${LONGHORN_API}/volumes`, LonghornVolumeSchema)
   const nodes = await list(kube, '/api/v1/nodes', KubeNodeSchema)
   return volumes === null || nodes === null ? null : { replicas, volumes, nodes }
 }

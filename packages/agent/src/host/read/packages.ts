@@ -1,29 +1,31 @@
-import { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMark } from '@drover/protocol'
+import { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMarkerPath } from '@drover/protocol'
 import { PACKAGE_MANAGERS } from '../../core/package-commands.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
 /** Paths that indicate an image-based OS, where new packages only take effect after a reboot. */
-const IMAGE_BASED = ['/run/ostree-booted', '/usr/sbin/transactional-update'].map((path) => absolutePath(path))
+const IMAGE_BASED_OS_PATHS = ['/run/ostree-booted', '/usr/sbin/transactional-update'].map((path) =>
+  absolutePath(path),
+)
 
 /** Detects the host's package manager. Returns null if Drover can't install packages there. */
 export const readPackageManager = async ({ files }: HostReader): Promise<PackageManager | null> => {
-  for (const sign of IMAGE_BASED) if (await files.has(sign)) return null
+  for (const path of IMAGE_BASED_OS_PATHS) if (await files.has(path)) return null
   for (const name of PACKAGE_MANAGERS) if (await files.has(absolutePath(`/usr/bin/${name}`))) return name
   return null
 }
 
 /** True where the host has all programs that an add-on needs. */
-export const hasPrograms = async ({ tools }: HostReader, set: PackageSet): Promise<boolean> =>
+export const hasAddonPrograms = async ({ tools }: HostReader, set: PackageSet): Promise<boolean> =>
   !(await Promise.all(PACKAGE_SETS[set].programs.map((name) => tools.which(name)))).includes(null)
 
 /** True where the host has been prepared for an add-on, and still has its programs. */
-export const isPreparedFor = async (host: HostReader, set: PackageSet): Promise<boolean> =>
-  (await host.files.has(absolutePath(packagesMark(set)))) && hasPrograms(host, set)
+export const isPreparedForAddon = async (host: HostReader, set: PackageSet): Promise<boolean> =>
+  (await host.files.has(absolutePath(packagesMarkerPath(set)))) && hasAddonPrograms(host, set)
 
 /** Reads the `installable` fact: the add-on package sets that Drover can install and the host still needs. */
 export const readInstallable = async (host: HostReader): Promise<readonly PackageSet[]> => {
   const sets = (await readPackageManager(host)) === null ? [] : (Object.keys(PACKAGE_SETS) as PackageSet[])
-  const prepared = await Promise.all(sets.map((set) => isPreparedFor(host, set)))
+  const prepared = await Promise.all(sets.map((set) => isPreparedForAddon(host, set)))
   return sets.filter((_, at) => prepared[at] === false)
 }

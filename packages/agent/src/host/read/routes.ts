@@ -1,11 +1,11 @@
-import { ROUTE } from '@drover/protocol'
+import { FALLBACK_ROUTE } from '@drover/protocol'
 import { parseProcRoute, type ProcRoute } from '../../core/parse/proc-route.ts'
-import { readRouteUnit, type WantedRoute } from '../../core/route/unit.ts'
+import { parseRouteUnit, type DesiredServiceRoute } from '../../core/route/unit.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
 /** The unit file that creates Drover's dummy default route. */
-export const ROUTE_UNIT_FILE = absolutePath(ROUTE.unitFile)
+export const ROUTE_UNIT_FILE = absolutePath(FALLBACK_ROUTE.unitFile)
 
 const TABLE = absolutePath('/proc/net/route')
 
@@ -14,5 +14,5 @@ export const readRoutes = async (host: HostReader): Promise<readonly ProcRoute[]
   parseProcRoute((await host.files.text(TABLE)) ?? '')
 
 /** Reads the service route from Drover's route unit on this host. Returns null if there is no such unit. */
-export const readKeptRoute = async (host: HostReader): Promise<WantedRoute | null> =>
-  readRouteUnit((await host.files.text(ROUTE_UNIT_FILE)) ?? '')
+export const readDesiredServiceRoute = async (host: HostReader): Promise<DesiredServiceRoute | null> =>
+  parseRouteUnit((await host.files.text(ROUTE_UNIT_FILE)) ?? '')

@@ -1,10 +1,10 @@
 import { rmSync, writeFileSync } from 'node:fs'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf } from '@drover/test/contracts/step/step-case.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import { readAllSnapshots, readSnapshots } from './snapshots.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 
 it.each<[string, (file: string) => void]>([
   ['missing', (file) => rmSync(file)],
@@ -12,8 +12,8 @@ it.each<[string, (file: string) => void]>([
 ])("a snapshot whose data file is %s isn't reported, and isn't good for retention", async (_what, damage) => {
   const root = await fresh('snapshot.delete')
   damage(`${root}/var/lib/drover/snapshots/first/state.db`)
-  expect((await readSnapshots(hostOf(root))).map(({ name }) => name)).toEqual(['older'])
+  expect((await readSnapshots(fakeHostAt(root))).map(({ name }) => name)).toEqual(['older'])
   expect(
-    (await readAllSnapshots(hostOf(root))).map(({ name, grade }) => `${name} ${grade}`).toSorted(),
+    (await readAllSnapshots(fakeHostAt(root))).map(({ name, grade }) => `${name} ${grade}`).toSorted(),
   ).toEqual(['first degraded', 'older consistent'])
 })

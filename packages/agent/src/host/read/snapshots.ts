@@ -1,62 +1,64 @@
 import {
   type Datastore,
-  MOST_SNAPSHOTS,
+  MAX_REPORTED_SNAPSHOTS,
   type Snapshot,
   type SnapshotFact,
   SnapshotNameSchema,
 } from '@drover/protocol'
-import { newestFirst, parseMeta } from '../../core/snapshots/meta.ts'
+import { newestFirst, parseSnapshotMeta } from '../../core/snapshots/meta.ts'
 import type { HostReader } from '../host.ts'
-import { AT, readHeld } from './k3s-marks.ts'
-import { type AbsolutePath, below } from '../path.ts'
+import { HOST_PATHS, readCredentialsMarker } from './k3s-marks.ts'
+import { type AbsolutePath, joinPath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
 
 export const snapshotFolder = (name: string): AbsolutePath =>
-  below(AT.snapshots, SnapshotNameSchema.parse(name))
+  joinPath(HOST_PATHS.snapshots, SnapshotNameSchema.parse(name))
 
 const FILES: Readonly<Record<Datastore, string>> = { sqlite: 'state.db', etcd: 'etcd.db' }
 
 /** Returns the path of a snapshot's data file. */
 export const snapshotFile = ({ name, datastore }: Pick<Snapshot, 'name' | 'datastore'>): AbsolutePath =>
-  below(snapshotFolder(name), FILES[datastore])
+  joinPath(snapshotFolder(name), FILES[datastore])
 
 /** Returns the size of the data files in a snapshot's folder, whether complete or not. */
 export const snapshotBytes = async (host: HostReader, name: string): Promise<number> => {
   const stats = await Promise.all(
-    Object.values(FILES).map((file) => host.files.stat(below(snapshotFolder(name), file))),
+    Object.values(FILES).map((file) => host.files.stat(joinPath(snapshotFolder(name), file))),
   )
   return stats.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0)
 }
 
 /** Returns the path of a snapshot's meta.json, which is written last. */
-export const metaFile = (name: string): AbsolutePath => below(snapshotFolder(name), 'meta.json')
+export const snapshotMetaFile = (name: string): AbsolutePath => joinPath(snapshotFolder(name), 'meta.json')
 
 /** An empty file that marks a snapshot whose data was found to have the wrong checksum. */
-export const damageMark = (name: string): AbsolutePath => below(snapshotFolder(name), 'damaged')
+export const snapshotDamageMarker = (name: string): AbsolutePath => joinPath(snapshotFolder(name), 'damaged')
 
 /** Lists the names of all snapshot folders, including incomplete ones. */
 export const snapshotNames = async (host: HostReader): Promise<readonly string[]> =>
-  ((await host.files.list(AT.snapshots)) ?? []).filter((name) => SnapshotNameSchema.safeParse(name).success)
+  ((await host.files.list(HOST_PATHS.snapshots)) ?? []).filter(
+    (name) => SnapshotNameSchema.safeParse(name).success,
+  )
 
 /**
  * Returns the first 12 hex digits of the server token's SHA-256, ignoring its CA prefix. Empty if there is no
  * token.
  */
-export const presentPrint = async (host: HostReader): Promise<string> =>
-  ((await tokenHash(host, AT.serverToken)) ?? '').slice(0, 12)
+export const currentTokenFingerprint = async (host: HostReader): Promise<string> =>
+  ((await tokenHash(host, HOST_PATHS.serverToken)) ?? '').slice(0, 12)
 
 /**
  * Returns the fingerprints of the current and previous server tokens that can decrypt this cluster's
  * snapshots.
  */
-export const knownPrints = async (host: HostReader): Promise<readonly string[]> => [
-  await presentPrint(host),
-  ...(await readHeld(host)).earlier,
+export const knownTokenFingerprints = async (host: HostReader): Promise<readonly string[]> => [
+  await currentTokenFingerprint(host),
+  ...(await readCredentialsMarker(host)).earlier,
 ]
 
 /** Reads a snapshot's meta.json. Returns null if it is missing, corrupt or names another snapshot. */
 export const readSnapshot = async (host: HostReader, name: string): Promise<Snapshot | null> => {
-  const snapshot = parseMeta((await host.files.text(metaFile(name))) ?? '')
+  const snapshot = parseSnapshotMeta((await host.files.text(snapshotMetaFile(name))) ?? '')
   return snapshot?.name === name ? snapshot : null
 }
 
@@ -66,10 +68,10 @@ export const readSnapshot = async (host: HostReader, name: string): Promise<Snap
  */
 const hasData = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
   (await host.files.stat(snapshotFile(snapshot)))?.bytes === snapshot.bytes &&
-  !(await host.files.has(damageMark(snapshot.name)))
+  !(await host.files.has(snapshotDamageMarker(snapshot.name)))
 
 /** Reads the whole data file and compares its checksum. */
-export const isIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
+export const isSnapshotIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
   (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
 
 /** Like {@link readSnapshot}, but also null where the data file is missing or damaged. */
@@ -84,7 +86,7 @@ const readFacts = async (
 ): Promise<readonly SnapshotFact[]> => {
   const names = await snapshotNames(host)
   if (names.length === 0) return []
-  const [tokens, ...all] = await Promise.all([knownPrints(host), ...names.map(read)])
+  const [tokens, ...all] = await Promise.all([knownTokenFingerprints(host), ...names.map(read)])
   return newestFirst(
     all.flatMap((snapshot) =>
       snapshot === null ? [] : [{ ...snapshot, opens: tokens.includes(snapshot.token) }],
@@ -106,4 +108,4 @@ export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFac
 
 /** Lists the newest complete snapshots on this host, up to the limit of a host report. */
 export const readSnapshots = async (host: HostReader): Promise<SnapshotFact[]> =>
-  (await readFacts(host, (name) => readCompleteSnapshot(host, name))).slice(0, MOST_SNAPSHOTS)
+  (await readFacts(host, (name) => readCompleteSnapshot(host, name))).slice(0, MAX_REPORTED_SNAPSHOTS)

@@ -1,10 +1,10 @@
 import type { SshSession } from '@drover/protocol'
-import { sshPorts, sshSessions } from '../../core/firewall/ssh-sessions.ts'
+import { parseSshPorts, parseSshSessions } from '../../core/firewall/ssh-sessions.ts'
 import type { HostReader } from '../host.ts'
 
 /** Returns the ports that accept SSH connections. Runs `ss` once. */
 export const readSshPorts = async (host: HostReader): Promise<readonly number[]> =>
-  sshPorts((await host.tools.read('ss', ['-tlnpH'])).stdout)
+  parseSshPorts((await host.tools.read('ss', ['-tlnpH'])).stdout)
 
 /** Returns the open SSH sessions on these ports. Runs `ss` once, with a filter that the kernel applies. */
 export const readSshSessions = async (
@@ -17,7 +17,7 @@ export const readSshSessions = async (
     '=',
     `:${String(port)}`,
   ])
-  return sshSessions(
+  return parseSshSessions(
     (await host.tools.read('ss', ['-tnH', 'state', 'established', '(', ...any, ')'])).stdout,
     ports,
   )

@@ -1,5 +1,5 @@
 import {
-  DROVER,
+  DROVER_LAYOUT,
   SYSCTL_NAMES,
   type Sysctls,
   SysctlsSchema,
@@ -7,7 +7,7 @@ import {
   SysctlValuesSchema,
 } from '@drover/protocol'
 import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { laterFiles, laterValues, SYSCTL_FOLDERS } from '../../core/sysctl/later-values.ts'
+import { laterSysctlFiles, findSysctlOverrides, SYSCTL_FOLDERS } from '../../core/sysctl/later-values.ts'
 import { parseSysctlFile } from '../../core/sysctl/sysctl-file.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
@@ -30,29 +30,31 @@ const valuesOf = (texts: readonly (readonly [name: string, text: string | undefi
   )
 
 /** Reads the kernel's current sysctl values, omitting any that it doesn't expose. */
-export const readSysctlsNow = async (host: HostReader): Promise<SysctlValues> =>
+export const readCurrentSysctls = async (host: HostReader): Promise<SysctlValues> =>
   valuesOf(
     await Promise.all(
       SYSCTL_NAMES.map(async (name) => [name, await textOf(host, sysctlPath(name))] as const),
     ),
   )
 
-const readBefore = async (host: HostReader): Promise<SysctlValues> => {
+const readOriginalValues = async (host: HostReader): Promise<SysctlValues> => {
   try {
-    return SysctlValuesSchema.parse(JSON.parse(await textOf(host, DROVER.sysctlBefore)))
+    return SysctlValuesSchema.parse(JSON.parse(await textOf(host, DROVER_LAYOUT.sysctlBefore)))
   } catch {
     return {}
   }
 }
 
-const readLater = async (host: HostReader): Promise<Sysctls['later']> => {
+const readOverrides = async (host: HostReader): Promise<Sysctls['later']> => {
   const names = await Promise.all(
     SYSCTL_FOLDERS.map(
       async (folder) => (await host.files.list(absolutePath(folder)).catch(() => null)) ?? [],
     ),
   )
-  return laterValues(
-    await Promise.all(laterFiles(names).map(async (file) => ({ file, text: await textOf(host, file) }))),
+  return findSysctlOverrides(
+    await Promise.all(
+      laterSysctlFiles(names).map(async (file) => ({ file, text: await textOf(host, file) })),
+    ),
   )
 }
 
@@ -62,17 +64,17 @@ const readLater = async (host: HostReader): Promise<Sysctls['later']> => {
  */
 export const readSysctls = async (host: HostReader): Promise<Sysctls> => {
   const [now, file, before, later] = await Promise.all([
-    readSysctlsNow(host),
-    textOf(host, DROVER.sysctlFile),
-    readBefore(host),
-    readLater(host),
+    readCurrentSysctls(host),
+    textOf(host, DROVER_LAYOUT.sysctlFile),
+    readOriginalValues(host),
+    readOverrides(host),
   ])
   const set = parseSysctlFile(file)
-  const whole = SysctlsSchema.safeParse({
+  const parsed = SysctlsSchema.safeParse({
     now,
     kept: valuesOf(SYSCTL_NAMES.map((name) => [name, set.get(name)] as const)),
     before,
     later,
   })
-  return whole.success ? whole.data : { now: {}, kept: {}, before: {}, later: {} }
+  return parsed.success ? parsed.data : { now: {}, kept: {}, before: {}, later: {} }
 }

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
-import { K3S, type Role, type ToldFacts } from '@drover/protocol'
-import { bareToken, caOf, type TokenUser } from '../../core/k3s/token.ts'
+import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
+import { toShortToken, tokenCaHash, type TokenUser } from '../../core/k3s/token.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
 /** A Drover-written token file and the k3s user that it authenticates. */
 type TokenFile = { readonly path: AbsolutePath; readonly user: TokenUser }
 
-const AGENT: TokenFile = { path: absolutePath(K3S.agentToken), user: 'node' }
-const SERVER: TokenFile = { path: absolutePath(K3S.serverToken), user: 'server' }
+const AGENT: TokenFile = { path: absolutePath(K3S_LAYOUT.agentToken), user: 'node' }
+const SERVER: TokenFile = { path: absolutePath(K3S_LAYOUT.serverToken), user: 'server' }
 
 /** Returns the token files for a k3s role. */
 export const tokenFiles = (role: Role): readonly TokenFile[] =>
@@ -20,22 +20,20 @@ export const tokenFiles = (role: Role): readonly TokenFile[] =>
  */
 export const tokenHash = async (host: HostReader, path: AbsolutePath): Promise<string | null> => {
   const text = await host.files.text(path)
-  return text === null ? null : createHash('sha256').update(bareToken(text)).digest('hex')
+  return text === null ? null : createHash('sha256').update(toShortToken(text)).digest('hex')
 }
 
 /** Returns the CA hash that all of a role's token files pin, or null if any pins none or a different one. */
-export const readPinned = async (host: HostReader, role: Role): Promise<string | null> => {
+export const readPinnedCaHash = async (host: HostReader, role: Role): Promise<string | null> => {
   const texts = await Promise.all(tokenFiles(role).map(({ path }) => host.files.text(path)))
-  const [first = null, ...others] = texts.map((text) => caOf(text ?? ''))
+  const [first = null, ...others] = texts.map((text) => tokenCaHash(text ?? ''))
   return others.every((ca) => ca === first) ? first : null
 }
 
-/**
- * k3s writes this file at each start with the hash of the CA that it serves, so Drover needn't compute it.
- */
-const OWN = absolutePath(`${K3S.data}/server/token`)
+/** k3s writes this file at each start with the hash of the CA that it serves, so Drover needn't compute it. */
+const K3S_SERVER_TOKEN = absolutePath(`${K3S_LAYOUT.data}/server/token`)
 
-const OWN_AGENT = absolutePath(`${K3S.data}/server/agent-token`)
+const K3S_AGENT_TOKEN = absolutePath(`${K3S_LAYOUT.data}/server/agent-token`)
 
 /** A cluster's tokens without their CA prefix, and the CA hash in k3s's format. */
 export type ClusterTokens = { readonly server: string; readonly agent: string; readonly ca: string | null }
@@ -45,20 +43,24 @@ export type ClusterTokens = { readonly server: string; readonly agent: string; r
  * a separate agent token, that file is a symlink to the server token.
  */
 export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens | null> => {
-  const server = (await host.files.text(OWN))?.trim() ?? ''
+  const server = (await host.files.text(K3S_SERVER_TOKEN))?.trim() ?? ''
   if (server === '') return null
-  const path = await host.files.realPath(OWN_AGENT)
+  const path = await host.files.realPath(K3S_AGENT_TOKEN)
   const agent = path === null ? '' : ((await host.files.text(path))?.trim() ?? '')
-  return { server: bareToken(server), agent: bareToken(agent === '' ? server : agent), ca: caOf(server) }
+  return {
+    server: toShortToken(server),
+    agent: toShortToken(agent === '' ? server : agent),
+    ca: tokenCaHash(server),
+  }
 }
 
 /**
  * Reads which CA this host's k3s serves and which it pins. Returns null if the host has no Drover-written
  * tokens.
  */
-export const readTrust = async (host: HostReader): Promise<ToldFacts['trust']> => {
+export const readTrust = async (host: HostReader): Promise<ReportedFacts['trust']> => {
   if (!(await host.files.has(AGENT.path))) return null
   const role = (await host.files.has(SERVER.path)) ? 'server' : 'agent'
-  const own = role === 'server' ? await host.files.text(OWN) : null
-  return { ca: caOf(own ?? ''), pinned: await readPinned(host, role) }
+  const own = role === 'server' ? await host.files.text(K3S_SERVER_TOKEN) : null
+  return { ca: tokenCaHash(own ?? ''), pinned: await readPinnedCaHash(host, role) }
 }

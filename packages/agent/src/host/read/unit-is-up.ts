@@ -10,7 +10,7 @@ const FLANNEL = absolutePath('/run/flannel/subnet.env')
  * Node is Ready, because the network policy controller waits for a Ready heartbeat newer than its own start
  * (seen with v1.36.2). So an agent also counts as up once its kubelet is healthy and flannel has a subnet.
  */
-export const unitIsUp = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> => {
+export const isK3sUp = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> => {
   if (unit.active === 'active') return true
   if (role === 'server' || unit.active !== 'activating' || unit.sub !== 'start') return false
   if (!(await host.files.has(FLANNEL))) return false

@@ -1,40 +1,38 @@
 import {
-  DROVER,
+  DROVER_LAYOUT,
   manifestPath,
-  type ToldFacts,
-  VIP,
-  type VipPart,
-  VipPartSchema,
-  vipText,
+  type ReportedFacts,
+  VIP_SETTINGS,
+  type VipConfig,
+  VipConfigSchema,
+  serializeVipConfig,
 } from '@drover/protocol'
-import { renderKeepalived, renderVipUnit, VIP_TOOLS } from '../../core/vip/keepalived.ts'
-import { jsonAs } from '../../core/parse/json-as.ts'
+import { renderKeepalivedConfig, renderVipUnit, VIP_TOOLS } from '../../core/vip/keepalived.ts'
+import { parseJsonAs } from '../../core/parse/json-as.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
-import { isStopped } from '../units.ts'
+import { isUnitStopped } from '../units.ts'
 
 /** The virtual IP's file paths. The marker records the settings that keepalived was configured with. */
-export const VIP_AT = {
-  unitFile: absolutePath(VIP.unitFile),
-  config: absolutePath(VIP.config),
-  mark: absolutePath(DROVER.vip),
+export const VIP_PATHS = {
+  unitFile: absolutePath(VIP_SETTINGS.unitFile),
+  config: absolutePath(VIP_SETTINGS.config),
+  mark: absolutePath(DROVER_LAYOUT.vip),
 } as const
 
 /** Reads the virtual IP settings last applied to this host, or returns null. */
-export const readVipPart = async (host: HostReader): Promise<VipPart | null> =>
-  jsonAs(VipPartSchema, (await host.files.text(VIP_AT.mark)) ?? '')
+export const readVipMarker = async (host: HostReader): Promise<VipConfig | null> =>
+  parseJsonAs(VipConfigSchema, (await host.files.text(VIP_PATHS.mark)) ?? '')
 
-/**
- * Returns true if the keepalived files match these settings and its unit is running, enabled and up to date.
- */
-export const isVipKept = async (host: HostReader, part: VipPart): Promise<boolean> => {
-  const unit = await host.units.state(VIP.unit)
+/** Returns true if the keepalived files match these settings and its unit is running, enabled and up to date. */
+export const isVipConfigured = async (host: HostReader, vip: VipConfig): Promise<boolean> => {
+  const unit = await host.units.state(VIP_SETTINGS.unit)
   return (
-    !isStopped(unit) &&
+    !isUnitStopped(unit) &&
     unit.enabled &&
     !unit.stale &&
-    (await host.files.text(VIP_AT.unitFile)) === renderVipUnit(part) &&
-    (await host.files.text(VIP_AT.config)) === renderKeepalived(part)
+    (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(vip) &&
+    (await host.files.text(VIP_PATHS.config)) === renderKeepalivedConfig(vip)
   )
 }
 
@@ -50,12 +48,12 @@ export const missingVipTools = async (host: HostReader): Promise<string | null> 
 }
 
 /** Reads the virtual IP from Drover's kube-vip manifest. Returns null if there is no such manifest. */
-export const readPodsAddress = async (host: HostReader): Promise<string | null> => {
-  const text = await host.files.text(absolutePath(manifestPath(VIP.manifest)))
+export const readKubeVipAddress = async (host: HostReader): Promise<string | null> => {
+  const text = await host.files.text(absolutePath(manifestPath(VIP_SETTINGS.manifest)))
   return /\{ name: address, value: "([\d.]{7,15})" \}/.exec(text ?? '')?.[1] ?? null
 }
 
-const holds = async (host: HostReader, address: string): Promise<boolean> => {
+const hasAddress = async (host: HostReader, address: string): Promise<boolean> => {
   const { stdout } = await host.tools.read('ip', ['-4', '-o', 'address', 'show', 'to', `${address}/32`])
   return stdout.includes(` ${address}/`)
 }
@@ -64,12 +62,12 @@ const holds = async (host: HostReader, address: string): Promise<boolean> => {
  * Reads the `vip` fact: the applied settings, whether this host holds the virtual IP, and any missing
  * packages.
  */
-export const readVip = async (host: HostReader): Promise<ToldFacts['vip']> => {
-  const [part, lacks] = [await readVipPart(host), await missingVipTools(host)]
-  const address = part?.address ?? (await readPodsAddress(host))
+export const readVip = async (host: HostReader): Promise<ReportedFacts['vip']> => {
+  const [vip, lacks] = [await readVipMarker(host), await missingVipTools(host)]
+  const address = vip?.address ?? (await readKubeVipAddress(host))
   return {
-    text: part !== null && (await isVipKept(host, part)) ? vipText(part) : null,
-    holds: address !== null && (await holds(host, address)),
+    text: vip !== null && (await isVipConfigured(host, vip)) ? serializeVipConfig(vip) : null,
+    holds: address !== null && (await hasAddress(host, address)),
     lacks,
   }
 }

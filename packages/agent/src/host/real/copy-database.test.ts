@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { COUNT_OBJECTS } from '../../core/snapshots/meta.ts'
+import { COUNT_KINE_OBJECTS_SQL } from '../../core/snapshots/meta.ts'
 import { absolutePath } from '../path.ts'
 import { copyDatabase } from './copy-database.ts'
 
@@ -17,7 +17,8 @@ describe('copyDatabase', () => {
   const put = (name: string, deleted = 0, value: Uint8Array | null = null): void => {
     live.prepare('INSERT INTO kine (name, deleted, value) VALUES (?, ?, ?)').run(name, deleted, value)
   }
-  const copy = (): Promise<number> => copyDatabase(root, { from: FROM, to: TO, count: COUNT_OBJECTS })
+  const copy = (): Promise<number> =>
+    copyDatabase(root, { from: FROM, to: TO, count: COUNT_KINE_OBJECTS_SQL })
 
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'drover-copy-'))
@@ -66,9 +67,9 @@ describe('copyDatabase', () => {
       state.written += 1
       setImmediate(write)
     }
-    const going = copy()
+    const copying = copy()
     write()
-    const counted = await going
+    const counted = await copying
     state.done = true
     expect(state.written).toBeGreaterThan(1)
     expect(counted).toBeGreaterThanOrEqual(2000)
@@ -113,9 +114,9 @@ describe('copyDatabase', () => {
       },
       'snapshot.damaged',
     ],
-  ])('fails with snapshot.damaged when the database %s', async (_, harm, code) => {
+  ])('fails with snapshot.damaged when the database %s', async (_, corrupt, code) => {
     live.exec('PRAGMA wal_checkpoint(TRUNCATE)')
-    harm()
+    corrupt()
     await expect(copy()).rejects.toMatchObject({ code })
   })
 })

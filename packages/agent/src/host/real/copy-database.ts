@@ -3,11 +3,11 @@ import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { DroverError } from '@drover/protocol'
 import type { DatabaseCopy } from '../sqlite.ts'
-import { orNull } from './errno.ts'
+import { nullIfMissing } from './errno.ts'
 import { syncFolder } from './write-files.ts'
 
 /** The pages to copy before yielding to other work: 4 MiB with 4 KiB pages. */
-const PAGES = 1024
+const PAGES_PER_STEP = 1024
 
 type Sqlite = typeof import('node:sqlite')
 
@@ -19,24 +19,22 @@ type Sqlite = typeof import('node:sqlite')
 export const copyDatabase = async (root: string, { from, to, count }: DatabaseCopy): Promise<number> => {
   const sqlite = await import('node:sqlite') // Imported lazily because it costs several MB, and only short-lived processes copy databases.
   const target = `${root}${to}`
-  await makeEmpty(target)
+  await createEmptyFile(target)
   try {
     await backUp(sqlite, `${root}${from}`, target)
-    const counted = checked(sqlite, target, count)
+    const counted = verifyAndCount(sqlite, target, count)
     await chmod(target, 0o600)
     await syncFolder(target)
     await syncFolder(dirname(target))
     return counted
   } catch (error) {
-    throw faultOf(error, from)
+    throw toDroverError(error, from)
   }
 }
 
-/**
- * Creates a new, empty file owned by the agent, after deleting anything that a crash left under that name.
- */
-const makeEmpty = async (path: string): Promise<void> => {
-  for (const end of ['', '-journal', '-wal', '-shm']) await orNull(unlink(`${path}${end}`))
+/** Creates a new, empty file owned by the agent, after deleting anything that a crash left under that name. */
+const createEmptyFile = async (path: string): Promise<void> => {
+  for (const suffix of ['', '-journal', '-wal', '-shm']) await nullIfMissing(unlink(`${path}${suffix}`))
   await (await open(path, 'wx', 0o600)).close()
 }
 
@@ -44,51 +42,51 @@ const backUp = async (sqlite: Sqlite, from: string, to: string): Promise<void> =
   const source = new sqlite.DatabaseSync(from, { readOnly: true, timeout: 10_000 })
   try {
     source.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
-    await sqlite.backup(source, to, { rate: PAGES })
+    await sqlite.backup(source, to, { rate: PAGES_PER_STEP })
   } finally {
     source.close()
   }
 }
 
-const checked = (sqlite: Sqlite, path: string, count: string): number => {
+const verifyAndCount = (sqlite: Sqlite, path: string, count: string): number => {
   const copy = new sqlite.DatabaseSync(path)
   try {
     copy.exec('PRAGMA journal_mode = DELETE')
-    const [said] = values(copy, 'PRAGMA quick_check(1)')
-    if (said !== 'ok')
-      throw new DroverError('snapshot.damaged', `SQLite finds a fault in the copy: ${String(said)}`)
+    const [result] = values(copy, 'PRAGMA quick_check(1)')
+    if (result !== 'ok')
+      throw new DroverError('snapshot.damaged', `SQLite finds a fault in the copy: ${String(result)}`)
     return Number(values(copy, count)[0])
   } finally {
     copy.close()
   }
 }
 
-const OBJECTS = `SELECT k.name FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
+const OBJECT_KEYS_SQL = `SELECT k.name FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
   AND k.id = (SELECT max(id) FROM kine WHERE name = k.name) ORDER BY k.id`
 
 /**
  * Returns the object keys in an idle kine database, oldest first. `root` is prefixed to the path. Throws
  * DroverError snapshot.damaged.
  */
-export const objectKeys = async (root: string, path: string): Promise<readonly string[]> => {
+export const readKineObjectKeys = async (root: string, path: string): Promise<readonly string[]> => {
   const sqlite = await import('node:sqlite')
   try {
     const database = new sqlite.DatabaseSync(`${root}${path}`, { readOnly: true })
     try {
-      return Array.from(database.prepare(OBJECTS).iterate(), (row) => String(row['name']))
+      return Array.from(database.prepare(OBJECT_KEYS_SQL).iterate(), (row) => String(row['name']))
     } finally {
       database.close()
     }
   } catch (error) {
-    throw faultOf(error, path)
+    throw toDroverError(error, path)
   }
 }
 
 const values = (database: DatabaseSync, query: string): readonly unknown[] =>
   Object.values(database.prepare(query).get() ?? {})
 
-const DAMAGED = new Set([1, 11, 26]) // SQLITE_ERROR (no such table), SQLITE_CORRUPT, SQLITE_NOTADB
-const FULL = 13
+const CORRUPTION_CODES = new Set([1, 11, 26]) // SQLITE_ERROR (no such table), SQLITE_CORRUPT, SQLITE_NOTADB
+const SQLITE_FULL = 13
 
 /** The low byte of SQLite's extended error code is the primary code. */
 const codeOf = (error: unknown): number =>
@@ -96,15 +94,15 @@ const codeOf = (error: unknown): number =>
     ? error.errcode & 0xff
     : -1
 
-const faultOf = (error: unknown, from: string): unknown => {
+const toDroverError = (error: unknown, from: string): unknown => {
   if (error instanceof DroverError || !(error instanceof Error)) return error
   const code = codeOf(error)
-  const isFull = code === FULL || ('code' in error && error.code === 'ENOSPC')
+  const isFull = code === SQLITE_FULL || ('code' in error && error.code === 'ENOSPC')
   if (isFull)
     return new DroverError('step.space', `the disk is full: there is no room for the copy of ${from}`, {
       cause: error,
     })
-  return DAMAGED.has(code)
+  return CORRUPTION_CODES.has(code)
     ? new DroverError('snapshot.damaged', `${from} can't be copied: ${error.message}`, { cause: error })
     : error
 }

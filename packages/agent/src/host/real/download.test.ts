@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { absolutePath } from '../path.ts'
-import { downloadTo } from './download.ts'
+import { downloadFile } from './download.ts'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 
@@ -15,19 +15,19 @@ const BODY = Buffer.alloc(200_000, 'k3s')
 const SHA = createHash('sha256').update(BODY).digest('hex')
 const TO = absolutePath('/file')
 
-const held = { root: '', servers: new Set<Server>() }
+const fixture = { root: '', servers: new Set<Server>() }
 beforeEach(() => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-download-'))
-  held.servers.clear()
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-download-'))
+  fixture.servers.clear()
 })
 afterEach(() => {
-  for (const server of held.servers) server.close().closeAllConnections()
-  rmSync(held.root, { recursive: true })
+  for (const server of fixture.servers) server.close().closeAllConnections()
+  rmSync(fixture.root, { recursive: true })
 })
 
 const listen = (server: Server): Promise<string> =>
   new Promise((resolve) => {
-    held.servers.add(server)
+    fixture.servers.add(server)
     server.listen(0, '127.0.0.1', () =>
       resolve(`127.0.0.1:${String((server.address() as AddressInfo).port)}`),
     )
@@ -35,8 +35,8 @@ const listen = (server: Server): Promise<string> =>
 const serve = async (listener: RequestListener): Promise<string> =>
   `http://${await listen(createHttp(listener))}/k3s`
 const fetch = (url: string, more: { pin?: string; maxBytes?: number } = {}) =>
-  downloadTo(
-    held.root,
+  downloadFile(
+    fixture.root,
     { url, to: TO, maxBytes: more.maxBytes ?? 1_000_000, pin: more.pin ?? null, onBytes: () => undefined },
     new AbortController().signal,
   )
@@ -47,13 +47,13 @@ describe('downloadFile', () => {
     const url = await serve((_request, response) =>
       response.setHeader('content-length', BODY.length).end(BODY),
     )
-    const got = await downloadTo(
-      held.root,
+    const got = await downloadFile(
+      fixture.root,
       { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: (bytes) => seen.push(bytes) },
       new AbortController().signal,
     )
     expect(got).toEqual({ bytes: BODY.length, sha256: SHA })
-    expect(readFileSync(`${held.root}/file`).equals(BODY)).toBe(true)
+    expect(readFileSync(`${fixture.root}/file`).equals(BODY)).toBe(true)
     expect(seen.at(-1)).toBe(BODY.length)
   })
 
@@ -82,7 +82,7 @@ describe('downloadFile', () => {
     ],
   ])('fails with binary.origin when the file %s', async (_name, listener) => {
     await expect(fetch(await serve(listener))).rejects.toMatchObject({ code: 'binary.origin' })
-    expect(existsSync(`${held.root}/file`)).toBe(false)
+    expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
   it('makes at most three attempts when the connection drops', async () => {
@@ -97,11 +97,11 @@ describe('downloadFile', () => {
     tries = -10
     await expect(fetch(url)).rejects.toMatchObject({ code: 'binary.origin' })
     expect(tries).toBe(-7)
-    expect(existsSync(`${held.root}/file`)).toBe(false)
+    expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
   it("honours Retry-After from a busy server and reports the wait, but doesn't retry a 404", async () => {
-    const said: string[] = []
+    const messages: string[] = []
     let tries = 0
     const url = await serve((_request, response) => {
       tries += 1
@@ -109,27 +109,27 @@ describe('downloadFile', () => {
       else response.end(BODY)
     })
     const download = { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: () => undefined }
-    const onBusy = (text: string): void => void said.push(text)
-    const got = await downloadTo(held.root, { ...download, onBusy }, new AbortController().signal)
+    const onBusy = (text: string): void => void messages.push(text)
+    const got = await downloadFile(fixture.root, { ...download, onBusy }, new AbortController().signal)
     expect([got.sha256, tries]).toEqual([SHA, 5])
-    expect(said[0]).toMatch(/^127\.0\.0\.1:\d+ is busy, trying again in 1 s$/)
-    let asked = 0
+    expect(messages[0]).toMatch(/^127\.0\.0\.1:\d+ is busy, trying again in 1 s$/)
+    let requests = 0
     const none = await serve((_request, response) => {
-      asked += 1
+      requests += 1
       response.writeHead(404).end()
     })
     await expect(fetch(none)).rejects.toThrow('returned 404')
-    expect(asked).toBe(1)
+    expect(requests).toBe(1)
   })
 
   it('stops immediately and leaves no file when aborted before the response', async () => {
-    const given = new AbortController()
-    const url = await serve(() => given.abort())
+    const controller = new AbortController()
+    const url = await serve(() => controller.abort())
     const download = { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: () => undefined }
-    await expect(downloadTo(held.root, download, given.signal)).rejects.toMatchObject({
+    await expect(downloadFile(fixture.root, download, controller.signal)).rejects.toMatchObject({
       code: 'binary.origin',
     })
-    expect(existsSync(`${held.root}/file`)).toBe(false)
+    expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
   it('fails with binary.origin when the connection is refused', async () => {
@@ -138,23 +138,23 @@ describe('downloadFile', () => {
 
   it("sends no request to a server whose key doesn't match the pin", async () => {
     const { key, cert, pin } = await certificatePair()
-    let asked = 0
+    let requests = 0
     const server = createHttps({ key, cert }, (_request, response) => {
-      asked += 1
+      requests += 1
       response.end(BODY)
     })
     const url = `https://${await listen(server)}/artifacts/sha256/${SHA}`
     expect(await fetch(url, { pin })).toEqual({ bytes: BODY.length, sha256: SHA })
     await expect(fetch(url, { pin: 'A'.repeat(43) + '=' })).rejects.toThrow("its key doesn't match the pin")
     await expect(fetch(url)).rejects.toMatchObject({ code: 'binary.origin' })
-    expect(asked).toBe(1)
+    expect(requests).toBe(1)
   })
 
   it("uses the host's proxies, also for the coordinator, without leaking their credentials in errors", async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     const by = proxy.url.replace('//', '//anna:secret@')
-    mkdirSync(`${held.root}/etc/drover`, { recursive: true })
-    const set = (lines: string): void => writeFileSync(`${held.root}/etc/drover/proxy.env`, lines)
+    mkdirSync(`${fixture.root}/etc/drover`, { recursive: true })
+    const set = (lines: string): void => writeFileSync(`${fixture.root}/etc/drover/proxy.env`, lines)
     set(`HTTPS_PROXY=${by}\nHTTP_PROXY=${by}\n`)
     const { key, cert, pin } = await certificatePair()
     const coordinator = createHttps({ key, cert }, (_request, response) => response.end(BODY))

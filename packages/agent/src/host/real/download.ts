@@ -3,43 +3,49 @@ import { open, unlink } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
-import { askFor } from '@drover/protocol/node'
-import type { Download } from '../net.ts'
-import { orNull } from './errno.ts'
-import { hostProxies } from './host-proxies.ts'
-import { busyPause, isFinal, OriginAnswer, readRetryAfter, WrongOrigin } from './origin-answer.ts'
+import { sendHttpRequest } from '@drover/protocol/node'
+import type { DownloadRequest } from '../net.ts'
+import { nullIfMissing } from './errno.ts'
+import { readHostProxies } from './host-proxies.ts'
+import {
+  busyRetryDelayMs,
+  isPermanentDownloadError,
+  DownloadStatusError,
+  parseRetryAfter,
+  PermanentDownloadError,
+} from './origin-answer.ts'
 import { connectPinned } from './pinned.ts'
 
-const REDIRECTS = 5
-const TRIES = 3
+const MAX_REDIRECTS = 5
+const MAX_ATTEMPTS = 3
 const STALL_MS = 60_000
-const LEAST_PER_STALL = 1024 * 60
+const MIN_BYTES_PER_STALL_WINDOW = 1024 * 60
 
-const bad = (message: string): DroverError => new DroverError('binary.origin', message)
+const originError = (message: string): DroverError => new DroverError('binary.origin', message)
 
 /** A download to the host whose file system is under `root`. */
-type Rooted = Download & { readonly root: string }
-type Server = Pick<Rooted, 'pin' | 'authorization' | 'root'>
+type RootedDownload = DownloadRequest & { readonly root: string }
+type Server = Pick<RootedDownload, 'pin' | 'authorization' | 'root'>
 
 const HEADERS = { 'accept-encoding': 'identity', 'user-agent': 'drover-agent' }
 
-const ask = async (url: URL, server: Server, signal: AbortSignal): Promise<IncomingMessage> => {
+const sendRequest = async (url: URL, server: Server, signal: AbortSignal): Promise<IncomingMessage> => {
   try {
     return server.pin !== null && url.protocol === 'https:'
-      ? await askPinned(url, { ...server, pin: server.pin }, signal)
-      : await askFor(url, {
-          proxies: hostProxies(server.root),
+      ? await sendPinnedRequest(url, { ...server, pin: server.pin }, signal)
+      : await sendHttpRequest(url, {
+          proxies: readHostProxies(server.root),
           headers: HEADERS,
           timeoutMs: STALL_MS,
           signal,
         })
   } catch (error) {
     if (error instanceof DroverError) throw error
-    throw bad(`${url.host}: ${error instanceof Error ? error.message : String(error)}`)
+    throw originError(`${url.host}: ${error instanceof Error ? error.message : String(error)}`)
   }
 }
 
-const askPinned = async (
+const sendPinnedRequest = async (
   url: URL,
   { pin, authorization, root }: Server & { readonly pin: string },
   signal: AbortSignal,
@@ -63,71 +69,77 @@ const askPinned = async (
   })
 }
 
-/**
- * Follows up to five redirects to the file. It never goes from HTTPS to HTTP, or away from a pinned server.
- */
-const follow = async (from: string, server: Server, signal: AbortSignal): Promise<IncomingMessage> => {
+/** Follows up to five redirects to the file. It never goes from HTTPS to HTTP, or away from a pinned server. */
+const followRedirects = async (
+  from: string,
+  server: Server,
+  signal: AbortSignal,
+): Promise<IncomingMessage> => {
   let url = new URL(from)
-  for (let left = REDIRECTS; left >= 0; left -= 1) {
-    const answer = await ask(url, server, signal)
-    const { statusCode = 0 } = answer
-    if (statusCode === 200) return answer
-    answer.destroy()
-    const { location, 'retry-after': after } = answer.headers
+  for (let left = MAX_REDIRECTS; left >= 0; left -= 1) {
+    const response = await sendRequest(url, server, signal)
+    const { statusCode = 0 } = response
+    if (statusCode === 200) return response
+    response.destroy()
+    const { location, 'retry-after': after } = response.headers
     if (statusCode < 300 || statusCode > 399 || location === undefined || server.pin !== null)
-      throw new OriginAnswer(url, statusCode, readRetryAfter(after, Date.now()))
+      throw new DownloadStatusError(url, statusCode, parseRetryAfter(after, Date.now()))
     const next = new URL(location, url)
     if (url.protocol === 'https:' && next.protocol !== 'https:')
-      throw new WrongOrigin(`${url.host} redirects to an address without HTTPS`)
+      throw new PermanentDownloadError(`${url.host} redirects to an address without HTTPS`)
     url = next
   }
-  throw new WrongOrigin(`${url.host} keeps redirecting`)
+  throw new PermanentDownloadError(`${url.host} keeps redirecting`)
 }
 
-const sizeOf = (answer: IncomingMessage): number | null => {
-  const encoding = answer.headers['content-encoding'] ?? 'identity'
-  if (encoding !== 'identity') throw new WrongOrigin(`the origin sent the file compressed (${encoding})`)
-  const length = Number(answer.headers['content-length'] ?? Number.NaN)
+const sizeOf = (response: IncomingMessage): number | null => {
+  const encoding = response.headers['content-encoding'] ?? 'identity'
+  if (encoding !== 'identity')
+    throw new PermanentDownloadError(`the origin sent the file compressed (${encoding})`)
+  const length = Number(response.headers['content-length'] ?? Number.NaN)
   return Number.isInteger(length) && length >= 0 ? length : null
 }
 
 /** Aborts a response that averages less than 1 KiB/s over a minute. */
-const watchSpeed = (answer: IncomingMessage, had: () => number): (() => void) => {
+const watchSpeed = (response: IncomingMessage, receivedBytes: () => number): (() => void) => {
   let before = 0
   const timer = setInterval(() => {
-    if (had() - before < LEAST_PER_STALL) answer.destroy(new Error('slower than 1 KiB/s for a minute'))
-    before = had()
+    if (receivedBytes() - before < MIN_BYTES_PER_STALL_WINDOW)
+      response.destroy(new Error('slower than 1 KiB/s for a minute'))
+    before = receivedBytes()
   }, STALL_MS)
   return () => clearInterval(timer)
 }
 
 const receive = async (
-  download: Rooted,
+  download: RootedDownload,
   path: string,
   signal: AbortSignal,
 ): Promise<{ bytes: number; sha256: string }> => {
-  const answer = await follow(download.url, download, signal)
-  const total = sizeOf(answer)
+  const response = await followRedirects(download.url, download, signal)
+  const total = sizeOf(response)
   if (total !== null && total > download.maxBytes)
-    throw new WrongOrigin(`the file has ${String(total)} bytes; the limit is ${String(download.maxBytes)}`)
+    throw new PermanentDownloadError(
+      `the file has ${String(total)} bytes; the limit is ${String(download.maxBytes)}`,
+    )
   const hash = createHash('sha256')
   const file = await open(path, 'wx', 0o600)
   let bytes = 0
-  const unwatch = watchSpeed(answer, () => bytes)
-  const abort = (): void => void answer.destroy(new Error('cancelled'))
+  const unwatch = watchSpeed(response, () => bytes)
+  const abort = (): void => void response.destroy(new Error('cancelled'))
   signal.addEventListener('abort', abort)
   if (signal.aborted) abort()
   try {
-    for await (const chunk of answer as AsyncIterable<Uint8Array>) {
+    for await (const chunk of response as AsyncIterable<Uint8Array>) {
       bytes += chunk.length
       if (bytes > (total ?? download.maxBytes))
-        throw new WrongOrigin('the origin sent more than it had announced')
+        throw new PermanentDownloadError('the origin sent more than it had announced')
       hash.update(chunk)
       await file.writeFile(chunk) // writeFile writes everything, whereas write may stop short on a full disk.
       download.onBytes(bytes, total)
     }
     if (total !== null && bytes < total)
-      throw bad(`interrupted after ${String(bytes)} of ${String(total)} bytes`)
+      throw originError(`interrupted after ${String(bytes)} of ${String(total)} bytes`)
     await file.sync()
   } finally {
     unwatch()
@@ -138,23 +150,23 @@ const receive = async (
 }
 
 /** Converts the error of a failed attempt to a DroverError with a readable message. */
-const faultOf = (error: unknown): DroverError => {
+const toDroverError = (error: unknown): DroverError => {
   const message = error instanceof Error ? error.message : String(error)
   if (message.startsWith('ENOSPC'))
     return new DroverError('step.space', 'the disk is full', { evidence: message })
-  return error instanceof DroverError ? error : bad(message)
+  return error instanceof DroverError ? error : originError(message)
 }
 
 /**
  * Creates a function that returns the delay in ms before the next attempt, or null if attempts are exhausted
  * or a retry wouldn't help.
  */
-const patience = ({ url, onBusy }: Download): ((fault: DroverError) => number | null) => {
-  let left = TRIES - 1
+const createRetryPolicy = ({ url, onBusy }: DownloadRequest): ((fault: DroverError) => number | null) => {
+  let left = MAX_ATTEMPTS - 1
   let waited = 0
   return (fault) => {
-    if (fault.code === 'step.space' || isFinal(fault)) return null
-    const busy = busyPause(fault, waited)
+    if (fault.code === 'step.space' || isPermanentDownloadError(fault)) return null
+    const busy = busyRetryDelayMs(fault, waited)
     if (busy === null) {
       left -= 1
       return left < 0 ? null : 500 + Math.random() * 1500
@@ -169,21 +181,21 @@ const patience = ({ url, onBusy }: Download): ((fault: DroverError) => number | 
  * Downloads a file to a path under `root`, deleting partial files. It makes three attempts, each from the
  * start, plus any retries that a busy server asks for.
  */
-export const downloadTo = async (
+export const downloadFile = async (
   root: string,
-  download: Download,
+  download: DownloadRequest,
   signal: AbortSignal,
 ): Promise<{ bytes: number; sha256: string }> => {
   const path = `${root}${download.to}`
-  const pauseAfter = patience(download)
+  const retryDelayMs = createRetryPolicy(download)
   for (;;) {
-    await orNull(unlink(path))
+    await nullIfMissing(unlink(path))
     try {
       return await receive({ ...download, root }, path, signal)
     } catch (error) {
-      await orNull(unlink(path))
-      const fault = faultOf(error)
-      const pause = signal.aborted ? null : pauseAfter(fault)
+      await nullIfMissing(unlink(path))
+      const fault = toDroverError(error)
+      const pause = signal.aborted ? null : retryDelayMs(fault)
       if (pause === null) throw fault
       await wait(pause, undefined, { signal }).catch(() => undefined)
     }

@@ -2,14 +2,14 @@
 export const errnoOf = (error: unknown): string =>
   error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : ''
 
-const ABSENT: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR'])
+const MISSING_PATH_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR'])
 
 /** Resolves with the promise's value, or with null if it fails because the path doesn't exist. */
-export const orNull = async <T>(promise: Promise<T>): Promise<T | null> => {
+export const nullIfMissing = async <T>(promise: Promise<T>): Promise<T | null> => {
   try {
     return await promise
   } catch (error) {
-    if (ABSENT.has(errnoOf(error))) return null
+    if (MISSING_PATH_CODES.has(errnoOf(error))) return null
     throw error
   }
 }

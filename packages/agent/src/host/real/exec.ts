@@ -1,34 +1,36 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { K3S_TOOLS, type RunResult, TOOL_FOLDERS } from '../tools.ts'
+import { K3S_TOOLS_FOLDER, type RunResult, TOOL_FOLDERS } from '../tools.ts'
 
-const CAP = 262_144
+const MAX_OUTPUT_BYTES = 262_144
 /** How long to wait for a killed program to exit. */
 const GIVE_UP_MS = 5_000
 const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
 /** k3s's bundled iptables is a script that finds its binary through PATH. */
 const envOf = (file: string): Readonly<Record<string, string>> =>
-  file.startsWith(K3S_TOOLS) ? { ...ENV, PATH: `${ENV.PATH}:${K3S_TOOLS}` } : ENV
+  file.startsWith(K3S_TOOLS_FOLDER) ? { ...ENV, PATH: `${ENV.PATH}:${K3S_TOOLS_FOLDER}` } : ENV
 
 /**
  * Returns a program's absolute path in the fixed tool folders, or null. `k3s/NAME` refers to k3s's bundled
  * program.
  */
 export const toolPath = (name: string): string | null => {
-  const [, ofK3s] = /^k3s\/(.+)$/.exec(name) ?? []
+  const [, bundledName] = /^k3s\/(.+)$/.exec(name) ?? []
   const paths =
-    ofK3s === undefined ? TOOL_FOLDERS.map((folder) => `${folder}/${name}`) : [`${K3S_TOOLS}/${ofK3s}`]
+    bundledName === undefined
+      ? TOOL_FOLDERS.map((folder) => `${folder}/${name}`)
+      : [`${K3S_TOOLS_FOLDER}/${bundledName}`]
   return paths.find((path) => existsSync(path)) ?? null
 }
 
 /** Keeps the start and end of a program's output, 256 KiB each by default. */
-class Capped {
+class CappedOutput {
   private head = Buffer.alloc(0)
   private tail = Buffer.alloc(0)
   private dropped = 0
   private readonly cap: number
 
-  constructor(cap = CAP) {
+  constructor(cap = MAX_OUTPUT_BYTES) {
     this.cap = cap
   }
 
@@ -53,7 +55,7 @@ class Capped {
  * A program to run, by absolute path. Standard input is closed after `stdin` is written, or immediately if
  * there is none.
  */
-export type Run = {
+export type ProgramInvocation = {
   readonly file: string
   readonly args: readonly string[]
   readonly stdin?: string | undefined
@@ -67,10 +69,10 @@ export type Run = {
  * timeout, its process group is killed. If a grandchild keeps the pipes open, this resolves one second after
  * the program exits.
  */
-export const runProgram = (run: Run): Promise<RunResult> =>
+export const runProgram = (run: ProgramInvocation): Promise<RunResult> =>
   new Promise((resolve) => {
-    const stdout = new Capped(run.keepBytes)
-    const stderr = new Capped()
+    const stdout = new CappedOutput(run.keepBytes)
+    const stderr = new CappedOutput()
     let timedOut = false
     const child = spawn(run.file, [...run.args], {
       cwd: '/',

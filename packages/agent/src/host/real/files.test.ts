@@ -18,55 +18,55 @@ import { join } from 'node:path'
 import process from 'node:process'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { absolutePath } from '../path.ts'
-import { whichIn } from '../tools.ts'
+import { createWhich } from '../tools.ts'
 import { createFileReader } from './read-files.ts'
 import { createFileWriter } from './write-files.ts'
 
-const held = { root: '' }
+const fixture = { root: '' }
 beforeEach(() => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-files-'))
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-files-'))
 })
-afterEach(() => rmSync(held.root, { recursive: true }))
+afterEach(() => rmSync(fixture.root, { recursive: true }))
 
 const at = absolutePath
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
-const reader = () => createFileReader(held.root)
-const writer = () => createFileWriter(held.root)
+const reader = () => createFileReader(fixture.root)
+const writer = () => createFileWriter(fixture.root)
 
 describe('writing files', () => {
   it('writes a file atomically with its mode and leaves no temporary file', async () => {
     await writer().write(at('/etc/x/file'), bytes('one'), 0o600)
     await writer().write(at('/etc/x/file'), bytes('two'), 0o644)
-    expect(readFileSync(`${held.root}/etc/x/file`, 'utf8')).toBe('two')
-    expect(statSync(`${held.root}/etc/x/file`).mode & 0o777).toBe(0o644)
-    expect(readdirSync(`${held.root}/etc/x`)).toEqual(['file'])
+    expect(readFileSync(`${fixture.root}/etc/x/file`, 'utf8')).toBe('two')
+    expect(statSync(`${fixture.root}/etc/x/file`).mode & 0o777).toBe(0o644)
+    expect(readdirSync(`${fixture.root}/etc/x`)).toEqual(['file'])
   })
 
   it('replaces a symlink instead of writing through it', async () => {
-    writeFileSync(`${held.root}/target`, 'safe')
-    symlinkSync(`${held.root}/target`, `${held.root}/file`)
+    writeFileSync(`${fixture.root}/target`, 'safe')
+    symlinkSync(`${fixture.root}/target`, `${fixture.root}/file`)
     await writer().write(at('/file'), bytes('new'), 0o600)
-    expect(readFileSync(`${held.root}/target`, 'utf8')).toBe('safe')
-    expect(lstatSync(`${held.root}/file`).isFile()).toBe(true)
+    expect(readFileSync(`${fixture.root}/target`, 'utf8')).toBe('safe')
+    expect(lstatSync(`${fixture.root}/file`).isFile()).toBe(true)
   })
 
   it('replaces a leftover temporary file, even if it is a symlink', async () => {
-    writeFileSync(`${held.root}/target`, 'safe')
-    symlinkSync(`${held.root}/target`, `${held.root}/.file.drover-tmp`)
+    writeFileSync(`${fixture.root}/target`, 'safe')
+    symlinkSync(`${fixture.root}/target`, `${fixture.root}/.file.drover-tmp`)
     await writer().write(at('/file'), bytes('new'), 0o600)
-    expect(readFileSync(`${held.root}/target`, 'utf8')).toBe('safe')
+    expect(readFileSync(`${fixture.root}/target`, 'utf8')).toBe('safe')
   })
 
   it('overwrites existing targets when symlinking, duplicating and renaming', async () => {
     await writer().write(at('/a/one'), bytes('one'), 0o755)
     await writer().symlink('one', at('/a/link'))
     await writer().symlink('two', at('/a/link'))
-    expect(readlinkSync(`${held.root}/a/link`)).toBe('two')
+    expect(readlinkSync(`${fixture.root}/a/link`)).toBe('two')
     await writer().duplicate(at('/a/one'), at('/b/copy'))
     await writer().duplicate(at('/a/one'), at('/b/copy'))
-    expect(readdirSync(`${held.root}/b`)).toEqual(['copy'])
+    expect(readdirSync(`${fixture.root}/b`)).toEqual(['copy'])
     await writer().rename(at('/b/copy'), at('/a/one'))
-    expect(readFileSync(`${held.root}/a/one`, 'utf8')).toBe('one')
+    expect(readFileSync(`${fixture.root}/a/one`, 'utf8')).toBe('one')
     await writer().setMode(at('/a/one'), 0o700)
     expect((await reader().stat(at('/a/one')))?.mode).toBe(0o700)
   })
@@ -74,39 +74,39 @@ describe('writing files', () => {
 
 describe('copies and temporary files', () => {
   it("makes an independent copy that later writes to the original don't affect", async () => {
-    writeFileSync(`${held.root}/theirs`, 'good', { mode: 0o666 })
+    writeFileSync(`${fixture.root}/theirs`, 'good', { mode: 0o666 })
     chownSync(
-      `${held.root}/theirs`,
+      `${fixture.root}/theirs`,
       process.getuid?.() === 0 ? 12_345 : (process.getuid?.() ?? 0),
       process.getgid?.() ?? 0,
     )
     await writer().copy(at('/theirs'), at('/ours'))
-    writeFileSync(`${held.root}/theirs`, 'evil')
-    expect(readFileSync(`${held.root}/ours`, 'utf8')).toBe('good')
-    const { uid, nlink, mode } = statSync(`${held.root}/ours`)
+    writeFileSync(`${fixture.root}/theirs`, 'evil')
+    expect(readFileSync(`${fixture.root}/ours`, 'utf8')).toBe('good')
+    const { uid, nlink, mode } = statSync(`${fixture.root}/ours`)
     expect({ uid, nlink, mode: mode & 0o777 }).toEqual({ uid: process.getuid?.(), nlink: 1, mode: 0o600 })
   })
 
   it('removes the temporary file after a failure, and a leftover one along with its file', async () => {
-    mkdirSync(`${held.root}/folder`)
+    mkdirSync(`${fixture.root}/folder`)
     await expect(writer().write(at('/folder'), bytes('x'), 0o600)).rejects.toThrow('EISDIR')
     await expect(writer().duplicate(at('/missing'), at('/copy'))).rejects.toThrow('ENOENT')
-    writeFileSync(`${held.root}/.token.drover-tmp`, 'secr')
+    writeFileSync(`${fixture.root}/.token.drover-tmp`, 'secr')
     await writer().remove(at('/token'))
-    expect(readdirSync(held.root)).toEqual(['folder'])
+    expect(readdirSync(fixture.root)).toEqual(['folder'])
   })
 })
 
 describe('removing files', () => {
   it('removes a folder tree without following symlinks out of it', async () => {
-    mkdirSync(`${held.root}/data/deep/er`, { recursive: true })
-    mkdirSync(`${held.root}/home`)
-    writeFileSync(`${held.root}/home/mine`, 'mine')
-    symlinkSync(`${held.root}/home`, `${held.root}/data/deep/way-out`)
-    symlinkSync('/nowhere', `${held.root}/data/dangling`)
+    mkdirSync(`${fixture.root}/data/deep/er`, { recursive: true })
+    mkdirSync(`${fixture.root}/home`)
+    writeFileSync(`${fixture.root}/home/mine`, 'mine')
+    symlinkSync(`${fixture.root}/home`, `${fixture.root}/data/deep/way-out`)
+    symlinkSync('/nowhere', `${fixture.root}/data/dangling`)
     await writer().removeTree(at('/data'))
-    expect(existsSync(`${held.root}/data`)).toBe(false)
-    expect(readFileSync(`${held.root}/home/mine`, 'utf8')).toBe('mine')
+    expect(existsSync(`${fixture.root}/data`)).toBe(false)
+    expect(readFileSync(`${fixture.root}/home/mine`, 'utf8')).toBe('mine')
   })
 
   it("succeeds when the path to remove doesn't exist", async () => {
@@ -116,9 +116,9 @@ describe('removing files', () => {
   })
 
   it('removeEmpty removes a folder only if it is empty', async () => {
-    mkdirSync(`${held.root}/full`)
-    writeFileSync(`${held.root}/full/x`, '')
-    mkdirSync(`${held.root}/empty`)
+    mkdirSync(`${fixture.root}/full`)
+    writeFileSync(`${fixture.root}/full/x`, '')
+    mkdirSync(`${fixture.root}/empty`)
     expect(await writer().removeEmpty(at('/full'))).toBe(false)
     expect(await writer().removeEmpty(at('/empty'))).toBe(true)
   })
@@ -139,8 +139,8 @@ describe('reading files', () => {
   })
 
   it('inspects a symlink itself instead of following it', async () => {
-    writeFileSync(`${held.root}/file`, 'text', { mode: 0o640 })
-    symlinkSync('file', `${held.root}/link`)
+    writeFileSync(`${fixture.root}/file`, 'text', { mode: 0o640 })
+    symlinkSync('file', `${fixture.root}/link`)
     expect(await reader().stat(at('/link'))).toMatchObject({ kind: 'link' })
     expect(await reader().stat(at('/file'))).toMatchObject({ kind: 'file', bytes: 4, mode: 0o640 })
     expect(await reader().readLink(at('/link'))).toBe('file')
@@ -151,16 +151,16 @@ describe('reading files', () => {
   })
 
   it('refuses to read an oversized file or a folder', async () => {
-    writeFileSync(`${held.root}/file`, 'text')
+    writeFileSync(`${fixture.root}/file`, 'text')
     await expect(reader().read(at('/file'), 3)).rejects.toThrow('the limit is 3')
-    mkdirSync(`${held.root}/folder`)
+    mkdirSync(`${fixture.root}/folder`)
     await expect(reader().read(at('/folder'))).rejects.toThrow("isn't a regular file")
   })
 
   it('finds programs in /usr/local/bin', async () => {
-    mkdirSync(`${held.root}/usr/local/bin`, { recursive: true })
-    writeFileSync(`${held.root}/usr/local/bin/kubectl`, '')
-    expect(await whichIn(reader())('kubectl')).toBe('/usr/local/bin/kubectl')
-    expect(await whichIn(reader())('crictl')).toBeNull()
+    mkdirSync(`${fixture.root}/usr/local/bin`, { recursive: true })
+    writeFileSync(`${fixture.root}/usr/local/bin/kubectl`, '')
+    expect(await createWhich(reader())('kubectl')).toBe('/usr/local/bin/kubectl')
+    expect(await createWhich(reader())('crictl')).toBeNull()
   })
 })

@@ -1,18 +1,18 @@
 import { spawn } from 'node:child_process'
-import type { ReadTool } from '../tools.ts'
+import type { ReadOnlyTool } from '../tools.ts'
 import { toolPath } from './exec.ts'
 
 /** Callbacks for a long-running program's output and exit. */
-export type Following = { readonly onOutput: () => void; readonly onEnd: () => void }
+export type FollowCallbacks = { readonly onOutput: () => void; readonly onEnd: () => void }
 
 /**
  * Starts a long-running, read-only program and returns a function that stops it. Calls `onEnd` immediately if
  * the program isn't installed.
  */
 export const followTool = (
-  tool: ReadTool,
+  tool: ReadOnlyTool,
   args: readonly string[],
-  { onOutput, onEnd }: Following,
+  { onOutput, onEnd }: FollowCallbacks,
 ): (() => void) => {
   const file = toolPath(tool)
   if (file === null) {

@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs'
-import type { Proxies } from '@drover/protocol'
-import { PROXY_FILE, readProxyFile } from '../../core/proxy-file.ts'
+import type { ProxySettings } from '@drover/protocol'
+import { PROXY_FILE, parseProxyFile } from '../../core/proxy-file.ts'
 import { errnoOf } from './errno.ts'
 
 /**
  * Reads the proxy settings of the host under `root`. They are read on every call, so a change needs no
  * restart.
  */
-export const hostProxies = (root = ''): Proxies => {
+export const readHostProxies = (root = ''): ProxySettings => {
   try {
-    return readProxyFile(readFileSync(`${root}${PROXY_FILE}`, 'utf8'))
+    return parseProxyFile(readFileSync(`${root}${PROXY_FILE}`, 'utf8'))
   } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return readProxyFile('')
+    if (errnoOf(error) === 'ENOENT') return parseProxyFile('')
     throw error
   }
 }

@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { absolutePath } from '../path.ts'
-import { realLogSources } from './log-sources.ts'
+import { createRealLogSources } from './log-sources.ts'
 import { createRealHost } from './real-host.ts'
 
-const sources = realLogSources(createRealHost())
-const held = { root: '' }
+const sources = createRealLogSources(createRealHost())
+const fixture = { root: '' }
 beforeEach(() => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-logs-'))
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-logs-'))
 })
-afterEach(() => rmSync(held.root, { recursive: true }))
+afterEach(() => rmSync(fixture.root, { recursive: true }))
 
 describe("streaming a program's output", () => {
   it('passes lines one at a time until the caller stops', async () => {
@@ -33,10 +33,10 @@ describe("streaming a program's output", () => {
 
 describe('reading the tail of a file', () => {
   it('starts the tail at a line boundary', async () => {
-    const file = absolutePath(join(held.root, 'log'))
+    const file = absolutePath(join(fixture.root, 'log'))
     expect(await sources.tail(file, 100)).toBeNull()
     writeFileSync(file, 'one\ntwo\nthree\n')
-    expect(await sources.tail(file, 100)).toEqual({ text: 'one\ntwo\nthree\n', isWhole: true })
-    expect(await sources.tail(file, 8)).toEqual({ text: 'three\n', isWhole: false })
+    expect(await sources.tail(file, 100)).toEqual({ text: 'one\ntwo\nthree\n', isComplete: true })
+    expect(await sources.tail(file, 8)).toEqual({ text: 'three\n', isComplete: false })
   })
 })

@@ -7,10 +7,10 @@ import type { HostReader } from '../host.ts'
 import { toolPath } from './exec.ts'
 
 /** The requester waits 10 s, so stop earlier and return the lines found so far. */
-const LIMIT_MS = 7_000
+const TIMEOUT_MS = 7_000
 
 /** Creates access to this machine's logs. */
-export const realLogSources = ({ tools, files }: Pick<HostReader, 'tools' | 'files'>): LogSources => ({
+export const createRealLogSources = ({ tools, files }: Pick<HostReader, 'tools' | 'files'>): LogSources => ({
   read: tools.read,
   list: files.list,
   lines: readLines,
@@ -29,7 +29,7 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
     state.end = end
     child.kill('SIGKILL')
   }
-  const timer = setTimeout(() => stop('late'), LIMIT_MS)
+  const timer = setTimeout(() => stop('late'), TIMEOUT_MS)
   const closed = new Promise<void>((resolve) => {
     child.once('error', (error) => {
       stderr = error.message
@@ -47,7 +47,7 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
 }
 
 /** Longer lines are truncated. */
-const LONGEST = 1_048_576
+const MAX_LINE_LENGTH = 1_048_576
 
 /** Avoids node:readline, which would stay in the resident agent's memory. */
 async function* linesOf(output: AsyncIterable<Buffer>): AsyncGenerator<string> {
@@ -55,7 +55,7 @@ async function* linesOf(output: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let rest = ''
   for await (const chunk of output) {
     const lines = `${rest}${decoder.decode(chunk, { stream: true })}`.split('\n')
-    rest = (lines.pop() ?? '').slice(0, LONGEST)
+    rest = (lines.pop() ?? '').slice(0, MAX_LINE_LENGTH)
     yield* lines
   }
   if (rest !== '') yield rest
@@ -70,7 +70,9 @@ const readTail: LogSources['tail'] = async (path, bytes) => {
     const buffer = Buffer.alloc(Math.min(size, bytes))
     const { bytesRead } = await file.read(buffer, 0, buffer.length, from)
     const text = buffer.subarray(0, bytesRead).toString('utf8')
-    return from === 0 ? { text, isWhole: true } : { text: text.slice(text.indexOf('\n') + 1), isWhole: false }
+    return from === 0
+      ? { text, isComplete: true }
+      : { text: text.slice(text.indexOf('\n') + 1), isComplete: false }
   } finally {
     await file.close()
   }

@@ -7,26 +7,26 @@ import { join } from 'node:path'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { absolutePath } from '../path.ts'
-import { createLoopback } from './loopback.ts'
+import { createLoopbackClient } from './loopback.ts'
 
-const requestLoopback = createLoopback()
+const requestLoopback = createLoopbackClient()
 
-const held = { folder: '', servers: new Set<Server>() }
+const fixture = { folder: '', servers: new Set<Server>() }
 beforeEach(() => {
-  held.folder = mkdtempSync(join(tmpdir(), 'drover-loopback-'))
-  held.servers.clear()
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-loopback-'))
+  fixture.servers.clear()
 })
 afterEach(() => {
-  for (const server of held.servers) server.close().closeAllConnections()
-  rmSync(held.folder, { recursive: true })
+  for (const server of fixture.servers) server.close().closeAllConnections()
+  rmSync(fixture.folder, { recursive: true })
 })
 
 const listen = (server: Server, address = '127.0.0.1'): Promise<number> =>
   new Promise((resolve) => {
-    held.servers.add(server)
+    fixture.servers.add(server)
     server.listen(0, address, () => resolve((server.address() as AddressInfo).port))
   })
-const answer: RequestListener = (request, response) => {
+const handler: RequestListener = (request, response) => {
   if (request.url === '/silent') return
   if (request.url === '/cut')
     return void response.writeHead(200, { 'content-length': '9' }).write('{"a"', () => response.destroy())
@@ -56,7 +56,7 @@ describe('createLoopbackClient', () => {
   })
 
   it('returns the status and the body, truncated to 64 KiB', async () => {
-    const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
+    const base = `http://127.0.0.1:${String(await listen(createHttp(handler)))}`
     expect(await requestLoopback({ url: `${base}/readyz`, timeoutMs: 5000 })).toEqual({
       status: 200,
       body: 'ok',
@@ -65,7 +65,7 @@ describe('createLoopbackClient', () => {
   })
 
   it('falls back to ::1 when 127.0.0.1 refuses the connection, as in an IPv6 cluster', async () => {
-    const port = await listen(createHttp(answer), '::1')
+    const port = await listen(createHttp(handler), '::1')
     expect(
       await requestLoopback({ url: `http://127.0.0.1:${String(port)}/healthz`, timeoutMs: 5000 }),
     ).toEqual({
@@ -75,7 +75,7 @@ describe('createLoopbackClient', () => {
   })
 
   it('returns null on a timeout or a refused connection', async () => {
-    const port = await listen(createHttp(answer))
+    const port = await listen(createHttp(handler))
     expect(
       await requestLoopback({ url: `http://127.0.0.1:${String(port)}/silent`, timeoutMs: 50 }),
     ).toBeNull()
@@ -84,31 +84,31 @@ describe('createLoopbackClient', () => {
 
   it('reuses a TLS connection, and reconnects after the server closes it', async () => {
     const { cert, key } = await certificatePair()
-    const server = createHttps({ cert, key, keepAliveTimeout: 60_000 }, answer)
-    let begun = 0
-    server.on('secureConnection', () => (begun += 1))
+    const server = createHttps({ cert, key, keepAliveTimeout: 60_000 }, handler)
+    let handshakes = 0
+    server.on('secureConnection', () => (handshakes += 1))
     const port = await listen(server)
-    const ca = join(held.folder, 'ca.pem')
+    const ca = join(fixture.folder, 'ca.pem')
     writeFileSync(ca, cert)
-    const ask = () =>
+    const get = () =>
       requestLoopback({
         url: `https://127.0.0.1:${String(port)}/readyz`,
         ca: absolutePath(ca),
         timeoutMs: 5000,
       })
-    expect([(await ask())?.body, (await ask())?.body, begun]).toEqual(['ok', 'ok', 1])
+    expect([(await get())?.body, (await get())?.body, handshakes]).toEqual(['ok', 'ok', 1])
     server.closeAllConnections()
-    expect([(await ask())?.body, begun]).toEqual(['ok', 2])
+    expect([(await get())?.body, handshakes]).toEqual(['ok', 2])
   })
 
   it("returns null for a response that is cut off or doesn't finish in time", async () => {
-    const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
+    const base = `http://127.0.0.1:${String(await listen(createHttp(handler)))}`
     expect(await requestLoopback({ url: `${base}/dripping`, timeoutMs: 100 })).toBeNull()
     expect(await requestLoopback({ url: `${base}/cut`, timeoutMs: 5000 })).toBeNull()
   })
 
   it('sends a body as POST, and only to loopback', async () => {
-    const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
+    const base = `http://127.0.0.1:${String(await listen(createHttp(handler)))}`
     expect(await requestLoopback({ url: `${base}/v3`, timeoutMs: 5000, body: '{"ID":"5"}' })).toEqual({
       status: 200,
       body: 'got {"ID":"5"} of 10',
@@ -120,8 +120,8 @@ describe('createLoopbackClient', () => {
 
   it('trusts only the given CA', async () => {
     const { key, cert } = await certificatePair()
-    const port = await listen(createHttps({ key, cert }, answer))
-    const ca = absolutePath(`${held.folder}/ca.crt`)
+    const port = await listen(createHttps({ key, cert }, handler))
+    const ca = absolutePath(`${fixture.folder}/ca.crt`)
     const url = `https://127.0.0.1:${String(port)}/readyz`
     expect(await requestLoopback({ url, ca, timeoutMs: 5000 })).toBeNull()
     writeFileSync(ca, cert)

@@ -1,77 +1,84 @@
 import { readFile } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
-import type { Loopback, LoopbackAnswer, LoopbackRequest } from '../loopback.ts'
+import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from '../loopback.ts'
 
-const MAX = 65_536
+const DEFAULT_MAX_BODY_BYTES = 65_536
 
 /**
  * Returns the ::1 URL to try after 127.0.0.1 refused a connection, or null otherwise. In an IPv6 cluster, the
  * kubelet and etcd listen only on ::1.
  */
-export const alsoAt = (url: URL, { code }: NodeJS.ErrnoException): URL | null =>
+export const ipv6FallbackUrl = (url: URL, { code }: NodeJS.ErrnoException): URL | null =>
   code === 'ECONNREFUSED' && url.hostname === '127.0.0.1'
     ? new URL(url.href.replace('127.0.0.1', '[::1]'))
     : null
 
-type Sending = { readonly url: URL; readonly options: RequestOptions; readonly asked: LoopbackRequest }
+type PreparedRequest = {
+  readonly url: URL
+  readonly options: RequestOptions
+  readonly asked: LoopbackRequest
+}
 
 /**
  * The server may have just closed a kept-alive connection, so a request that fails on one is retried on a new
  * connection.
  */
-const send = ({ url, options, asked }: Sending): Promise<LoopbackAnswer | null> =>
+const send = ({ url, options, asked: request }: PreparedRequest): Promise<LoopbackResponse | null> =>
   new Promise((resolve) => {
-    const answered = (response: IncomingMessage): void => resolve(readBody(response, asked.maxBytes))
+    const onResponse = (response: IncomingMessage): void => resolve(readBody(response, request.maxBytes))
     const sent =
-      url.protocol === 'https:' ? httpsRequest(url, options, answered) : httpRequest(url, options, answered)
+      url.protocol === 'https:'
+        ? httpsRequest(url, options, onResponse)
+        : httpRequest(url, options, onResponse)
     sent.on('error', (error: NodeJS.ErrnoException) => {
-      const other = alsoAt(url, error)
-      if (other !== null) return resolve(send({ url: other, options, asked }))
+      const other = ipv6FallbackUrl(url, error)
+      if (other !== null) return resolve(send({ url: other, options, asked: request }))
       resolve(
         sent.reusedSocket && options.signal?.aborted !== true
-          ? send({ url, options: { ...options, agent: false }, asked })
+          ? send({ url, options: { ...options, agent: false }, asked: request })
           : null,
       )
     })
-    sent.end(asked.body)
+    sent.end(request.body)
   })
 
 /**
  * Creates an HTTP client for this host only, which throws RangeError for other addresses. It reuses TLS
  * connections, because etcd is queried several times a second and handshakes are costly for both sides.
  */
-export const createLoopback = (): Loopback => {
-  let kept: Agent | null = null
-  return async (asked) => {
-    const url = new URL(asked.url)
+export const createLoopbackClient = (): LoopbackClient => {
+  let keepAliveAgent: Agent | null = null
+  return async (request) => {
+    const url = new URL(request.url)
     if (!['127.0.0.1', '[::1]'].includes(url.hostname))
       throw new RangeError(`${url.hostname} isn't this host`)
-    const files = await readCertificates(asked)
+    const files = await readCertificates(request)
     if (files === null) return null
-    if (url.protocol === 'https:') kept ??= new Agent({ keepAlive: true, maxFreeSockets: 3, timeout: 10_000 })
-    const method = asked.method ?? (asked.body === undefined ? 'GET' : 'POST')
-    const agent = url.protocol === 'https:' && kept !== null ? kept : false
+    if (url.protocol === 'https:')
+      keepAliveAgent ??= new Agent({ keepAlive: true, maxFreeSockets: 3, timeout: 10_000 })
+    const method = request.method ?? (request.body === undefined ? 'GET' : 'POST')
+    const agent = url.protocol === 'https:' && keepAliveAgent !== null ? keepAliveAgent : false
     return send({
       url,
       options: {
         method,
-        signal: AbortSignal.timeout(asked.timeoutMs),
+        signal: AbortSignal.timeout(request.timeoutMs),
         agent,
-        auth: asked.basic,
+        auth: request.basic,
         ...files,
-        ...(asked.accept === undefined ? {} : { headers: { accept: asked.accept } }),
+        ...(request.accept === undefined ? {} : { headers: { accept: request.accept } }),
       },
-      asked,
+      asked: request,
     })
   }
 }
 
 /** Reads the certificate and key files that a request names. Returns null if any is unreadable. */
 export const readCertificates = async (
-  asked: Pick<LoopbackRequest, 'ca' | 'cert' | 'key'>,
+  request: Pick<LoopbackRequest, 'ca' | 'cert' | 'key'>,
 ): Promise<Record<string, Buffer> | null> => {
-  const named = Object.entries({ ca: asked.ca, cert: asked.cert, key: asked.key })
+  const named = Object.entries({ ca: request.ca, cert: request.cert, key: request.key })
   try {
     const read = await Promise.all(
       named.flatMap(([name, path]) =>
@@ -84,20 +91,23 @@ export const readCertificates = async (
   }
 }
 
-const readBody = (response: IncomingMessage, most = MAX): Promise<LoopbackAnswer | null> =>
+const readBody = (
+  response: IncomingMessage,
+  max = DEFAULT_MAX_BODY_BYTES,
+): Promise<LoopbackResponse | null> =>
   new Promise((resolve) => {
     const chunks: Buffer[] = []
     let length = 0
     const end = (): void =>
       resolve(
-        response.complete || length > most
-          ? { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8').slice(0, most) }
+        response.complete || length > max
+          ? { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8').slice(0, max) }
           : null,
       )
     response.on('data', (chunk: Buffer) => {
       chunks.push(chunk)
       length += chunk.length
-      if (length > most) response.destroy()
+      if (length > max) response.destroy()
     })
     response.on('close', end)
     response.on('error', end)

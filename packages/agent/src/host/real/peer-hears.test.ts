@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../../test/kit/k3s-double/src/pki/keys.ts'
-import { peerHears } from './peer-hears.ts'
+import { probeEtcdPeer } from './peer-hears.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-peer-'))
-const held: { server?: Server; port: number } = { port: 0 }
+const fixture: { server?: Server; port: number } = { port: 0 }
 
 beforeAll(async () => {
   const [authority, key] = await Promise.all([newAuthority('etcd-peer-ca'), newKey()])
@@ -25,21 +25,23 @@ beforeAll(async () => {
     ({ url }, response) => void response.writeHead(url === '/raft/probing' ? 200 : 404).end(),
   )
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  Object.assign(held, { server, port: (server.address() as AddressInfo).port })
+  Object.assign(fixture, { server, port: (server.address() as AddressInfo).port })
 })
 afterAll(() => {
-  held.server?.close().closeAllConnections()
+  fixture.server?.close().closeAllConnections()
   rmSync(folder, { recursive: true })
 })
 
 it('reaches an etcd peer using the peer client certificate', async () =>
-  expect(await peerHears(`https://127.0.0.1:${String(held.port)}`, folder)).toBe(true))
+  expect(await probeEtcdPeer(`https://127.0.0.1:${String(fixture.port)}`, folder)).toBe(true))
 
 it.each([
   ['nobody is there', 'https://127.0.0.1:1'],
   ['it is no URL', 'nowhere'],
   ['it speaks without TLS', 'http://127.0.0.1:1'],
-])('reports an etcd peer as unreachable when %s', async (_what, peer) => expect(await peerHears(peer, folder)).toBe(false))
+])('reports an etcd peer as unreachable when %s', async (_what, peer) =>
+  expect(await probeEtcdPeer(peer, folder)).toBe(false),
+)
 
 it('reports an etcd peer as unreachable when this host has no peer certificate', async () =>
-  expect(await peerHears(`https://127.0.0.1:${String(held.port)}`, join(folder, 'none'))).toBe(false))
+  expect(await probeEtcdPeer(`https://127.0.0.1:${String(fixture.port)}`, join(folder, 'none'))).toBe(false))

@@ -2,9 +2,9 @@ import { createHash, type X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { DroverError } from '@drover/protocol'
-import { tunnelTo } from '@drover/protocol/node'
-import { hostProxies } from './host-proxies.ts'
-import { WrongOrigin } from './origin-answer.ts'
+import { tunnelIfProxied } from '@drover/protocol/node'
+import { readHostProxies } from './host-proxies.ts'
+import { PermanentDownloadError } from './origin-answer.ts'
 
 /**
  * Returns the base64 SHA-256 of a certificate's public key info, as used by curl's `--pinnedpubkey
@@ -15,11 +15,11 @@ export const spkiPin = (certificate: X509Certificate): string =>
     .update(certificate.publicKey.export({ type: 'spki', format: 'der' }))
     .digest('base64')
 
-const LIMIT_MS = 20_000
+const TIMEOUT_MS = 20_000
 
 const tunnel = async (url: URL, root: string): Promise<Socket | null> => {
   try {
-    return await tunnelTo(url, hostProxies(root), AbortSignal.timeout(LIMIT_MS))
+    return await tunnelIfProxied(url, readHostProxies(root), AbortSignal.timeout(TIMEOUT_MS))
   } catch (error) {
     throw new DroverError('binary.origin', error instanceof Error ? error.message : String(error))
   }
@@ -30,14 +30,14 @@ const tunnel = async (url: URL, root: string): Promise<Socket | null> => {
  * the proxy of the host under `root`, if one applies.
  */
 export const connectPinned = async (url: URL, pin: string, root = ''): Promise<TLSSocket> => {
-  const through = await tunnel(url, root)
+  const proxySocket = await tunnel(url, root)
   return new Promise((resolve, reject) => {
     const host = url.hostname.replace(/^\[|\]$/g, '')
     // The pin is stronger than a CA chain, so the chain isn't verified.
     const socket = connect({
-      ...(through === null ? { host, port: Number(url.port || 443) } : { socket: through }),
+      ...(proxySocket === null ? { host, port: Number(url.port || 443) } : { socket: proxySocket }),
       rejectUnauthorized: false,
-      timeout: LIMIT_MS,
+      timeout: TIMEOUT_MS,
     })
     const end = (error: DroverError): void => {
       socket.destroy()
@@ -49,7 +49,7 @@ export const connectPinned = async (url: URL, pin: string, root = ''): Promise<T
     socket.once('secureConnect', () => {
       const certificate = socket.getPeerX509Certificate()
       if (certificate === undefined || spkiPin(certificate) !== pin)
-        return end(new WrongOrigin(`${url.host}: its key doesn't match the pin`))
+        return end(new PermanentDownloadError(`${url.host}: its key doesn't match the pin`))
       socket.setTimeout(0)
       resolve(socket)
     })

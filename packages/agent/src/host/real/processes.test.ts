@@ -37,7 +37,7 @@ describe('createRealHost', () => {
 
   it('runs a program with --version and detects installed tools', async () => {
     const { tools } = createRealHost()
-    expect((await tools.askVersion(absolutePath(process.execPath))).stdout).toMatch(/^v\d+/)
+    expect((await tools.runVersion(absolutePath(process.execPath))).stdout).toMatch(/^v\d+/)
     expect(await tools.has('umount')).toBe(true)
   })
 })

@@ -11,29 +11,29 @@ const orEmpty = async (promise: Promise<string>): Promise<string> => {
 }
 
 /** Returns a process's PID namespace ID, or '' if it can't be read. */
-const seenBy = (pid: string): Promise<string> => orEmpty(readlink(`/proc/${pid}/ns/pid`))
+const pidNamespaceOf = (pid: string): Promise<string> => orEmpty(readlink(`/proc/${pid}/ns/pid`))
 
-const readProcess = async (pid: number, ours: string): Promise<HostProcess | null> => {
+const readProcess = async (pid: number, ownNamespace: string): Promise<HostProcess | null> => {
   const folder = `/proc/${String(pid)}`
   const stat = await orEmpty(readFile(`${folder}/stat`, 'utf8'))
   const parent = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[1])
   if (!Number.isInteger(parent)) return null
   const exe = await orEmpty(readlink(`${folder}/exe`))
-  const seen = await seenBy(String(pid))
+  const namespace = await pidNamespaceOf(String(pid))
   return {
     pid,
     parent,
     exe: exe.replace(/ \(deleted\)$/, ''),
     cgroup: (await orEmpty(readFile(`${folder}/cgroup`, 'utf8'))).trim(),
-    ...(seen === '' || ours === '' || seen === ours ? {} : { contained: true }),
+    ...(namespace === '' || ownNamespace === '' || namespace === ownNamespace ? {} : { contained: true }),
   }
 }
 
 /** Lists all processes in /proc, skipping any that exit during the scan. */
 export const readProcesses = async (): Promise<readonly HostProcess[]> => {
   const names = (await readdir('/proc')).filter((name) => /^\d+$/.test(name))
-  const ours = await seenBy('self')
-  const read = await Promise.all(names.map((name) => readProcess(Number(name), ours)))
+  const ownNamespace = await pidNamespaceOf('self')
+  const read = await Promise.all(names.map((name) => readProcess(Number(name), ownNamespace)))
   return read.filter((one) => one !== null)
 }
 
@@ -46,7 +46,7 @@ export const killProcess = async (pid: number): Promise<void> => {
   }
 }
 
-const octal = (text: string): string =>
+const unescapeOctal = (text: string): string =>
   text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)))
 
 /** Mount points of this mount namespace, in the order in which they were mounted. */
@@ -54,6 +54,6 @@ export const readMounts = async (): Promise<readonly string[]> => {
   const text = await readFile('/proc/self/mountinfo', 'utf8')
   return text.split('\n').flatMap((line) => {
     const point = line.split(' ')[4]
-    return point === undefined ? [] : [octal(point)]
+    return point === undefined ? [] : [unescapeOctal(point)]
   })
 }

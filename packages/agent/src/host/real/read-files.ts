@@ -4,13 +4,13 @@ import * as fs from 'node:fs'
 import { promisify } from 'node:util'
 import { MIB } from '../../core/space.ts'
 import type { FilesReader, FileStat } from '../files.ts'
-import { type AbsolutePath, absolutePath, folderOf } from '../path.ts'
-import { orNull } from './errno.ts'
+import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
+import { nullIfMissing } from './errno.ts'
 
 /** Kept small because even small files are hashed every few seconds. */
-const PART = 65_536
+const HASH_BUFFER_BYTES = 65_536
 /** Files in /proc and /sys report a size of zero, and are usually small. */
-const UNSIZED = 4_096
+const UNSIZED_BUFFER_BYTES = 4_096
 
 // Avoids node:fs/promises, which would add 0.8 MB to the resident agent's memory.
 const close = promisify(fs.close)
@@ -29,7 +29,7 @@ const kindOf = (stats: Stats): FileStat['kind'] => {
   return stats.isSymbolicLink() ? 'link' : 'other'
 }
 
-const shown = (stats: Stats): FileStat => ({
+const toFileStat = (stats: Stats): FileStat => ({
   kind: kindOf(stats),
   mode: stats.mode & 0o7777,
   uid: stats.uid,
@@ -37,14 +37,18 @@ const shown = (stats: Stats): FileStat => ({
   modifiedMs: Math.floor(stats.mtimeMs),
 })
 
-const readWhole = async (path: string, maxBytes: number): Promise<Uint8Array> => {
+const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Array> => {
   const file = await open(path, 'r')
   try {
     const stats = await fstat(file)
     if (!stats.isFile()) throw new Error(`${path} isn't a regular file`)
     if (stats.size > maxBytes)
       throw new Error(`${path} has ${String(stats.size)} bytes; the limit is ${String(maxBytes)}`)
-    return await readToEnd(file, { first: stats.size === 0 ? UNSIZED : stats.size + 1, maxBytes, path })
+    return await readToEnd(file, {
+      first: stats.size === 0 ? UNSIZED_BUFFER_BYTES : stats.size + 1,
+      maxBytes,
+      path,
+    })
   } finally {
     await close(file)
   }
@@ -79,11 +83,11 @@ const hashOf = async (path: string): Promise<string> => {
   const hash = createHash('sha256')
   const file = await open(path, 'r')
   try {
-    const part = new Uint8Array(PART)
+    const buffer = new Uint8Array(HASH_BUFFER_BYTES)
     for (;;) {
-      const { bytesRead } = await readInto(file, part, 0, PART, null)
+      const { bytesRead } = await readInto(file, buffer, 0, HASH_BUFFER_BYTES, null)
       if (bytesRead === 0) break
-      hash.update(part.subarray(0, bytesRead))
+      hash.update(buffer.subarray(0, bytesRead))
     }
     return hash.digest('hex')
   } finally {
@@ -95,15 +99,16 @@ const hashOf = async (path: string): Promise<string> => {
 export const createFileReader = (root: string): FilesReader => {
   const at = (path: AbsolutePath): string => `${root}${path}`
   const stat = async (path: AbsolutePath): Promise<FileStat | null> => {
-    const stats = await orNull(lstat(at(path)))
-    return stats === null ? null : shown(stats)
+    const stats = await nullIfMissing(lstat(at(path)))
+    return stats === null ? null : toFileStat(stats)
   }
   const freeBytes = async (path: AbsolutePath): Promise<number> => {
-    const space = await orNull(statfs(at(path)))
+    const space = await nullIfMissing(statfs(at(path)))
     if (space !== null) return space.bavail * space.bsize
-    return path === '/' ? 0 : freeBytes(folderOf(path))
+    return path === '/' ? 0 : freeBytes(parentFolderOf(path))
   }
-  const read: FilesReader['read'] = (path, maxBytes = MIB) => orNull(readWhole(at(path), maxBytes))
+  const read: FilesReader['read'] = (path, maxBytes = MIB) =>
+    nullIfMissing(readEntireFile(at(path), maxBytes))
   return {
     stat,
     freeBytes,
@@ -113,10 +118,10 @@ export const createFileReader = (root: string): FilesReader => {
       return bytes === null ? null : new TextDecoder().decode(bytes)
     },
     has: async (path) => (await stat(path)) !== null,
-    list: async (path) => (await orNull(readdir(at(path))))?.toSorted() ?? null,
+    list: async (path) => (await nullIfMissing(readdir(at(path))))?.toSorted() ?? null,
     readLink: async (path) => ((await stat(path))?.kind === 'link' ? readlink(at(path)) : null),
     realPath: async (path) => {
-      const real = await orNull(realpath(at(path)))
+      const real = await nullIfMissing(realpath(at(path)))
       if (real === null || root === '') return real === null ? null : absolutePath(real)
       const top = await realpath(root)
       if (real !== top && !real.startsWith(`${top}/`)) throw new Error(`${path} leads out of ${root}`)

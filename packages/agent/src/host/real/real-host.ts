@@ -1,37 +1,37 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { K3S } from '@drover/protocol'
-import { etcdBy, memberRequest, SNAPSHOT } from '../etcd.ts'
-import { hostFrom, type HostWriter } from '../host.ts'
-import { kubeBy, sharedRequest } from '../kube.ts'
-import { whichIn } from '../tools.ts'
-import { verbsBy } from '../units.ts'
-import { copyDatabase, objectKeys } from './copy-database.ts'
-import { copyEtcd } from './copy-etcd.ts'
-import { downloadTo } from './download.ts'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { createEtcdReader, etcdMemberRequest, ETCD_SNAPSHOT_REQUEST } from '../etcd.ts'
+import { createHostFromSubsystems, type HostWriter } from '../host.ts'
+import { createKubeReader, buildSupervisorRequest } from '../kube.ts'
+import { createWhich } from '../tools.ts'
+import { createUnitActions } from '../units.ts'
+import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
+import { saveEtcdSnapshot } from './copy-etcd.ts'
+import { downloadFile } from './download.ts'
 import { runProgram, toolPath } from './exec.ts'
-import { createLoopback } from './loopback.ts'
-import { peerHears } from './peer-hears.ts'
+import { createLoopbackClient } from './loopback.ts'
+import { probeEtcdPeer } from './peer-hears.ts'
 import { killProcess, readMounts, readProcesses } from './processes.ts'
 import { createFileReader } from './read-files.ts'
 import { setSysctl } from './set-sysctl.ts'
-import { askSystemd, readLog, readUnit, reloadUnits, runTool } from './systemd.ts'
-import { askUploaded, uploadFrom } from './upload.ts'
+import { runUnitVerb, readUnitLog, readUnitState, reloadUnits, runTool } from './systemd.ts'
+import { getUploadStatus, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 
 /** Creates the host implementation for this machine. `signal` aborts pauses and downloads. */
 export const createRealHost = (signal: AbortSignal = new AbortController().signal): HostWriter => {
-  const ask = createLoopback()
+  const loopback = createLoopbackClient()
   const files = { ...createFileReader(''), ...createFileWriter('') }
-  return hostFrom({
+  return createHostFromSubsystems({
     files,
-    units: { state: readUnit, log: readLog, ...verbsBy(askSystemd), reload: reloadUnits },
+    units: { state: readUnitState, log: readUnitLog, ...createUnitActions(runUnitVerb), reload: reloadUnits },
     tools: {
       has: async (tool) => toolPath(tool) !== null,
       read: (tool, args) => runTool(tool, args),
-      which: whichIn(files),
-      askVersion: (path) => runProgram({ file: path, args: ['--version'], timeoutMs: 60_000 }),
+      which: createWhich(files),
+      runVersion: (path) => runProgram({ file: path, args: ['--version'], timeoutMs: 60_000 }),
       change: (tool, args, stdin) => runTool(tool, args, stdin),
     },
     kernel: {
@@ -41,28 +41,29 @@ export const createRealHost = (signal: AbortSignal = new AbortController().signa
       setSysctl: (name, value) => setSysctl('', name, value),
     },
     sqlite: {
-      objectKeys: (database) => objectKeys('', database),
+      objectKeys: (database) => readKineObjectKeys('', database),
       copy: (wanted) => copyDatabase('', wanted),
     },
     etcd: {
-      ...etcdBy(ask),
-      hears: (peer) => peerHears(peer),
-      promote: (id) => ask(memberRequest('promote', id)),
-      remove: (id) => ask(memberRequest('remove', id)),
-      copy: (wanted) => copyEtcd(SNAPSHOT, wanted, signal),
+      ...createEtcdReader(loopback),
+      canReachPeer: (peer) => probeEtcdPeer(peer),
+      promote: (id) => loopback(etcdMemberRequest('promote', id)),
+      remove: (id) => loopback(etcdMemberRequest('remove', id)),
+      copy: (wanted) => saveEtcdSnapshot(ETCD_SNAPSHOT_REQUEST, wanted, signal),
     },
     kube: {
-      ...kubeBy(ask),
-      kubectl: (args, timeoutMs) => runProgram({ file: K3S.binary, args: ['kubectl', ...args], timeoutMs }),
-      changeShared: (change) => ask(sharedRequest(change)),
+      ...createKubeReader(loopback),
+      kubectl: (args, timeoutMs) =>
+        runProgram({ file: K3S_LAYOUT.binary, args: ['kubectl', ...args], timeoutMs }),
+      changeShared: (change) => loopback(buildSupervisorRequest(change)),
     },
     net: {
-      uploaded: (target) => askUploaded(target, signal),
+      uploaded: (target) => getUploadStatus(target, signal),
       download: async (wanted) => {
         await mkdir(dirname(wanted.to), { recursive: true, mode: 0o755 })
-        return downloadTo('', wanted, signal)
+        return downloadFile('', wanted, signal)
       },
-      upload: (wanted) => uploadFrom('', wanted, signal),
+      upload: (wanted) => uploadFile('', wanted, signal),
     },
     pause: (ms) => wait(ms, undefined, { signal }).catch(() => undefined),
   })

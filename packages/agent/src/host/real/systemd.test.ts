@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { unitStateOf } from './systemd.ts'
+import { parseUnitState } from './systemd.ts'
 
-const SHOWN = `LoadState=loaded
+const SHOW_OUTPUT = `LoadState=loaded
 ActiveState=active
 SubState=running
 UnitFileState=enabled
@@ -12,7 +12,7 @@ NeedDaemonReload=no
 
 describe('parseUnitState', () => {
   it('parses systemctl show output', () => {
-    expect(unitStateOf(SHOWN)).toEqual({
+    expect(parseUnitState(SHOW_OUTPUT)).toEqual({
       load: 'loaded',
       active: 'active',
       sub: 'running',
@@ -25,7 +25,7 @@ describe('parseUnitState', () => {
 
   it('parses a missing unit even when older systemd omits optional properties', () => {
     expect(
-      unitStateOf('LoadState=not-found\nActiveState=inactive\nSubState=dead\nUnitFileState=\n'),
+      parseUnitState('LoadState=not-found\nActiveState=inactive\nSubState=dead\nUnitFileState=\n'),
     ).toMatchObject({ load: 'not-found', active: 'inactive', enabled: false })
   })
 
@@ -36,6 +36,6 @@ describe('parseUnitState', () => {
     'ActiveState=\nLoadState=loaded\nSubState=\n',
     'Failed to get properties',
   ])('throws when the output %j has no unit state', (text) => {
-    expect(() => unitStateOf(text)).toThrow("didn't give the state of the service")
+    expect(() => parseUnitState(text)).toThrow("didn't give the state of the service")
   })
 })

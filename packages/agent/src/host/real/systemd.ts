@@ -4,18 +4,18 @@ import type { LogLines, UnitState, UnitVerb } from '../units.ts'
 import { runProgram, toolPath } from './exec.ts'
 
 const PROPERTIES = 'LoadState,ActiveState,SubState,UnitFileState,NRestarts,InvocationID,NeedDaemonReload'
-const LINES = '400'
+const LOG_LINES = '400'
 /**
  * iptables-save output is fed to iptables-restore, so it must not be truncated. This fits more than 20,000
  * Services.
  */
-const WHOLE = 67_108_864
+const IPTABLES_SAVE_MAX_BYTES = 67_108_864
 
 /** Runs a program from the fixed tool folders. Throws DroverError step.tool if it isn't installed. */
 export const runTool = async (name: string, args: readonly string[], stdin?: string): Promise<RunResult> => {
   const file = toolPath(name)
   if (file === null) throw new DroverError('step.tool', `${name} isn't installed`)
-  const keepBytes = name.endsWith('-save') ? WHOLE : undefined
+  const keepBytes = name.endsWith('-save') ? IPTABLES_SAVE_MAX_BYTES : undefined
   return runProgram({ file, args, stdin, timeoutMs: 120_000, keepBytes })
 }
 
@@ -30,14 +30,14 @@ const systemctl = async (args: readonly string[]): Promise<string> => {
 const fullName = (unit: string): string => (unit.includes('.') ? unit : `${unit}.service`)
 
 /** Reads a unit's state with `systemctl show`. A unit that doesn't exist has load `not-found`. */
-export const readUnit = async (name: string): Promise<UnitState> =>
-  unitStateOf(await systemctl(['show', '-p', PROPERTIES, '--', fullName(name)]))
+export const readUnitState = async (name: string): Promise<UnitState> =>
+  parseUnitState(await systemctl(['show', '-p', PROPERTIES, '--', fullName(name)]))
 
 /**
  * Parses `systemctl show` output. Throws step.tool if the state is missing, so that empty output isn't
  * mistaken for a stopped unit.
  */
-export const unitStateOf = (text: string): UnitState => {
+export const parseUnitState = (text: string): UnitState => {
   const pairs = new Map(
     text
       .split('\n')
@@ -60,7 +60,7 @@ export const unitStateOf = (text: string): UnitState => {
 }
 
 /** Runs a systemctl verb on a unit. Start and restart don't wait for the unit. */
-export const askSystemd = async (verb: UnitVerb, unit: string): Promise<void> => {
+export const runUnitVerb = async (verb: UnitVerb, unit: string): Promise<void> => {
   const args = verb === 'start' || verb === 'restart' ? [verb, '--no-block'] : [verb]
   await systemctl([...args, '--', fullName(unit)])
 }
@@ -71,7 +71,7 @@ export const reloadUnits = async (): Promise<void> => {
 }
 
 /** Reads up to 400 lines of a unit's journal after a cursor, or the last 400 without one. */
-export const readLog = async (unit: string, after: string): Promise<LogLines> => {
+export const readUnitLog = async (unit: string, after: string): Promise<LogLines> => {
   const from = after === '' ? [] : [`--after-cursor=${after}`]
   const ran = await runTool('journalctl', [
     '-u',
@@ -82,7 +82,7 @@ export const readLog = async (unit: string, after: string): Promise<LogLines> =>
     '-q',
     '--show-cursor',
     '-n',
-    LINES,
+    LOG_LINES,
     ...from,
   ])
   const lines = ran.stdout.split('\n').filter((line) => line !== '')

@@ -6,48 +6,48 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  type CopyOrder,
-  listen,
-  orderCopy,
-  sealWhole,
-  snapshotOf,
+  type BackupOrder,
+  listenOnLoopback,
+  orderBackupUpload,
+  sealBackup,
+  snapshotOfBytes,
 } from '@drover/test/kit/coordinator/copy-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { absolutePath } from '../path.ts'
-import { askUploaded, uploadFrom } from './upload.ts'
+import { getUploadStatus, uploadFile } from './upload.ts'
 
 const PLAIN = randomBytes(3 * 1_048_576 + 77)
-const SNAPSHOT = snapshotOf(PLAIN)
-const held = {} as {
+const SNAPSHOT = snapshotOfBytes(PLAIN)
+const fixture = {} as {
   root: string
   coordinator: TestCoordinator
   host: ScriptedHost
   url: string
-  order: CopyOrder
+  order: BackupOrder
   proxy: Server | null
 }
 
 beforeEach(async () => {
-  held.root = mkdtempSync(join(tmpdir(), 'drover-upload-'))
-  held.coordinator = await startTestCoordinator()
-  held.host = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11' })
-  held.proxy = null
-  await enrolHost(held.coordinator, held.host)
-  held.url = await listen(held.coordinator)
-  held.order = await orderCopy(held.coordinator, held.host, SNAPSHOT)
-  writeFileSync(`${held.root}/state.db`, PLAIN)
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-upload-'))
+  fixture.coordinator = await startTestCoordinator()
+  fixture.host = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11' })
+  fixture.proxy = null
+  await enrolHost(fixture.coordinator, fixture.host)
+  fixture.url = await listenOnLoopback(fixture.coordinator)
+  fixture.order = await orderBackupUpload(fixture.coordinator, fixture.host, SNAPSHOT)
+  writeFileSync(`${fixture.root}/state.db`, PLAIN)
 })
 afterEach(async () => {
-  held.proxy?.close()
-  await held.coordinator.remove()
-  rmSync(held.root, { recursive: true })
+  fixture.proxy?.close()
+  await fixture.coordinator.remove()
+  rmSync(fixture.root, { recursive: true })
 })
 
-const pin = (): string => held.coordinator.context.keys.pin.replace('sha256//', '')
+const pin = (): string => fixture.coordinator.context.keys.pin.replace('sha256//', '')
 const target = (more: { readonly base?: string; readonly pin?: string } = {}) => ({
-  url: `${more.base ?? held.url}${held.order.path}`,
+  url: `${more.base ?? fixture.url}${fixture.order.path}`,
   pin: more.pin ?? pin(),
-  authorization: held.order.authorization,
+  authorization: fixture.order.authorization,
 })
 const signal = new AbortController().signal
 const upload = (
@@ -57,29 +57,29 @@ const upload = (
     readonly onBytes?: (bytes: number, total: number) => void
   } = {},
 ) =>
-  uploadFrom(
-    held.root,
+  uploadFile(
+    fixture.root,
     {
       ...target(more),
       from: absolutePath('/state.db'),
-      sealer: held.order.sealer,
+      sealer: fixture.order.sealer,
       onBytes: more.onBytes ?? (() => undefined),
     },
     signal,
   )
-const whole = (): Buffer =>
-  readFileSync(join(held.coordinator.context.home.snapshots, 'home', `${SNAPSHOT.name}.copy`))
+const storedBackup = (): Buffer =>
+  readFileSync(join(fixture.coordinator.context.dataDir.snapshots, 'home', `${SNAPSHOT.name}.copy`))
 
 /** Resolves when the coordinator has received at least half of the forwarded bytes. */
 const arrived = (passed: number): Promise<void> =>
   expect
-    .poll(async () => (await askUploaded(target(), signal)).bytes, { timeout: 20_000 })
+    .poll(async () => (await getUploadStatus(target(), signal)).bytes, { timeout: 20_000 })
     .toBeGreaterThanOrEqual(passed / 2)
 
 /** Starts a TCP proxy that drops a connection after `after` bytes, up to `times` times. */
-const cutting = (after: number, times: number): Promise<string> => {
+const startCuttingProxy = (after: number, times: number): Promise<string> => {
   let left = times
-  const to = Number(new URL(held.url).port)
+  const to = Number(new URL(fixture.url).port)
   const proxy = createServer((client) => {
     const server = connect(to, '127.0.0.1')
     let passed = 0
@@ -98,7 +98,7 @@ const cutting = (after: number, times: number): Promise<string> => {
     client.on('close', () => server.destroy())
     server.on('close', () => client.destroy())
   })
-  held.proxy = proxy
+  fixture.proxy = proxy
   return new Promise((resolve) =>
     proxy.listen(0, '127.0.0.1', () =>
       resolve(`https://127.0.0.1:${String((proxy.address() as AddressInfo).port)}`),
@@ -108,27 +108,29 @@ const cutting = (after: number, times: number): Promise<string> => {
 
 describe('uploadFile', () => {
   it('uploads an entire encrypted snapshot and reports progress', async () => {
-    const told: number[] = []
-    expect(await upload({ onBytes: (bytes) => told.push(bytes) })).toEqual({
-      sent: held.order.sealer.layout.total,
+    const progress: number[] = []
+    expect(await upload({ onBytes: (bytes) => progress.push(bytes) })).toEqual({
+      sent: fixture.order.sealer.layout.total,
     })
-    expect(whole().equals(sealWhole(held.order.sealer, PLAIN))).toBe(true)
-    expect([told[0], told.at(-1)]).toEqual([0, held.order.sealer.layout.total])
-    expect(await askUploaded(target(), signal)).toMatchObject({ whole: true })
+    expect(storedBackup().equals(sealBackup(fixture.order.sealer, PLAIN))).toBe(true)
+    expect([progress[0], progress.at(-1)]).toEqual([0, fixture.order.sealer.layout.total])
+    expect(await getUploadStatus(target(), signal)).toMatchObject({ whole: true })
     expect(await upload()).toEqual({ sent: 0 })
   })
 
   it('resumes an interrupted upload without resending much', async () => {
-    const base = await cutting(2_000_000, 1)
+    const base = await startCuttingProxy(2_000_000, 1)
     const { sent } = await upload({ base })
-    expect(whole().equals(sealWhole(held.order.sealer, PLAIN))).toBe(true)
-    const { total } = held.order.sealer.layout
+    expect(storedBackup().equals(sealBackup(fixture.order.sealer, PLAIN))).toBe(true)
+    const { total } = fixture.order.sealer.layout
     expect(sent).toBeGreaterThan(total)
     expect(sent).toBeLessThan(2 * total - 1_000_000)
   })
 
   it('fails with copy.unreached when no data gets through', async () => {
-    await expect(upload({ base: await cutting(0, 1000) })).rejects.toMatchObject({ code: 'copy.unreached' })
+    await expect(upload({ base: await startCuttingProxy(0, 1000) })).rejects.toMatchObject({
+      code: 'copy.unreached',
+    })
   })
 
   it('refuses to upload to a server with the wrong pin or without TLS', async () => {
@@ -136,18 +138,18 @@ describe('uploadFile', () => {
       code: 'copy.unreached',
       message: expect.stringContaining("its key doesn't match the pin") as string,
     })
-    await expect(upload({ base: held.url.replace('https', 'http') })).rejects.toMatchObject({
+    await expect(upload({ base: fixture.url.replace('https', 'http') })).rejects.toMatchObject({
       code: 'copy.unreached',
     })
   })
 
   it('throws the error that the coordinator returns', async () => {
-    held.order = { ...held.order, authorization: 'Ticket none' }
+    fixture.order = { ...fixture.order, authorization: 'Ticket none' }
     await expect(upload()).rejects.toMatchObject({ code: 'copy.ticket' })
   })
 
   it('fails when the file was truncated after the upload was ordered', async () => {
-    truncateSync(`${held.root}/state.db`, 2_000_000)
+    truncateSync(`${fixture.root}/state.db`, 2_000_000)
     await expect(upload()).rejects.toMatchObject({ code: 'snapshot.damaged' })
   })
 })

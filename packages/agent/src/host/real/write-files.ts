@@ -15,8 +15,8 @@ import {
   utimes,
 } from 'node:fs/promises'
 import type { FilesReader, FilesWriter } from '../files.ts'
-import { type AbsolutePath, folderOf } from '../path.ts'
-import { errnoOf, orNull } from './errno.ts'
+import { type AbsolutePath, parentFolderOf } from '../path.ts'
+import { errnoOf, nullIfMissing } from './errno.ts'
 
 /** Fsyncs a folder, so that changes to its entries are durable. */
 export const syncFolder = async (path: string): Promise<void> => {
@@ -34,14 +34,14 @@ const syncFile = syncFolder
  * Returns the temporary path used while writing a file. Each target has one fixed name, so a crash's leftover
  * gets overwritten.
  */
-export const temporary = (path: string): string => {
+export const temporaryPathOf = (path: string): string => {
   const cut = path.lastIndexOf('/')
   return `${path.slice(0, cut)}/.${path.slice(cut + 1)}.drover-tmp`
 }
 
-const writeWhole = async (path: string, content: string | Uint8Array, mode: number): Promise<void> => {
-  const name = temporary(path)
-  await orNull(unlink(name))
+const writeAtomically = async (path: string, content: string | Uint8Array, mode: number): Promise<void> => {
+  const name = temporaryPathOf(path)
+  await nullIfMissing(unlink(name))
   const file = await open(name, 'wx', mode)
   try {
     await file.writeFile(content)
@@ -57,16 +57,16 @@ const writeWhole = async (path: string, content: string | Uint8Array, mode: numb
  * Runs a write that uses a path's temporary name, and deletes the temporary file on failure (such as a full
  * disk).
  */
-const tidied = async (path: string, change: () => Promise<void>): Promise<void> => {
+const withTemporaryCleanup = async (path: string, change: () => Promise<void>): Promise<void> => {
   try {
     await change()
   } catch (error) {
-    await unlink(temporary(path)).catch(() => undefined)
+    await unlink(temporaryPathOf(path)).catch(() => undefined)
     throw error
   }
 }
 
-const copyWhole = async (from: string, to: string): Promise<void> => {
+const copyWithMetadata = async (from: string, to: string): Promise<void> => {
   const stats = await lstat(from)
   await copyFile(from, to)
   await chown(to, stats.uid, stats.gid)
@@ -95,7 +95,7 @@ const linkOrCopy = async (from: string, to: string): Promise<void> => {
     await link(from, to)
   } catch (error) {
     if (!['EXDEV', 'EPERM', 'EMLINK'].includes(errnoOf(error))) throw error
-    await copyWhole(from, to)
+    await copyWithMetadata(from, to)
   }
 }
 
@@ -103,24 +103,31 @@ const linkOrCopy = async (from: string, to: string): Promise<void> => {
  * Removes a path recursively within one device. Throws at a mount of another file system, leaving its parent
  * folders in place.
  */
-const removeBelow = async (path: string, device: number): Promise<void> => {
-  const stats = await orNull(lstat(path))
+const removeRecursively = async (path: string, device: number): Promise<void> => {
+  const stats = await nullIfMissing(lstat(path))
   if (stats === null) return
   if (stats.dev !== device) throw new Error(`${path} is on another file system`)
   if (!stats.isDirectory()) return unlink(path)
-  for (const name of await readdir(path)) await removeBelow(`${path}/${name}`, device)
+  for (const name of await readdir(path)) await removeRecursively(`${path}/${name}`, device)
   await rmdir(path)
 }
 
 /** Includes EROFS, which the kernel returns for a read-only /usr. */
-const NOT_EMPTY: ReadonlySet<string> = new Set(['ENOTEMPTY', 'EEXIST', 'EBUSY', 'ENOTDIR', 'ENOENT', 'EROFS'])
+const IGNORED_RMDIR_CODES: ReadonlySet<string> = new Set([
+  'ENOTEMPTY',
+  'EEXIST',
+  'EBUSY',
+  'ENOTDIR',
+  'ENOENT',
+  'EROFS',
+])
 
 const removeIfEmpty = async (path: string): Promise<boolean> => {
   try {
     await rmdir(path)
     return true
   } catch (error) {
-    if (NOT_EMPTY.has(errnoOf(error))) return false
+    if (IGNORED_RMDIR_CODES.has(errnoOf(error))) return false
     throw error
   }
 }
@@ -129,48 +136,50 @@ const removeIfEmpty = async (path: string): Promise<boolean> => {
 export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesReader> => {
   const at = (path: AbsolutePath): string => `${root}${path}`
   const makeFolder = async (path: AbsolutePath, mode: number): Promise<void> => {
-    if ((await orNull(lstat(at(path)))) !== null) return
-    if (path !== '/') await makeFolder(folderOf(path), 0o755)
+    if ((await nullIfMissing(lstat(at(path)))) !== null) return
+    if (path !== '/') await makeFolder(parentFolderOf(path), 0o755)
     await mkdir(at(path), { mode })
     await chmod(at(path), mode)
-    await syncFolder(at(folderOf(path)))
+    await syncFolder(at(parentFolderOf(path)))
   }
-  const changed = async (path: AbsolutePath, change: () => Promise<unknown>): Promise<void> => {
-    await makeFolder(folderOf(path), 0o755)
+  const changeDurably = async (path: AbsolutePath, change: () => Promise<unknown>): Promise<void> => {
+    await makeFolder(parentFolderOf(path), 0o755)
     await change()
-    await syncFolder(at(folderOf(path)))
+    await syncFolder(at(parentFolderOf(path)))
   }
   const replace = (path: AbsolutePath, make: (name: string) => Promise<void>): Promise<void> =>
-    changed(path, () =>
-      tidied(at(path), async () => {
-        const name = temporary(at(path))
-        await orNull(unlink(name))
+    changeDurably(path, () =>
+      withTemporaryCleanup(at(path), async () => {
+        const name = temporaryPathOf(at(path))
+        await nullIfMissing(unlink(name))
         await make(name)
         await rename(name, at(path))
-        await orNull(unlink(name)) // Renaming one hard link over another to the same file does nothing and leaves both.
+        await nullIfMissing(unlink(name)) // Renaming one hard link over another to the same file does nothing and leaves both.
       }),
     )
   return {
     makeFolder,
     write: (path, content, mode) =>
-      changed(path, () => tidied(at(path), () => writeWhole(at(path), content, mode))),
+      changeDurably(path, () =>
+        withTemporaryCleanup(at(path), () => writeAtomically(at(path), content, mode)),
+      ),
     remove: async (path) => {
-      await orNull(unlink(temporary(at(path)))) // Also remove a temporary file left by a crash.
-      if ((await orNull(lstat(at(path)))) === null) return
-      await changed(path, () => orNull(unlink(at(path))))
+      await nullIfMissing(unlink(temporaryPathOf(at(path)))) // Also remove a temporary file left by a crash.
+      if ((await nullIfMissing(lstat(at(path)))) === null) return
+      await changeDurably(path, () => nullIfMissing(unlink(at(path))))
     },
     removeEmpty: (path) => removeIfEmpty(at(path)),
     removeTree: async (path) => {
-      const stats = await orNull(lstat(at(path)))
-      if (stats !== null) await changed(path, () => removeBelow(at(path), stats.dev))
+      const stats = await nullIfMissing(lstat(at(path)))
+      if (stats !== null) await changeDurably(path, () => removeRecursively(at(path), stats.dev))
     },
     rename: (from, to) =>
-      changed(to, async () => {
+      changeDurably(to, async () => {
         await rename(at(from), at(to))
-        await syncFolder(at(folderOf(from)))
+        await syncFolder(at(parentFolderOf(from)))
       }),
     symlink: (target, path) => replace(path, (name) => symlink(target, name)),
-    setMode: (path, mode) => changed(path, () => chmod(at(path), mode)),
+    setMode: (path, mode) => changeDurably(path, () => chmod(at(path), mode)),
     duplicate: (from, to) => replace(to, (name) => linkOrCopy(at(from), name)),
     copy: (from, to) => replace(to, (name) => copyBytes(at(from), name)),
   }

@@ -3,7 +3,7 @@ import type { HardwareSection } from '@drover/protocol'
 import { cpu, mem } from 'systeminformation'
 import { readDisks } from '../read-disks.ts'
 import { readMachine } from '../read-machine.ts'
-import { inTime } from '../in-time.ts'
+import { withTimeoutOrNull } from '../in-time.ts'
 import { MIB } from '../../core/space.ts'
 
 /**
@@ -13,8 +13,8 @@ import { MIB } from '../../core/space.ts'
 export const collectHardware = async (): Promise<HardwareSection> => {
   const [machine, processor, memory, disks] = await Promise.all([
     readMachine(),
-    inTime(cpu),
-    inTime(mem),
+    withTimeoutOrNull(cpu),
+    withTimeoutOrNull(mem),
     readDisks(),
   ])
   const brand = [processor?.manufacturer, processor?.brand]

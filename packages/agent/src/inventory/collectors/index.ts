@@ -1,12 +1,12 @@
 import type { SectionName } from '@drover/protocol'
-import type { Collector } from '../collector.ts'
+import type { InventoryCollector } from '../collector.ts'
 import { collectHardware } from './hardware.ts'
 import { collectNetwork } from './network.ts'
-import { collectState } from './state.ts'
+import { collectHostState } from './state.ts'
 
 /** One collector for each section of the inventory. */
-export const COLLECTORS = {
+export const INVENTORY_COLLECTORS = {
   hardware: collectHardware,
   network: collectNetwork,
-  state: collectState,
-} as const satisfies { readonly [S in SectionName]: Collector<S> }
+  state: collectHostState,
+} as const satisfies { readonly [S in SectionName]: InventoryCollector<S> }

@@ -1,20 +1,20 @@
 import { access, readdir } from 'node:fs/promises'
 import type { NetworkSection } from '@drover/protocol'
-import { networkSection } from '../../core/inventory/network-section.ts'
+import { buildNetworkSection } from '../../core/inventory/network-section.ts'
 import { parseIpAddr } from '../../core/parse/ip-addr.ts'
 import { parseIpRoute, parseRouteGet } from '../../core/parse/ip-route.ts'
 import { parseVpnPorts } from '../../core/parse/vpn-ports.ts'
 import { absolutePath } from '../../host/path.ts'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 
 /** External addresses for `ip route get`, which sends no packets. */
-const OUTSIDE = { 4: '1.1.1.1', 6: '2606:4700:4700::1111' } as const
+const EXTERNAL_ADDRESSES = { 4: '1.1.1.1', 6: '2606:4700:4700::1111' } as const
 
 /**
  * Collects NICs, addresses, routes and the default route from `ip -j` and /sys/class/net. Throws if iproute2
  * fails.
  */
-export const collectNetwork = async (tools: CollectorTools): Promise<NetworkSection> => {
+export const collectNetwork = async (tools: CollectorContext): Promise<NetworkSection> => {
   const ip = (...args: readonly string[]): Promise<string> => runIp(tools, args)
   const links = parseIpAddr(await ip('-d', 'addr'))
   const routes = [
@@ -22,8 +22,8 @@ export const collectNetwork = async (tools: CollectorTools): Promise<NetworkSect
     ...parseIpRoute(await ip('-6', 'route', 'show', 'table', 'all').catch(() => ''), 6),
   ]
   const family = routes.some((route) => route.family === 4 && route.dst === 'default') ? 4 : 6
-  const kernel = parseRouteGet(await ip('route', 'get', OUTSIDE[family]).catch(() => ''))
-  return networkSection({
+  const kernel = parseRouteGet(await ip('route', 'get', EXTERNAL_ADDRESSES[family]).catch(() => ''))
+  return buildNetworkSection({
     links,
     routes,
     physical: await physicalLinks(),
@@ -32,13 +32,13 @@ export const collectNetwork = async (tools: CollectorTools): Promise<NetworkSect
   })
 }
 
-const vpnPorts = async ({ host }: CollectorTools): Promise<ReadonlyMap<string, number>> =>
+const vpnPorts = async ({ host }: CollectorContext): Promise<ReadonlyMap<string, number>> =>
   parseVpnPorts(
     (await host.tools.has('wg')) ? (await host.tools.read('wg', ['show', 'all', 'listen-port'])).stdout : '',
     (await host.files.text(absolutePath('/etc/default/tailscaled'))) ?? '',
   )
 
-const runIp = async ({ host }: CollectorTools, args: readonly string[]): Promise<string> => {
+const runIp = async ({ host }: CollectorContext, args: readonly string[]): Promise<string> => {
   const { code, stdout, stderr } = await host.tools.read('ip', ['-j', ...args])
   if (code !== 0) throw new Error(`ip -j ${args.join(' ')}: ${stderr.trim().slice(0, 200)}`)
   return stdout

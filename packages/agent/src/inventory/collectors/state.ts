@@ -1,43 +1,46 @@
 import { release } from 'node:os'
-import { DROVER, type HostStateSection } from '@drover/protocol'
-import { foreignK3s, K3S_TRACES } from '../../core/inventory/foreign-k3s.ts'
+import { DROVER_LAYOUT, type HostStateSection } from '@drover/protocol'
+import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from '../../core/inventory/foreign-k3s.ts'
 import { KERNEL_DEFAULTS, sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { K3S_MODULES, kernelModules } from '../../core/inventory/kernel-modules.ts'
-import { parseProcSockets, type Socket } from '../../core/parse/proc-sockets.ts'
-import type { CollectorTools } from '../collector.ts'
-import { existing } from '../existing.ts'
-import { heldPorts } from '../held-ports.ts'
-import { inTime } from '../in-time.ts'
-import { readCertificates } from '../read-certificates.ts'
+import { K3S_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
+import { parseProcSockets, type ListeningSocket } from '../../core/parse/proc-sockets.ts'
+import type { CollectorContext } from '../collector.ts'
+import { existingPaths } from '../existing.ts'
+import { readPortConflicts } from '../held-ports.ts'
+import { withTimeoutOrNull } from '../in-time.ts'
+import { readK3sCertificates } from '../read-certificates.ts'
 import { readDataDisk } from '../read-data-disk.ts'
-import { readExisting } from '../read-existing.ts'
+import { readExistingK3s } from '../read-existing.ts'
 import { readText } from '../read-text.ts'
-import { socketOwners } from '../socket-owners.ts'
-import { readTraits } from '../traits/index.ts'
+import { findSocketOwners } from '../socket-owners.ts'
+import { readHostTraits } from '../traits/index.ts'
 
 /** Reading an existing k3s hashes its binary in a low-priority process, which is slow on a busy host. */
-const EXISTING_MS = 20_000
+const EXISTING_K3S_TIMEOUT_MS = 20_000
 
-const MARKS = [DROVER.installed, DROVER.claim]
+const MARKER_FILES = [DROVER_LAYOUT.installed, DROVER_LAYOUT.claim]
 
 /** Collects cgroups, kernel modules, ports, any unmanaged k3s, sysctls and the data disk. */
-export const collectState = async (tools: CollectorTools): Promise<HostStateSection> => {
-  const marksBefore = await existing(MARKS)
-  const traces = await existing(K3S_TRACES)
+export const collectHostState = async (tools: CollectorContext): Promise<HostStateSection> => {
+  const markersBefore = await existingPaths(MARKER_FILES)
+  const traces = await existingPaths(K3S_INSTALL_INDICATORS)
   // A step may be running. It writes markers before installing and deletes them after uninstalling, so a
   // marker in either check counts.
-  const marked = marksBefore.size > 0 || (await existing(MARKS)).size > 0
-  const foreign = foreignK3s(traces, marked)
-  const found = foreign.length === 0 ? null : await inTime(() => readExisting(tools), EXISTING_MS)
+  const isManaged = markersBefore.size > 0 || (await existingPaths(MARKER_FILES)).size > 0
+  const unmanaged = findUnmanagedK3sFiles(traces, isManaged)
+  const found =
+    unmanaged.length === 0
+      ? null
+      : await withTimeoutOrNull(() => readExistingK3s(tools), EXISTING_K3S_TIMEOUT_MS)
   return {
-    cgroup: (await existing(['/sys/fs/cgroup/cgroup.controllers'])).size > 0 ? 'v2' : 'v1',
+    cgroup: (await existingPaths(['/sys/fs/cgroup/cgroup.controllers'])).size > 0 ? 'v2' : 'v1',
     modules: await readModules(),
-    usedPorts: [...(await readPorts(tools, marked))],
-    foreignK3s: [...foreign],
+    usedPorts: [...(await readPorts(tools, isManaged))],
+    foreignK3s: [...unmanaged],
     kernel: await readKernel(),
     data: await readDataDisk(tools),
-    traits: await readTraits(tools),
-    certificates: await readCertificates(tools),
+    traits: await readHostTraits(tools),
+    certificates: await readK3sCertificates(tools),
     ...(found === null ? {} : { existing: found }),
   }
 }
@@ -49,16 +52,16 @@ const readModules = async (): Promise<HostStateSection['modules']> => {
       readText(path, 8_388_608),
     ),
   )
-  return kernelModules({
+  return kernelModuleStates({
     loaded: loaded ?? null,
     builtin: builtin ?? null,
     available: available ?? null,
-    signs: await existing(Object.values(K3S_MODULES)),
+    existingPaths: await existingPaths(Object.values(K3S_MODULES)),
   })
 }
 
-const readSockets = async (): Promise<readonly Socket[]> => {
-  const read = async (proto: 'tcp' | 'udp', file: string): Promise<readonly Socket[]> =>
+const readSockets = async (): Promise<readonly ListeningSocket[]> => {
+  const read = async (proto: 'tcp' | 'udp', file: string): Promise<readonly ListeningSocket[]> =>
     parseProcSockets(proto, (await readText(`/proc/net/${file}`, 16_777_216)) ?? '')
   const all = await Promise.all([
     read('tcp', 'tcp'),
@@ -69,11 +72,11 @@ const readSockets = async (): Promise<readonly Socket[]> => {
   return all.flat()
 }
 
-const readPorts = (tools: CollectorTools, marked: boolean): Promise<readonly string[]> =>
-  heldPorts({
+const readPorts = (tools: CollectorContext, isManaged: boolean): Promise<readonly string[]> =>
+  readPortConflicts({
     sockets: readSockets,
-    owners: (inodes) => socketOwners(inodes, marked),
-    ourK3sRuns: async () => marked && (await ourK3sRuns(tools)),
+    owners: (inodes) => findSocketOwners(inodes, isManaged),
+    ourK3sRuns: async () => isManaged && (await ourK3sRuns(tools)),
   })
 
 const FLANNEL = '/sys/class/net/flannel.1'
@@ -83,8 +86,8 @@ const FLANNEL = '/sys/class/net/flannel.1'
  * systemd forgets a stopped and disabled unit, so also check the interface, which keeps its UDP port bound in
  * the kernel.
  */
-const ourK3sRuns = async (tools: CollectorTools): Promise<boolean> => {
-  if ((await existing([FLANNEL])).size > 0) return true
+const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
+  if ((await existingPaths([FLANNEL])).size > 0) return true
   const units = await Promise.all([tools.host.units.state('k3s'), tools.host.units.state('k3s-agent')])
   return units.some((unit) => unit.invocation !== '')
 }

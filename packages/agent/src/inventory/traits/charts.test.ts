@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 import { readStuckCharts } from './charts.ts'
 
 const NOW = Date.parse('2026-12-20T03:00:00Z')
-const toolsOf = (answer: object | null): CollectorTools =>
-  ({ now: () => NOW, host: { kube: { look: async () => answer } } }) as unknown as CollectorTools
+const toolsOf = (answer: object | null): CollectorContext =>
+  ({ now: () => NOW, host: { kube: { get: async () => answer } } }) as unknown as CollectorContext
 
 /** Returns a Job object that started the given number of minutes ago. */
 const job = (name: string, minutes: number, status: object = {}): object => ({

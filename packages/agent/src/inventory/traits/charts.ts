@@ -1,11 +1,12 @@
 import * as z from 'zod'
-import { jsonAs } from '../../core/parse/json-as.ts'
-import type { CollectorTools } from '../collector.ts'
+import { parseJsonAs } from '../../core/parse/json-as.ts'
+import type { CollectorContext } from '../collector.ts'
 
 /** The jobs that k3s uses to install Helm charts, including its bundled ones. */
-const JOBS = '/apis/batch/v1/namespaces/kube-system/jobs?labelSelector=helmcharts.helm.cattle.io/chart'
+const HELM_JOBS_PATH =
+  '/apis/batch/v1/namespaces/kube-system/jobs?labelSelector=helmcharts.helm.cattle.io/chart'
 /** A Helm job retries a thousand times before it fails, so elapsed time is used to detect a stuck one. */
-const LONG = 600_000
+const STUCK_AFTER_MS = 600_000
 const PREFIX = 'helm-install-'
 
 const JobsSchema = z.object({
@@ -19,17 +20,15 @@ const JobsSchema = z.object({
   ),
 })
 
-/**
- * Lists the Helm charts that k3s keeps failing to install or upgrade. Returns null if no API server responds.
- */
-export const readStuckCharts = async ({ host, now }: CollectorTools): Promise<string[] | null> => {
-  const answer = await host.kube.look({ who: 'admin', port: 6443 }, JOBS)
-  const jobs = answer?.status === 200 ? jsonAs(JobsSchema, answer.body) : null
+/** Lists the Helm charts that k3s keeps failing to install or upgrade. Returns null if no API server responds. */
+export const readStuckCharts = async ({ host, now }: CollectorContext): Promise<string[] | null> => {
+  const response = await host.kube.get({ who: 'admin', port: 6443 }, HELM_JOBS_PATH)
+  const jobs = response?.status === 200 ? parseJsonAs(JobsSchema, response.body) : null
   return (
     jobs?.items
       .filter(({ metadata: { name }, status: { startTime, succeeded } }) => {
         const began = startTime === undefined ? now() : Date.parse(startTime)
-        return name.startsWith(PREFIX) && succeeded === 0 && now() - began > LONG
+        return name.startsWith(PREFIX) && succeeded === 0 && now() - began > STUCK_AFTER_MS
       })
       .map(({ metadata: { name } }) => name.slice(PREFIX.length, 200))
       .slice(0, 16) ?? null

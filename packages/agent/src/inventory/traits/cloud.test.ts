@@ -1,6 +1,6 @@
-import { toolsWith } from '@drover/test/kit/fake-host/collector-tools.ts'
+import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
-import { readCloud } from './cloud.ts'
+import { detectCloudProvider } from './cloud.ts'
 
 it.each([
   ['Hetzner', 'vServer', 'Hetzner Cloud'],
@@ -13,5 +13,5 @@ it.each([
     '/sys/class/dmi/id/sys_vendor': `${vendor}\n`,
     '/sys/class/dmi/id/product_name': `${product}\n`,
   }
-  expect(await readCloud(await toolsWith(files))).toBe(cloud)
+  expect(await detectCloudProvider(await createCollectorTools(files))).toBe(cloud)
 })

@@ -1,7 +1,7 @@
 import { absolutePath } from '../../host/path.ts'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 
-const FIELDS = ['sys_vendor', 'product_name', 'chassis_asset_tag']
+const DMI_FIELDS = ['sys_vendor', 'product_name', 'chassis_asset_tag']
 
 /**
  * DMI values of clouds that route by their own address tables and ignore ARP. Only the asset tag
@@ -17,9 +17,11 @@ const CLOUDS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Returns the host's cloud provider if it is one that ignores ARP, and null otherwise. */
-export const readCloud = async ({ host }: CollectorTools): Promise<string | null> => {
-  const said = await Promise.all(
-    FIELDS.map(async (field) => (await host.files.text(absolutePath(`/sys/class/dmi/id/${field}`)))?.trim()),
+export const detectCloudProvider = async ({ host }: CollectorContext): Promise<string | null> => {
+  const values = await Promise.all(
+    DMI_FIELDS.map(async (field) =>
+      (await host.files.text(absolutePath(`/sys/class/dmi/id/${field}`)))?.trim(),
+    ),
   )
-  return Object.entries(CLOUDS).find(([, signs]) => signs.every((sign) => said.includes(sign)))?.[0] ?? null
+  return Object.entries(CLOUDS).find(([, signs]) => signs.every((sign) => values.includes(sign)))?.[0] ?? null
 }

@@ -1,4 +1,4 @@
-import { toolsWith } from '@drover/test/kit/fake-host/collector-tools.ts'
+import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
 import { readDhcpRanges } from './dhcp.ts'
 
@@ -20,6 +20,8 @@ it.each([
     '// "pool": "10.9.0.1-10.9.0.9"\n{ "pool": "10.0.0.100 - 10.0.0.200" }',
   ],
 ])('reports the DHCP ranges of %s only while it is running', async (unit, path, text) => {
-  expect(await readDhcpRanges(await toolsWith({ [path]: text }, unit))).toEqual(['10.0.0.100-10.0.0.200'])
-  expect(await readDhcpRanges(await toolsWith({ [path]: text }))).toBeNull()
+  expect(await readDhcpRanges(await createCollectorTools({ [path]: text }, unit))).toEqual([
+    '10.0.0.100-10.0.0.200',
+  ])
+  expect(await readDhcpRanges(await createCollectorTools({ [path]: text }))).toBeNull()
 })

@@ -1,18 +1,18 @@
 import { readdir, readFile } from 'node:fs/promises'
-import { type HostTraits, K3S } from '@drover/protocol'
-import { gpuVendors, pageKb } from '../../core/inventory/gpus.ts'
-import { existing } from '../existing.ts'
+import { type HostTraits, K3S_LAYOUT } from '@drover/protocol'
+import { gpuVendors, parsePageSizeKb } from '../../core/inventory/gpus.ts'
+import { existingPaths } from '../existing.ts'
 import { readText } from '../read-text.ts'
 
 const DEVICES = '/sys/bus/pci/devices'
-const word = async (path: string): Promise<string> => ((await readText(path, 64)) ?? '').trim()
+const readTrimmed = async (path: string): Promise<string> => ((await readText(path, 64)) ?? '').trim()
 
 export const readGpus = async (): Promise<NonNullable<HostTraits['gpus']>> => {
   const names = await readdir(DEVICES).catch(() => [])
   const devices = await Promise.all(
     names.map(async (name) => ({
-      class: await word(`${DEVICES}/${name}/class`),
-      vendor: await word(`${DEVICES}/${name}/vendor`),
+      class: await readTrimmed(`${DEVICES}/${name}/class`),
+      vendor: await readTrimmed(`${DEVICES}/${name}/vendor`),
     })),
   )
   return gpuVendors(devices, (await readText('/sys/firmware/devicetree/base/compatible', 1_024)) ?? '')
@@ -27,13 +27,14 @@ const RUNTIMES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'].
  * Reads whether the NVIDIA container runtime is installed and whether k3s detected it. The containerd config
  * from k3s's last start lists every runtime that it found.
  */
-export const readNvidia = async (): Promise<NonNullable<HostTraits['nvidia']>> => {
-  const isThere = (await existing(RUNTIMES)).size > 0
-  const settings = await readText(`${K3S.data}/agent/etc/containerd/config.toml`)
+export const readNvidiaRuntime = async (): Promise<NonNullable<HostTraits['nvidia']>> => {
+  const isInstalled = (await existingPaths(RUNTIMES)).size > 0
+  const settings = await readText(`${K3S_LAYOUT.data}/agent/etc/containerd/config.toml`)
   return {
-    runtime: isThere,
+    runtime: isInstalled,
     ...(settings === null ? {} : { known: settings.includes('nvidia-container-runtime') }),
   }
 }
 
-export const readPageKb = async (): Promise<number | null> => pageKb(await readFile('/proc/self/auxv'))
+export const readPageSizeKb = async (): Promise<number | null> =>
+  parsePageSizeKb(await readFile('/proc/self/auxv'))

@@ -1,7 +1,7 @@
 import type { HostTraits } from '@drover/protocol'
 import { longhornVolumes } from '../../core/k3s/longhorn.ts'
 import { readLonghorn } from '../../host/read/longhorn.ts'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 
 const MAX = { groups: 64, nodes: 8, names: 5 }
 
@@ -11,7 +11,7 @@ const MAX = { groups: 64, nodes: 8, names: 5 }
  */
 export const readLonghornVolumes = async ({
   host,
-}: CollectorTools): Promise<NonNullable<HostTraits['longhornVolumes']> | null> => {
+}: CollectorContext): Promise<NonNullable<HostTraits['longhornVolumes']> | null> => {
   const lists = await readLonghorn(host.kube)
   if (lists === null || lists.replicas.length === 0) return null
   return [...Map.groupBy(longhornVolumes(lists), ({ nodes }) => nodes.join(' '))]

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 import { readEditedManifests } from './manifests.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-manifests-'))
@@ -17,7 +17,7 @@ const write = (name: string, after: number): void => {
 }
 
 it('lists bundled manifests whose modification time differs from the rest', async () => {
-  const tools = { data } as CollectorTools
+  const tools = { data } as CollectorContext
   expect(await readEditedManifests(tools)).toEqual([])
   mkdirSync(join(folder, 'metrics-server'), { recursive: true })
   const names = ['ccm', 'coredns', 'metrics-server/auth-reader', 'rolebindings', 'runtimes', 'traefik']

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 
 /** The manifests that k3s bundles and rewrites each time it starts as a server. */
 const PACKAGED = [
@@ -20,9 +20,9 @@ const PACKAGED = [
 ]
 
 /** k3s writes them in quick succession, but a slow disk may take this long. */
-const TOGETHER = 10_000
+const WRITE_WINDOW_MS = 10_000
 
-const timeOf = async (path: string): Promise<number | null> =>
+const modifiedTimeOf = async (path: string): Promise<number | null> =>
   stat(path).then(
     ({ mtimeMs }) => mtimeMs,
     () => null,
@@ -32,14 +32,14 @@ const timeOf = async (path: string): Promise<number | null> =>
  * Lists the bundled manifests that were edited since k3s wrote them. The median modification time stands in
  * for k3s's start, so a wrong clock doesn't matter. Manifests with a `.skip` file are unused and ignored.
  */
-export const readEditedManifests = async ({ data }: CollectorTools): Promise<string[]> => {
+export const readEditedManifests = async ({ data }: CollectorContext): Promise<string[]> => {
   const folder = join(data, 'server/manifests')
   const read = await Promise.all(
-    PACKAGED.map(async (name) => ({ name, at: await timeOf(join(folder, name)) })),
+    PACKAGED.map(async (name) => ({ name, at: await modifiedTimeOf(join(folder, name)) })),
   )
   const found = read.flatMap(({ name, at }) => (at === null ? [] : [{ name, at }]))
   const started = found.map(({ at }) => at).toSorted((a, b) => a - b)[Math.floor(found.length / 2)] ?? 0
-  const others = found.filter(({ at }) => Math.abs(at - started) > TOGETHER)
-  const skipped = await Promise.all(others.map(({ name }) => timeOf(join(folder, `${name}.skip`))))
+  const others = found.filter(({ at }) => Math.abs(at - started) > WRITE_WINDOW_MS)
+  const skipped = await Promise.all(others.map(({ name }) => modifiedTimeOf(join(folder, `${name}.skip`))))
   return others.filter((_, index) => skipped[index] === null).map(({ name }) => name)
 }

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { CollectorTools } from '../collector.ts'
-import { readOldData } from './old-data.ts'
+import type { CollectorContext } from '../collector.ts'
+import { readOldK3sData } from './old-data.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-old-data-'))
 afterAll(() => rmSync(data, { recursive: true }))
@@ -16,9 +16,9 @@ const write = (path: string, mb: number): void => {
 }
 
 it('measures the disk space of unused k3s releases, old etcd data, old certificates and images', async () => {
-  const tools = { data } as CollectorTools
+  const tools = { data } as CollectorContext
   const nothing = { releases: { mb: 0, folders: [] }, etcdMb: 0, certificatesMb: 0, imagesMb: 0 }
-  expect(await readOldData(tools)).toEqual(nothing)
+  expect(await readOldK3sData(tools)).toEqual(nothing)
   const releases = ['a', 'b', 'c', 'd', 'e'].map((digit) => digit.repeat(64))
   for (const release of releases) write(`data/${release}/bin/k3s`, 3)
   const [current = '', previous = '', named = '', ...old] = releases
@@ -33,7 +33,7 @@ it('measures the disk space of unused k3s releases, old etcd data, old certifica
   write('agent/tls-1766200000/client-ca.crt', 1)
   write('server/tls/client-ca.crt', 1)
   write('agent/containerd/io.containerd.content.v1.content/blobs/sha256/0a', 7)
-  expect(await readOldData(tools)).toEqual({
+  expect(await readOldK3sData(tools)).toEqual({
     releases: { mb: 6, folders: old },
     etcdMb: 5,
     certificatesMb: 2,

@@ -2,14 +2,14 @@ import { readdir, readlink, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import { MIB } from '../../core/space.ts'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 import { readText } from '../read-text.ts'
 
 type OldData = NonNullable<HostTraits['oldData']>
 
 /** Each k3s release unpacks into its own folder, and k3s never deletes them. */
 const RELEASE = /^[0-9a-f]{64}$/
-const MOST = 8
+const MAX_RELEASES = 8
 
 const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() => [])
 
@@ -34,13 +34,13 @@ const mbOf = async (folder: string, name: RegExp): Promise<number> => {
  * Lists the executables of running processes. Containers keep using the shim of the k3s release that started
  * them.
  */
-const readRunning = async (): Promise<readonly string[]> => {
+const readRunningExecutables = async (): Promise<readonly string[]> => {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name))
   return Promise.all(pids.map((pid) => readlink(`/proc/${pid}/exe`).catch(() => '')))
 }
 
 /** Finds unpacked k3s releases that can be deleted: not current, not previous and not in use. */
-const readReleases = async (data: string): Promise<OldData['releases']> => {
+const readUnusedReleases = async (data: string): Promise<OldData['releases']> => {
   const folder = join(data, 'data')
   const links = await Promise.all(
     ['current', 'previous'].map((name) => readlink(join(folder, name)).catch(() => '')),
@@ -49,20 +49,18 @@ const readReleases = async (data: string): Promise<OldData['releases']> => {
   const others = (await namesIn(folder)).filter(
     (name) => RELEASE.test(name) && !links.map((link) => basename(link)).includes(name),
   )
-  const running = others.length === 0 ? [] : await readRunning()
+  const running = others.length === 0 ? [] : await readRunningExecutables()
   const unused = others.filter(
     (name) => !settings.includes(name) && !running.some((program) => program.includes(`/${name}/`)),
   )
-  const named = unused.toSorted().slice(0, MOST)
+  const named = unused.toSorted().slice(0, MAX_RELEASES)
   const sizes = await Promise.all(named.map((name) => bytesIn(join(folder, name))))
   return { mb: Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB), folders: named }
 }
 
-/**
- * Measures the disk space that k3s uses for old releases, old etcd data, old certificates and image blobs.
- */
-export const readOldData = async ({ data }: CollectorTools): Promise<OldData> => ({
-  releases: await readReleases(data),
+/** Measures the disk space that k3s uses for old releases, old etcd data, old certificates and image blobs. */
+export const readOldK3sData = async ({ data }: CollectorContext): Promise<OldData> => ({
+  releases: await readUnusedReleases(data),
   etcdMb: await mbOf(join(data, 'server/db'), /^etcd-old-\d+$/),
   certificatesMb:
     (await mbOf(join(data, 'server'), /^tls-\d+$/)) + (await mbOf(join(data, 'agent'), /^tls-\d+$/)),

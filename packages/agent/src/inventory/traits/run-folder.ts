@@ -2,7 +2,7 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import * as z from 'zod'
-import { jsonAs } from '../../core/parse/json-as.ts'
+import { parseJsonAs } from '../../core/parse/json-as.ts'
 import { MIB } from '../../core/space.ts'
 import { readText } from '../read-text.ts'
 
@@ -20,7 +20,7 @@ const SpecSchema = z.object({
 })
 
 const podOf = async (folder: string): Promise<string | null> => {
-  const spec = jsonAs(SpecSchema, (await readText(join(folder, 'config.json'))) ?? '')
+  const spec = parseJsonAs(SpecSchema, (await readText(join(folder, 'config.json'))) ?? '')
   if (spec === null) return null
   const { annotations } = spec
   return `${annotations['io.kubernetes.cri.sandbox-namespace']}/${annotations['io.kubernetes.cri.sandbox-name']}`
@@ -30,7 +30,7 @@ const podOf = async (folder: string): Promise<string | null> => {
  * Finds the largest runc log of any container. Each failed command in a container, such as a probe, adds to
  * it.
  */
-const readLargest = async (run: string): Promise<RunFolder['log'] | null> => {
+const readLargestRuncLog = async (run: string): Promise<RunFolder['log'] | null> => {
   const containers = join(run, CONTAINERS)
   const ids = await readdir(containers).catch(() => [])
   const sizes = await Promise.all(
@@ -46,9 +46,9 @@ const readLargest = async (run: string): Promise<RunFolder['log'] | null> => {
 }
 
 /** Reads the free space of a /run file system and the largest pod log in it. */
-export const readRunIn = async (run: string): Promise<RunFolder> => {
+export const readRunFolderUsageAt = async (run: string): Promise<RunFolder> => {
   const { bsize, blocks, bavail, files, ffree } = await statfs(run)
-  const log = await readLargest(run)
+  const log = await readLargestRuncLog(run)
   return {
     mb: Math.floor((blocks * bsize) / MIB),
     freeMb: Math.floor((bavail * bsize) / MIB),
@@ -62,5 +62,5 @@ export const readRunIn = async (run: string): Promise<RunFolder> => {
  * Reads the usage of `/run`, a small tmpfs that stops containers from starting when it is full. Returns null
  * if it isn't a tmpfs.
  */
-export const readRun = async (): Promise<RunFolder | null> =>
-  (await statfs('/run')).type === TMPFS ? readRunIn('/run') : null
+export const readRunFolderUsage = async (): Promise<RunFolder | null> =>
+  (await statfs('/run')).type === TMPFS ? readRunFolderUsageAt('/run') : null

@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 import { readPinnedTemplates } from './templates.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-templates-'))
 afterAll(() => rmSync(data, { recursive: true }))
 
 it('finds only the containerd templates that hard-code a k3s release folder', async () => {
-  const tools = { data } as CollectorTools
+  const tools = { data } as CollectorContext
   expect(await readPinnedTemplates(tools)).toEqual([])
   const folder = join(data, 'agent/etc/containerd')
   mkdirSync(folder, { recursive: true })

@@ -1,17 +1,17 @@
 import { join } from 'node:path'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 import { readText } from '../read-text.ts'
 
 const NAMES = ['config.toml.tmpl', 'config-v3.toml.tmpl']
 /** Each k3s release unpacks into its own folder. */
-const OF_ONE_RELEASE = /\/data\/[0-9a-f]{64}\//
+const RELEASE_PATH_PATTERN = /\/data\/[0-9a-f]{64}\//
 
 /**
  * Lists containerd config templates that hard-code one k3s release's folder, because they were copied from
  * generated config. After an upgrade they point at the old release.
  */
-export const readPinnedTemplates = async ({ data }: CollectorTools): Promise<string[]> => {
+export const readPinnedTemplates = async ({ data }: CollectorContext): Promise<string[]> => {
   const paths = NAMES.map((name) => join(data, 'agent/etc/containerd', name))
   const texts = await Promise.all(paths.map((path) => readText(path)))
-  return paths.filter((_, at) => OF_ONE_RELEASE.test(texts[at] ?? ''))
+  return paths.filter((_, at) => RELEASE_PATH_PATTERN.test(texts[at] ?? ''))
 }

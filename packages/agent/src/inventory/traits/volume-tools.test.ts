@@ -1,14 +1,14 @@
-import { toolsWith } from '@drover/test/kit/fake-host/collector-tools.ts'
+import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
 import { readVolumeTools } from './volume-tools.ts'
 
 it('reports whether iscsid and multipathd are running, and the free space for Longhorn', async () => {
-  expect(await readVolumeTools(await toolsWith({}, 'iscsid.service'))).toMatchObject({
+  expect(await readVolumeTools(await createCollectorTools({}, 'iscsid.service'))).toMatchObject({
     iscsid: true,
     multipathd: false,
     freeMb: 953_674,
   })
-  expect(await readVolumeTools(await toolsWith({}, 'multipathd.service'))).toMatchObject({
+  expect(await readVolumeTools(await createCollectorTools({}, 'multipathd.service'))).toMatchObject({
     iscsid: false,
     multipathd: true,
   })

@@ -1,19 +1,19 @@
 import type { HostTraits } from '@drover/protocol'
 import { MIB } from '../../core/space.ts'
 import { absolutePath } from '../../host/path.ts'
-import type { CollectorTools } from '../collector.ts'
-import { existing } from '../existing.ts'
+import type { CollectorContext } from '../collector.ts'
+import { existingPaths } from '../existing.ts'
 
-const MOUNTS_NFS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
+const NFS_MOUNT_HELPERS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
 
 /** Checks the host services and disk space that Longhorn needs, and multipathd, which interferes with it. */
 export const readVolumeTools = async ({
   host,
-}: CollectorTools): Promise<NonNullable<HostTraits['volumeTools']>> => {
+}: CollectorContext): Promise<NonNullable<HostTraits['volumeTools']>> => {
   const runs = async (unit: string): Promise<boolean> => (await host.units.state(unit)).active === 'active'
   return {
     iscsid: await runs('iscsid.service'),
-    nfs: (await existing(MOUNTS_NFS)).size > 0,
+    nfs: (await existingPaths(NFS_MOUNT_HELPERS)).size > 0,
     multipathd: await runs('multipathd.service'),
     freeMb: Math.floor((await host.files.freeBytes(absolutePath('/var/lib/longhorn'))) / MIB),
   }

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { CollectorTools } from '../collector.ts'
-import { readVolumes } from './volumes.ts'
+import type { CollectorContext } from '../collector.ts'
+import { readLocalPathVolumes } from './volumes.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-volumes-'))
 afterAll(() => rmSync(data, { recursive: true }))
-const tools = { data } as CollectorTools
+const tools = { data } as CollectorContext
 const UID = '0b5c7a9e-3f64-4a0e-9d5e-6d6f1c0a2b11'
 
 const fill = (folder: string): void => {
@@ -16,21 +16,23 @@ const fill = (folder: string): void => {
 }
 
 it('lists non-empty local-path volumes by their claim', async () => {
-  expect(await readVolumes(tools)).toEqual({ count: 0, names: [] })
+  expect(await readLocalPathVolumes(tools)).toEqual({ count: 0, names: [] })
   fill(`pvc-${UID}_shop_data-db-0`)
   fill('by-hand')
   mkdirSync(join(data, 'storage', `pvc-${UID}_shop_empty`))
   writeFileSync(join(data, 'storage', 'file'), 'no volume')
-  expect(await readVolumes(tools)).toEqual({ count: 2, names: ['by-hand', 'shop/data-db-0'] })
+  expect(await readLocalPathVolumes(tools)).toEqual({ count: 2, names: ['by-hand', 'shop/data-db-0'] })
 })
 
 it('counts all local-path volumes but names only the first 32', async () => {
   for (let at = 0; at < 40; at += 1) fill(`pvc-${UID}_many_claim-${String(at)}`)
-  const { count, names } = await readVolumes(tools)
+  const { count, names } = await readLocalPathVolumes(tools)
   expect([count, names.length]).toEqual([42, 32])
 })
 
 it("throws when the storage folder can't be read", async () => {
   writeFileSync(join(data, 'other'), '')
-  await expect(readVolumes({ data: join(data, 'other') } as CollectorTools)).rejects.toThrow('ENOTDIR')
+  await expect(readLocalPathVolumes({ data: join(data, 'other') } as CollectorContext)).rejects.toThrow(
+    'ENOTDIR',
+  )
 })

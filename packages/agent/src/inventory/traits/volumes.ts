@@ -1,16 +1,16 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
-import type { CollectorTools } from '../collector.ts'
+import type { CollectorContext } from '../collector.ts'
 
 /** k3s's local-path provisioner names a volume's folder after its UID, namespace and claim. */
-const OF_CLAIM = /^pvc-[0-9a-f-]{36}_([^_]+)_(.+)$/
-const MOST = 32
+const VOLUME_FOLDER_PATTERN = /^pvc-[0-9a-f-]{36}_([^_]+)_(.+)$/
+const MAX_NAMES = 32
 
-const isFilled = async (folder: string): Promise<boolean> => (await readdir(folder)).length > 0
+const isNonEmpty = async (folder: string): Promise<boolean> => (await readdir(folder)).length > 0
 
 const nameOf = (folder: string): string => {
-  const [, namespace, claim] = OF_CLAIM.exec(folder) ?? []
+  const [, namespace, claim] = VOLUME_FOLDER_PATTERN.exec(folder) ?? []
   return (claim === undefined ? folder : `${namespace ?? ''}/${claim}`).slice(0, 200)
 }
 
@@ -18,14 +18,16 @@ const nameOf = (folder: string): string => {
  * Lists the local-path volumes whose data would be lost with this host's k3s. Folders named by a custom path
  * pattern count too, but empty folders don't.
  */
-export const readVolumes = async ({ data }: CollectorTools): Promise<NonNullable<HostTraits['volumes']>> => {
+export const readLocalPathVolumes = async ({
+  data,
+}: CollectorContext): Promise<NonNullable<HostTraits['volumes']>> => {
   const storage = join(data, 'storage')
   const entries = await readdir(storage, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return []
     throw error
   })
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
-  const filled = await Promise.all(folders.map((folder) => isFilled(join(storage, folder))))
+  const filled = await Promise.all(folders.map((folder) => isNonEmpty(join(storage, folder))))
   const names = folders.filter((_, at) => filled[at]).map(nameOf)
-  return { count: names.length, names: names.toSorted().slice(0, MOST) }
+  return { count: names.length, names: names.toSorted().slice(0, MAX_NAMES) }
 }

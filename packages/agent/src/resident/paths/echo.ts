@@ -1,30 +1,30 @@
 import { createSocket, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
-import type { Dialled } from '@drover/protocol/node'
+import type { DialResult } from '@drover/protocol/node'
 
 /**
  * A datagram starts with the probe's key and a sequence number. Only those bytes are echoed, so a reply is
  * never larger than its request.
  */
-export const ECHO = { key: 36, head: 38 } as const
+export const ECHO_LAYOUT = { key: 36, head: 38 } as const
 
 /** Creates an IPv4 or IPv6 UDP socket to match the address. */
 export const udpSocketFor = (ip: string): Socket => createSocket(isIPv6(ip) ? 'udp6' : 'udp4')
 
 /** The combined size of the IP and UDP headers. */
-const headersOf = (ip: string): number => (isIPv6(ip) ? 48 : 28)
+const headerBytesOf = (ip: string): number => (isIPv6(ip) ? 48 : 28)
 
-type Outcome = Dialled['outcome']
+type Outcome = DialResult['outcome']
 
 /** A UDP client for one echo responder. */
-export type Echo = {
+export type EchoClient = {
   /** Sends one IP packet of the given size, with fragmentation along the path forbidden. */
-  readonly ask: (bytes: number, withinMs: number) => Promise<Outcome>
+  readonly ping: (bytes: number, withinMs: number) => Promise<Outcome>
   readonly close: () => void
 }
 
 /** The source address, destination and probe key of an echo client. */
-export type EchoWay = {
+export type EchoTarget = {
   readonly key: string
   readonly from: string
   readonly ip: string
@@ -37,10 +37,8 @@ const outcomeOf = ({ code }: NodeJS.ErrnoException): Outcome | null => {
   return code === 'ECONNREFUSED' ? 'refused' : 'unreachable'
 }
 
-/**
- * Opens an echo client. The socket is connected so that the kernel delivers ICMP errors for the remote port.
- */
-export const openEcho = ({ key, from, ip, port }: EchoWay): Echo => {
+/** Opens an echo client. The socket is connected so that the kernel delivers ICMP errors for the remote port. */
+export const openEchoClient = ({ key, from, ip, port }: EchoTarget): EchoClient => {
   const socket = udpSocketFor(ip)
   const waiting = new Map<number, (outcome: Outcome) => void>()
   const connected = Promise.withResolvers<boolean>()
@@ -51,17 +49,17 @@ export const openEcho = ({ key, from, ip, port }: EchoWay): Echo => {
   }
   socket.on('error', fail).once('error', () => connected.resolve(false))
   socket.on('message', (data) => {
-    if (data.length === ECHO.head) waiting.get(data.readUInt16BE(ECHO.key))?.('open')
+    if (data.length === ECHO_LAYOUT.head) waiting.get(data.readUInt16BE(ECHO_LAYOUT.key))?.('open')
   })
   socket.bind({ address: from }, () =>
     socket.connect(port, ip, (error?: Error) => connected.resolve(error === undefined)),
   )
-  const ask: Echo['ask'] = async (bytes, withinMs) => {
+  const ask: EchoClient['ping'] = async (bytes, withinMs) => {
     if (!(await connected.promise)) return 'unreachable'
     const number = (count += 1)
-    const data = Buffer.alloc(Math.max(ECHO.head, bytes - headersOf(ip)))
+    const data = Buffer.alloc(Math.max(ECHO_LAYOUT.head, bytes - headerBytesOf(ip)))
     data.write(key)
-    data.writeUInt16BE(number, ECHO.key)
+    data.writeUInt16BE(number, ECHO_LAYOUT.key)
     const ended = Promise.withResolvers<Outcome>()
     // On a busy host the timer may fire while the reply is still unread, so pending I/O runs first.
     const timer = setTimeout(() => setImmediate(ended.resolve, 'timeout'), withinMs)
@@ -72,5 +70,5 @@ export const openEcho = ({ key, from, ip, port }: EchoWay): Echo => {
       waiting.delete(number)
     })
   }
-  return { ask, close: () => void socket.close() }
+  return { ping: ask, close: () => void socket.close() }
 }

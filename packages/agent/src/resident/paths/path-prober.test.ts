@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { loopbackHost } from '@drover/test/kit/resident/loopback-host.ts'
 import { expect, it, onTestFinished } from 'vitest'
-import { createPathProber, type PathProber, type ProbedHost } from './path-prober.ts'
+import { createPathProber, type PathProber, type HostNetworkInfo } from './path-prober.ts'
 
 const [FROM, TO] = ['127.0.71.1', '127.0.71.2']
 const PORTS = [
@@ -13,21 +13,21 @@ const PORTS = [
 ] as const
 const key = randomUUID()
 
-const far = (change: Partial<ProbedHost> = {}): PathProber => {
+const createRemoteProber = (change: Partial<HostNetworkInfo> = {}): PathProber => {
   const prober = createPathProber(loopbackHost(TO, change))
   onTestFinished(prober.close)
   return prober
 }
 const listen = (prober: PathProber, forMs = 20_000, isAtRest = true) =>
   prober.listen({ id: 'l', key, ip: TO, ports: [...PORTS], pods: '10.42.0.0/16', forMs }, isAtRest)
-const probe = async (asKey = key, change: Partial<ProbedHost> = {}) => {
+const probe = async (asKey = key, change: Partial<HostNetworkInfo> = {}) => {
   const to = [{ host: hostIdOf('far'), ip: TO, ports: [...PORTS], overlay: null, pod: null }]
-  const asked = { id: 'p', key: asKey, from: FROM, fromOverlay: null, withinMs: 10_000, to }
-  return (await createPathProber(loopbackHost(FROM, change)).probe(asked)).paths[0]
+  const request = { id: 'p', key: asKey, from: FROM, fromOverlay: null, withinMs: 10_000, to }
+  return (await createPathProber(loopbackHost(FROM, change)).probe(request)).paths[0]
 }
 
 it('responds to probes while listening, then releases its ports', async () => {
-  const prober = far()
+  const prober = createRemoteProber()
   expect((await listen(prober)).ports).toEqual(PORTS)
   expect(await probe()).toMatchObject({
     ports: ['open', 'open'],
@@ -38,14 +38,14 @@ it('responds to probes while listening, then releases its ports', async () => {
 })
 
 it('ignores datagrams with the wrong probe key', async () => {
-  await listen(far())
+  await listen(createRemoteProber())
   expect((await probe(randomUUID()))?.ports).toEqual(['open', 'timeout'])
 })
 
 it("does not bind k3s's ports if k3s has run or an order is open, and reports ports that it released early", async () => {
-  expect((await listen(far({ hasK3s: async () => true }))).ports).toEqual([])
-  expect((await listen(far(), 20_000, false)).ports).toEqual([])
-  const prober = far()
+  expect((await listen(createRemoteProber({ hasK3s: async () => true }))).ports).toEqual([])
+  expect((await listen(createRemoteProber(), 20_000, false)).ports).toEqual([])
+  const prober = createRemoteProber()
   await listen(prober)
   prober.close()
   expect((await listen(prober, 0)).ports).toEqual([])
@@ -58,6 +58,6 @@ it('finds the exact MTU of a path that drops packets silently, and prefers a low
   onTestFinished(() => void narrow.close())
   await once(narrow.bind(PORTS[1].port, TO), 'listening')
   expect((await probe())?.underlay).toMatchObject({ pathMtu: 1_397 })
-  const told = await probe(key, { learnedMtus: async () => new Map([[TO, 1_280]]) })
-  expect(told?.underlay).toMatchObject({ pathMtu: 1_280 })
+  const withLearnedMtu = await probe(key, { learnedMtus: async () => new Map([[TO, 1_280]]) })
+  expect(withLearnedMtu?.underlay).toMatchObject({ pathMtu: 1_280 })
 })

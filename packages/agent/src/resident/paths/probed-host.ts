@@ -1,16 +1,16 @@
 import { networkInterfaces } from 'node:os'
-import { canonicalAddress, unitFileOf } from '@drover/protocol'
-import { parseLearnedMtus } from '../../core/parse/learned-mtus.ts'
+import { canonicalAddress, k3sUnitFileOf } from '@drover/protocol'
+import { parseCachedPathMtus } from '../../core/parse/learned-mtus.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { AT } from '../../host/read/k3s-marks.ts'
+import { HOST_PATHS } from '../../host/read/k3s-marks.ts'
 import { readOpenPorts } from '../../host/read/open-ports.ts'
-import { readOwnPods } from '../../host/read/own-pods.ts'
-import type { ProbedHost } from './path-prober.ts'
+import { readLocalPods } from '../../host/read/own-pods.ts'
+import type { HostNetworkInfo } from './path-prober.ts'
 
-const LINKS = '/sys/class/net'
+const SYS_NET_DIR = '/sys/class/net'
 
-const readAddresses = (host: HostReader): ReturnType<ProbedHost['addresses']> =>
+const readAddresses = (host: HostReader): ReturnType<HostNetworkInfo['addresses']> =>
   Promise.all(
     Object.entries(networkInterfaces()).flatMap(([label, all = []]) => {
       const [iface = label] = label.split(':')
@@ -19,27 +19,27 @@ const readAddresses = (host: HostReader): ReturnType<ProbedHost['addresses']> =>
         .map(async ({ address }) => ({
           iface,
           ip: canonicalAddress(address),
-          mtu: Number(await host.files.text(absolutePath(`${LINKS}/${iface}/mtu`))),
+          mtu: Number(await host.files.text(absolutePath(`${SYS_NET_DIR}/${iface}/mtu`))),
         }))
     }),
   )
 
 /** Reads the path prober's network information from a real host. */
-export const probedHost = (host: HostReader): ProbedHost => ({
+export const createHostNetworkInfo = (host: HostReader): HostNetworkInfo => ({
   addresses: () => readAddresses(host),
   hasTunnel: async () =>
-    ((await host.files.list(absolutePath(LINKS))) ?? []).some((name) => name.startsWith('flannel')),
-  hasK3s: () => host.files.has(AT.started),
+    ((await host.files.list(absolutePath(SYS_NET_DIR))) ?? []).some((name) => name.startsWith('flannel')),
+  hasK3s: () => host.files.has(HOST_PATHS.started),
   openTcpPorts: () => readOpenPorts(host),
   podAddresses: async () => {
-    const isServer = await host.files.has(absolutePath(unitFileOf('server')))
-    const pods = (await readOwnPods(host, isServer ? 'server' : 'agent')) ?? []
+    const isServer = await host.files.has(absolutePath(k3sUnitFileOf('server')))
+    const pods = (await readLocalPods(host, isServer ? 'server' : 'agent')) ?? []
     return pods.flatMap(({ isReady, ip }) => (isReady ? [ip] : []))
   },
   learnedMtus: async () => {
-    const shown = ['-4', '-6'].map((family) =>
+    const outputs = ['-4', '-6'].map((family) =>
       host.tools.read('ip', ['-j', family, 'route', 'show', 'cache']),
     )
-    return new Map((await Promise.all(shown)).flatMap(({ stdout }) => parseLearnedMtus(stdout)))
+    return new Map((await Promise.all(outputs)).flatMap(({ stdout }) => parseCachedPathMtus(stdout)))
   },
 })

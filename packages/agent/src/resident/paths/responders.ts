@@ -1,52 +1,50 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import { ECHO, udpSocketFor } from './echo.ts'
+import { ECHO_LAYOUT, udpSocketFor } from './echo.ts'
 
 /** An address to listen on. Port 0 means any free port. */
-export type Place = { readonly proto: 'tcp' | 'udp'; readonly ip: string; readonly port: number }
+export type ListenEndpoint = { readonly proto: 'tcp' | 'udp'; readonly ip: string; readonly port: number }
 
 /** Short-lived sockets that respond to probes. Concurrent probes share them. */
-export type Responders = {
-  /**
-   * Responds to datagrams with this key for the next `forMs`. All sockets close when the last key expires.
-   */
+export type ProbeResponders = {
+  /** Responds to datagrams with this key for the next `forMs`. All sockets close when the last key expires. */
   readonly admit: (key: string, forMs: number) => void
   /** Starts listening on an endpoint. Returns the port, or null if it is already in use. */
-  readonly open: (place: Place) => Promise<number | null>
+  readonly open: (endpoint: ListenEndpoint) => Promise<number | null>
   /** Returns the port that has been open continuously since the key was first admitted, or null. */
-  readonly portFor: (key: string, place: Place) => Promise<number | null>
+  readonly portFor: (key: string, endpoint: ListenEndpoint) => Promise<number | null>
   /** Closes all sockets. */
   readonly close: () => void
 }
 
-type Open = { readonly port: Promise<number | null>; readonly close: () => void }
+type OpenSocket = { readonly port: Promise<number | null>; readonly close: () => void }
 
-const portOf = (socket: NodeJS.EventEmitter & { address: () => unknown }): Open['port'] =>
+const portOf = (socket: NodeJS.EventEmitter & { address: () => unknown }): OpenSocket['port'] =>
   once(socket, 'listening').then(
     () => (socket.address() as { readonly port: number }).port,
     () => null,
   )
 
-const openTcp = ({ ip, port }: Place): Open => {
+const openTcp = ({ ip, port }: ListenEndpoint): OpenSocket => {
   const server = createServer((socket) => socket.destroy()).on('error', () => undefined)
   return { port: portOf(server.listen({ host: ip, port })), close: () => void server.close() }
 }
 
-const openUdp = ({ ip, port }: Place, isKey: (key: string) => boolean): Open => {
+const openUdp = ({ ip, port }: ListenEndpoint, isKey: (key: string) => boolean): OpenSocket => {
   const socket = udpSocketFor(ip).on('error', () => undefined)
   socket.on('message', (data, from) => {
-    if (data.length >= ECHO.head && isKey(data.toString('latin1', 0, ECHO.key)))
-      socket.send(data.subarray(0, ECHO.head), from.port, from.address)
+    if (data.length >= ECHO_LAYOUT.head && isKey(data.toString('latin1', 0, ECHO_LAYOUT.key)))
+      socket.send(data.subarray(0, ECHO_LAYOUT.head), from.port, from.address)
   })
   return { port: portOf(socket.bind({ address: ip, port })), close: () => void socket.close() }
 }
 
-const nameOf = ({ proto, ip, port }: Place): string => `${proto} ${ip} ${String(port)}`
+const nameOf = ({ proto, ip, port }: ListenEndpoint): string => `${proto} ${ip} ${String(port)}`
 
 /** Creates the responders with no sockets open. */
-export const createResponders = (): Responders => {
+export const createProbeResponders = (): ProbeResponders => {
   const keys = new Map<string, NodeJS.Timeout>()
-  const sockets = new Map<string, Open>()
+  const sockets = new Map<string, OpenSocket>()
   const has = (key: string): boolean => keys.has(key)
   const close = (): void => {
     for (const timer of keys.values()) clearTimeout(timer)
@@ -66,13 +64,15 @@ export const createResponders = (): Responders => {
       if (forMs === 0) forget(key)
       else keys.set(key, setTimeout(forget, forMs, key).unref())
     },
-    open: async (place) => {
+    open: async (endpoint) => {
       if (keys.size === 0) return null
       const socket =
-        sockets.get(nameOf(place)) ?? (place.proto === 'tcp' ? openTcp(place) : openUdp(place, has))
-      sockets.set(nameOf(place), socket)
+        sockets.get(nameOf(endpoint)) ??
+        (endpoint.proto === 'tcp' ? openTcp(endpoint) : openUdp(endpoint, has))
+      sockets.set(nameOf(endpoint), socket)
       return socket.port
     },
-    portFor: async (key, place) => (has(key) ? ((await sockets.get(nameOf(place))?.port) ?? null) : null),
+    portFor: async (key, endpoint) =>
+      has(key) ? ((await sockets.get(nameOf(endpoint))?.port) ?? null) : null,
   }
 }

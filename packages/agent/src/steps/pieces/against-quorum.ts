@@ -1,27 +1,29 @@
 import { quorumOf } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
-import { type Blocked, blocked } from '../step.ts'
+import { type BlockedCheck, blocked } from '../step.ts'
 
 /** With fewer voters, every restart loses quorum, and the plan has already warned about that. */
-const FEWEST = 3
+const MIN_VOTERS = 3
 
 /**
  * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but an
  * order can wait on a host through a power cut, and another server may have failed since.
  */
-export const againstQuorum = async ({ etcd }: Pick<HostReader, 'etcd'>): Promise<Blocked | null> => {
+export const checkQuorumForRestart = async ({
+  etcd,
+}: Pick<HostReader, 'etcd'>): Promise<BlockedCheck | null> => {
   const [status, members] = await Promise.all([etcd.status(), etcd.members()])
   const voters = (members ?? []).filter(({ learner }) => !learner)
   // Without a leader there are no writes anyway, and the restart may fix that.
-  if (status === null || status.leader === null || voters.length < FEWEST) return null
+  if (status === null || status.leader === null || voters.length < MIN_VOTERS) return null
   const others = voters.filter(({ id }) => id !== status.id)
-  const heard = await Promise.all(others.map(({ peer }) => etcd.hears(peer)))
-  const silent = others.filter((_, at) => heard[at] === false).map(({ name }) => name)
-  const [left, quorum] = [others.length - silent.length, quorumOf(voters.length)]
+  const reachable = await Promise.all(others.map(({ peer }) => etcd.canReachPeer(peer)))
+  const unreachable = others.filter((_, at) => reachable[at] === false).map(({ name }) => name)
+  const [left, quorum] = [others.length - unreachable.length, quorumOf(voters.length)]
   return left >= quorum
     ? null
     : blocked(
         'k3s.vote-needed',
-        `its restart would leave ${String(left)} of ${String(voters.length)} etcd voters, and it takes ${String(quorum)} (silent: ${silent.join(', ')})`,
+        `its restart would leave ${String(left)} of ${String(voters.length)} etcd voters, and it takes ${String(quorum)} (silent: ${unreachable.join(', ')})`,
       )
 }

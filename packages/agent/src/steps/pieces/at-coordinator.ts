@@ -3,7 +3,7 @@ import type { UploadTarget } from '../../host/net.ts'
 import type { AgentSettings } from '../../core/agent-settings.ts'
 
 /** Identifies a backup, and holds the coordinator's addresses and the access ticket. */
-export type CopyPlace = {
+export type BackupRequestOptions = {
   readonly snapshot: Pick<Snapshot, 'cluster' | 'name'>
   readonly settings: AgentSettings
   readonly ticket: string | undefined
@@ -14,21 +14,21 @@ export type CopyPlace = {
  * copy.unreached if none responds; `unreachableCode` is the error code with which `request` signals no
  * response.
  */
-export const atCoordinator = async <T>(
-  { snapshot, settings, ticket = '' }: CopyPlace,
-  unanswered: ErrorCode,
-  ask: (target: UploadTarget) => Promise<T>,
+export const sendBackupRequest = async <T>(
+  { snapshot, settings, ticket = '' }: BackupRequestOptions,
+  unreachableCode: ErrorCode,
+  request: (target: UploadTarget) => Promise<T>,
 ): Promise<T> => {
   const failures: string[] = []
   for (const base of settings.coordinators) {
     try {
-      return await ask({
+      return await request({
         url: `${base.replace(/\/+$/, '')}/snapshots/copies/${snapshot.cluster}/${snapshot.name}`,
         pin: settings.pin,
         authorization: `Ticket ${ticket}`,
       })
     } catch (error) {
-      if (!(error instanceof DroverError) || error.code !== unanswered) throw error
+      if (!(error instanceof DroverError) || error.code !== unreachableCode) throw error
       failures.push(error.message)
     }
   }

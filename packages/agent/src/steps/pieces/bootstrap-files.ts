@@ -1,17 +1,23 @@
 import type { HostWriter } from '../../host/host.ts'
-import { type AbsolutePath, below } from '../../host/path.ts'
-import { DATASTORE, K3S_SERVER } from '../../host/read/datastore.ts'
+import { type AbsolutePath, joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
 
 /** The cluster's certificate authorities, as paths under `server/tls` without the extension. */
-export const CAS = ['client-ca', 'server-ca', 'request-header-ca', 'etcd/peer-ca', 'etcd/server-ca'] as const
+export const CA_FILE_STEMS = [
+  'client-ca',
+  'server-ca',
+  'request-header-ca',
+  'etcd/peer-ca',
+  'etcd/server-ca',
+] as const
 
 /**
  * The files that k3s copies from its datastore to a server's disk, plus the certificate of port 6443, which
  * it copies the other way. k3s recreates missing ones, and refuses to start if one is newer than the
  * datastore's. Other files in these directories may be the user's only copy, such as a root CA key.
  */
-const FILES = [
-  ...CAS.flatMap((ca) => [`tls/${ca}.crt`, `tls/${ca}.key`]),
+const BOOTSTRAP_FILES = [
+  ...CA_FILE_STEMS.flatMap((ca) => [`tls/${ca}.crt`, `tls/${ca}.key`]),
   'tls/service.key',
   'tls/dynamic-cert.json',
   'cred/passwd',
@@ -20,7 +26,7 @@ const FILES = [
   'cred/encryption-state.json',
 ].map((file) => file.split('/'))
 
-const keptIn = (aside: AbsolutePath): AbsolutePath => below(aside, 'bootstrap')
+const bootstrapDirOf = (rollbackDir: AbsolutePath): AbsolutePath => joinPath(rollbackDir, 'bootstrap')
 
 /** Copies instead of renaming, because the data may be on another disk. */
 const copy = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Promise<void> => {
@@ -32,12 +38,15 @@ const copy = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Pro
  * Moves the bootstrap files into the rollback copy of their datastore, so that k3s uses those of the new
  * data. k3s must be stopped. If there is no rollback copy, the files are just removed.
  */
-export const setBootstrapAside = async (host: HostWriter, aside: AbsolutePath): Promise<void> => {
-  const isKept = await host.files.has(aside)
-  for (const file of FILES) {
-    const [own, kept] = [below(K3S_SERVER, ...file), below(keptIn(aside), ...file)]
+export const stashBootstrapFiles = async (host: HostWriter, rollbackDir: AbsolutePath): Promise<void> => {
+  const hasRollbackCopy = await host.files.has(rollbackDir)
+  for (const file of BOOTSTRAP_FILES) {
+    const [own, saved] = [
+      joinPath(K3S_SERVER_FOLDER, ...file),
+      joinPath(bootstrapDirOf(rollbackDir), ...file),
+    ]
     if (!(await host.files.has(own))) continue
-    if (isKept && !(await host.files.has(kept))) await copy(host, own, kept)
+    if (hasRollbackCopy && !(await host.files.has(saved))) await copy(host, own, saved)
     await host.files.remove(own)
   }
 }
@@ -46,8 +55,9 @@ export const setBootstrapAside = async (host: HostWriter, aside: AbsolutePath): 
  * Moves a datastore's rollback copy back into place. The bootstrap files go first, because older k3s releases
  * generate new CAs if etcd data has none next to it.
  */
-export const takeDataBack = async (host: HostWriter, aside: AbsolutePath): Promise<void> => {
-  for (const file of FILES) await copy(host, below(keptIn(aside), ...file), below(K3S_SERVER, ...file))
-  await host.files.removeTree(keptIn(aside))
-  await host.files.rename(aside, DATASTORE.folder)
+export const restoreRollbackCopy = async (host: HostWriter, rollbackDir: AbsolutePath): Promise<void> => {
+  for (const file of BOOTSTRAP_FILES)
+    await copy(host, joinPath(bootstrapDirOf(rollbackDir), ...file), joinPath(K3S_SERVER_FOLDER, ...file))
+  await host.files.removeTree(bootstrapDirOf(rollbackDir))
+  await host.files.rename(rollbackDir, DATASTORE_PATHS.folder)
 }

@@ -1,6 +1,6 @@
 import type { HostReader } from '../../host/host.ts'
-import { heldClaim, type Wanted } from './against-claim.ts'
-import { blocked, type Check } from '../step.ts'
+import { matchClaim, type ExpectedClaim } from './against-claim.ts'
+import { blocked, type StepCheckResult } from '../step.ts'
 
 /**
  * The check phase shared by Node steps: verifies the claim, then asks this host's API server whether the Node
@@ -8,9 +8,9 @@ import { blocked, type Check } from '../step.ts'
  */
 export const checkNode = async (
   host: HostReader,
-  params: Wanted & { readonly node: string },
-): Promise<Check> => {
-  const claim = await heldClaim(host, params)
+  params: ExpectedClaim & { readonly node: string },
+): Promise<StepCheckResult> => {
+  const claim = await matchClaim(host, params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
   const node = await host.kube.node(params.node)
   if (node === null) return blocked('step.tool', "the API server on this host isn't listing its Nodes")

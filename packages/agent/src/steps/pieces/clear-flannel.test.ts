@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { DROVER, K3S } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { afterAll, expect, it } from 'vitest'
-import { clearFlannel, mayChangeFlannel } from './clear-flannel.ts'
+import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './clear-flannel.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-flannel-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -29,7 +29,7 @@ const OF_HOST_GW = ['-4 route delete 10.42.2.0/24 dev eth0', '-6 route delete fd
  * Returns the `ip` commands run on a host whose flannel config, written before or after k3s's start, has this
  * backend.
  */
-const cleared = async (type: string, flannelAt: number): Promise<readonly string[]> => {
+const cleanupCommands = async (type: string, flannelAt: number): Promise<readonly string[]> => {
   const root = mkdtempSync(join(folder, 'host-'))
   const put = (path: string, text: string, at = 100): void => {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
@@ -37,17 +37,21 @@ const cleared = async (type: string, flannelAt: number): Promise<readonly string
     utimesSync(`${root}${path}`, at, at)
   }
   for (const link of ['eth0', 'cni0', 'flannel.1', 'flannel-wg']) put(`/sys/class/net/${link}`, '')
-  put(DROVER.started, '{}', 100)
+  put(DROVER_LAYOUT.started, '{}', 100)
   put('/run/flannel/subnet.env', 'FLANNEL_NETWORK=10.42.0.0/16\nFLANNEL_IPV6_NETWORK=fd42::/48\n')
   put('/proc/net/ipv6_route', ROUTES_6.join('\n'))
   put('/proc/net/route', ROUTES.join('\n'))
-  put(`${K3S.data}/agent/etc/flannel/net-conf.json`, JSON.stringify({ Backend: { Type: type } }), flannelAt)
+  put(
+    `${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`,
+    JSON.stringify({ Backend: { Type: type } }),
+    flannelAt,
+  )
   const ran: string[] = []
   const change = async (_tool: string, args: readonly string[]) => {
     ran.push(args.join(' '))
     return { code: 0, stdout: '', stderr: '', timedOut: false }
   }
-  await clearFlannel(standIn(createFakeHost({ root }), { tools: { change } }), false)
+  await cleanUpOldFlannelBackend(withHostOverrides(createFakeHost({ root }), { tools: { change } }), false)
   return ran
 }
 
@@ -57,9 +61,12 @@ it.each<[string, number, readonly string[]]>([
   ['vxlan', 101, ['link delete flannel-wg', ...OF_HOST_GW]],
   ['host-gw', 99, []],
   ['extension', 101, []],
-])("removes only other backends' leftovers when flannel's config names %s and has mtime %i", async (type, at, wanted) => {
-  expect(await cleared(type, at)).toEqual(wanted)
-})
+])(
+  "removes only other backends' leftovers when flannel's config names %s and has mtime %i",
+  async (type, at, expected) => {
+    expect(await cleanupCommands(type, at)).toEqual(expected)
+  },
+)
 
 it.each<[string, object, boolean]>([
   [
@@ -71,12 +78,12 @@ it.each<[string, object, boolean]>([
   ['an agent whose servers changed what it takes over', { role: 'agent', shared: 2 }, true],
   ['an agent that has it already', { role: 'agent', shared: 1 }, false],
   ['an agent of a cluster where nothing ever changed', { role: 'agent' }, false],
-])('predicts whether the flannel backend changes for %s', async (_what, about, may) => {
+])('predicts whether the flannel backend changes for %s', async (_what, options, expected) => {
   const {
     role,
     shared,
     dropIn = '',
-  } = about as { role: 'server' | 'agent'; shared?: number; dropIn?: string }
+  } = options as { role: 'server' | 'agent'; shared?: number; dropIn?: string }
   const root = mkdtempSync(join(folder, 'host-'))
   const mark = {
     binary: 'a'.repeat(64),
@@ -87,13 +94,13 @@ it.each<[string, object, boolean]>([
     shared: 1,
   }
   const files = {
-    [K3S.dropIn]: dropIn,
-    [DROVER.started]: JSON.stringify(mark),
-    [`${K3S.data}/agent/etc/flannel/net-conf.json`]: '{"Backend":{"Type":"vxlan"}}',
+    [K3S_LAYOUT.dropIn]: dropIn,
+    [DROVER_LAYOUT.started]: JSON.stringify(mark),
+    [`${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`]: '{"Backend":{"Type":"vxlan"}}',
   }
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
     writeFileSync(`${root}${path}`, text)
   }
-  expect(await mayChangeFlannel(createFakeHost({ root }), { role, shared })).toBe(may)
+  expect(await mayChangeFlannelBackend(createFakeHost({ root }), { role, shared })).toBe(expected)
 })

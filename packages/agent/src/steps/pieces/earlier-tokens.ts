@@ -1,16 +1,19 @@
-import { tokenPrint } from '@drover/protocol/node'
+import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { HostReader } from '../../host/host.ts'
-import { readHeld } from '../../host/read/k3s-marks.ts'
-import { presentPrint } from '../../host/read/snapshots.ts'
+import { readCredentialsMarker } from '../../host/read/k3s-marks.ts'
+import { currentTokenFingerprint } from '../../host/read/snapshots.ts'
 
 /**
  * Returns the fingerprints of a server's previous tokens, once it switches to `next`. Its older snapshots
  * still refer to them.
  */
-export const earlierTokens = async (host: HostReader, next: string): Promise<readonly string[]> => {
-  const { earlier } = await readHeld(host)
-  const present = await presentPrint(host)
+export const earlierTokenFingerprints = async (
+  host: HostReader,
+  next: string,
+): Promise<readonly string[]> => {
+  const { earlier } = await readCredentialsMarker(host)
+  const present = await currentTokenFingerprint(host)
   return [...new Set([...earlier, ...(present === '' ? [] : [present])])].filter(
-    (print) => print !== tokenPrint(next),
+    (fingerprint) => fingerprint !== serverTokenFingerprint(next),
   )
 }

@@ -1,20 +1,23 @@
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
 import { mergePatch } from '@drover/test/kit/k3s-double/src/api/kube-object.ts'
 import { describe, expect, it } from 'vitest'
-import { RELEASE_BASE } from '../../core/agent-settings.ts'
+import { DEFAULT_RELEASE_URL } from '../../core/agent-settings.ts'
 import type { HostWriter } from '../../host/host.ts'
-import type { CollectorTools } from '../../inventory/collector.ts'
+import type { CollectorContext } from '../../inventory/collector.ts'
 import { readLonghornVolumes } from '../../inventory/traits/longhorn.ts'
 import { nodeDrain } from '../node-drain.ts'
 import type { StepContext } from '../step.ts'
 
-const fresh = createModels()
+const fresh = createPreparedHostFactory()
 const AT = '2026-12-20T14:00:00Z'
 const NOTES = { cordoned: false }
-const OPEN = { metadata: { annotations: {} }, spec: { allowScheduling: true, evictionRequested: false } }
-const HELD =
+const SCHEDULABLE_NODE = {
+  metadata: { annotations: {} },
+  spec: { allowScheduling: true, evictionRequested: false },
+}
+const BLOCKED_BY_PDB =
   'error when evicting pods/"web-1" -n "default" (will retry after 5s): Cannot evict pod as it would violate the pod\'s disruption budget.\n'
 
 const replica = (volumeName: string, nodeID: string, spec: object = {}): object => ({
@@ -40,9 +43,9 @@ type Longhorn = {
 /** A server whose API serves Longhorn objects, with one replica per page. */
 const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   const root = await fresh('node.drain')
-  const state: Longhorn['state'] = { replicas, node: OPEN, verbs: [], onPause: () => undefined }
+  const state: Longhorn['state'] = { replicas, node: SCHEDULABLE_NODE, verbs: [], onPause: () => undefined }
   const ok = (value: unknown) => ({ status: 200, body: JSON.stringify(value) })
-  const host = hostOf(root, ({ url }) => {
+  const host = fakeHostAt(root, ({ url }) => {
     const { pathname, searchParams } = new URL(url)
     if (pathname === '/api/v1/nodes') return ok({ metadata: {}, items: NODES })
     if (pathname.endsWith('/v1beta2/volumes')) return ok({ metadata: {}, items: VOLUMES })
@@ -66,19 +69,17 @@ const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   }
 }
 
-/**
- * The context for draining a departing host, unless `more` sets `returns`. Each clock read advances 100 s.
- */
+/** The context for draining a departing host, unless `more` sets `returns`. Each clock read advances 100 s. */
 const contextOf = (more: object = {}): StepContext<'node.drain'> => {
   let now = 0
-  const order = orderOf('node.drain') as StepContext<'node.drain'>['order']
+  const order = orderForCase('node.drain') as StepContext<'node.drain'>['order']
   const { returns: _returns, ...params } = order.params
   return {
     order,
     params: { ...params, ...more },
     secrets: {},
-    settings: { releaseBase: RELEASE_BASE, coordinators: [], pin: '' },
-    say: () => undefined,
+    settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: '' },
+    reportProgress: () => undefined,
     signal: new AbortController().signal,
     elapsed: () => (now += 100_000),
   }
@@ -94,7 +95,7 @@ describe('draining a departing host with Longhorn replicas', () => {
     }
     await nodeDrain.apply(host, contextOf(), NOTES)
     expect(state.verbs).toEqual(['cordon', 'patch', 'rebuilt', 'drain', 'patch'])
-    expect(state.node).toEqual(OPEN)
+    expect(state.node).toEqual(SCHEDULABLE_NODE)
   })
 
   it.each([
@@ -135,7 +136,7 @@ describe('draining a departing host with Longhorn replicas', () => {
     expect(state.node).toMatchObject({ spec: { evictionRequested: true } })
     state.replicas?.push(replica('pvc-1', 'one'))
     await undo(host, contextOf(), NOTES)
-    expect(state.node).toEqual(OPEN)
+    expect(state.node).toEqual(SCHEDULABLE_NODE)
   })
 
   it('leaves an eviction requested by the operator unchanged', async () => {
@@ -148,7 +149,10 @@ describe('draining a departing host with Longhorn replicas', () => {
 
 it('moves no replica when draining for an upgrade, and names the volumes that forcing would take offline', async () => {
   const { root, host, state } = await withLonghorn([replica('pvc-1', 'two')])
-  changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD, HELD))
+  updateHostState(
+    root,
+    ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB, BLOCKED_BY_PDB),
+  )
   await expect(nodeDrain.apply(host, contextOf({ returns: true }), NOTES)).rejects.toThrow(
     /these Longhorn volumes would go offline, .*: shop\/db$/,
   )
@@ -163,7 +167,7 @@ it('reports Longhorn volumes grouped by the Nodes that hold their data', async (
     replica('faulted', 'two', { failedAt: AT }),
     replica('unused', 'two', { healthyAt: '' }),
   ])
-  const tools = { host } as unknown as CollectorTools
+  const tools = { host } as unknown as CollectorContext
   expect(await readLonghornVolumes(tools)).toEqual([
     { nodes: ['two'], count: 2, names: ['faulted', 'shop/db'] },
     { nodes: ['one', 'two'], count: 1, names: ['pvc-2'] },

@@ -1,8 +1,8 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { listOf } from '../../core/k3s/held-pods.ts'
+import { formatNameList } from '../../core/k3s/held-pods.ts'
 import { lastReplicasOn, type LonghornLists, longhornVolumes } from '../../core/k3s/longhorn.ts'
-import { jsonAs } from '../../core/parse/json-as.ts'
+import { parseJsonAs } from '../../core/parse/json-as.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { LONGHORN_API, readLonghorn } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../step.ts'
@@ -11,7 +11,7 @@ const TIMEOUT_MS = 20_000
 const POLL_MS = 5_000
 
 /** Marks an eviction as Drover's. Its value is what `allowScheduling` was before. */
-const MARK = 'drover/allow-scheduling'
+const EVICTION_ANNOTATION = 'drover/allow-scheduling'
 
 const LonghornNodeSchema = z.object({
   metadata: z.object({ annotations: z.record(z.string(), z.string()).default({}) }),
@@ -26,8 +26,8 @@ type Target = { readonly namespace: string; readonly node: string }
 
 const readNode = async (host: HostWriter, { namespace, node }: Target) => {
   const path = `${LONGHORN_API}/namespaces/${namespace}/nodes/${node}` as const
-  const answer = await host.kube.look({ who: 'admin', port: 6443 }, path)
-  return answer?.status === 200 ? jsonAs(LonghornNodeSchema, answer.body) : null
+  const answer = await host.kube.get({ who: 'admin', port: 6443 }, path)
+  return answer?.status === 200 ? parseJsonAs(LonghornNodeSchema, answer.body) : null
 }
 
 const patchArgs = ({ namespace, node }: Target, patch: object): readonly string[] => [
@@ -40,7 +40,7 @@ const patchArgs = ({ namespace, node }: Target, patch: object): readonly string[
 ]
 
 const stopPatch = (allowScheduling: boolean): object => ({
-  metadata: { annotations: { [MARK]: null } },
+  metadata: { annotations: { [EVICTION_ANNOTATION]: null } },
   spec: { allowScheduling, evictionRequested: false },
 })
 
@@ -53,7 +53,7 @@ const requestEviction = async (host: HostWriter, target: Target): Promise<string
   if (now === null) return `can't read Longhorn's node ${target.node}`
   if (now.spec.evictionRequested) return ''
   const patch = {
-    metadata: { annotations: { [MARK]: String(now.spec.allowScheduling) } },
+    metadata: { annotations: { [EVICTION_ANNOTATION]: String(now.spec.allowScheduling) } },
     spec: { allowScheduling: false, evictionRequested: true },
   }
   const { code, stderr } = await host.kube.kubectl(patchArgs(target, patch), TIMEOUT_MS)
@@ -66,18 +66,21 @@ const targetOf = ({ replicas: [first] }: LonghornLists, node: string): Target =>
 })
 
 /** The volumes whose last healthy replica is on a Node; null where the API doesn't answer. */
-export const readLastReplicas = async (host: HostWriter, node: string): Promise<readonly string[] | null> => {
+export const readLastReplicaVolumes = async (
+  host: HostWriter,
+  node: string,
+): Promise<readonly string[] | null> => {
   const lists = await readLonghorn(host.kube)
   return lists === null ? null : lastReplicasOn(longhornVolumes(lists), node)
 }
 
 /** Cancels Drover's eviction request, unless Longhorn is still moving a volume's last replica. */
-export const endEviction = async (host: HostWriter, node: string): Promise<void> => {
+export const endLonghornEviction = async (host: HostWriter, node: string): Promise<void> => {
   const lists = await readLonghorn(host.kube)
   if (lists === null || lists.replicas.length === 0) return
   if (lastReplicasOn(longhornVolumes(lists), node).length > 0) return
   const target = targetOf(lists, node)
-  const before = (await readNode(host, target))?.metadata.annotations[MARK]
+  const before = (await readNode(host, target))?.metadata.annotations[EVICTION_ANNOTATION]
   if (before !== undefined)
     await host.kube.kubectl(patchArgs(target, stopPatch(before === 'true')), TIMEOUT_MS)
 }
@@ -102,7 +105,7 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
   const refusal = await requestEviction(host, target)
   const last = lastReplicasOn(longhornVolumes((await readLonghorn(host.kube)) ?? lists), node)
   if (last.length === 0) return null
-  const reason = `${node} has the last healthy Longhorn replica of ${listOf(last)}`
+  const reason = `${node} has the last healthy Longhorn replica of ${formatNameList(last)}`
   if (refusal !== '')
     return { reason: `${reason}, and its eviction couldn't be requested: ${refusal}`, hint: '' }
   const stop = patchArgs(target, stopPatch(true)).join(' ').replace(/\{.*/, "'$&'")
@@ -117,7 +120,7 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
  * elsewhere. It doesn't wait for all replicas to move, because a volume with one on each host has nowhere to
  * put another.
  */
-export const evictReplicas = async (
+export const evictLonghornReplicas = async (
   host: HostWriter,
   context: StepContext<'node.drain'>,
   deadline: number,
@@ -127,7 +130,7 @@ export const evictReplicas = async (
     if (obstacle === null) return
     if (context.signal.aborted || context.elapsed() >= deadline)
       throw new DroverError('node.last-replica', `${obstacle.reason}${obstacle.hint}`)
-    context.say(obstacle.reason)
+    context.reportProgress(obstacle.reason)
     await host.pause(POLL_MS)
   }
 }

@@ -1,74 +1,79 @@
-import { DROVER, ROUTE, unitOf, VIP } from '@drover/protocol'
+import { DROVER_LAYOUT, FALLBACK_ROUTE, k3sUnitOf, VIP_SETTINGS } from '@drover/protocol'
 import {
   K3S_FILES,
-  K3S_LINKS,
-  K3S_MARKS,
-  k3sTree,
-  ownMounts,
-  type Whereabouts,
+  K3S_INTERFACES,
+  K3S_MARKER_FILES,
+  k3sProcessTree,
+  k3sMounts,
+  type RealFolderPaths,
 } from '../../core/k3s/remains.ts'
-import { cidrOf, isOurServiceRoute } from '../../core/route/state.ts'
-import { unitIsOurs } from '../../core/k3s/unit.ts'
+import { routeCidr, isDroverServiceRoute } from '../../core/route/state.ts'
+import { hasDroverHeader } from '../../core/k3s/unit.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readRoutes } from '../../host/read/routes.ts'
-import { isStopped } from '../../host/units.ts'
-import { findWritten, readWhereabouts } from './k3s-files.ts'
+import { isUnitStopped } from '../../host/units.ts'
+import { scanK3sFiles, readK3sDirLocations } from './k3s-files.ts'
 import { findPodRoutes } from './pod-routes.ts'
-import { packetRules } from './packet-rules.ts'
-import { SYSCTL_TRACES } from './put-back-sysctls.ts'
+import { findK3sPacketRules } from './packet-rules.ts'
+import { SYSCTL_STEP_FILES } from './put-back-sysctls.ts'
 
 /** The units that Drover writes for k3s, in stop order. The virtual IP moves to another server first. */
-export const OWN_UNITS = [VIP.unit, unitOf('server'), unitOf('agent'), ROUTE.unit] as const
+export const MANAGED_UNITS = [
+  VIP_SETTINGS.unit,
+  k3sUnitOf('server'),
+  k3sUnitOf('agent'),
+  FALLBACK_ROUTE.unit,
+] as const
 
-export const linkNames = async (host: HostReader): Promise<readonly string[]> =>
+export const listNetworkLinks = async (host: HostReader): Promise<readonly string[]> =>
   (await host.files.list(absolutePath('/sys/class/net'))) ?? []
 
 /** Returns the mount points and processes that k3s created, even if its directories were relocated. */
-export const ownProcessesAndMounts = async (
+export const findK3sProcessesAndMounts = async (
   host: HostReader,
-  where?: Whereabouts,
+  where?: RealFolderPaths,
 ): Promise<{ pids: readonly number[]; points: readonly string[] }> => {
-  const known = where ?? (await readWhereabouts(host))
+  const locations = where ?? (await readK3sDirLocations(host))
   return {
-    pids: k3sTree(await host.kernel.processes(), known),
-    points: ownMounts(await host.kernel.mounts(), known),
+    pids: k3sProcessTree(await host.kernel.processes(), locations),
+    points: k3sMounts(await host.kernel.mounts(), locations),
   }
 }
 
-const files = async (host: HostReader): Promise<readonly string[]> => {
+const leftoverFiles = async (host: HostReader): Promise<readonly string[]> => {
   const left: string[] = []
-  for (const path of [...K3S_FILES, ...K3S_MARKS, DROVER.claim, ...SYSCTL_TRACES]) {
+  for (const path of [...K3S_FILES, ...K3S_MARKER_FILES, DROVER_LAYOUT.claim, ...SYSCTL_STEP_FILES]) {
     if (!(await host.files.has(absolutePath(path)))) continue
     const text = /\.(?:sh|service)$/.test(path) ? await host.files.text(absolutePath(path)) : null
-    if (text === null || unitIsOurs(text)) left.push(path)
+    if (text === null || hasDroverHeader(text)) left.push(path)
   }
-  return [...left, ...(await findWritten(host)).gone]
+  return [...left, ...(await scanK3sFiles(host)).toRemove]
 }
 
-const units = async (host: HostReader): Promise<readonly string[]> => {
+const leftoverUnits = async (host: HostReader): Promise<readonly string[]> => {
   const left: string[] = []
-  for (const name of OWN_UNITS) {
+  for (const name of MANAGED_UNITS) {
     const unit = await host.units.state(name)
-    if (!isStopped(unit)) left.push(`service ${name} is ${unit.active}`)
+    if (!isUnitStopped(unit)) left.push(`service ${name} is ${unit.active}`)
   }
   return left
 }
 
 /** Lists everything that remains of k3s on the host, in terms that an operator can look up. */
-export const leftovers = async (host: HostReader): Promise<readonly string[]> => {
-  const links = (await linkNames(host)).filter((name) => K3S_LINKS.some((one) => one === name))
-  const { pids, points } = await ownProcessesAndMounts(host)
+export const findK3sLeftovers = async (host: HostReader): Promise<readonly string[]> => {
+  const links = (await listNetworkLinks(host)).filter((name) => K3S_INTERFACES.some((one) => one === name))
+  const { pids, points } = await findK3sProcessesAndMounts(host)
   return [
-    ...(await units(host)),
+    ...(await leftoverUnits(host)),
     ...pids.map((pid) => `process ${String(pid)}`),
     ...points.map((point) => `mount ${point}`),
     ...links.map((name) => `link ${name}`),
     ...(await readRoutes(host))
-      .filter(isOurServiceRoute)
-      .map((route) => `route ${cidrOf(route)} dev ${route.iface}`),
+      .filter(isDroverServiceRoute)
+      .map((route) => `route ${routeCidr(route)} dev ${route.iface}`),
     ...(await findPodRoutes(host)).map(({ to, iface }) => `route ${to} dev ${iface}`),
-    ...(await files(host)),
-    ...(await packetRules(host)),
+    ...(await leftoverFiles(host)),
+    ...(await findK3sPacketRules(host)),
   ]
 }

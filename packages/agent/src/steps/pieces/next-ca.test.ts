@@ -7,23 +7,23 @@ import {
   signLeaf,
 } from '../../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../../test/kit/k3s-double/src/pki/keys.ts'
-import { type Ca, nextCa } from './next-ca.ts'
+import { type CaBundle, createCrossSignedCa } from './next-ca.ts'
 
 const PEM = /(?<=-----END CERTIFICATE-----\n)/
 
-const firstCa = async (): Promise<Ca> => {
+const firstCa = async (): Promise<CaBundle> => {
   const { certificate, key } = await newAuthority('k3s-server-ca')
   return { certificates: certificate, keys: key.pem }
 }
 
-const next = async (ca: Ca): Promise<Ca> => {
-  const made = await nextCa(ca, 'k3s-server', Date.now())
+const next = async (ca: CaBundle): Promise<CaBundle> => {
+  const made = await createCrossSignedCa(ca, 'k3s-server', Date.now())
   if (made === null) throw new Error('no root')
   return made
 }
 
 /** Whether a client that trusts one bundle accepts a server certificate signed by the other CA. */
-const isTrusted = async (trusted: Ca, { certificates, keys }: Ca): Promise<boolean> => {
+const isTrusted = async (trusted: CaBundle, { certificates, keys }: CaBundle): Promise<boolean> => {
   const [own = ''] = certificates.split(PEM)
   const key = await newKey()
   const leaf = await signLeaf(
@@ -60,8 +60,10 @@ it('creates a CA that is mutually trusted with its predecessor, over two rotatio
 it("returns null when the old CA's root key is not available", async () => {
   const [ca, other] = [await next(await firstCa()), await firstCa()]
   const [own = ''] = ca.keys.split(/(?<=-----END EC PRIVATE KEY-----\n)/)
-  expect(await nextCa({ certificates: ca.certificates, keys: own }, 'k3s-server', Date.now())).toBeNull()
   expect(
-    await nextCa({ certificates: ca.certificates, keys: other.keys }, 'k3s-server', Date.now()),
+    await createCrossSignedCa({ certificates: ca.certificates, keys: own }, 'k3s-server', Date.now()),
+  ).toBeNull()
+  expect(
+    await createCrossSignedCa({ certificates: ca.certificates, keys: other.keys }, 'k3s-server', Date.now()),
   ).toBeNull()
 })

@@ -9,12 +9,12 @@ import {
 } from 'node:crypto'
 
 /** A CA as k3s stores it: its certificate followed by its chain, and its key followed by the chain's keys. */
-export type Ca = { readonly certificates: string; readonly keys: string }
+export type CaBundle = { readonly certificates: string; readonly keys: string }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const DAY_MS = 86_400_000
 /** The same validity as the CAs that k3s generates. */
-const YEARS = 10
+const VALIDITY_YEARS = 10
 
 const certificatesIn = (text: string): readonly string[] =>
   text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?/g) ?? []
@@ -27,7 +27,7 @@ type Root = { readonly pem: string; readonly key: KeyObject }
  * Returns the CA's root certificate and its key. Null if this host lacks that key, which means that the CA
  * was signed externally.
  */
-const rootOf = ({ certificates, keys }: Ca): Root | null => {
+const rootOf = ({ certificates, keys }: CaBundle): Root | null => {
   const all = keysIn(keys)
     .map((pem) => createPrivateKey(pem))
     .filter(({ asymmetricKeyDetails }) => asymmetricKeyDetails?.namedCurve === 'prime256v1')
@@ -39,15 +39,19 @@ const rootOf = ({ certificates, keys }: Ca): Root | null => {
   return null
 }
 
-type Key = { readonly pem: string; readonly signs: webcrypto.CryptoKey; readonly checks: webcrypto.CryptoKey }
+type Key = {
+  readonly pem: string
+  readonly privateKey: webcrypto.CryptoKey
+  readonly publicKey: webcrypto.CryptoKey
+}
 
 const asWebKey = async (key: KeyObject): Promise<Key> => {
-  const secret = key.export({ type: 'pkcs8', format: 'der' })
-  const open = createPublicKey(key).export({ type: 'spki', format: 'der' })
+  const privateDer = key.export({ type: 'pkcs8', format: 'der' })
+  const publicDer = createPublicKey(key).export({ type: 'spki', format: 'der' })
   return {
     pem: key.export({ type: 'sec1', format: 'pem' }).toString(),
-    signs: await webcrypto.subtle.importKey('pkcs8', secret, ALGORITHM, true, ['sign']),
-    checks: await webcrypto.subtle.importKey('spki', open, ALGORITHM, true, ['verify']),
+    privateKey: await webcrypto.subtle.importKey('pkcs8', privateDer, ALGORITHM, true, ['sign']),
+    publicKey: await webcrypto.subtle.importKey('spki', publicDer, ALGORITHM, true, ['verify']),
   }
 }
 
@@ -58,9 +62,9 @@ const newKey = (): Promise<Key> => asWebKey(generateKeyPairSync('ec', { namedCur
  * key.
  */
 type Signer = { readonly name: string; readonly key: Key; readonly id?: string | undefined }
-type Signing = { readonly subject: string; readonly key: Key; readonly by: Signer }
+type CertificateRequest = { readonly subject: string; readonly key: Key; readonly by: Signer }
 
-const sign = async ({ subject, key, by }: Signing, now: number): Promise<string> => {
+const sign = async ({ subject, key, by }: CertificateRequest, now: number): Promise<string> => {
   // The library needs the reflection polyfill to be loaded first.
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
@@ -71,16 +75,16 @@ const sign = async ({ subject, key, by }: Signing, now: number): Promise<string>
       issuer: by.name,
       serialNumber: `00${randomBytes(16).toString('hex')}`,
       notBefore: new Date(now - DAY_MS),
-      notAfter: new Date(now + YEARS * 365 * DAY_MS),
+      notAfter: new Date(now + VALIDITY_YEARS * 365 * DAY_MS),
       signingAlgorithm: ALGORITHM,
-      publicKey: key.checks,
-      signingKey: by.key.signs,
+      publicKey: key.publicKey,
+      signingKey: by.key.privateKey,
       extensions: [
         new x509.BasicConstraintsExtension(true, undefined, true),
         new x509.KeyUsagesExtension(uses | x509.KeyUsageFlags.keyCertSign, true),
-        await x509.SubjectKeyIdentifierExtension.create(key.checks, false, webcrypto),
+        await x509.SubjectKeyIdentifierExtension.create(key.publicKey, false, webcrypto),
         by.id === undefined
-          ? await x509.AuthorityKeyIdentifierExtension.create(by.key.checks, false, webcrypto)
+          ? await x509.AuthorityKeyIdentifierExtension.create(by.key.publicKey, false, webcrypto)
           : new x509.AuthorityKeyIdentifierExtension(by.id),
       ],
     },
@@ -106,7 +110,11 @@ const signerOf = async ({ pem, key }: Root): Promise<Signer> => {
  * accept certificates from both, so hosts can switch one at a time. Returns null if the old root's key isn't
  * available.
  */
-export const nextCa = async (old: Ca, name: string, now: number): Promise<Ca | null> => {
+export const createCrossSignedCa = async (
+  old: CaBundle,
+  name: string,
+  now: number,
+): Promise<CaBundle | null> => {
   const before = rootOf(old)
   if (before === null) return null
   const at = Math.floor(now / 1000)

@@ -1,16 +1,16 @@
 import { DRAINED_LABEL, DroverError } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 
-const ROOM = 20_000
+const KUBECTL_TIMEOUT_MS = 20_000
 
 const kubectl = async (host: HostWriter, args: readonly string[], failed: string): Promise<void> => {
-  const { code, stderr } = await host.kube.kubectl(args, ROOM)
+  const { code, stderr } = await host.kube.kubectl(args, KUBECTL_TIMEOUT_MS)
   if (code !== 0) throw new DroverError('step.tool', failed, { evidence: stderr })
 }
 
 /** Labels a Node that Drover is about to cordon, so that it is uncordoned again whatever happens to the order. */
-export const markNode = async (host: HostWriter, node: string): Promise<void> => {
-  if ((await host.kube.node(node))?.isMarked === true) return
+export const addDrainLabel = async (host: HostWriter, node: string): Promise<void> => {
+  if ((await host.kube.node(node))?.isDrained === true) return
   await kubectl(
     host,
     ['label', 'node', node, `${DRAINED_LABEL}=upgrade`, '--overwrite'],
@@ -19,8 +19,8 @@ export const markNode = async (host: HostWriter, node: string): Promise<void> =>
 }
 
 /** Uncordons a Node and then removes Drover's drain label, if it has one. */
-export const openNode = async (host: HostWriter, node: string): Promise<void> => {
+export const uncordonAndUnlabel = async (host: HostWriter, node: string): Promise<void> => {
   await kubectl(host, ['uncordon', node], `Node ${node} is still cordoned`)
-  if ((await host.kube.node(node))?.isMarked === false) return
+  if ((await host.kube.node(node))?.isDrained === false) return
   await kubectl(host, ['label', 'node', node, `${DRAINED_LABEL}-`], `Node ${node} still has its label`)
 }

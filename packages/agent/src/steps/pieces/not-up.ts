@@ -1,22 +1,23 @@
-import { type Role, unitOf } from '@drover/protocol'
-import { notVoting } from '../../core/k3s/not-voting.ts'
+import { type Role, k3sUnitOf } from '@drover/protocol'
+import { notVotingReason } from '../../core/k3s/not-voting.ts'
 import { readEtcd } from '../../facts/readers/etcd.ts'
 import type { HostReader } from '../../host/host.ts'
-import { unitIsUp } from '../../host/read/unit-is-up.ts'
+import { isK3sUp } from '../../host/read/unit-is-up.ts'
 
 /** The role to check and, for a server, its datastore. */
-export type Wanted = { readonly role: Role; readonly datastore: 'sqlite' | 'etcd' }
+export type ReadinessTarget = { readonly role: Role; readonly datastore: 'sqlite' | 'etcd' }
 
-/**
- * Returns why k3s isn't ready, or null if it is. A server on etcd is only ready once its member is a voter.
- */
-export const notUp = async (host: HostReader, { role, datastore }: Wanted): Promise<string | null> => {
-  const unit = await host.units.state(unitOf(role))
-  if (!(await unitIsUp(host, role, unit))) return `its service is ${unit.active}`
+/** Returns why k3s isn't ready, or null if it is. A server on etcd is only ready once its member is a voter. */
+export const k3sNotReadyReason = async (
+  host: HostReader,
+  { role, datastore }: ReadinessTarget,
+): Promise<string | null> => {
+  const unit = await host.units.state(k3sUnitOf(role))
+  if (!(await isK3sUp(host, role, unit))) return `its service is ${unit.active}`
   if (role === 'agent') return null
-  const answer = await host.kube.ask('/readyz')
-  if (answer === null) return "/readyz isn't responding"
-  if (answer.status !== 200 || answer.body.trim() !== 'ok')
-    return `/readyz returns ${String(answer.status)} ${answer.body.slice(0, 200)}`
-  return datastore === 'etcd' ? notVoting(await readEtcd(host)) : null
+  const response = await host.kube.getAsAdmin('/readyz')
+  if (response === null) return "/readyz isn't responding"
+  if (response.status !== 200 || response.body.trim() !== 'ok')
+    return `/readyz returns ${String(response.status)} ${response.body.slice(0, 200)}`
+  return datastore === 'etcd' ? notVotingReason(await readEtcd(host)) : null
 }

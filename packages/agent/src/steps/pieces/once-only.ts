@@ -1,18 +1,18 @@
-import { unitOf } from '@drover/protocol'
+import { k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 
-const UNIT = unitOf('server')
+const UNIT = k3sUnitOf('server')
 /** The drop-in is under /run, so a reboot removes it. The unit is disabled by then. */
-const NO_RESTART = absolutePath('/run/systemd/system/k3s.service.d/90-drover-once.conf')
+const NO_RESTART_DROP_IN = absolutePath('/run/systemd/system/k3s.service.d/90-drover-once.conf')
 
 /** True while systemd only starts k3s on request. */
-export const isHeldDown = (host: HostReader): Promise<boolean> => host.files.has(NO_RESTART)
+export const isAutoStartDisabled = (host: HostReader): Promise<boolean> => host.files.has(NO_RESTART_DROP_IN)
 
 /** Stops systemd from starting k3s automatically, whether at boot or after it exits. */
-export const holdDown = async (host: HostWriter): Promise<void> => {
+export const disableAutoStart = async (host: HostWriter): Promise<void> => {
   await host.files.write(
-    NO_RESTART,
+    NO_RESTART_DROP_IN,
     '# Written by Drover for one start of k3s.\n[Service]\nRestart=no\n',
     0o644,
   )
@@ -21,8 +21,8 @@ export const holdDown = async (host: HostWriter): Promise<void> => {
 }
 
 /** Lets systemd restart k3s after it exits again, and start it at boot if `enabled` is set. */
-export const letGo = async (host: HostWriter, enabled: boolean): Promise<void> => {
-  await host.files.remove(NO_RESTART)
+export const restoreAutoStart = async (host: HostWriter, enabled: boolean): Promise<void> => {
+  await host.files.remove(NO_RESTART_DROP_IN)
   await host.units.reload()
   if (enabled && !(await host.units.state(UNIT)).enabled) await host.units.enable(UNIT)
 }

@@ -1,12 +1,12 @@
-import { isPartOf, podNetworksIn } from '../../core/k3s/flannel.ts'
+import { isStrictSubnetOf, parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
 import { parseProcRoute6, type ProcRoute6 } from '../../core/parse/proc-route.ts'
-import { cidrOf } from '../../core/route/state.ts'
+import { routeCidr } from '../../core/route/state.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readRoutes } from '../../host/read/routes.ts'
 
-const SUBNET = absolutePath('/run/flannel/subnet.env')
-const TABLE_6 = absolutePath('/proc/net/ipv6_route')
+const SUBNET_ENV_FILE = absolutePath('/run/flannel/subnet.env')
+const IPV6_ROUTE_FILE = absolutePath('/proc/net/ipv6_route')
 
 /** Routes on these links disappear along with the link. */
 const isOfK3s = ({ iface }: ProcRoute6): boolean => /^(?:cni|flannel|lo$)/.test(iface)
@@ -16,11 +16,11 @@ const isOfK3s = ({ iface }: ProcRoute6): boolean => /^(?:cni|flannel|lo$)/.test(
  * host-gw, and never removes them.
  */
 export const findPodRoutes = async (host: HostReader): Promise<readonly ProcRoute6[]> => {
-  const pods = podNetworksIn((await host.files.text(SUBNET)) ?? '')
+  const pods = parseFlannelPodCidrs((await host.files.text(SUBNET_ENV_FILE)) ?? '')
   if (pods.length === 0) return []
-  const four = (await readRoutes(host)).map((route) => ({ iface: route.iface, to: cidrOf(route) }))
-  const six = parseProcRoute6((await host.files.text(TABLE_6)) ?? '')
-  return [...four, ...six].filter((route) => !isOfK3s(route) && isPartOf(pods, route.to))
+  const four = (await readRoutes(host)).map((route) => ({ iface: route.iface, to: routeCidr(route) }))
+  const six = parseProcRoute6((await host.files.text(IPV6_ROUTE_FILE)) ?? '')
+  return [...four, ...six].filter((route) => !isOfK3s(route) && isStrictSubnetOf(pods, route.to))
 }
 
 /** Removes flannel's host-gw routes and returns a description of each. */

@@ -1,20 +1,20 @@
-import { DROVER, sysctlsToPutBack } from '@drover/protocol'
+import { DROVER_LAYOUT, sysctlsToRestore } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { setSysctls } from './set-sysctls.ts'
 
 /** The files that sysctl.set writes: the sysctl config and the record of original values. */
-export const SYSCTL_TRACES = [DROVER.sysctlFile, DROVER.sysctlBefore] as const
+export const SYSCTL_STEP_FILES = [DROVER_LAYOUT.sysctlFile, DROVER_LAYOUT.sysctlBefore] as const
 
 /**
  * Restores the sysctl values from before sysctl.set and removes that step's files. Returns what was changed.
  * Idempotent.
  */
-export const putBackSysctls = async (host: HostWriter): Promise<readonly string[]> => {
-  const changed = await setSysctls(host, sysctlsToPutBack(await readSysctls(host)))
+export const restoreSysctls = async (host: HostWriter): Promise<readonly string[]> => {
+  const changed = await setSysctls(host, sysctlsToRestore(await readSysctls(host)))
   const removed: string[] = []
-  for (const path of SYSCTL_TRACES) {
+  for (const path of SYSCTL_STEP_FILES) {
     if (!(await host.files.has(absolutePath(path)))) continue
     await host.files.remove(absolutePath(path))
     removed.push(path)

@@ -1,23 +1,23 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { type Snapshot, type StepParams, type TypedOrder } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf, PARAMS, SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { ledgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
-import { wrapChanges } from '../../host/wrap.ts'
+import { interceptMutations } from '../../host/wrap.ts'
 
-const models = createModels()
+const models = createPreparedHostFactory()
 const SERVER = '/var/lib/rancher/k3s/server'
 const FOLDER = '/var/lib/drover/snapshots/older'
 const COPY = Buffer.from('a copy of an etcd member')
 const shaOf = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex')
 const SNAPSHOT: Snapshot = {
   name: 'older',
-  cluster: PARAMS['k3s.restore'].cluster,
+  cluster: CASE_PARAMS['k3s.restore'].cluster,
   incarnation: 1,
   datastore: 'etcd',
   at: 1,
@@ -26,13 +26,13 @@ const SNAPSHOT: Snapshot = {
   grade: 'consistent',
   objects: 3,
   version: 'v1.36.2+k3s1',
-  token: shaOf(`${SECRETS['server-token']}\n`).slice(0, 12),
+  token: shaOf(`${CASE_SECRETS['server-token']}\n`).slice(0, 12),
 }
 
 const order = (change: Partial<StepParams<'k3s.restore'>> = {}): TypedOrder =>
   ({
-    ...orderOf('k3s.restore'),
-    params: { ...PARAMS['k3s.restore'], datastore: 'etcd', sha256: SNAPSHOT.sha256, ...change },
+    ...orderForCase('k3s.restore'),
+    params: { ...CASE_PARAMS['k3s.restore'], datastore: 'etcd', sha256: SNAPSHOT.sha256, ...change },
   }) as TypedOrder
 
 /** A running server on etcd, with a snapshot of it. */
@@ -45,8 +45,8 @@ const fresh = async (): Promise<string> => {
   return root
 }
 
-const standing = async (root: string): Promise<string> => {
-  const { active, enabled } = await hostOf(root).units.state('k3s')
+const unitStatus = async (root: string): Promise<string> => {
+  const { active, enabled } = await fakeHostAt(root).units.state('k3s')
   return `${active} ${String(enabled)}`
 }
 
@@ -56,46 +56,47 @@ const incarnation = (root: string): unknown =>
 const isRestored = (root: string): boolean =>
   existsSync(`${root}${SERVER}/db/etcd/member/restored`) &&
   readFileSync(`${root}${SERVER}/db/etcd/member/restored`).equals(COPY)
-const isKept = (root: string): boolean => existsSync(`${root}${SERVER}/db.before-2/etcd/member/before`)
-const resets = (root: string): number => ledgerOf(root).filter((line) => line === 'reset').length
+const hasRollbackCopy = (root: string): boolean =>
+  existsSync(`${root}${SERVER}/db.before-2/etcd/member/before`)
+const resets = (root: string): number => k3sLedgerOf(root).filter((line) => line === 'reset').length
 
 describe('k3s.restore on etcd', () => {
   it('creates a one-member cluster from the snapshot, keeps the old data, and leaves k3s stopped', async () => {
     const root = await fresh()
-    expect(await carryOut({ root, order: order() })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { objects: 3, aside: `${SERVER}/db.before-2` },
     })
-    expect([isRestored(root), isKept(root), incarnation(root), resets(root), await standing(root)]).toEqual([
-      true,
-      true,
-      2,
-      1,
-      'inactive false',
-    ])
-    expect((await hostOf(root).units.state('drover-k3s-reset-2')).load).toBe('not-found')
+    expect([
+      isRestored(root),
+      hasRollbackCopy(root),
+      incarnation(root),
+      resets(root),
+      await unitStatus(root),
+    ]).toEqual([true, true, 2, 1, 'inactive false'])
+    expect((await fakeHostAt(root).units.state('drover-k3s-reset-2')).load).toBe('not-found')
   })
 
   it('writes the token file on a host that was not a server before', async () => {
     const root = await fresh()
     rmSync(`${root}${SERVER}/token`, { force: true })
-    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(readFileSync(`${root}${SERVER}/token`, 'utf8')).toBe(`${SECRETS['server-token']}\n`)
+    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readFileSync(`${root}${SERVER}/token`, 'utf8')).toBe(`${CASE_SECRETS['server-token']}\n`)
     expect(statSync(`${root}${SERVER}/token`).mode & 0o777).toBe(0o600)
   })
 
   it('runs the cluster reset with an empty --server flag', async () => {
     const root = await fresh()
-    const asked: (readonly string[])[] = []
-    const host = hostOf(root)
-    await carryOut({
+    const commands: (readonly string[])[] = []
+    const host = fakeHostAt(root)
+    await executeTestOrder({
       root,
       order: order(),
-      host: standIn(host, {
-        tools: { change: (tool, args, stdin) => (asked.push(args), host.tools.change(tool, args, stdin)) },
+      host: withHostOverrides(host, {
+        tools: { change: (tool, args, stdin) => (commands.push(args), host.tools.change(tool, args, stdin)) },
       }),
     })
-    expect(asked.flatMap((args) => args.slice(args.indexOf('--') + 1))).toEqual([
+    expect(commands.flatMap((args) => args.slice(args.indexOf('--') + 1))).toEqual([
       '/usr/local/bin/k3s',
       'server',
       '--server=',
@@ -106,41 +107,41 @@ describe('k3s.restore on etcd', () => {
 
   it("rolls back and reports k3s's error when k3s rejects the snapshot", async () => {
     const root = await fresh()
-    changeWorld(
+    updateHostState(
       root,
-      (world) =>
-        void (world.resetFault =
+      (state) =>
+        void (state.resetFault =
           'Error: preparing server: bootstrap data already found and encrypted with different token'),
     )
-    const end = await carryOut({ root, order: order() })
+    const end = await executeTestOrder({ root, order: order() })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.reset', undone: 'undone' })
     expect(JSON.stringify(end)).toContain('encrypted with different token')
     expect([
       isRestored(root),
-      isKept(root),
+      hasRollbackCopy(root),
       existsSync(`${root}${SERVER}/db/etcd/member/before`),
       incarnation(root),
-      await standing(root),
+      await unitStatus(root),
     ]).toEqual([false, false, true, 1, 'active true'])
   })
 
   it('refuses a snapshot of the other datastore type and changes nothing', async () => {
     const root = await fresh()
-    expect(await carryOut({ root, order: order({ datastore: 'sqlite' }) })).toMatchObject({
+    expect(await executeTestOrder({ root, order: order({ datastore: 'sqlite' }) })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.datastore',
       undone: 'nothing-to-undo',
     })
-    expect(await standing(root)).toBe('active true')
+    expect(await unitStatus(root)).toBe('active true')
   })
 
-  const countOf = async (): Promise<number> => {
+  const countChanges = async (): Promise<number> => {
     const root = await fresh()
     let changes = 0
-    await carryOut({
+    await executeTestOrder({
       root,
       order: order(),
-      host: wrapChanges(hostOf(root), async (_name, _what, go) => {
+      host: interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
         changes += 1
         return go()
       }),
@@ -151,20 +152,20 @@ describe('k3s.restore on etcd', () => {
   it.each(['before', 'after', 'power'] as const)(
     'reaches the same result when killed around any of its changes (%s)',
     async (when) => {
-      const changes = await countOf()
+      const changes = await countChanges()
       expect(changes).toBeGreaterThan(5)
-      for (let place = 1; place <= changes; place += 1) {
+      for (let killAt = 1; killAt <= changes; killAt += 1) {
         const root = await fresh()
         let at = 0
         let isDead = false
-        const host = wrapChanges(hostOf(root), async (_name, _what, go) => {
+        const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
           at += 1
-          if (isDead || (at === place && when === 'before')) throw ((isDead = true), new Error('killed'))
+          if (isDead || (at === killAt && when === 'before')) throw ((isDead = true), new Error('killed'))
           const result = await go()
-          if (at === place) throw ((isDead = true), new Error('killed'))
+          if (at === killAt) throw ((isDead = true), new Error('killed'))
           return result
         })
-        const run = carryOut({
+        const run = executeTestOrder({
           root,
           order: order(),
           host,
@@ -174,15 +175,17 @@ describe('k3s.restore on etcd', () => {
         })
         await expect(run).rejects.toThrow('killed')
         if (when === 'power') powerCycle(root)
-        expect(await carryOut({ root, order: order() }), `killed at ${String(place)}`).toMatchObject({
-          type: 'DONE',
-        })
+        expect(await executeTestOrder({ root, order: order() }), `killed at ${String(killAt)}`).toMatchObject(
+          {
+            type: 'DONE',
+          },
+        )
         expect([
           isRestored(root),
-          isKept(root),
+          hasRollbackCopy(root),
           incarnation(root),
-          await standing(root),
-          (await hostOf(root).units.state('drover-k3s-reset-2')).load,
+          await unitStatus(root),
+          (await fakeHostAt(root).units.state('drover-k3s-reset-2')).load,
         ]).toEqual([true, true, 2, 'inactive false', 'not-found'])
         expect(resets(root)).toBeLessThanOrEqual(when === 'power' ? 2 : 1)
       }

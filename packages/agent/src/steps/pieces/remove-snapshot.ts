@@ -1,5 +1,5 @@
 import type { HostWriter } from '../../host/host.ts'
-import { metaFile, snapshotBytes, snapshotFolder } from '../../host/read/snapshots.ts'
+import { snapshotMetaFile, snapshotBytes, snapshotFolder } from '../../host/read/snapshots.ts'
 
 /**
  * Removes a snapshot and returns the size of its file. meta.json goes first, so that a crash can't leave
@@ -7,7 +7,7 @@ import { metaFile, snapshotBytes, snapshotFolder } from '../../host/read/snapsho
  */
 export const removeSnapshot = async (host: HostWriter, name: string): Promise<number> => {
   const bytes = await snapshotBytes(host, name)
-  await host.files.remove(metaFile(name))
+  await host.files.remove(snapshotMetaFile(name))
   await host.files.removeTree(snapshotFolder(name))
   return bytes
 }

@@ -1,18 +1,23 @@
-import { type Role, unitOf } from '@drover/protocol'
+import { type Role, k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { AT, readStarted } from '../../host/read/k3s-marks.ts'
-import { runK3s } from './run-k3s.ts'
+import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-marks.ts'
+import { runK3sCommand } from './run-k3s.ts'
 
 /**
  * Services are listed explicitly, because k3s mistakes an agent that used to be a server for a server. Each
  * needs its own flag, as k3s doesn't split lists.
  */
-const OF_AGENT = ['kubelet', 'kube-proxy', 'k3s-controller'].flatMap((service) => ['--service', service])
+const AGENT_SERVICE_FLAGS = ['kubelet', 'kube-proxy', 'k3s-controller'].flatMap((service) => [
+  '--service',
+  service,
+])
 
 /** True if k3s's certificates predate the requested revision. False if k3s has never run. */
 export const hasOldCertificates = async (host: HostReader, wanted = 0): Promise<boolean> => {
-  const started = await readStarted(host)
-  return started !== null && (started.certificates ?? 0) < wanted && (await host.files.has(AT.wasActive))
+  const started = await readStartedMarker(host)
+  return (
+    started !== null && (started.certificates ?? 0) < wanted && (await host.files.has(HOST_PATHS.wasActive))
+  )
 }
 
 /**
@@ -22,13 +27,13 @@ export const hasOldCertificates = async (host: HostReader, wanted = 0): Promise<
 export const renewCertificates = async (
   host: HostWriter,
   role: Role,
-  say: (detail: string) => void,
+  reportProgress: (detail: string) => void,
 ): Promise<void> => {
-  say('stopping k3s for new certificates')
-  await host.units.stop(unitOf(role))
-  await runK3s(host, {
+  reportProgress('stopping k3s for new certificates')
+  await host.units.stop(k3sUnitOf(role))
+  await runK3sCommand(host, {
     unit: 'drover-k3s-certificates',
-    args: ['certificate', 'rotate', ...(role === 'agent' ? OF_AGENT : [])],
+    args: ['certificate', 'rotate', ...(role === 'agent' ? AGENT_SERVICE_FLAGS : [])],
     fails: { code: 'step.tool', message: "k3s couldn't set its certificates aside" },
   })
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { type AbsolutePath, absolutePath, below, folderOf } from '../../host/path.ts'
+import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from '../../host/path.ts'
 
 const EntrySchema = z.discriminatedUnion('was', [
   z.strictObject({ path: z.string(), was: z.literal('absent') }),
@@ -11,15 +11,15 @@ const EntrySchema = z.discriminatedUnion('was', [
  * Records what was at some paths before a step: nothing, a symlink, or a file with a rollback copy. It holds
  * no file content.
  */
-export const AsideSchema = z.strictObject({
+export const SavedFilesSchema = z.strictObject({
   entries: z.array(EntrySchema).max(64),
   folders: z.array(z.string()).max(64),
 })
-export type Aside = z.infer<typeof AsideSchema>
+export type SavedFiles = z.infer<typeof SavedFilesSchema>
 type Entry = z.infer<typeof EntrySchema>
 
 /** The directory in which an attempt keeps its rollback copies. */
-export const asideFolder = (order: { readonly id: string; readonly attempt: number }): AbsolutePath =>
+export const undoDirOf = (order: { readonly id: string; readonly attempt: number }): AbsolutePath =>
   absolutePath(`/var/lib/drover/undo/${order.id}-${String(order.attempt)}`)
 
 const absentFolders = async (
@@ -29,9 +29,9 @@ const absentFolders = async (
   const missing = new Set<string>()
   for (const path of paths) {
     for (
-      let folder = folderOf(path);
+      let folder = parentFolderOf(path);
       folder !== '/' && !(await host.files.has(folder));
-      folder = folderOf(folder)
+      folder = parentFolderOf(folder)
     )
       missing.add(folder)
   }
@@ -42,11 +42,11 @@ const absentFolders = async (
  * Makes rollback copies of the paths, with mode, owner and times, and records which parent directories don't
  * exist yet.
  */
-export const setAside = async (
+export const saveFiles = async (
   host: HostWriter,
   folder: AbsolutePath,
   paths: readonly AbsolutePath[],
-): Promise<Aside> => {
+): Promise<SavedFiles> => {
   const entries: Entry[] = []
   const folders = [...(await absentFolders(host, paths))]
   await host.files.makeFolder(folder, 0o700)
@@ -57,7 +57,7 @@ export const setAside = async (
       entries.push({ path, was: 'link', target: (await host.files.readLink(path)) ?? '' })
     else if (stat.kind !== 'file') throw new Error(`${path} is neither a file nor a link`)
     else {
-      const copy = below(folder, String(index))
+      const copy = joinPath(folder, String(index))
       await host.files.duplicate(path, copy)
       entries.push({ path, was: 'file', copy })
     }
@@ -65,7 +65,7 @@ export const setAside = async (
   return { entries, folders }
 }
 
-const putBackOne = async (host: HostWriter, entry: Entry): Promise<void> => {
+const restoreEntry = async (host: HostWriter, entry: Entry): Promise<void> => {
   const path = absolutePath(entry.path)
   if (entry.was === 'absent') return host.files.remove(path)
   if (entry.was === 'link') return host.files.symlink(entry.target, path)
@@ -74,7 +74,7 @@ const putBackOne = async (host: HostWriter, entry: Entry): Promise<void> => {
 }
 
 /** Restores the saved paths and removes the directories that didn't exist before. Idempotent. */
-export const putBack = async (host: HostWriter, aside: Aside): Promise<void> => {
-  for (const entry of aside.entries) await putBackOne(host, entry)
-  for (const folder of aside.folders) await host.files.removeEmpty(absolutePath(folder))
+export const restoreFiles = async (host: HostWriter, saved: SavedFiles): Promise<void> => {
+  for (const entry of saved.entries) await restoreEntry(host, entry)
+  for (const folder of saved.folders) await host.files.removeEmpty(absolutePath(folder))
 }

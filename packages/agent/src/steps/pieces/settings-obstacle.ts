@@ -1,20 +1,18 @@
 import { canonicalJson, type StepParams } from '@drover/protocol'
 import { readAdoptedService, serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
 import type { HostReader } from '../../host/host.ts'
-import { AT } from '../../host/read/k3s-marks.ts'
+import { HOST_PATHS } from '../../host/read/k3s-marks.ts'
 import { fileSourceOf, readRunningSettings } from '../../host/read/k3s-settings.ts'
 
-/**
- * Returns why the settings comparison in the approved plan no longer holds for this host, or null if it does.
- */
-export const settingsObstacle = async (
+/** Returns why the settings comparison in the approved plan no longer holds for this host, or null if it does. */
+export const checkAdoptionSettings = async (
   host: HostReader,
   { role, config, running }: StepParams<'k3s.adopt'>,
 ): Promise<string | null> => {
   const [override] = Object.entries(serviceOverrides(await readAdoptedService(fileSourceOf(host), role)))
   if (override !== undefined) return `${override[1]} sets ${override[0]}, which would override the spec`
   // After an interrupted attempt, k3s may have started with Drover's own settings.
-  if (running === undefined || (await host.files.has(AT.dropIn))) return null
+  if (running === undefined || (await host.files.has(HOST_PATHS.dropIn))) return null
   const now = await readRunningSettings(host, role, String(config['node-name']))
   return now === null || canonicalJson(now.flags) === canonicalJson(running)
     ? null

@@ -1,46 +1,49 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, SnapshotSchema } from '@drover/protocol'
-import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
-import { createModels } from '@drover/test/contracts/step/models.ts'
-import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { changeWorld } from '@drover/test/kit/fake-host/world.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { describe, expect, it } from 'vitest'
 import type { HostWriter } from '../../host/host.ts'
-import type { LoopbackAnswer } from '../../host/loopback.ts'
+import type { LoopbackResponse } from '../../host/loopback.ts'
 
-const models = createModels()
+const models = createPreparedHostFactory()
 const fresh = async (): Promise<string> => {
   const root = await models('snapshot.take on etcd')
-  changeWorld(
+  updateHostState(
     root,
     ({ etcd }) => void (etcd !== null && (etcd.keys = ['/bootstrap/0123', '/registry/a', '/registry/b'])),
   )
   return root
 }
-const order = orderOf('snapshot.take on etcd')
+const order = orderForCase('snapshot.take on etcd')
 const OWN = '11757004636526054976'
 const SNAPSHOTS = '/var/lib/drover/snapshots'
 const ETCD = '/var/lib/rancher/k3s/server/db/etcd'
 
 const setHealth = (root: string, healthy: boolean): void =>
-  changeWorld(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = healthy)))
+  updateHostState(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = healthy)))
 /** A host whose etcd member responds differently once the copy has started. */
-const changing = (root: string, then: (url: string) => LoopbackAnswer | null | undefined): HostWriter => {
+const hostChangingDuringCopy = (
+  root: string,
+  then: (url: string) => LoopbackResponse | null | undefined,
+): HostWriter => {
   const made = { copy: false }
-  const host = hostOf(root, ({ url }) => (made.copy ? then(url) : undefined))
+  const host = fakeHostAt(root, ({ url }) => (made.copy ? then(url) : undefined))
   const copy: HostWriter['etcd']['copy'] = (wanted) => {
     made.copy = true
     return host.etcd.copy(wanted)
   }
-  return standIn(host, { etcd: { copy } })
+  return withHostOverrides(host, { etcd: { copy } })
 }
 
 describe('snapshot.take on etcd', () => {
   it("stores the member's snapshot with its revision, leader and member list", async () => {
     const root = await fresh()
-    const end = await carryOut({ root, order })
+    const end = await executeTestOrder({ root, order })
     const meta = SnapshotSchema.parse(JSON.parse(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')))
     expect(end).toMatchObject({ type: 'DONE', result: meta })
     expect(meta).toMatchObject({
@@ -63,7 +66,7 @@ describe('snapshot.take on etcd', () => {
   it('marks the snapshot as degraded and counts objects locally when the member is unhealthy', async () => {
     const root = await fresh()
     setHealth(root, false)
-    expect(await carryOut({ root, order })).toMatchObject({
+    expect(await executeTestOrder({ root, order })).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', objects: 2 },
     })
@@ -72,10 +75,10 @@ describe('snapshot.take on etcd', () => {
   it('marks the snapshot as degraded when the leader changes during the copy', async () => {
     const root = await fresh()
     const status = JSON.stringify({ header: { member_id: OWN, revision: '15' }, leader: '7', raftIndex: '9' })
-    const host = changing(root, (url) =>
+    const host = hostChangingDuringCopy(root, (url) =>
       url.endsWith('/status') ? { status: 200, body: status } : undefined,
     )
-    expect(await carryOut({ root, order, host })).toMatchObject({
+    expect(await executeTestOrder({ root, order, host })).toMatchObject({
       type: 'DONE',
       result: {
         grade: 'degraded',
@@ -86,7 +89,9 @@ describe('snapshot.take on etcd', () => {
 
   it('marks the snapshot as degraded when the member stops responding during the copy', async () => {
     const root = await fresh()
-    expect(await carryOut({ root, order, host: changing(root, () => null) })).toMatchObject({
+    expect(
+      await executeTestOrder({ root, order, host: hostChangingDuringCopy(root, () => null) }),
+    ).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', etcd: { leader: { before: OWN, after: null } } },
     })
@@ -94,12 +99,12 @@ describe('snapshot.take on etcd', () => {
 
   it('refuses to snapshot a learner', async () => {
     const root = await fresh()
-    changeWorld(
+    updateHostState(
       root,
       ({ etcd }) =>
         void (etcd !== null && (etcd.members = etcd.members.map((one) => ({ ...one, learner: true })))),
     )
-    const end = await carryOut({ root, order })
+    const end = await executeTestOrder({ root, order })
     expect(end).toMatchObject({ type: 'FAILED', code: 'snapshot.none', undone: 'nothing-to-undo' })
     expect('message' in end && end.message).toContain('learner')
   })
@@ -109,12 +114,12 @@ describe('snapshot.take on etcd', () => {
     [
       'has k3s down',
       (root) =>
-        changeWorld(root, ({ units }) => void Object.assign(units['k3s'] ?? {}, { active: 'inactive' })),
+        updateHostState(root, ({ units }) => void Object.assign(units['k3s'] ?? {}, { active: 'inactive' })),
     ],
-  ])('refuses when the host %s', async (_what, harm) => {
+  ])('refuses when the host %s', async (_what, damage) => {
     const root = await fresh()
-    harm(root)
-    expect(await carryOut({ root, order })).toMatchObject({
+    damage(root)
+    expect(await executeTestOrder({ root, order })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.none',
       undone: 'nothing-to-undo',
@@ -126,13 +131,15 @@ describe('snapshot.take on etcd', () => {
     'leaves no partial snapshot when the copy fails with %s',
     async (code) => {
       const root = await fresh()
-      expect(await carryOut({ root, order: orderOf('snapshot.take') })).toMatchObject({ type: 'FAILED' })
+      expect(await executeTestOrder({ root, order: orderForCase('snapshot.take') })).toMatchObject({
+        type: 'FAILED',
+      })
       const copy: HostWriter['etcd']['copy'] = async ({ to }) => {
         writeFileSync(`${root}${to}`, 'the first half')
         throw new DroverError(code, 'no more')
       }
-      const host = standIn(hostOf(root), { etcd: { copy } })
-      expect(await carryOut({ root, order, host })).toMatchObject({
+      const host = withHostOverrides(fakeHostAt(root), { etcd: { copy } })
+      expect(await executeTestOrder({ root, order, host })).toMatchObject({
         type: 'FAILED',
         code,
         undone: 'undone',
@@ -143,13 +150,13 @@ describe('snapshot.take on etcd', () => {
 
   it("reports missing disk space based on the size of etcd's database", async () => {
     const root = await fresh()
-    const host = hostOf(root)
+    const host = fakeHostAt(root)
     const stat: HostWriter['files']['stat'] = async (path) => {
       const found = await host.files.stat(path)
       return found !== null && path.endsWith('/snap/db') ? { ...found, bytes: 10 ** 9 } : found
     }
     const large = { files: { freeBytes: async () => 3_145_728, stat } }
-    const end = await carryOut({ root, order, host: standIn(host, large) })
+    const end = await executeTestOrder({ root, order, host: withHostOverrides(host, large) })
     expect(end).toMatchObject({ type: 'FAILED', code: 'step.space' })
     expect('message' in end && end.message).toContain('needs 1018 MB')
   })

@@ -1,52 +1,55 @@
-import { DroverError, type EtcdFact, saysItVotes } from '@drover/protocol'
+import { DroverError, type EtcdFact, reportsVoting } from '@drover/protocol'
 import type { EtcdCount } from '../../core/parse/etcd-count.ts'
-import { gradeEtcd, type MemberSeen } from '../../core/snapshots/grade-etcd.ts'
+import { gradeEtcdSnapshot, type MemberObservation } from '../../core/snapshots/grade-etcd.ts'
 import { readEtcd } from '../../facts/readers/etcd.ts'
 import { MIB } from '../../core/space.ts'
-import { nowAndThen } from './now-and-then.ts'
+import { throttleProgress } from './now-and-then.ts'
 import type { HostReader } from '../../host/host.ts'
-import { below } from '../../host/path.ts'
-import { DATASTORE } from '../../host/read/datastore.ts'
-import type { Taken, Taker } from './taker.ts'
+import { joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import type { SnapshotDetails, Snapshotter } from './taker.ts'
 
-const DATA = below(DATASTORE.member, 'snap', 'db')
+const ETCD_DB_FILE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
 
-const seen = (told: EtcdFact | null): MemberSeen =>
-  told === null ? null : { votes: told.member === 'voter', leader: told.leader, healthy: saysItVotes(told) }
+const toMemberStatus = (fact: EtcdFact | null): MemberObservation =>
+  fact === null ? null : { votes: fact.member === 'voter', leader: fact.leader, healthy: reportsVoting(fact) }
 
-const lacks = async (host: HostReader): Promise<string | null> => {
-  if (!(await host.files.has(DATASTORE.member))) return 'this host has no etcd member'
-  const told = await readEtcd(host)
-  if (told === null) return "its etcd member isn't responding"
-  return told.member === 'learner' ? "its etcd member is a learner, and learners can't be copied" : null
+const unavailableReason = async (host: HostReader): Promise<string | null> => {
+  if (!(await host.files.has(DATASTORE_PATHS.member))) return 'this host has no etcd member'
+  const fact = await readEtcd(host)
+  if (fact === null) return "its etcd member isn't responding"
+  return fact.member === 'learner' ? "its etcd member is a learner, and learners can't be copied" : null
 }
 
 /**
  * The member's state before the copy starts. If the leader doesn't confirm the count (`agreed` is false), it
  * is the member's local one.
  */
-type Before = { readonly told: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
+type StateBeforeCopy = { readonly fact: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
 
-const look = async (host: HostReader): Promise<Before> => {
-  const told = await readEtcd(host)
+const readStateBefore = async (host: HostReader): Promise<StateBeforeCopy> => {
+  const fact = await readEtcd(host)
   const agreed = await host.etcd.countObjects(true)
   const count = agreed ?? (await host.etcd.countObjects(false))
-  if (told === null || count === null)
+  if (fact === null || count === null)
     throw new DroverError('etcd.copy', "etcd on this host isn't responding")
-  return { told, agreed: agreed !== null, count }
+  return { fact, agreed: agreed !== null, count }
 }
 
-const after = async (host: HostReader, { told, agreed, count }: Before): Promise<Taken> => {
+const describeSnapshot = async (
+  host: HostReader,
+  { fact, agreed, count }: StateBeforeCopy,
+): Promise<SnapshotDetails> => {
   const [now, status] = await Promise.all([readEtcd(host), host.etcd.status()])
   const revision = { before: count.revision, after: Math.max(count.revision, status?.revision ?? 0) }
   return {
     objects: count.count,
-    grade: gradeEtcd({ agreed, before: seen(told), after: seen(now) }),
+    grade: gradeEtcdSnapshot({ agreed, before: toMemberStatus(fact), after: toMemberStatus(now) }),
     etcd: {
-      member: told.id,
+      member: fact.id,
       revision,
-      leader: { before: told.leader, after: now?.leader ?? null },
-      members: (told.members ?? []).map(({ name }) => name),
+      leader: { before: fact.leader, after: now?.leader ?? null },
+      members: (fact.members ?? []).map(({ name }) => name),
     },
   }
 }
@@ -55,13 +58,13 @@ const after = async (host: HostReader, { told, agreed, count }: Before): Promise
  * Takes a snapshot from this host's etcd member, graded by {@link gradeEtcd}. The object count is from the
  * revision before the copy.
  */
-export const takeEtcd: Taker = {
-  lacks,
-  bytes: async (host) => (await host.files.stat(DATA))?.bytes ?? 0,
+export const etcdSnapshotter: Snapshotter = {
+  unavailableReason,
+  bytes: async (host) => (await host.files.stat(ETCD_DB_FILE))?.bytes ?? 0,
   copy: async (host, to, say) => {
-    const before = await look(host)
-    const onBytes = nowAndThen((bytes) => say(`${String(Math.floor(bytes / MIB))} MiB copied`))
+    const before = await readStateBefore(host)
+    const onBytes = throttleProgress((bytes) => say(`${String(Math.floor(bytes / MIB))} MiB copied`))
     await host.etcd.copy({ to, onBytes })
-    return after(host, before)
+    return describeSnapshot(host, before)
   },
 }

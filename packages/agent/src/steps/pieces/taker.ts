@@ -4,18 +4,18 @@ import type { AbsolutePath } from '../../host/path.ts'
 import type { StepContext } from '../step.ts'
 
 /** The metadata that taking a snapshot yields besides the file. */
-export type Taken = Pick<Snapshot, 'objects' | 'grade' | 'etcd'>
+export type SnapshotDetails = Pick<Snapshot, 'objects' | 'grade' | 'etcd'>
 
 /** Takes snapshots of one kind of datastore. */
-export type Taker = {
+export type Snapshotter = {
   /** Returns why the host can't take a snapshot, or null if it can. */
-  readonly lacks: (host: HostReader) => Promise<string | null>
+  readonly unavailableReason: (host: HostReader) => Promise<string | null>
   /** An upper bound on the snapshot's size. */
   readonly bytes: (host: HostReader) => Promise<number>
   /** Writes the snapshot to a new, durable file and checks it. */
   readonly copy: (
     host: HostWriter,
     to: AbsolutePath,
-    say: StepContext<'snapshot.take'>['say'],
-  ) => Promise<Taken>
+    reportProgress: StepContext<'snapshot.take'>['reportProgress'],
+  ) => Promise<SnapshotDetails>
 }

@@ -1,27 +1,27 @@
 import { existsSync, mkdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dropRoot, hostOf, newRoot } from '@drover/test/contracts/step/step-case.ts'
-import { standIn } from '@drover/test/kit/fake-host/stand-in.ts'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { takeUnpacked, unpackAhead } from './unpack-ahead.ts'
+import { activatePreUnpacked, preUnpackK3s } from './unpack-ahead.ts'
 
 const K3S = '/var/lib/rancher/k3s'
 const DATA = `${K3S}/data`
-const on = { root: '' }
-const target = (name: string): string => readlinkSync(`${on.root}${DATA}/${name}`)
+const fixture = { root: '' }
+const target = (name: string): string => readlinkSync(`${fixture.root}${DATA}/${name}`)
 
 /** Simulates k3s unpacking itself into a data directory. */
 const unpack = (folder: string, release: string): void => {
   for (const made of [`${release}/bin`, 'cni'])
-    mkdirSync(`${on.root}${folder}/data/${made}`, { recursive: true })
-  symlinkSync(`${folder}/data/${release}`, `${on.root}${folder}/data/current`)
+    mkdirSync(`${fixture.root}${folder}/data/${made}`, { recursive: true })
+  symlinkSync(`${folder}/data/${release}`, `${fixture.root}${folder}/data/current`)
   for (const plugin of ['cni', 'bridge', 'portmap'])
-    symlinkSync(`${folder}/data/${release}/bin/cni`, `${on.root}${folder}/data/cni/${plugin}`)
+    symlinkSync(`${folder}/data/${release}/bin/cni`, `${fixture.root}${folder}/data/cni/${plugin}`)
 }
 
 beforeEach(async () => {
-  on.root = newRoot()
+  fixture.root = createHostRoot()
   unpack(K3S, 'old')
-  const host = standIn(hostOf(on.root), {
+  const host = withHostOverrides(fakeHostAt(fixture.root), {
     tools: {
       change: async (_tool, args) => {
         unpack(/K3S_DATA_DIR=(\S+)/.exec(args.join(' '))?.[1] ?? '', 'new')
@@ -29,36 +29,35 @@ beforeEach(async () => {
       },
     },
   })
-  await unpackAhead(host, 'hash')
+  await preUnpackK3s(host, 'hash')
 })
-afterEach(() => dropRoot(on.root))
+afterEach(() => removeHostRoot(fixture.root))
 
 it("leaves the running k3s's symlinks unchanged until activation, and never replaces a user's plugin", async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
-  rmSync(`${on.root}${DATA}/cni/portmap`)
-  writeFileSync(`${on.root}${DATA}/cni/portmap`, 'their own')
-  await takeUnpacked(hostOf(on.root), 'hash')
+  rmSync(`${fixture.root}${DATA}/cni/portmap`)
+  writeFileSync(`${fixture.root}${DATA}/cni/portmap`, 'their own')
+  await activatePreUnpacked(fakeHostAt(fixture.root), 'hash')
   expect(['current', 'previous', 'cni/bridge'].map(target)).toEqual([
     `${DATA}/new`,
     `${DATA}/old`,
     `${DATA}/new/bin/cni`,
   ])
   expect(() => target('cni/portmap')).toThrow('EINVAL')
-  expect([existsSync(`${on.root}${DATA}/new/bin`), existsSync(`${on.root}${K3S}/drover-next`)]).toEqual([
-    true,
-    false,
-  ])
+  expect([
+    existsSync(`${fixture.root}${DATA}/new/bin`),
+    existsSync(`${fixture.root}${K3S}/drover-next`),
+  ]).toEqual([true, false])
 })
 
 it.each([
   ['is of another binary', 'other', () => undefined],
-  ['may have been cut short by a boot', 'hash', () => rmSync(`${on.root}/run/drover/k3s-unpacked`)],
+  ['may have been cut short by a boot', 'hash', () => rmSync(`${fixture.root}/run/drover/k3s-unpacked`)],
 ])('discards a pre-unpacked release that %s', async (_, sha256, happen) => {
   happen()
-  await takeUnpacked(hostOf(on.root), sha256)
+  await activatePreUnpacked(fakeHostAt(fixture.root), sha256)
   expect(target('current')).toBe(`${DATA}/old`)
-  expect([existsSync(`${on.root}${DATA}/new`), existsSync(`${on.root}${K3S}/drover-next`)]).toEqual([
-    false,
-    false,
-  ])
+  expect([existsSync(`${fixture.root}${DATA}/new`), existsSync(`${fixture.root}${K3S}/drover-next`)]).toEqual(
+    [false, false],
+  )
 })

@@ -1,52 +1,52 @@
-import { DROVER } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
-import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
-import { AT } from '../../host/read/k3s-marks.ts'
+import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import { HOST_PATHS } from '../../host/read/k3s-marks.ts'
 import { runAsUnit } from '../../host/run-as-unit.ts'
 
 /** The directory into which k3s unpacks itself on first use. */
-export const UNPACKED = below(AT.data, 'data')
+export const K3S_UNPACK_DIR = joinPath(HOST_PATHS.data, 'data')
 /** k3s's symlink to the release it unpacked last. */
-export const CURRENT = below(UNPACKED, 'current')
+export const K3S_CURRENT_LINK = joinPath(K3S_UNPACK_DIR, 'current')
 
 /**
  * A separate data directory, because unpacking in the real one would also repoint the symlinks that the
  * running k3s uses.
  */
-const AHEAD = below(AT.data, 'drover-next')
-const WHOSE = absolutePath(DROVER.unpacked)
+const STAGING_DIR = joinPath(HOST_PATHS.data, 'drover-next')
+const STAGED_HASH_FILE = absolutePath(DROVER_LAYOUT.unpacked)
 
 /** Removes the files unpacked in advance for an upgrade. */
-export const dropUnpacked = async (host: HostWriter): Promise<void> => {
-  await host.files.remove(WHOSE)
-  await host.files.removeTree(AHEAD)
+export const removePreUnpacked = async (host: HostWriter): Promise<void> => {
+  await host.files.remove(STAGED_HASH_FILE)
+  await host.files.removeTree(STAGING_DIR)
 }
 
 /**
  * Unpacks a staged k3s binary before its restart, because unpacking is a large part of the downtime. If this
  * fails, k3s unpacks at startup and reports the error then.
  */
-export const unpackAhead = async (host: HostWriter, sha256: string): Promise<void> => {
-  await dropUnpacked(host)
+export const preUnpackK3s = async (host: HostWriter, sha256: string): Promise<void> => {
+  await removePreUnpacked(host)
   try {
     await runAsUnit(host.tools, {
       unit: 'drover-k3s-unpack',
-      options: ['--wait', '--collect', `--setenv=K3S_DATA_DIR=${AHEAD}`],
+      options: ['--wait', '--collect', `--setenv=K3S_DATA_DIR=${STAGING_DIR}`],
       properties: ['Nice=10', 'RuntimeMaxSec=300'],
-      command: [AT.nextBinary, 'kubectl', 'version', '--client'],
+      command: [HOST_PATHS.nextBinary, 'kubectl', 'version', '--client'],
     })
   } catch {
-    return dropUnpacked(host)
+    return removePreUnpacked(host)
   }
-  if (await host.files.has(AHEAD)) await host.files.write(WHOSE, sha256, 0o644)
+  if (await host.files.has(STAGING_DIR)) await host.files.write(STAGED_HASH_FILE, sha256, 0o644)
 }
 
 /** Repoints the CNI plugin symlinks, without replacing a plugin that the user installed. */
 const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> => {
-  for (const name of (await host.files.list(below(AHEAD, 'data', 'cni'))) ?? []) {
-    const link = below(UNPACKED, 'cni', name)
+  for (const name of (await host.files.list(joinPath(STAGING_DIR, 'data', 'cni'))) ?? []) {
+    const link = joinPath(K3S_UNPACK_DIR, 'cni', name)
     if (((await host.files.stat(link))?.kind ?? 'link') === 'link')
-      await host.files.symlink(below(to, 'bin', 'cni'), link)
+      await host.files.symlink(joinPath(to, 'bin', 'cni'), link)
   }
 }
 
@@ -54,18 +54,19 @@ const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> =>
  * Moves the files unpacked in advance to where k3s expects them, and creates the symlinks that k3s would. As
  * in k3s, the directory comes last; until it exists, k3s unpacks everything itself at startup.
  */
-export const takeUnpacked = async (host: HostWriter, sha256: string): Promise<void> => {
-  const name = (await host.files.readLink(below(AHEAD, 'data', 'current')))?.split('/').at(-1)
+export const activatePreUnpacked = async (host: HostWriter, sha256: string): Promise<void> => {
+  const name = (await host.files.readLink(joinPath(STAGING_DIR, 'data', 'current')))?.split('/').at(-1)
   if (
     name !== undefined &&
-    (await host.files.text(WHOSE)) === sha256 &&
-    !(await host.files.has(below(UNPACKED, name)))
+    (await host.files.text(STAGED_HASH_FILE)) === sha256 &&
+    !(await host.files.has(joinPath(K3S_UNPACK_DIR, name)))
   ) {
-    const [to, before] = [below(UNPACKED, name), await host.files.readLink(CURRENT)]
-    if (before !== null && before !== to) await host.files.symlink(before, below(UNPACKED, 'previous'))
-    await host.files.symlink(to, CURRENT)
+    const [to, before] = [joinPath(K3S_UNPACK_DIR, name), await host.files.readLink(K3S_CURRENT_LINK)]
+    if (before !== null && before !== to)
+      await host.files.symlink(before, joinPath(K3S_UNPACK_DIR, 'previous'))
+    await host.files.symlink(to, K3S_CURRENT_LINK)
     await linkPlugins(host, to)
-    await host.files.rename(below(AHEAD, 'data', name), to)
+    await host.files.rename(joinPath(STAGING_DIR, 'data', name), to)
   }
-  if (await host.files.has(AHEAD)) await dropUnpacked(host)
+  if (await host.files.has(STAGING_DIR)) await removePreUnpacked(host)
 }

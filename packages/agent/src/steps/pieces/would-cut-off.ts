@@ -1,10 +1,19 @@
-import { admits, canonicalAddress, type Ruleset, type SshSession, type StepParams } from '@drover/protocol'
+import {
+  rulesetAllows,
+  canonicalAddress,
+  type Ruleset,
+  type SshSession,
+  type StepParams,
+} from '@drover/protocol'
 import { parseIpAddr } from '../../core/parse/ip-addr.ts'
 import type { HostReader } from '../../host/host.ts'
 import { readSshPorts, readSshSessions } from '../../host/read/ssh-sessions.ts'
 
 /** The addresses of interfaces that the firewall doesn't filter. */
-const freeAddresses = async (host: HostReader, guarded: readonly string[]): Promise<ReadonlySet<string>> => {
+const unguardedAddresses = async (
+  host: HostReader,
+  guarded: readonly string[],
+): Promise<ReadonlySet<string>> => {
   const { stdout } = await host.tools.read('ip', ['-j', '-d', 'addr'])
   const links = parseIpAddr(stdout).filter(({ name }) => !guarded.includes(name))
   return new Set(links.flatMap(({ addresses }) => addresses.map(({ ip }) => canonicalAddress(ip))))
@@ -12,14 +21,14 @@ const freeAddresses = async (host: HostReader, guarded: readonly string[]): Prom
 
 const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
 
-const said = ({ peer, port }: SshSession): string =>
+const lockoutMessage = ({ peer, port }: SshSession): string =>
   `the SSH session from ${peer} to port ${String(port)} is open now, and the rules would block it`
 
 /**
  * Evaluates the rules without applying them. Returns a message if they would block an open SSH session or a
  * port that probers must reach, otherwise null.
  */
-export const wouldCutOff = async (
+export const findFirewallLockout = async (
   host: HostReader,
   ruleset: Ruleset,
   keep: StepParams<'firewall.stage'>['keep'],
@@ -27,19 +36,22 @@ export const wouldCutOff = async (
   const closed = keep.find(
     ({ port }) =>
       !ruleset.admit.some((one) =>
-        admits({ ...ruleset, admit: [{ ...one, from: 'anyone' }] }, { from: '0.0.0.0', proto: 'tcp', port }),
+        rulesetAllows(
+          { ...ruleset, admit: [{ ...one, from: 'anyone' }] },
+          { from: '0.0.0.0', proto: 'tcp', port },
+        ),
       ),
   )
   if (closed !== undefined)
     return `tcp/${String(closed.port)} must stay reachable, but the rules let no one in`
   const sessions = await readSshSessions(host, await readSshPorts(host))
   if (sessions.length === 0) return null
-  const free = await freeAddresses(host, ruleset.guarded)
+  const unguarded = await unguardedAddresses(host, ruleset.guarded)
   const isGuarded = ({ local }: SshSession): boolean =>
-    !isLoopback(local) && !free.has(canonicalAddress(local))
-  const cut = sessions.find(
+    !isLoopback(local) && !unguarded.has(canonicalAddress(local))
+  const blockedSession = sessions.find(
     (session) =>
-      isGuarded(session) && !admits(ruleset, { from: session.peer, proto: 'tcp', port: session.port }),
+      isGuarded(session) && !rulesetAllows(ruleset, { from: session.peer, proto: 'tcp', port: session.port }),
   )
-  return cut === undefined ? null : said(cut)
+  return blockedSession === undefined ? null : lockoutMessage(blockedSession)
 }

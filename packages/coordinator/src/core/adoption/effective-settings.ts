@@ -28,36 +28,36 @@ const DEFAULTS: Flags = {
 }
 
 /** The pod and service ranges that k3s uses by default, which depend on the family of the node's address. */
-export const defaultRanges = (ip: string): Flags =>
+export const defaultCidrFlags = (ip: string): Flags =>
   ip.includes(':')
     ? { 'cluster-cidr': ['fd00:42::/56'], 'service-cidr': ['fd00:43::/112'] }
     : { 'cluster-cidr': ['10.42.0.0/16'], 'service-cidr': ['10.43.0.0/16'] }
 
 /** Converts a k3s config file to flags. */
-export const flagsOf = (config: K3sConfig): Flags =>
+export const configToFlags = (config: K3sConfig): Flags =>
   Object.fromEntries(Object.entries(config).map(([flag, value]) => [flag, [value].flat().map(String)]))
 
 /** The internal addresses of a Node. */
-export const addressesOf = ({ ip, secondIp }: ExistingK3s): readonly string[] =>
+export const nodeAddressesOf = ({ ip, secondIp }: ExistingK3s): readonly string[] =>
   secondIp === undefined ? [ip] : [ip, secondIp]
 
 const argName = (arg: string): string => arg.replace(/[+-]?(?:=.*)?$/s, '')
 
-const UNORDERED: readonly string[] = ['disable', 'node-label', 'node-taint', 'tls-san']
+const UNORDERED_FLAGS: readonly string[] = ['disable', 'node-label', 'node-taint', 'tls-san']
 
 /** Normalizes the spelling and order of a flag's values, so that two lists with the same effect are equal. */
-export const canonical = (flag: string, values: readonly string[]): readonly string[] => {
+export const canonicalFlagValues = (flag: string, values: readonly string[]): readonly string[] => {
   if (flag === 'write-kubeconfig-mode') return values.map((mode) => mode.replace(/^0+/, ''))
   // Order matters only among arguments of the same name.
   if (flag.endsWith('-arg'))
     return [...Map.groupBy(values, argName)]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([, args]) => args)
-  if (!UNORDERED.includes(flag)) return values
+  if (!UNORDERED_FLAGS.includes(flag)) return values
   // `key` is `key=` as a label, and `key:Effect` is `key=:Effect` as a taint.
-  const isMark = flag === 'node-label' || flag === 'node-taint'
-  const spelled = isMark ? values.map((mark) => mark.replace(/^([^=:]+)(?=:|$)/, '$1=')) : values
-  return [...new Set(spelled)].toSorted()
+  const isLabelOrTaint = flag === 'node-label' || flag === 'node-taint'
+  const normalized = isLabelOrTaint ? values.map((mark) => mark.replace(/^([^=:]+)(?=:|$)/, '$1=')) : values
+  return [...new Set(normalized)].toSorted()
 }
 
 const serverSettings = (flags: Flags, name: string, ips: readonly string[]): Flags => {
@@ -65,7 +65,7 @@ const serverSettings = (flags: Flags, name: string, ips: readonly string[]): Fla
   const timing = etcdArgs(K3S_ETCD_TIMING).filter((arg) => !etcd.map(argName).includes(argName(arg)))
   const implied = ['localhost', '127.0.0.1', '::1', name, ...ips, ...external]
   return {
-    ...defaultRanges(String(ips[0])),
+    ...defaultCidrFlags(String(ips[0])),
     'advertise-address': [...external, ...ips].slice(0, 1),
     ...flags,
     'etcd-arg': [...etcd, ...timing],
@@ -91,6 +91,6 @@ export const effectiveSettings = (flags: Flags, host: HostDefaults): Flags => {
   return Object.fromEntries(
     Object.entries(all)
       .filter(isSet)
-      .map(([flag, values]) => [flag, canonical(flag, values)]),
+      .map(([flag, values]) => [flag, canonicalFlagValues(flag, values)]),
   )
 }

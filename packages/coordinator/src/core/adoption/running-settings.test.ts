@@ -1,9 +1,9 @@
 import type { ExistingK3s, K3sConfig } from '@drover/protocol'
 import { existingAgent, existingServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { describe, expect, it } from 'vitest'
-import { compareSettings, type Differences } from './running-settings.ts'
+import { compareSettings, type SettingsDiff } from './running-settings.ts'
 
-const OURS = {
+const DROVER_CONFIG = {
   'node-name': 'one',
   'node-ip': '10.0.0.11',
   'flannel-iface': 'eth0',
@@ -15,26 +15,26 @@ const OURS = {
   'service-cidr': '10.43.0.0/16',
   'write-kubeconfig-mode': '0600',
 }
-const SAME = { kept: {}, listed: [], conflicts: [], unwritable: [], lacksSecondAddress: false }
+const NO_DIFFERENCES = { kept: {}, listed: [], conflicts: [], unwritable: [], lacksSecondAddress: false }
 const URLS = ['https://10.0.0.11:6443', 'https://10.0.0.13:6443']
-const SERVER = { existing: existingServer, wanted: OURS, defaultInterface: 'eth0', serverUrls: URLS }
+const SERVER = { existing: existingServer, wanted: DROVER_CONFIG, defaultInterface: 'eth0', serverUrls: URLS }
 
 const compare = (
   flags: ExistingK3s['flags'],
   wanted: K3sConfig = {},
   defaultInterface: string | null = 'eth0',
-): Differences =>
+): SettingsDiff =>
   compareSettings({
     ...SERVER,
     existing: { ...existingServer, flags },
-    wanted: { ...OURS, ...wanted },
+    wanted: { ...DROVER_CONFIG, ...wanted },
     defaultInterface,
   })
 
-const compareAgent = (about: Partial<ExistingK3s>): Differences =>
+const compareAgent = (overrides: Partial<ExistingK3s>): SettingsDiff =>
   compareSettings({
     ...SERVER,
-    existing: { ...existingAgent, ...about },
+    existing: { ...existingAgent, ...overrides },
     wanted: {
       'node-name': 'two',
       'node-ip': '10.0.0.12',
@@ -45,17 +45,21 @@ const compareAgent = (about: Partial<ExistingK3s>): Differences =>
 
 describe('compareSettings', () => {
   it('finds no differences when k3s was installed without flags', () => {
-    expect(compare({})).toEqual(SAME)
+    expect(compare({})).toEqual(NO_DIFFERENCES)
   })
 
   it('ignores token, cluster-init and snapshot flags, which are handled separately', () => {
     const flags = { token: ['********'], 'cluster-init': ['true'] }
-    expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual(SAME)
+    expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual(
+      NO_DIFFERENCES,
+    )
   })
 
   it('treats different spellings and orders of the same values as equal', () => {
     const flags = { disable: ['b', 'a'], 'node-taint': ['own:NoSchedule'], debug: ['false'], v: ['2'] }
-    expect(compare(flags, { disable: ['a', 'b'], 'node-taint': ['own=:NoSchedule'], v: 2 })).toEqual(SAME)
+    expect(compare(flags, { disable: ['a', 'b'], 'node-taint': ['own=:NoSchedule'], v: 2 })).toEqual(
+      NO_DIFFERENCES,
+    )
   })
 
   it("keeps running settings that the spec doesn't set", () => {
@@ -66,7 +70,7 @@ describe('compareSettings', () => {
       'node-ip': ['10.0.0.11', 'fd00::11'],
     }
     expect(compare(flags)).toEqual({
-      ...SAME,
+      ...NO_DIFFERENCES,
       kept: {
         'write-kubeconfig-mode': '644',
         'tls-san': 'k3s.example.org',
@@ -96,7 +100,7 @@ describe('compareSettings', () => {
     const flags = { 'cluster-cidr': ['10.42.0.0/16', 'fd42::/48'] }
     const existing = { ...existingServer, flags, secondIp: 'fd00::11' }
     expect(compareSettings({ ...SERVER, existing })).toEqual({
-      ...SAME,
+      ...NO_DIFFERENCES,
       kept: { ...flags, 'node-ip': ['10.0.0.11', 'fd00::11'] },
     })
     expect(compareAgent({ secondIp: 'fd00::12', dualStack: true }).kept).toEqual({
@@ -107,25 +111,25 @@ describe('compareSettings', () => {
   it('keeps advertising the external address', () => {
     const external = { 'node-external-ip': ['203.0.113.11'] }
     const advertised = { 'advertise-address': '203.0.113.11' }
-    expect(compare(external, external)).toEqual({ ...SAME, kept: advertised })
+    expect(compare(external, external)).toEqual({ ...NO_DIFFERENCES, kept: advertised })
     expect(compare(external).kept).toEqual({ ...advertised, 'node-external-ip': '203.0.113.11' })
   })
 
   it("keeps an agent's load balancer, and lists a move from one server to another", () => {
     const server = 'https://lb.example.org:6443'
-    expect(compareAgent({ flags: { server: [server] } })).toEqual({ ...SAME, kept: { server } })
+    expect(compareAgent({ flags: { server: [server] } })).toEqual({ ...NO_DIFFERENCES, kept: { server } })
     expect(compareAgent({ flags: { server: ['https://10.0.0.13:6443'] } })).toEqual({
-      ...SAME,
+      ...NO_DIFFERENCES,
       listed: [{ flag: 'server', from: ['https://10.0.0.13:6443'], to: ['https://10.0.0.11:6443'] }],
     })
   })
 
   it('drops with-node-id, because the name has the ID already', () => {
-    expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(SAME)
+    expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(NO_DIFFERENCES)
   })
 
   it('treats a label without a value as a label with an empty value', () => {
-    expect(compare({ 'node-label': ['edge'] }, { 'node-label': ['edge='] })).toEqual(SAME)
+    expect(compare({ 'node-label': ['edge'] }, { 'node-label': ['edge='] })).toEqual(NO_DIFFERENCES)
   })
 
   it('keeps a switch that is on by default and was turned off', () => {
@@ -133,13 +137,13 @@ describe('compareSettings', () => {
   })
 
   it("accepts a spec that spells out k3s's defaults", () => {
-    expect(compare({}, { 'flannel-backend': 'vxlan', debug: false })).toEqual(SAME)
+    expect(compare({}, { 'flannel-backend': 'vxlan', debug: false })).toEqual(NO_DIFFERENCES)
   })
 
   it('reports a conflict for a different etcd quota, or reordered arguments of the same name', () => {
     expect(compare({}, { 'etcd-arg': ['quota-backend-bytes=1'] }).conflicts).toEqual(['etcd-arg'])
     const running = { 'kubelet-arg': ['v=1', 'a=1', 'v=2'] }
-    expect(compare(running, { 'kubelet-arg': ['a=1', 'v=1', 'v=2'] })).toEqual(SAME)
+    expect(compare(running, { 'kubelet-arg': ['a=1', 'v=1', 'v=2'] })).toEqual(NO_DIFFERENCES)
     expect(compare(running, { 'kubelet-arg': ['a=1', 'v=2', 'v=1'] }).conflicts).toEqual(['kubelet-arg'])
   })
 })

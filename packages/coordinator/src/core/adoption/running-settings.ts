@@ -1,9 +1,9 @@
 import { type ConfigValue, ConfigValueSchema, type ExistingK3s, type K3sConfig } from '@drover/protocol'
 import {
-  addressesOf,
+  nodeAddressesOf,
   effectiveSettings,
   type Flags,
-  flagsOf,
+  configToFlags,
   type HostDefaults,
 } from './effective-settings.ts'
 
@@ -14,7 +14,7 @@ import {
  */
 
 /** The k3s running on one host, and the config drop-in that the spec would give it. */
-export type Compared = {
+export type SettingsComparisonInput = {
   readonly existing: ExistingK3s
   readonly wanted: K3sConfig
   /** The interface of the default route, which flannel uses unless a flag names another. */
@@ -24,18 +24,18 @@ export type Compared = {
 }
 
 /** A k3s setting whose value will differ at the next start. An empty list means that it isn't set. */
-export type Change = {
+export type SettingChange = {
   readonly flag: string
   readonly from: readonly string[]
   readonly to: readonly string[]
 }
 
 /** How k3s's settings after adoption differ from the running ones. */
-export type Differences = {
+export type SettingsDiff = {
   /** The content of 60-adopted.yaml. */
   readonly kept: K3sConfig
   /** Changes that k3s keeps working with; they are listed for approval. */
-  readonly listed: readonly Change[]
+  readonly listed: readonly SettingChange[]
   /** Settings that the spec would change; they stop the adoption. */
   readonly conflicts: readonly string[]
   /** Settings whose values can't be written to Drover's config files. They also stop the adoption. */
@@ -48,11 +48,11 @@ export type Differences = {
  * Flags that aren't compared as values. The step moves the tokens and the files, `cluster-init` has no effect
  * once there is data, the node name has its ID already, and snapshots have a comparison of their own.
  */
-const REPLACED =
+const UNCOMPARED_FLAGS =
   /^(?:config|(?:agent-)?token(?:-file)?|cluster-init|with-node-id|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
 
 /** Flags that Drover sets without the spec asking for a value, so the running value takes precedence. */
-const GENERATED: readonly string[] = [
+const GENERATED_FLAGS: readonly string[] = [
   'advertise-address',
   'etcd-arg',
   'flannel-iface',
@@ -63,9 +63,9 @@ const GENERATED: readonly string[] = [
 ]
 
 const comparable = (flags: Flags): Flags =>
-  Object.fromEntries(Object.entries(flags).filter(([flag]) => !REPLACED.test(flag)))
+  Object.fromEntries(Object.entries(flags).filter(([flag]) => !UNCOMPARED_FLAGS.test(flag)))
 
-const changesBetween = (now: Flags, next: Flags): readonly Change[] =>
+const changesBetween = (now: Flags, next: Flags): readonly SettingChange[] =>
   Object.keys({ ...now, ...next })
     .toSorted()
     .map((flag) => ({ flag, from: now[flag] ?? [], to: next[flag] ?? [] }))
@@ -76,8 +76,8 @@ const isDualStack = ({ dualStack, role, flags }: ExistingK3s): boolean | undefin
   role === 'server' ? (flags['cluster-cidr']?.length ?? 1) > 1 : dualStack
 
 const isHarmless = (
-  { flag, from, to }: Change,
-  { existing, serverUrls, defaultInterface }: Compared,
+  { flag, from, to }: SettingChange,
+  { existing, serverUrls, defaultInterface }: SettingsComparisonInput,
 ): boolean => {
   const isDerived = existing.flags[flag] === undefined
   if (flag === 'tls-san') return from.every((name) => to.includes(name))
@@ -93,14 +93,14 @@ const isHarmless = (
  * one.
  */
 const valuesToKeep = (
-  { flag, from, to }: Change,
-  { existing, wanted }: Compared,
+  { flag, from, to }: SettingChange,
+  { existing, wanted }: SettingsComparisonInput,
 ): readonly string[] | undefined => {
   const given = existing.flags[flag]
   if (wanted[flag] === undefined) return given
   // A spec names only the first of two ranges.
   if (flag.endsWith('-cidr')) return from[0] === to.join() ? given : undefined
-  if (!GENERATED.includes(flag)) return undefined
+  if (!GENERATED_FLAGS.includes(flag)) return undefined
   return given ?? (flag === 'etcd-arg' || from.length === 0 ? undefined : from)
 }
 
@@ -111,9 +111,14 @@ const isWritable = (values: readonly string[]): boolean =>
   !values.includes('********') && ConfigValueSchema.safeParse(asValue(values)).success
 
 /** Decides what 60-adopted.yaml keeps, and compares k3s's next start with the settings that it runs with. */
-export const compareSettings = (compared: Compared): Differences => {
+export const compareSettings = (compared: SettingsComparisonInput): SettingsDiff => {
   const { existing, wanted, defaultInterface: iface } = compared
-  const host: HostDefaults = { role: existing.role, name: existing.node, ips: addressesOf(existing), iface }
+  const host: HostDefaults = {
+    role: existing.role,
+    name: existing.node,
+    ips: nodeAddressesOf(existing),
+    iface,
+  }
   // The Node's name already reflects `node-name` and `with-node-id`, and a separate finding checks it.
   const settingsOf = (flags: Flags): Flags =>
     effectiveSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
@@ -122,8 +127,10 @@ export const compareSettings = (compared: Compared): Differences => {
   // The second comparison includes the flags that the spec doesn't set, because k3s derives other values from
   // them.
   const candidates = [
-    ...changesBetween(running, settingsOf(flagsOf(wanted))).filter(({ flag }) => wanted[flag] === undefined),
-    ...changesBetween(running, settingsOf({ ...Object.fromEntries(outsideSpec), ...flagsOf(wanted) })),
+    ...changesBetween(running, settingsOf(configToFlags(wanted))).filter(
+      ({ flag }) => wanted[flag] === undefined,
+    ),
+    ...changesBetween(running, settingsOf({ ...Object.fromEntries(outsideSpec), ...configToFlags(wanted) })),
   ].flatMap((change) => {
     const values = isHarmless(change, compared) ? undefined : valuesToKeep(change, compared)
     return values === undefined ? [] : [[change.flag, values] as const]
@@ -132,7 +139,7 @@ export const compareSettings = (compared: Compared): Differences => {
   const kept: K3sConfig = Object.fromEntries(
     candidates.flatMap(([flag, values]) => (unwritable.includes(flag) ? [] : [[flag, asValue(values)]])),
   )
-  const next = settingsOf(flagsOf({ ...wanted, ...kept }))
+  const next = settingsOf(configToFlags({ ...wanted, ...kept }))
   const changes = changesBetween(running, next).filter(({ flag }) => !unwritable.includes(flag))
   return {
     kept,

@@ -1,79 +1,77 @@
 import { type ClusterSpec, ClusterSpecSchema, type ConfigValue } from '@drover/protocol'
 import { checkLabels } from '../spec/checks/labels.ts'
 import { checkOptions } from '../spec/checks/options.ts'
-import type { Option } from '../spec/option.ts'
-import { findOption, isFor } from '../spec/options.ts'
-import { canonical } from './effective-settings.ts'
-import type { FoundHost } from './found-host.ts'
+import type { K3sOption } from '../spec/option.ts'
+import { findOption, appliesToRole } from '../spec/options.ts'
+import { canonicalFlagValues } from './effective-settings.ts'
+import type { AdoptableHost } from './found-host.ts'
 
-type Part = { readonly labels?: Record<string, string>; readonly taints?: readonly object[] }
+type LabelsAndTaints = { readonly labels?: Record<string, string>; readonly taints?: readonly object[] }
 type Options = Readonly<Record<string, ConfigValue>>
 
 /** The host settings that a spec can express: for all hosts, for servers and for agents. */
-export type Shared = {
+export type SharedSettings = {
   readonly options: Options
   readonly serverOptions: Options
   readonly agentOptions: Options
-  readonly servers: Part
-  readonly agents: Part
+  readonly servers: LabelsAndTaints
+  readonly agents: LabelsAndTaints
 }
 
-const typed = ({ type }: Option, words: readonly string[]): ConfigValue => {
-  const [word = ''] = words
-  if (type === 'list') return [...words]
-  if (type === 'bool') return word === 'true'
-  return type === 'int' ? Number(word) : word
+const toConfigValue = ({ type }: K3sOption, values: readonly string[]): ConfigValue => {
+  const [item = ''] = values
+  if (type === 'list') return [...values]
+  if (type === 'bool') return item === 'true'
+  return type === 'int' ? Number(item) : item
 }
 
-const textOf = (flag: string, words: readonly string[] | null): string | null =>
-  words === null ? null : canonical(flag, words).join('\n')
+const textOf = (flag: string, values: readonly string[] | null): string | null =>
+  values === null ? null : canonicalFlagValues(flag, values).join('\n')
 
 /**
  * Returns a flag's values if all these hosts have the same ones. Returns null if they differ or the flag
  * isn't set.
  */
-const commonOf = (hosts: readonly FoundHost[], flag: string): readonly string[] | null => {
+const commonValuesOf = (hosts: readonly AdoptableHost[], flag: string): readonly string[] | null => {
   const [first, ...others] = hosts.map(({ existing }) => existing.flags[flag] ?? null)
   if (first === undefined || first === null) return null
-  return others.every((words) => textOf(flag, words) === textOf(flag, first)) ? first : null
+  return others.every((values) => textOf(flag, values) === textOf(flag, first)) ? first : null
 }
 
-const pairsOf = (words: readonly string[] | null): Part =>
-  words === null
+const labelsOf = (values: readonly string[] | null): LabelsAndTaints =>
+  values === null
     ? {}
     : {
         labels: Object.fromEntries(
-          words.map((word) => [word.split('=')[0] ?? '', word.split('=').slice(1).join('=')]),
+          values.map((item) => [item.split('=')[0] ?? '', item.split('=').slice(1).join('=')]),
         ),
       }
 
-const taintsOf = (words: readonly string[] | null): Part => {
-  if (words === null) return {}
-  const taints = words.map((word) => {
-    const [, key = '', value = '', effect = ''] = /^([^=:]+)(?:=([^:]*))?:(.+)$/.exec(word) ?? []
+const taintsOf = (values: readonly string[] | null): LabelsAndTaints => {
+  if (values === null) return {}
+  const taints = values.map((item) => {
+    const [, key = '', value = '', effect = ''] = /^([^=:]+)(?:=([^:]*))?:(.+)$/.exec(item) ?? []
     return { key, ...(value === '' ? {} : { value }), effect }
   })
   return { taints }
 }
 
-const partOf = (hosts: readonly FoundHost[]): Part => ({
-  ...pairsOf(commonOf(hosts, 'node-label')),
-  ...taintsOf(commonOf(hosts, 'node-taint')),
+const labelsAndTaintsOf = (hosts: readonly AdoptableHost[]): LabelsAndTaints => ({
+  ...labelsOf(commonValuesOf(hosts, 'node-label')),
+  ...taintsOf(commonValuesOf(hosts, 'node-taint')),
 })
 
-type Groups = { readonly servers: readonly FoundHost[]; readonly agents: readonly FoundHost[] }
+type Groups = { readonly servers: readonly AdoptableHost[]; readonly agents: readonly AdoptableHost[] }
 
 type Field = 'options' | 'serverOptions' | 'agentOptions'
 type Entry = readonly [field: Field, flag: string, value: ConfigValue]
 
-/**
- * Chooses the spec field for a k3s option. The option is left out if hosts of the same role disagree on it.
- */
-const placeOption = ({ servers, agents }: Groups, flag: string, option: Option): readonly Entry[] => {
-  const ofServers = isFor(option, 'server') ? commonOf(servers, flag) : null
-  const ofAgents = isFor(option, 'agent') ? commonOf(agents, flag) : null
-  const put = (field: Field, words: readonly string[] | null): readonly Entry[] =>
-    words === null ? [] : [[field, flag, typed(option, words)]]
+/** Chooses the spec field for a k3s option. The option is left out if hosts of the same role disagree on it. */
+const placeOption = ({ servers, agents }: Groups, flag: string, option: K3sOption): readonly Entry[] => {
+  const ofServers = appliesToRole(option, 'server') ? commonValuesOf(servers, flag) : null
+  const ofAgents = appliesToRole(option, 'agent') ? commonValuesOf(agents, flag) : null
+  const put = (field: Field, values: readonly string[] | null): readonly Entry[] =>
+    values === null ? [] : [[field, flag, toConfigValue(option, values)]]
   const isForAll =
     option.on !== 'both' || agents.length === 0 || textOf(flag, ofServers) === textOf(flag, ofAgents)
   return isForAll
@@ -94,17 +92,20 @@ const optionsOf = (groups: Groups, version: string): Readonly<Record<Field, Opti
 }
 
 /** Removes the settings that spec validation rejects. They stay in the hosts' own config. */
-const without = (shared: Shared, paths: readonly (readonly PropertyKey[])[]): Shared => {
-  const isWrong = (field: string, name: string): boolean =>
+const withoutPaths = (shared: SharedSettings, paths: readonly (readonly PropertyKey[])[]): SharedSettings => {
+  const isInvalid = (field: string, name: string): boolean =>
     paths.some(([first, second]) => first === field && String(second) === name)
   const fields = Object.entries(shared).map(([field, settings]) => [
     field,
-    Object.fromEntries(Object.entries(settings as object).filter(([name]) => !isWrong(field, name))),
+    Object.fromEntries(Object.entries(settings as object).filter(([name]) => !isInvalid(field, name))),
   ])
-  return Object.fromEntries(fields) as Shared
+  return Object.fromEntries(fields) as SharedSettings
 }
 
-const wrongIn = (shared: Shared, { version, hasAgents }: { version: string; hasAgents: boolean }) => {
+const invalidPathsIn = (
+  shared: SharedSettings,
+  { version, hasAgents }: { version: string; hasAgents: boolean },
+) => {
   const { servers, agents, ...options } = shared
   const read = ClusterSpecSchema.safeParse({
     cluster: 'found',
@@ -119,14 +120,14 @@ const wrongIn = (shared: Shared, { version, hasAgents }: { version: string; hasA
 }
 
 /** Returns the settings that the hosts have in common and that a spec allows. */
-export const sharedSettings = (groups: Groups, version: string): Shared => {
-  const all: Shared = {
+export const findSharedSettings = (groups: Groups, version: string): SharedSettings => {
+  const all: SharedSettings = {
     ...optionsOf(groups, version),
-    servers: partOf(groups.servers),
-    agents: partOf(groups.agents),
+    servers: labelsAndTaintsOf(groups.servers),
+    agents: labelsAndTaintsOf(groups.agents),
   }
-  const about = { version, hasAgents: groups.agents.length > 0 }
+  const context = { version, hasAgents: groups.agents.length > 0 }
   // Two passes are needed, because schema errors hide the errors of the later checks.
-  const formed = without(all, wrongIn(all, about))
-  return without(formed, wrongIn(formed, about))
+  const wellFormed = withoutPaths(all, invalidPathsIn(all, context))
+  return withoutPaths(wellFormed, invalidPathsIn(wellFormed, context))
 }

@@ -1,18 +1,22 @@
 import type { ExistingK3s } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from '../spec/parse-spec.ts'
-import type { FoundHost } from './found-host.ts'
-import { type SpecAbout, writeSpec } from './write-spec.ts'
+import type { AdoptableHost } from './found-host.ts'
+import { type AdoptedSpecOptions, writeAdoptedSpec } from './write-spec.ts'
 
 const SHA = 'a'.repeat(64)
-const ABOUT: SpecAbout = { cluster: 'home', sha256: { amd64: SHA, arm64: null }, archOf: () => 'amd64' }
+const OPTIONS: AdoptedSpecOptions = {
+  cluster: 'home',
+  sha256: { amd64: SHA, arm64: null },
+  archOf: () => 'amd64',
+}
 
 const host = (
   name: string,
   last: number,
-  about: Partial<Omit<ExistingK3s, 'flags'>> & { readonly flags?: Readonly<Record<string, string>> } = {},
-): FoundHost => {
-  const { flags = {}, ...rest } = about
+  overrides: Partial<Omit<ExistingK3s, 'flags'>> & { readonly flags?: Readonly<Record<string, string>> } = {},
+): AdoptableHost => {
+  const { flags = {}, ...rest } = overrides
   const ip = `10.0.0.${String(last)}`
   return {
     name,
@@ -31,8 +35,8 @@ const host = (
   }
 }
 
-const written = (hosts: readonly FoundHost[], about = ABOUT): string => {
-  const text = writeSpec(hosts, about)
+const written = (hosts: readonly AdoptableHost[], overrides = OPTIONS): string => {
+  const text = writeAdoptedSpec(hosts, overrides)
   expect(parseSpec(text).faults).toEqual([])
   return text
 }
@@ -117,7 +121,7 @@ describe('writeAdoptedSpec', () => {
   it('records etcd on a single server, non-default CIDRs and an unknown binary hash', () => {
     const flags = { 'cluster-cidr': '10.50.0.0/16', 'service-cidr': '10.60.0.0/16' }
     const text = written([host('one', 11, { datastore: 'etcd', flags })], {
-      ...ABOUT,
+      ...OPTIONS,
       sha256: { amd64: null, arm64: null },
     })
     expect(parseSpec(text).spec).toMatchObject({

@@ -1,13 +1,13 @@
 import { type ExistingK3s, mergeCidrs } from '@drover/protocol'
 import { Document, isMap, isScalar, visit } from 'yaml'
 import { isUsableSan } from '../spec/checks/names.ts'
-import { defaultRanges } from './effective-settings.ts'
-import type { FoundHost } from './found-host.ts'
-import { sharedSettings } from './shared-settings.ts'
+import { defaultCidrFlags } from './effective-settings.ts'
+import type { AdoptableHost } from './found-host.ts'
+import { findSharedSettings } from './shared-settings.ts'
 import { snapshotFields } from './snapshot-settings.ts'
 
 /** The inputs for an adopted cluster's spec that don't come from the running k3s. */
-export type SpecAbout = {
+export type AdoptedSpecOptions = {
   readonly cluster: string
   /**
    * The hash that the coordinator would install for this version, or null if unknown. If the running binary
@@ -17,19 +17,19 @@ export type SpecAbout = {
   readonly archOf: (name: string) => 'amd64' | 'arm64'
 }
 
-const byName = (a: FoundHost, b: FoundHost): number => (a.name < b.name ? -1 : 1)
+const byName = (a: AdoptableHost, b: AdoptableHost): number => (a.name < b.name ? -1 : 1)
 
 /** Sorts the first server to the front. It is the one without a `server` flag. */
-const serversIn = (hosts: readonly FoundHost[]): readonly FoundHost[] => {
-  const joined = ({ existing: { flags } }: FoundHost): number => Number(flags['server'] !== undefined)
+const serversIn = (hosts: readonly AdoptableHost[]): readonly AdoptableHost[] => {
+  const joined = ({ existing: { flags } }: AdoptableHost): number => Number(flags['server'] !== undefined)
   return hosts
     .filter(({ existing }) => existing.role === 'server')
     .toSorted((a, b) => joined(a) - joined(b) || byName(a, b))
 }
 
 const hashesOf = (
-  hosts: readonly FoundHost[],
-  { sha256, archOf }: SpecAbout,
+  hosts: readonly AdoptableHost[],
+  { sha256, archOf }: AdoptedSpecOptions,
 ): { readonly sha256?: Readonly<Record<string, string>> } => {
   const other = hosts.flatMap(({ name, existing }) => {
     const arch = archOf(name)
@@ -40,13 +40,13 @@ const hashesOf = (
 
 const RANGES = { 'cluster-cidr': 'pods', 'service-cidr': 'services' } as const
 
-const networkOf = (hosts: readonly FoundHost[], first: ExistingK3s): Record<string, string> => {
+const networkOf = (hosts: readonly AdoptableHost[], first: ExistingK3s): Record<string, string> => {
   const networks = new Set(
     hosts.map(({ network }) => (network === null ? '' : (mergeCidrs([network])[0] ?? ''))),
   )
   const [node = '', ...others] = networks
   // A spec's default ranges are IPv4.
-  const flags = { ...(first.ip.includes(':') ? defaultRanges(first.ip) : {}), ...first.flags }
+  const flags = { ...(first.ip.includes(':') ? defaultCidrFlags(first.ip) : {}), ...first.flags }
   const ranges = Object.entries(RANGES).flatMap(([flag, field]) => {
     const range = flags[flag]?.[0]
     return range === undefined ? [] : [[field, range] as const]
@@ -54,10 +54,8 @@ const networkOf = (hosts: readonly FoundHost[], first: ExistingK3s): Record<stri
   return { ...(node === '' || others.length > 0 ? {} : { node }), ...Object.fromEntries(ranges) }
 }
 
-/**
- * Returns the name or address that hosts use to reach the API, or null if it belongs to one of the servers.
- */
-const endpointOf = (servers: readonly FoundHost[], agents: readonly FoundHost[]): string | null => {
+/** Returns the name or address that hosts use to reach the API, or null if it belongs to one of the servers. */
+const endpointOf = (servers: readonly AdoptableHost[], agents: readonly AdoptableHost[]): string | null => {
   const urls = [...agents, ...servers].flatMap(({ existing }) => existing.flags['server'] ?? [])
   const own = new Set(servers.flatMap(({ name, existing }) => [name, existing.node, existing.ip]))
   const names = urls.flatMap((url) => /^https:\/\/\[?([^/\]]+?)\]?(?::\d+)?\/?$/.exec(url)?.[1] ?? [])
@@ -87,7 +85,7 @@ const addComments = (doc: Document): void => {
 }
 
 /** Writes each list of scalars on one line, as people usually do. */
-const layOut = (doc: Document): void =>
+const useFlowLists = (doc: Document): void =>
   visit(doc, {
     Seq: (_key, node) => {
       if (node.items.every((item) => isScalar(item))) node.flow = true
@@ -97,28 +95,28 @@ const layOut = (doc: Document): void =>
 const isEmpty = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && Object.keys(value).length === 0
 
-const filled = (fields: Readonly<Record<string, unknown>>): Record<string, unknown> =>
+const withoutEmptyFields = (fields: Readonly<Record<string, unknown>>): Record<string, unknown> =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null && !isEmpty(value)))
 
 /**
  * Generates the spec YAML for a running k3s cluster, which must have at least one server. Settings that
  * differ between hosts, or that a spec doesn't allow, stay on the hosts.
  */
-export const writeSpec = (hosts: readonly FoundHost[], about: SpecAbout): string => {
+export const writeAdoptedSpec = (hosts: readonly AdoptableHost[], options: AdoptedSpecOptions): string => {
   const servers = serversIn(hosts)
   const agents = hosts.filter(({ existing }) => existing.role === 'agent').toSorted(byName)
   const [first] = servers
   if (first === undefined) return ''
   const { version, datastore } = first.existing
-  const shared = sharedSettings({ servers, agents }, version)
+  const shared = findSharedSettings({ servers, agents }, version)
   const sans = new Set(servers.flatMap(({ existing }) => existing.flags['tls-san'] ?? []))
   const endpoint = endpointOf(servers, agents)
   const isOwn = (name: string): boolean =>
     name === endpoint || servers.some(({ existing }) => existing.ip === name)
   const doc = new Document(
-    filled({
-      cluster: about.cluster,
-      k3s: { version, ...hashesOf(hosts, about) },
+    withoutEmptyFields({
+      cluster: options.cluster,
+      k3s: { version, ...hashesOf(hosts, options) },
       datastore: datastore === 'etcd' && servers.length === 1 ? 'etcd' : null,
       snapshots:
         servers.map(({ existing }) => snapshotFields(existing.flags)).find((one) => !isEmpty(one)) ?? null,
@@ -141,8 +139,8 @@ export const writeSpec = (hosts: readonly FoundHost[], about: SpecAbout): string
     .toSorted()
     .join(
       ', ',
-    )} when Drover took it over.\n From now on this is the spec of cluster ${about.cluster}: keep it, change it, apply it.`
+    )} when Drover took it over.\n From now on this is the spec of cluster ${options.cluster}: keep it, change it, apply it.`
   addComments(doc)
-  layOut(doc)
+  useFlowLists(doc)
   return doc.toString({ lineWidth: 0, flowCollectionPadding: false })
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type LogLine, render, say } from '@drover/protocol'
-import { type HostLogs, type LogsAsked, mergeLogs } from './merge-logs.ts'
+import { type LogLine, formatMessage, createMessage } from '@drover/protocol'
+import { type HostLogs, type LogsQuery, mergeLogs } from './merge-logs.ts'
 
 const line = (at: number, kind: LogLine['kind'] = 'sure'): LogLine => ({
   at,
@@ -10,18 +10,18 @@ const line = (at: number, kind: LogLine['kind'] = 'sure'): LogLine => ({
 const host = (name: string, lines: readonly LogLine[], more: Partial<HostLogs> = {}): HostLogs =>
   ({ host: name, lines, more: false, begins: null, ...more }) as HostLogs
 
-const merged = (hosts: readonly HostLogs[], asked: Partial<LogsAsked> = {}) => {
+const merged = (hosts: readonly HostLogs[], query: Partial<LogsQuery> = {}) => {
   const { lines, gaps, missing, more } = mergeLogs(hosts, {
     component: 'etcd',
     lines: 4,
     since: null,
     now: 9,
-    ...asked,
+    ...query,
   })
   return {
     lines: lines.map(({ at, host: of, sure }) => `${String(at)} ${of}${sure ? '' : '?'}`),
-    gaps: gaps.map(({ at, said }) => `${String(at)} ${render(said)}`),
-    missing: missing.map(({ host: of, said }) => `${of}: ${render(said)}`),
+    gaps: gaps.map(({ at, said: message }) => `${String(at)} ${formatMessage(message)}`),
+    missing: missing.map(({ host: of, said: message }) => `${of}: ${formatMessage(message)}`),
     more,
   }
 }
@@ -30,7 +30,7 @@ describe('mergeLogs', () => {
   it('orders the lines of all hosts by time, and lists the hosts that returned none', () => {
     const two = host('two', [line(2), line(4, 'maybe')])
     expect(
-      merged([host('one', [line(1), line(3)]), two, { host: 'three', missing: say('log.silent') }]),
+      merged([host('one', [line(1), line(3)]), two, { host: 'three', missing: createMessage('log.silent') }]),
     ).toEqual({
       lines: ['1 one', '2 two', '3 one', '4 two?'],
       gaps: [],

@@ -1,31 +1,31 @@
 import {
   type Action,
-  type Forecast,
+  type Plan,
   type HostId,
   RequestIdSchema,
   type Run,
-  say,
+  createMessage,
   STEPS,
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { describe, expect, it } from 'vitest'
 import { startRun, transitionRun } from '../run/run.ts'
-import { type ApprovalContext, judgeAll, toleratedBefore } from './allowed.ts'
-import { forecast } from './forecast.ts'
+import { type ApprovalContext, checkApprovals, plannedToleranceBefore } from './allowed.ts'
+import { buildPlan } from './forecast.ts'
 import { makeAction } from '../planner/actions/action.ts'
-import { planCluster } from '../planner/plan-cluster.ts'
+import { planRound } from '../planner/plan-cluster.ts'
 
-const built = buildInput({ hosts: [buildHost({ name: 'one' })] })
-const predicted = forecast(built.input, built)
-const actionsOf = ({ phases }: Forecast): readonly Action[] =>
+const built = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+const predicted = buildPlan(built.input, built)
+const actionsOf = ({ phases }: Plan): readonly Action[] =>
   phases.flatMap(({ lines }) => lines.map(({ action }) => action))
 const [install, , start] = actionsOf(predicted)
 if (install === undefined || start === undefined) throw new Error('the forecast is not as expected')
 const run = startRun('run-1', 'fc')
-const held = (patch: Partial<ApprovalContext> = {}): ApprovalContext => ({
+const buildContext = (patch: Partial<ApprovalContext> = {}): ApprovalContext => ({
   run,
   forecast: predicted,
   tolerates: 0,
@@ -38,47 +38,41 @@ const sent = (count: number): Run =>
     run,
   )
 
-const allowed = (action: Action, context: ApprovalContext): unknown => judgeAll([action], context)[0]?.verdict
+const verdictOf = (action: Action, context: ApprovalContext): unknown =>
+  checkApprovals([action], context)[0]?.verdict
 
 describe('an action in the approved plan', () => {
   it('allows it once, then three retries, then asks the operator', () => {
-    expect([0, 1, 2, 3, 4, 5].map((count) => allowed(install, held({ run: sent(count) })))).toEqual([
-      'yes',
-      'retry',
-      'retry',
-      'retry',
-      'ask',
-      'ask',
-    ])
+    expect([0, 1, 2, 3, 4, 5].map((count) => verdictOf(install, buildContext({ run: sent(count) })))).toEqual(
+      ['yes', 'retry', 'retry', 'retry', 'ask', 'ask'],
+    )
   })
 
   it('allows two sends when the plan contains the action twice', () => {
     const [phase] = predicted.phases
     const twice = { ...predicted, phases: phase === undefined ? [] : [phase, ...predicted.phases] }
-    expect([0, 1, 2].map((count) => allowed(install, held({ run: sent(count), forecast: twice })))).toEqual([
-      'yes',
-      'yes',
-      'retry',
-    ])
+    expect(
+      [0, 1, 2].map((count) => verdictOf(install, buildContext({ run: sent(count), forecast: twice }))),
+    ).toEqual(['yes', 'yes', 'retry'])
   })
 
   it.each(['asking', 'failed', 'cancelled', 'superseded', 'done'] as const)(
     'holds the action back while the run is %s',
     (kind) => {
-      const said = { code: 'run.done', args: {} } as const
+      const message = { code: 'run.done', args: {} } as const
       const state =
         kind === 'asking' || kind === 'failed'
-          ? { kind, said }
+          ? { kind, said: message }
           : kind === 'done'
             ? { kind }
             : { kind, by: 'anna' }
-      expect(allowed(install, held({ run: { ...run, state } }))).toBe('ask')
+      expect(verdictOf(install, buildContext({ run: { ...run, state } }))).toBe('ask')
     },
   )
 
   it('returns the planned fault tolerance before an action, and null for an unplanned one', () => {
-    expect(toleratedBefore(install, predicted)).toBe(0)
-    expect(toleratedBefore({ ...install, key: 'other' as typeof install.key }, predicted)).toBeNull()
+    expect(plannedToleranceBefore(install, predicted)).toBe(0)
+    expect(plannedToleranceBefore({ ...install, key: 'other' as typeof install.key }, predicted)).toBeNull()
   })
 
   it('allows a config write to differ from the plan in its join URL only', () => {
@@ -91,7 +85,9 @@ describe('an action in the approved plan', () => {
         config.why,
       )
     expect(
-      [{ server: 'https://10.0.0.12:6443' }, { debug: true }].map((more) => allowed(other(more), held())),
+      [{ server: 'https://10.0.0.12:6443' }, { debug: true }].map((more) =>
+        verdictOf(other(more), buildContext()),
+      ),
     ).toEqual(['yes', 'ask'])
   })
 
@@ -104,14 +100,14 @@ describe('an action in the approved plan', () => {
       )
     const [phase] = predicted.phases
     const lines = (phase?.lines ?? []).slice(0, 1).map((line) => ({ ...line, action: take(install.host) }))
-    const approved: Forecast = { ...predicted, phases: [{ lines, waits: [] }] }
+    const approved: Plan = { ...predicted, phases: [{ lines, waits: [] }] }
     const other = 'h-cccccccccccccccc' as HostId
-    expect(allowed(take(other), held({ forecast: approved }))).toBe('yes')
-    expect(allowed(take(other, 'after'), held({ forecast: approved }))).toBe('ask')
+    expect(verdictOf(take(other), buildContext({ forecast: approved }))).toBe('yes')
+    expect(verdictOf(take(other, 'after'), buildContext({ forecast: approved }))).toBe('ask')
   })
 
   it('allows the action while the run is waiting', () =>
-    expect(allowed(install, held({ run: { ...run, state: { kind: 'waiting' } } }))).toBe('yes'))
+    expect(verdictOf(install, buildContext({ run: { ...run, state: { kind: 'waiting' } } }))).toBe('yes'))
 
   it('holds a server change back while fault tolerance is lower than planned', () => {
     const [first, second, ...rest] = predicted.phases
@@ -120,13 +116,13 @@ describe('an action in the approved plan', () => {
         ? []
         : [{ ...phase, lines: phase.lines.map((line) => ({ ...line, tolerates: 1 })) }],
     )
-    const tolerant: Forecast = { ...predicted, phases: [...prepare, ...rest] }
-    expect(allowed(start, held({ forecast: tolerant, tolerates: 0 }))).toBe('ask')
-    expect(allowed(start, held({ forecast: tolerant, tolerates: 1 }))).toBe('yes')
-    expect(allowed(start, held({ forecast: tolerant, tolerates: 0, voteless: new Set([start.host]) }))).toBe(
-      'yes',
-    )
-    expect(allowed(install, held({ forecast: tolerant, tolerates: 0 }))).toBe('yes')
+    const tolerant: Plan = { ...predicted, phases: [...prepare, ...rest] }
+    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('ask')
+    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 1 }))).toBe('yes')
+    expect(
+      verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0, voteless: new Set([start.host]) })),
+    ).toBe('yes')
+    expect(verdictOf(install, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('yes')
   })
 })
 
@@ -135,19 +131,19 @@ describe("an action that isn't in the approved plan", () => {
     const hosts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [
         id,
-        { binary: settledFacts(built.input, id as HostId).binary },
+        { binary: convergedFacts(built.input, id as HostId).binary },
       ]),
     )
     const other = {
       ...withFacts(built.input, hosts),
       spec: { ...built.input.spec, options: { debug: true } },
     }
-    const config = planCluster(other).actions.find(({ kind }) => kind === 'k3s.config')
-    expect(config === undefined ? null : allowed(config, held())).toBe('ask')
+    const config = planRound(other).actions.find(({ kind }) => kind === 'k3s.config')
+    expect(config === undefined ? null : verdictOf(config, buildContext())).toBe('ask')
   })
 
   it('asks the operator when nothing was approved', () => {
-    expect(allowed(install, held({ run: null, forecast: null }))).toBe('ask')
+    expect(verdictOf(install, buildContext({ run: null, forecast: null }))).toBe('ask')
   })
 
   it("allows a non-disruptive action for a user's request, with or without a run", () => {
@@ -157,8 +153,8 @@ describe("an action that isn't in the approved plan", () => {
       { request, server: 'https://10.0.0.11:6443', context: built.input.spec.cluster },
       install.why,
     )
-    expect(allowed(read, held())).toBe('yes')
-    expect(allowed(read, held({ run: null, forecast: null }))).toBe('yes')
+    expect(verdictOf(read, buildContext())).toBe('yes')
+    expect(verdictOf(read, buildContext({ run: null, forecast: null }))).toBe('yes')
     const take = {
       name: 'a',
       cluster: built.input.spec.cluster,
@@ -167,11 +163,11 @@ describe("an action that isn't in the approved plan", () => {
     } as const
     const taking = (params: object): Action =>
       makeAction(['snapshot.take', install.host], { ...take, ...params }, install.why)
-    expect(allowed(taking({}), held())).toBe('ask')
-    expect(allowed(taking({ request }), held({ run: null, forecast: null }))).toBe('yes')
-    expect(allowed({ ...read, class: 'destroy' }, held())).toBe('ask')
+    expect(verdictOf(taking({}), buildContext())).toBe('ask')
+    expect(verdictOf(taking({ request }), buildContext({ run: null, forecast: null }))).toBe('yes')
+    expect(verdictOf({ ...read, class: 'destroy' }, buildContext())).toBe('ask')
     const attempts = { ...run, attempts: { [read.key]: { sent: 4, done: 0, failed: 4 } } }
-    expect(allowed(read, held({ run: attempts }))).toBe('ask')
+    expect(verdictOf(read, buildContext({ run: attempts }))).toBe('ask')
   })
 })
 
@@ -182,9 +178,9 @@ describe('a config write that pins tokens to another CA', () => {
   const renamed = makeAction(
     ['k3s.config', config.host],
     { ...config.params, held: { ca: 1 } },
-    say('why.config.ca', { host: 'one', cluster }),
+    createMessage('why.config.ca', { host: 'one', cluster }),
   )
-  const rotate = (what: 'ca' | 'server-token'): Forecast => {
+  const rotate = (what: 'ca' | 'server-token'): Plan => {
     const action = makeAction(['k3s.rotate', config.host], { cluster, incarnation, what, to: 1 }, config.why)
     const [phase] = predicted.phases
     const [line] = phase?.lines ?? []
@@ -194,22 +190,22 @@ describe('a config write that pins tokens to another CA', () => {
   }
 
   it('allows the write only when the plan rotates the CA', () => {
-    expect(allowed(renamed, held({ forecast: rotate('ca') }))).toBe('yes')
-    expect(allowed(renamed, held({ forecast: rotate('server-token') }))).toBe('ask')
-    const other = { ...renamed, why: say('why.config', { host: 'one' }) }
-    expect(allowed(other, held({ forecast: rotate('ca') }))).toBe('ask')
+    expect(verdictOf(renamed, buildContext({ forecast: rotate('ca') }))).toBe('yes')
+    expect(verdictOf(renamed, buildContext({ forecast: rotate('server-token') }))).toBe('ask')
+    const other = { ...renamed, why: createMessage('why.config', { host: 'one' }) }
+    expect(verdictOf(other, buildContext({ forecast: rotate('ca') }))).toBe('ask')
   })
 })
 
 it('resets the retry count for cleaning up a lost host when the run is resumed', () => {
   const gone = hostIdOf('gone')
   const params = { ...STEPS['node.delete'].example, member: gone }
-  const made = makeAction(['node.delete', install.host], params, say('why.leave', { host: 'gone' }))
+  const made = makeAction(['node.delete', install.host], params, createMessage('why.leave', { host: 'gone' }))
   const clean = { ...made, change: gone }
-  const often = {
+  const exhausted = {
     lost: { [gone]: { role: 'server', at: 1 } },
     tried: { [clean.key]: { sent: 4, said: '' } },
   } as const
-  expect(allowed(clean, held(often))).toBe('yes')
-  expect(allowed(clean, held({ ...often, run: null }))).toBe('ask')
+  expect(verdictOf(clean, buildContext(exhausted))).toBe('yes')
+  expect(verdictOf(clean, buildContext({ ...exhausted, run: null }))).toBe('ask')
 })

@@ -1,17 +1,17 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { describe, expect, it } from 'vitest'
 import { startRun, transitionRun } from '../run/run.ts'
 import { decideRound } from './decide-round.ts'
-import { forecast } from './forecast.ts'
+import { buildPlan } from './forecast.ts'
 
 const ONE = hostIdOf('one')
-const built = buildInput({ hosts: [buildHost({ name: 'one' })] })
-const approved = forecast(built.input, built)
+const built = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+const approved = buildPlan(built.input, built)
 const run = startRun('run-1', 'fc')
-const whole = settledInput(built.input)
+const converged = convergedInput(built.input)
 
 describe('decideRound', () => {
   it('sends approved actions, counts the attempts and records when each wait started', () => {
@@ -55,13 +55,13 @@ describe('decideRound', () => {
       askedAt: 0,
       state: 'open',
     } as const
-    const input = { ...whole, requests: [] }
+    const input = { ...converged, requests: [] }
     const { run: next, end } = decideRound(input, run, { ...approved, requests: [asked.id] })
     expect([next?.state, end]).toEqual([{ kind: 'done' }, { served: [], settled: input.settled }])
   })
 
   it('asks the operator despite an open order only after its host is unreachable for a minute', () => {
-    const input = withFacts(whole, { [ONE]: { binary: null } })
+    const input = withFacts(converged, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')
     const failed = { ...run, attempts: { [action.key]: { sent: 4, done: 0, failed: 4 } } }
@@ -91,7 +91,7 @@ describe('decideRound', () => {
   })
 
   it("includes the host's last error when asking the operator", () => {
-    const input = withFacts(whole, { [ONE]: { binary: null } })
+    const input = withFacts(converged, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')
     const failed = { ...run, attempts: { [action.key]: { sent: 4, done: 0, failed: 4 } } }

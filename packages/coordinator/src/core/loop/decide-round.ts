@@ -1,63 +1,64 @@
 import {
   type Action,
-  type Forecast,
   type Plan,
-  type PlanInput,
+  type Round,
+  type PlannerInput,
   type Run,
-  type Settled,
+  type ResolvedConfig,
   type Wait,
 } from '@drover/protocol'
-import { type ApprovalContext, judgeAll } from './allowed.ts'
-import { planCluster } from '../planner/plan-cluster.ts'
-import { toleranceOf, votelessOf } from '../planner/servers/tolerance.ts'
+import { type ApprovalContext, checkApprovals } from './allowed.ts'
+import { planRound } from '../planner/plan-cluster.ts'
+import { faultToleranceOf, nonVotersOf } from '../planner/servers/tolerance.ts'
 import { withLostHosts } from '../planner/servers/lost-hosts.ts'
-import { settledWithoutRemoved } from '../planner/servers/without-removed-hosts.ts'
-import { isWindow, waitedForWindow } from '../planner/upgrade/window.ts'
-import { withFindings } from '../planner/waits/wait-findings.ts'
-import { isActive, transitionRun } from '../run/run.ts'
-import { nextEvent } from './next-event.ts'
+import { resolvedWithoutRemovedHosts } from '../planner/servers/without-removed-hosts.ts'
+import { isWindowWait, waitedForWindow } from '../planner/upgrade/window.ts'
+import { withFindingWaits } from '../planner/waits/wait-findings.ts'
+import { isRunActive, transitionRun } from '../run/run.ts'
+import { nextRunEvent } from './next-event.ts'
 
-/**
- * The result of a finished run: the requests it served, and the resolved config without the hosts that left.
- */
-export type RoundEnd = {
+/** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
+export type RunCompletion = {
   /** The IDs of the served requests. */
   readonly served: readonly string[]
   /** The cluster's resolved config from now on, or null if the cluster was deleted. */
-  readonly settled: Settled | null
+  readonly settled: ResolvedConfig | null
 }
 
 /** The result of one reconciler round for one cluster. */
-export type Round = {
-  readonly plan: Plan
+export type RoundDecision = {
+  readonly plan: Round
   /** When each wait started, by wait key. */
-  readonly waiting: PlanInput['waiting']
+  readonly waiting: PlannerInput['waiting']
   /** The actions to send to hosts now, as orders. */
   readonly send: readonly Action[]
   /** The run's state after those actions are sent. */
   readonly run: Run | null
   /** Set in the round that ends the run. */
-  readonly end: RoundEnd | null
+  readonly end: RunCompletion | null
 }
 
 /**
  * While the run waits for a maintenance window, the timers of all other waits restart, so none times out
  * before the window opens.
  */
-const sinceWhen = ({ waiting, now }: PlanInput, waits: readonly Wait[]): PlanInput['waiting'] =>
+const waitStartTimes = ({ waiting, now }: PlannerInput, waits: readonly Wait[]): PlannerInput['waiting'] =>
   Object.fromEntries(
     waits.map((wait) => {
-      const since = waitedForWindow(waiting) && !isWindow(wait) ? now : waiting[wait.key]
+      const since = waitedForWindow(waiting) && !isWindowWait(wait) ? now : waiting[wait.key]
       return [wait.key, since ?? now]
     }),
   )
 
 /** Removes from the resolved config the permanently lost hosts that came back and have been cleaned up. */
-const withoutCleaned = ({ settled }: PlanInput, input: PlanInput): RoundEnd | null => {
-  const { lost } = settledWithoutRemoved(input)
-  const count = (of: Settled['lost']): number => Object.keys(of ?? {}).length
-  if (count(lost) === count(settled.lost)) return null
-  const { lost: _before, ...rest } = settled
+const forgetCleanedHosts = (
+  { settled: resolved }: PlannerInput,
+  input: PlannerInput,
+): RunCompletion | null => {
+  const { lost } = resolvedWithoutRemovedHosts(input)
+  const count = (of: ResolvedConfig['lost']): number => Object.keys(of ?? {}).length
+  if (count(lost) === count(resolved.lost)) return null
+  const { lost: _before, ...rest } = resolved
   return { served: [], settled: lost === undefined ? rest : { ...rest, lost } }
 }
 
@@ -65,28 +66,40 @@ const withoutCleaned = ({ settled }: PlanInput, input: PlanInput): RoundEnd | nu
  * Without a run, only reads and snapshots for a user's request, and cleanup of permanently lost hosts, are
  * sent.
  */
-const withoutRun = (given: PlanInput, run: Run | null): Round => {
-  const input = withLostHosts(given)
-  const plan = planCluster(input)
-  const lost = given.settled.lost ?? {}
-  const nothing: ApprovalContext = { run: null, forecast: null, tolerates: 0, tried: input.tried ?? {}, lost }
-  const judged = judgeAll(plan.actions, nothing)
-  const send = judged.flatMap(({ action, verdict }) => (verdict === 'yes' ? [action] : []))
-  return { plan, waiting: sinceWhen(input, plan.waits), send, run, end: withoutCleaned(given, input) }
+const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecision => {
+  const input = withLostHosts(rawInput)
+  const plan = planRound(input)
+  const lost = rawInput.settled.lost ?? {}
+  const noApproval: ApprovalContext = {
+    run: null,
+    forecast: null,
+    tolerates: 0,
+    tried: input.tried ?? {},
+    lost,
+  }
+  const verdicts = checkApprovals(plan.actions, noApproval)
+  const send = verdicts.flatMap(({ action, verdict }) => (verdict === 'yes' ? [action] : []))
+  return {
+    plan,
+    waiting: waitStartTimes(input, plan.waits),
+    send,
+    run,
+    end: forgetCleanedHosts(rawInput, input),
+  }
 }
 
 /** A forced drain applies to one run only. */
-const withoutForced = (settled: Settled): Settled => {
-  const { forced, ...rest } = settled
-  return forced === undefined ? settled : rest
+const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
+  const { forced, ...rest } = resolved
+  return forced === undefined ? resolved : rest
 }
 
-const endOf = (input: PlanInput, forecast: Forecast): RoundEnd => {
-  const served = input.requests.filter(({ id }) => forecast.requests.includes(id))
+const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
+  const served = input.requests.filter(({ id }) => plan.requests.includes(id))
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
     served: served.map(({ id }) => id),
-    settled: isDeleted ? null : withoutForced(settledWithoutRemoved(input)),
+    settled: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
   }
 }
 
@@ -95,29 +108,41 @@ const endOf = (input: PlanInput, forecast: Forecast): RoundEnd => {
  * advances the run. It is pure, so the product, plan prediction, scenarios and the simulated site all share
  * it.
  */
-export const decideRound = (given: PlanInput, run: Run | null, forecast: Forecast | null): Round => {
-  if (run === null || forecast === null || !isActive(run)) return withoutRun(given, run)
-  const input = withLostHosts(given)
-  const plan = withFindings(planCluster(input))
-  const waiting = sinceWhen(input, plan.waits)
-  const { tolerates } = toleranceOf(input)
-  const voteless = votelessOf(input)
-  const judged = judgeAll(plan.actions, {
+export const decideRound = (
+  rawInput: PlannerInput,
+  run: Run | null,
+  fullPlan: Plan | null,
+): RoundDecision => {
+  if (run === null || fullPlan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
+  const input = withLostHosts(rawInput)
+  const plan = withFindingWaits(planRound(input))
+  const waiting = waitStartTimes(input, plan.waits)
+  const { tolerates } = faultToleranceOf(input)
+  const voteless = nonVotersOf(input)
+  const verdicts = checkApprovals(plan.actions, {
     run,
-    forecast,
+    forecast: fullPlan,
     tolerates,
     voteless,
     tried: input.tried ?? {},
-    lost: given.settled.lost ?? {},
+    lost: rawInput.settled.lost ?? {},
   })
   const isForbidden = plan.findings.some(({ level }) => level === 'fatal')
-  const send = isForbidden ? [] : judged.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
-  const asks = judged.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
+  const send = isForbidden
+    ? []
+    : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
+  const needApproval = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
   const sent = send.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
-  const event = nextEvent(
+  const event = nextRunEvent(
     { ...input, waiting },
-    { run: sent, forecast, plan, tolerates, voteless, sent: send.length, asks },
+    { run: sent, forecast: fullPlan, plan, tolerates, voteless, sent: send.length, asks: needApproval },
   )
   const next = transitionRun(sent, event)
-  return { plan, waiting, send, run: next, end: next.state.kind === 'done' ? endOf(input, forecast) : null }
+  return {
+    plan,
+    waiting,
+    send,
+    run: next,
+    end: next.state.kind === 'done' ? completionOf(input, fullPlan) : null,
+  }
 }

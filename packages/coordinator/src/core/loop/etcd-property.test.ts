@@ -1,23 +1,23 @@
 import {
   type Action,
-  type Forecast,
+  type Plan,
   type HostFacts,
   type HostId,
-  type PlanInput,
+  type PlannerInput,
   quorumOf,
   type View,
   type Wait,
 } from '@drover/protocol'
-import { freeze } from '@drover/test/kit/builders/freeze.ts'
-import { BARE, buildHost } from '@drover/test/kit/builders/host.ts'
-import { settledFacts, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { randomFrom } from '@drover/test/kit/builders/random.ts'
+import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
+import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
-import { forecast, roundsOf } from './forecast.ts'
-import { toleranceOf } from '../planner/servers/tolerance.ts'
+import { buildPlan, maxRoundsOf } from './forecast.ts'
+import { faultToleranceOf } from '../planner/servers/tolerance.ts'
 
 const INVARIANTS = [
   'finding.two-changes',
@@ -41,15 +41,15 @@ const pick = <T>(random: Random, values: readonly [T, ...T[]]): T =>
  * Picks a random server state: bare, prepared, learner, voter, stopped or with outdated settings. The first
  * server has always run before.
  */
-const anyServer = (random: Random, whole: HostFacts, isSeed: boolean): Partial<HostFacts> => {
-  const kind = isSeed
+const anyServer = (random: Random, converged: HostFacts, isFirstServer: boolean): Partial<HostFacts> => {
+  const kind = isFirstServer
     ? pick(random, ['voter', 'stopped', 'changed'])
     : pick(random, ['bare', 'prepared', 'learner', 'voter', 'stopped', 'changed', 'unhealthy'])
-  const k3s = whole.k3s
-  if (kind === 'bare' || k3s === null) return BARE
+  const k3s = converged.k3s
+  if (kind === 'bare' || k3s === null) return BARE_HOST_FACTS
   if (kind === 'prepared')
     return {
-      ...whole,
+      ...converged,
       k3s: { ...k3s, state: 'stopped', wasActive: false },
       etcd: 'none',
       listed: 'none',
@@ -57,19 +57,19 @@ const anyServer = (random: Random, whole: HostFacts, isSeed: boolean): Partial<H
     }
   if (kind === 'learner')
     return {
-      ...whole,
+      ...converged,
       k3s: { ...k3s, state: 'starting', wasActive: false },
       etcd: 'learner',
       listed: 'learner',
       node: 'absent',
     }
   if (kind === 'stopped')
-    return { ...whole, k3s: { ...k3s, state: 'failed' }, etcd: 'none', node: 'notReady' }
-  if (kind === 'unhealthy') return { ...whole, etcd: 'unhealthy' }
-  return kind === 'changed' ? { ...whole, k3s: { ...k3s, current: false } } : whole
+    return { ...converged, k3s: { ...k3s, state: 'failed' }, etcd: 'none', node: 'notReady' }
+  if (kind === 'unhealthy') return { ...converged, etcd: 'unhealthy' }
+  return kind === 'changed' ? { ...converged, k3s: { ...k3s, current: false } } : converged
 }
 
-const anyInput = (random: Random): PlanInput => {
+const anyInput = (random: Random): PlannerInput => {
   const servers = pick(random, [1, 2, 3, 4, 5])
   const names = Array.from({ length: servers }, (_, index) => `s${String(index)}`)
   const agents = Array.from({ length: Math.floor(random() * 3) }, (_, index) =>
@@ -81,23 +81,23 @@ const anyInput = (random: Random): PlanInput => {
     ),
     ...agents,
   ]
-  const { input } = buildInput({ hosts, spec: buildSpec({ datastore: 'etcd', servers: { names } }) })
+  const { input } = buildPlannerInput({ hosts, spec: buildSpec({ datastore: 'etcd', servers: { names } }) })
   const ids = Object.keys(input.settled.roles) as HostId[]
   const isBare = random() < 0.3
   const facts = ids.map((id): [HostId, Partial<HostFacts>] => {
-    if (isBare || input.settled.roles[id] === 'agent') return [id, BARE]
-    return [id, anyServer(random, settledFacts(input, id), id === input.settled.seed)]
+    if (isBare || input.settled.roles[id] === 'agent') return [id, BARE_HOST_FACTS]
+    return [id, anyServer(random, convergedFacts(input, id), id === input.settled.seed)]
   })
-  return freeze(withFacts(input, Object.fromEntries(facts), !isBare && random() < 0.7 ? 'up' : 'down'))
+  return deepFreeze(withFacts(input, Object.fromEntries(facts), !isBare && random() < 0.7 ? 'up' : 'down'))
 }
 
 const votersIn = (view: View): number =>
   Object.values(view.hosts).filter(({ own }) => own.etcd === 'voter').length
 
 /** Counts the servers that have been etcd members before. */
-const startedIn = ({ settled }: PlanInput, view: View): number =>
+const startedIn = ({ settled: resolved }: PlannerInput, view: View): number =>
   Object.entries(view.hosts).filter(
-    ([id, { own }]) => settled.roles[id as HostId] === 'server' && own.k3s?.wasActive === true,
+    ([id, { own }]) => resolved.roles[id as HostId] === 'server' && own.k3s?.wasActive === true,
   ).length
 
 const isForHost = ({ key }: Wait): boolean => /^(?:offline|lost-quorum)@/.test(key)
@@ -106,7 +106,7 @@ const isForHost = ({ key }: Wait): boolean => /^(?:offline|lost-quorum)@/.test(k
  * Brings all offline hosts back as they were last seen. A plan shows the wait for a host at its last line,
  * which may come long after other steps have relied on that host.
  */
-const withAllBack = ({ view, now }: PlanInput, phases: Forecast['phases']): View => {
+const withAllHostsOnline = ({ view, now }: PlannerInput, phases: Plan['phases']): View => {
   const waits = phases.flatMap(({ lines, waits: own }) => [...own, ...lines.flatMap((line) => line.waits)])
   return applyPatches(
     view,
@@ -122,14 +122,16 @@ describe('plans for random etcd clusters', () => {
   it.each(Array.from({ length: 300 }, (_, seed) => seed))(
     'seed %i: changes one server at a time, keeps quorum, and ends with all servers voting',
     (seed) => {
-      const input = anyInput(randomFrom(seed + 7))
-      const { phases, findings } = forecast(input)
+      const input = anyInput(seededRandom(seed + 7))
+      const { phases, findings } = buildPlan(input)
       expect(
-        findings.filter(({ said: { code } }) => INVARIANTS.includes(code)).map(({ said }) => said),
+        findings
+          .filter(({ said: { code } }) => INVARIANTS.includes(code))
+          .map(({ said: message }) => message),
       ).toEqual([])
-      expect(phases.length).toBeLessThan(roundsOf(input))
+      expect(phases.length).toBeLessThan(maxRoundsOf(input))
       const servers = Object.values(input.settled.roles).filter((role) => role === 'server').length
-      let view = withAllBack(input, phases)
+      let view = withAllHostsOnline(input, phases)
       let initialised = 0
       for (const { lines, waits } of phases) {
         const actions = lines.map(({ action }) => action)
@@ -162,7 +164,7 @@ describe('plans for random etcd clusters', () => {
         (id) =>
           input.settled.roles[id as HostId] === 'server' && view.hosts[id as HostId]?.online.value === true,
       ).length
-      expect(toleranceOf({ ...input, view })).toEqual({
+      expect(faultToleranceOf({ ...input, view })).toEqual({
         members: servers,
         voters: here,
         tolerates: Math.max(0, here - quorumOf(servers)),
@@ -172,14 +174,14 @@ describe('plans for random etcd clusters', () => {
 })
 
 /** Builds a running cluster in which random members are leaving and at least one voting server stays. */
-const anyShrink = (random: Random): PlanInput => {
+const anyShrink = (random: Random): PlannerInput => {
   const servers = pick(random, [2, 3, 4, 5])
   const names = Array.from({ length: servers }, (_, index) => `s${String(index)}`)
   const agents = Array.from({ length: Math.floor(random() * 3) }, (_, index) => `w${String(index)}`)
   const hosts = [...names, ...agents].map((name, index) =>
     buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
   )
-  const { input } = buildInput({
+  const { input } = buildPlannerInput({
     hosts,
     spec: buildSpec({
       datastore: 'etcd',
@@ -190,20 +192,20 @@ const anyShrink = (random: Random): PlanInput => {
   const ids = Object.keys(input.settled.roles) as HostId[]
   const leaving = ids.filter((id) => id !== input.settled.seed && random() < 0.5)
   const stateOf = (id: HostId): Partial<HostFacts> => {
-    const whole = settledFacts(input, id)
+    const converged = convergedFacts(input, id)
     const bare: Partial<HostFacts> = {
-      ...whole,
-      ...BARE,
+      ...converged,
+      ...BARE_HOST_FACTS,
       node: pick(random, ['notReady', 'absent']),
-      listed: whole.listed,
+      listed: converged.listed,
     }
     const mayBeBare = servers > 2 && id === leaving.find((one) => input.settled.roles[one] === 'server')
     return leaving.includes(id)
-      ? pick(random, [whole, whole, { ...whole, node: 'cordoned' }, mayBeBare ? bare : whole])
-      : whole
+      ? pick(random, [converged, converged, { ...converged, node: 'cordoned' }, mayBeBare ? bare : converged])
+      : converged
   }
   const left = leaving.length === 0 ? {} : { leaving: leaving.toSorted() }
-  return freeze(
+  return deepFreeze(
     withFacts(
       { ...input, settled: { ...input.settled, ...left } },
       Object.fromEntries(ids.map((id) => [id, stateOf(id)])),
@@ -219,10 +221,12 @@ describe('plans for removing random members', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
     'seed %i: removes one server at a time, keeps quorum, and leaves no trace of removed hosts',
     (seed) => {
-      const input = anyShrink(randomFrom(seed + 11))
-      const { phases, findings } = forecast(input)
+      const input = anyShrink(seededRandom(seed + 11))
+      const { phases, findings } = buildPlan(input)
       expect(
-        findings.filter(({ said: { code } }) => INVARIANTS.includes(code)).map(({ said }) => said),
+        findings
+          .filter(({ said: { code } }) => INVARIANTS.includes(code))
+          .map(({ said: message }) => message),
       ).toEqual([])
       let { view } = input
       for (const { lines, waits } of phases) {

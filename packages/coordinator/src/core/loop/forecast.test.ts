@@ -1,17 +1,17 @@
-import { type HostFacts, type HostId, type HostView, render, type Role } from '@drover/protocol'
-import { freeze } from '@drover/test/kit/builders/freeze.ts'
-import { BARE, buildHost } from '@drover/test/kit/builders/host.ts'
+import { type HostFacts, type HostId, type HostView, formatMessage, type Role } from '@drover/protocol'
+import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
+import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { randomFrom } from '@drover/test/kit/builders/random.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
 import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
-import { forecast, roundsOf } from './forecast.ts'
-import { planCluster } from '../planner/plan-cluster.ts'
-import { toleranceOf } from '../planner/servers/tolerance.ts'
+import { buildPlan, maxRoundsOf } from './forecast.ts'
+import { planRound } from '../planner/plan-cluster.ts'
+import { faultToleranceOf } from '../planner/servers/tolerance.ts'
 
 const hosts = [
   buildHost({ name: 'one' }),
@@ -19,8 +19,8 @@ const hosts = [
 ]
 
 describe('buildPlan', () => {
-  const built = buildInput({ hosts })
-  const predicted = forecast(freeze(built.input), built)
+  const built = buildPlannerInput({ hosts })
+  const predicted = buildPlan(deepFreeze(built.input), built)
 
   it('lists phases with their waits, touched files, member counts and fault tolerance', () => {
     expect(predicted.phases.map(({ lines }) => lines.map(({ action }) => action.kind))).toEqual([
@@ -41,7 +41,7 @@ describe('buildPlan', () => {
     ])
     expect(
       predicted.phases.flatMap(({ lines }) =>
-        lines.flatMap((line) => line.waits.map(({ reason }) => render(reason))),
+        lines.flatMap((line) => line.waits.map(({ reason }) => formatMessage(reason))),
       ),
     ).toEqual(["its Node isn't Ready yet", "its Node isn't Ready yet"])
     expect(predicted.phases[0]?.lines[0]?.touches).toContainEqual({
@@ -55,11 +55,11 @@ describe('buildPlan', () => {
 
   it('returns plain JSON and is deterministic', () => {
     expect(JSON.parse(JSON.stringify(predicted))).toEqual(predicted)
-    expect(forecast(structuredClone(built.input), built)).toEqual(predicted)
+    expect(buildPlan(structuredClone(built.input), built)).toEqual(predicted)
   })
 
   it('ignores orders in flight, because a new approval supersedes them', () => {
-    const { actions } = planCluster(built.input)
+    const { actions } = planRound(built.input)
     const open = actions.map(({ key, host, class: stepClass, change }) => ({
       key,
       host,
@@ -67,22 +67,22 @@ describe('buildPlan', () => {
       change,
       endedAt: null,
     }))
-    expect(forecast({ ...built.input, open }, built)).toEqual(predicted)
+    expect(buildPlan({ ...built.input, open }, built)).toEqual(predicted)
   })
 
   it('has no phases when there is nothing to do', () => {
     const facts = Object.fromEntries(
-      Object.keys(built.settled.roles).map((id) => [id, settledFacts(built.input, id as HostId)]),
+      Object.keys(built.settled.roles).map((id) => [id, convergedFacts(built.input, id as HostId)]),
     )
-    expect(forecast(withFacts(built.input, facts, 'up')).phases).toEqual([])
+    expect(buildPlan(withFacts(built.input, facts, 'up')).phases).toEqual([])
   })
 
   it('has one phase without lines when it can only wait', () => {
-    const facts = { ...settledFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
-    const { phases } = forecast(
+    const facts = { ...convergedFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
+    const { phases } = buildPlan(
       withFacts(
         built.input,
-        { [hostIdOf('one')]: settledFacts(built.input, hostIdOf('one')), [hostIdOf('two')]: facts },
+        { [hostIdOf('one')]: convergedFacts(built.input, hostIdOf('one')), [hostIdOf('two')]: facts },
         'up',
       ),
     )
@@ -90,7 +90,7 @@ describe('buildPlan', () => {
   })
 
   it('plans only one round when resolving the config gave a fatal finding', () => {
-    const { phases, findings } = forecast(built.input, {
+    const { phases, findings } = buildPlan(built.input, {
       runnersUp: [],
       findings: [{ level: 'fatal', said: { code: 'finding.to-sqlite', args: { cluster: 'home' } }, on: [] }],
     })
@@ -101,13 +101,13 @@ describe('buildPlan', () => {
   it("reports a plan that doesn't converge only when no other fatal finding explains it", () => {
     const seed = hostIdOf('one')
     const input = withFacts(built.input, {
-      [seed]: { ...settledFacts(built.input, seed), binary: null },
-      [hostIdOf('two')]: settledFacts(built.input, hostIdOf('two')),
+      [seed]: { ...convergedFacts(built.input, seed), binary: null },
+      [hostIdOf('two')]: convergedFacts(built.input, hostIdOf('two')),
     })
     const stuck = { ...input, settled: { ...input.settled, artifacts: {} } }
     const bare = withFacts(stuck, { [seed]: { k3s: null } })
     const codesOf = (given: typeof bare): readonly string[] =>
-      forecast(given).findings.map(({ said }) => said.code)
+      buildPlan(given).findings.map(({ said: message }) => message.code)
     expect(codesOf(bare)).toEqual(['finding.no-hash'])
     expect(codesOf({ ...bare, isPredicted: true })).toEqual(['finding.unsettled'])
   })
@@ -129,8 +129,8 @@ const anyHost = (random: () => number, index: number): HostView => {
   })
 }
 
-const anyFacts = (random: () => number, whole: HostFacts, role: Role): Partial<HostFacts> => {
-  if (random() < 0.4) return BARE
+const anyFacts = (random: () => number, converged: HostFacts, role: Role): Partial<HostFacts> => {
+  if (random() < 0.4) return BARE_HOST_FACTS
   const k3s = {
     role,
     state: (['stopped', 'starting', 'active', 'failed'] as const)[Math.floor(random() * 4)] ?? 'active',
@@ -139,10 +139,10 @@ const anyFacts = (random: () => number, whole: HostFacts, role: Role): Partial<H
     incarnation: 1,
   }
   return {
-    binary: random() < 0.5 ? whole.binary : { version: 'v1.36.1+k3s1', sha256: 'e'.repeat(64) },
-    config: random() < 0.5 ? whole.config : { text: 'older', overridden: {} },
-    claim: random() < 0.8 ? whole.claim : null,
-    k3s: whole.k3s === null || random() < 0.2 ? null : k3s,
+    binary: random() < 0.5 ? converged.binary : { version: 'v1.36.1+k3s1', sha256: 'e'.repeat(64) },
+    config: random() < 0.5 ? converged.config : { text: 'older', overridden: {} },
+    claim: random() < 0.8 ? converged.claim : null,
+    k3s: converged.k3s === null || random() < 0.2 ? null : k3s,
     node: (['absent', 'notReady', 'ready', 'cordoned'] as const)[Math.floor(random() * 4)] ?? 'ready',
   }
 }
@@ -151,14 +151,14 @@ describe('plans for random hosts in random states', () => {
   it.each(Array.from({ length: 150 }, (_, seed) => seed))(
     'seed %i: the plan converges, and its final state needs no more actions',
     (seed) => {
-      const random = randomFrom(seed + 1)
+      const random = seededRandom(seed + 1)
       const count = 1 + Math.floor(random() * 12)
       const spec = buildSpec({
         servers: { count: 1, spread: 'site' },
         agents: { select: random() < 0.5 ? {} : { role: 'worker' } },
         options: random() < 0.5 ? {} : { debug: true },
       })
-      const built = buildInput({
+      const built = buildPlannerInput({
         hosts: Array.from({ length: count }, (_, index) => anyHost(random, index)),
         spec,
       })
@@ -166,19 +166,19 @@ describe('plans for random hosts in random states', () => {
       const facts = Object.fromEntries(
         ids.map((id) => [
           id,
-          anyFacts(random, settledFacts(built.input, id), built.settled.roles[id] ?? 'agent'),
+          anyFacts(random, convergedFacts(built.input, id), built.settled.roles[id] ?? 'agent'),
         ]),
       )
       const requests =
         random() < 0.3
           ? [buildRequest(random() < 0.5 ? 'kubeconfig' : 'delete-cluster', {}, { id: 'b' })]
           : []
-      const input = freeze({ ...withFacts(built.input, facts, random() < 0.5 ? 'up' : 'down'), requests })
-      const { findings, phases } = forecast(input)
-      expect(findings.map(({ said }) => said.code)).not.toContain('finding.unsettled')
+      const input = deepFreeze({ ...withFacts(built.input, facts, random() < 0.5 ? 'up' : 'down'), requests })
+      const { findings, phases } = buildPlan(input)
+      expect(findings.map(({ said: message }) => message.code)).not.toContain('finding.unsettled')
       expect(
         findings
-          .map(({ said }) => said.code)
+          .map(({ said: message }) => message.code)
           .filter((code) =>
             [
               'finding.two-changes',
@@ -188,7 +188,7 @@ describe('plans for random hosts in random states', () => {
             ].includes(code),
           ),
       ).toEqual([])
-      expect(phases.length).toBeLessThan(roundsOf(input))
+      expect(phases.length).toBeLessThan(maxRoundsOf(input))
 
       let { view } = input
       for (const { lines, waits } of phases) {
@@ -200,9 +200,11 @@ describe('plans for random hosts in random states', () => {
         const assumed = [...waits, ...lines.flatMap((line) => line.waits)].map(({ assume }) => assume)
         view = applyPatches(view, assumed, input.now)
       }
-      const left = planCluster({ ...input, view })
+      const left = planRound({ ...input, view })
       expect(left.actions).toEqual([])
-      expect(toleranceOf({ ...input, view }).members).toBe(requests[0]?.kind === 'delete-cluster' ? 0 : 1)
+      expect(faultToleranceOf({ ...input, view }).members).toBe(
+        requests[0]?.kind === 'delete-cluster' ? 0 : 1,
+      )
     },
   )
 })

@@ -1,51 +1,51 @@
 import {
   type Finding,
-  type Forecast,
-  type Line,
-  type Phase,
   type Plan,
-  type PlanInput,
-  say,
+  type PlannedAction,
+  type PlanPhase,
+  type Round,
+  type PlannerInput,
+  createMessage,
   type View,
   type Wait,
 } from '@drover/protocol'
 import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { finding } from '../planner/findings/finding.ts'
-import { findUndone } from '../planner/findings/undone-edits.ts'
-import { RETRIES } from './allowed.ts'
+import { checkOverwrittenManifests } from '../planner/findings/undone-edits.ts'
+import { MAX_STEP_RETRIES } from './allowed.ts'
 import { decideRound } from './decide-round.ts'
-import { stepOf } from '../planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../planner/actions/step-of.ts'
 import { withLostHosts } from '../planner/servers/lost-hosts.ts'
-import { toleranceOf } from '../planner/servers/tolerance.ts'
+import { faultToleranceOf } from '../planner/servers/tolerance.ts'
 
 type Prediction = {
-  readonly phases: readonly Phase[]
-  readonly plans: readonly Plan[]
-  readonly settles: boolean
+  readonly phases: readonly PlanPhase[]
+  readonly plans: readonly Round[]
+  readonly converges: boolean
 }
 
-const linesOf = (input: PlanInput, plan: Plan, after: View): Line[] => {
-  const tolerance = toleranceOf({ ...input, view: after })
+const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[] => {
+  const tolerance = faultToleranceOf({ ...input, view: after })
   return plan.actions.map((action) => ({
     action,
-    touches: stepOf(action.kind).touches(action.params),
+    touches: stepDefinitionOf(action.kind).touches(action.params),
     waits: [],
     ...tolerance,
   }))
 }
 
-type Draft = { readonly lines: Line[]; readonly waits: Wait[] }
+type DraftPhase = { readonly lines: PlannedAction[]; readonly waits: Wait[] }
 
 /**
  * Attaches each wait to the last line of each host that it waits for, or to the last phase if those hosts
  * have no line.
  */
-const addWaits = (phases: Draft[], waits: readonly Wait[]): void => {
-  const place = new Map(
+const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
+  const lastLineByHost = new Map(
     phases.flatMap(({ lines }) => lines.map((line, index) => [line.action.host, { lines, index }] as const)),
   )
   for (const wait of waits) {
-    const places = wait.on.flatMap((host) => place.get(host) ?? [])
+    const places = wait.on.flatMap((host) => lastLineByHost.get(host) ?? [])
     for (const { lines, index } of places) {
       const line = lines[index]
       if (line !== undefined) lines[index] = { ...line, waits: [...line.waits, wait] }
@@ -57,12 +57,12 @@ const addWaits = (phases: Draft[], waits: readonly Wait[]): void => {
 }
 
 /** Plans a round, applies its predicted effects and repeats, until there are no actions or waits left. */
-const predict = (input: PlanInput, rounds: number): Prediction => {
-  const phases: Draft[] = []
-  const plans: Plan[] = []
+const predict = (input: PlannerInput, rounds: number): Prediction => {
+  const phases: DraftPhase[] = []
+  const plans: Round[] = []
   let { view } = input
   for (let round = 0; round < rounds; round += 1) {
-    const now: PlanInput = round === 0 ? input : { ...input, view, isPredicted: true }
+    const now: PlannerInput = round === 0 ? input : { ...input, view, isPredicted: true }
     const { plan } = decideRound(now, null, null)
     plans.push(plan)
     if (plan.actions.length > 0) {
@@ -75,12 +75,13 @@ const predict = (input: PlanInput, rounds: number): Prediction => {
         input.now,
       )
       addWaits(phases, plan.waits)
-    } else return { phases, plans, settles: true }
+    } else return { phases, plans, converges: true }
   }
-  return { phases, plans, settles: false }
+  return { phases, plans, converges: false }
 }
 
-const textOf = ({ level, said }: Finding): string => `${level} ${said.code} ${JSON.stringify(said.args)}`
+const textOf = ({ level, said: message }: Finding): string =>
+  `${level} ${message.code} ${JSON.stringify(message.args)}`
 
 /** Removes duplicate findings. */
 const distinct = (findings: readonly Finding[]): readonly Finding[] => [
@@ -91,33 +92,46 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * The number of rounds after which prediction gives up: several per host, plus a fixed number for the
  * cluster.
  */
-export const roundsOf = (input: PlanInput): number => 4 * Object.keys(input.settled.roles).length + 50
+export const maxRoundsOf = (input: PlannerInput): number => 4 * Object.keys(input.settled.roles).length + 50
 
 /** The results of resolving the config that a plan displays besides its steps. */
-export type Chosen = { readonly runnersUp: Forecast['runnersUp']; readonly findings: readonly Finding[] }
+export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }
 
 /**
  * Predicts the whole run: every action in order, with the waits between them. Orders in flight are ignored,
  * because a new approval supersedes the run that sent them. The plan can be approved unless it has a fatal
  * finding.
  */
-export const forecast = (given: PlanInput, chosen: Chosen = { runnersUp: [], findings: [] }): Forecast => {
-  const input = withLostHosts(given)
-  const isDoomed = chosen.findings.some((found) => found.level === 'fatal')
-  const { phases, plans, settles } = predict({ ...input, open: [] }, isDoomed ? 1 : roundsOf(input))
+export const buildPlan = (
+  rawInput: PlannerInput,
+  outcome: ResolveOutcome = { runnersUp: [], findings: [] },
+): Plan => {
+  const input = withLostHosts(rawInput)
+  const hasFatalFinding = outcome.findings.some((found) => found.level === 'fatal')
+  const { phases, plans, converges } = predict(
+    { ...input, open: [] },
+    hasFatalFinding ? 1 : maxRoundsOf(input),
+  )
   const planned = plans.flatMap((plan) => plan.findings)
-  const isExplained = isDoomed || planned.some(({ level }) => level === 'fatal')
-  const unsettled =
-    settles || isExplained ? [] : [finding('fatal', say('finding.unsettled', { rounds: roundsOf(input) }))]
+  const isExplained = hasFatalFinding || planned.some(({ level }) => level === 'fatal')
+  const notConverging =
+    converges || isExplained
+      ? []
+      : [finding('fatal', createMessage('finding.unsettled', { rounds: maxRoundsOf(input) }))]
   const joins = phases.some(({ lines }) => lines.some(({ action: { kind } }) => kind === 'etcd.promote'))
   return {
     cluster: input.spec.cluster,
     spec: input.spec,
-    settled: given.settled,
+    settled: rawInput.settled,
     requests: input.requests.filter((request) => request.state === 'open').map((request) => request.id),
     phases,
-    ifItFails: { retries: RETRIES, ...(joins ? { removesLearner: true } : {}) },
-    findings: distinct([...chosen.findings, ...planned, ...findUndone(input, phases), ...unsettled]),
-    runnersUp: chosen.runnersUp,
+    ifItFails: { retries: MAX_STEP_RETRIES, ...(joins ? { removesLearner: true } : {}) },
+    findings: distinct([
+      ...outcome.findings,
+      ...planned,
+      ...checkOverwrittenManifests(input, phases),
+      ...notConverging,
+    ]),
+    runnersUp: outcome.runnersUp,
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { FORMS, type Message } from './forms.ts'
+import { ALERT_FORMATTERS, type AlertPayload } from './forms.ts'
 
-const MESSAGE: Message = {
+const MESSAGE: AlertPayload = {
   type: 'begun',
   cause: 'c',
   at: 0,
@@ -14,16 +14,18 @@ const MESSAGE: Message = {
 }
 
 it('prevents text from a host from mentioning users or injecting mail headers', () => {
-  expect(FORMS.slack(MESSAGE).body).toBe(
+  expect(ALERT_FORMATTERS.slack(MESSAGE).body).toBe(
     String.raw`{"text":"ü &lt;!channel&gt; Bcc: x\n@everyone\nhttps://d/"}`,
   )
-  expect(JSON.parse(FORMS.discord(MESSAGE).body)).toMatchObject({ allowed_mentions: { parse: [] } })
-  expect(FORMS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
+  expect(JSON.parse(ALERT_FORMATTERS.discord(MESSAGE).body)).toMatchObject({
+    allowed_mentions: { parse: [] },
+  })
+  expect(ALERT_FORMATTERS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
 })
 
 it('uses high ntfy priority for a loss, and default priority when it is resolved', () => {
-  const over = FORMS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
-  expect([FORMS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
+  const over = ALERT_FORMATTERS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
+  expect([ALERT_FORMATTERS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
     'high',
     'default',
     'Over: x\nhttps://d/',

@@ -1,8 +1,8 @@
-import type { Answer } from '@drover/protocol/say'
+import type { Summary } from '@drover/protocol/say'
 import { expect, it } from 'vitest'
-import { afterTry, isDue, type Notice, updateNotices } from './notices.ts'
+import { afterDeliveryAttempt, isAlertDue, type TrackedAlert, updateAlerts } from './notices.ts'
 
-const cause = (kind: Answer['kind'], mark: Answer['mark'], ...about: readonly string[]): Answer => ({
+const cause = (kind: Summary['kind'], mark: Summary['mark'], ...about: readonly string[]): Summary => ({
   kind,
   mark,
   about,
@@ -11,30 +11,30 @@ const cause = (kind: Answer['kind'], mark: Answer['mark'], ...about: readonly st
   lines: [],
   to: null,
 })
-const silent = (...about: readonly string[]): Answer => cause('silent', 'silent', ...about)
+const silent = (...about: readonly string[]): Summary => cause('silent', 'silent', ...about)
 
-type Story = {
-  readonly causes: (second: number) => readonly Answer[]
+type Scenario = {
+  readonly causes: (second: number) => readonly Summary[]
   readonly failsUntil?: number
   readonly quietUntil?: number
 }
 
 /** Simulates twenty minutes and returns the messages sent, each prefixed with its time in seconds. */
-const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Story): readonly string[] => {
+const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Scenario): readonly string[] => {
   const lines: string[] = []
-  let notices: readonly Notice[] = []
+  let alerts: readonly TrackedAlert[] = []
   for (let second = 0; second < 1_200; second += 5) {
     const now = second * 1_000
-    notices = updateNotices(notices, causes(second), { now, newId: () => '' }).flatMap((one) => {
-      if (!isDue(one, now, second < quietUntil)) return [one]
+    alerts = updateAlerts(alerts, causes(second), { now, newId: () => '' }).flatMap((one) => {
+      if (!isAlertDue(one, now, second < quietUntil)) return [one]
       lines.push(`${String(second)} ${one.isTold ? 'over' : 'begun'} ${one.cause.sentence}`)
-      return afterTry(one, second >= failsUntil, now)
+      return afterDeliveryAttempt(one, second >= failsUntil, now)
     })
   }
   return lines
 }
 
-it.each<[string, Story, readonly string[]]>([
+it.each<[string, Scenario, readonly string[]]>([
   ['nothing of what passes', { causes: (at) => (at < 25 ? [silent('a')] : []) }, []],
   [
     'once of what flaps, and once of its end',
@@ -71,4 +71,4 @@ it.each<[string, Story, readonly string[]]>([
     { causes: () => [silent('a'), cause('failed', 'lost', 'b')], quietUntil: 500 },
     ['30 begun failed b', '500 begun silent a'],
   ],
-])('sends alerts: %s', (_, story, lines) => expect(sent(story)).toEqual(lines))
+])('sends alerts: %s', (_, scenario, lines) => expect(sent(scenario)).toEqual(lines))

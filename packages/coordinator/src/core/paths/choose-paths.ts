@@ -1,8 +1,8 @@
-import { type ClusterSpec, type HostId, PATH_LIMITS, type Role, type Said } from '@drover/protocol'
+import { type ClusterSpec, type HostId, PATH_PROBE_LIMITS, type Role, type Message } from '@drover/protocol'
 import { clusterPorts } from '../planner/firewall/cluster-ports.ts'
 
 /** A host that takes part in a network probe. */
-export type End = {
+export type ProbeEndpoint = {
   readonly id: HostId
   readonly name: string
   readonly role: Role
@@ -11,33 +11,34 @@ export type End = {
 }
 
 /** A port that k3s needs, with its purpose. */
-export type Needed = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Said }
+export type RequiredPort = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Message }
 
 /** Returns the ports that a host with role `from` must reach on a host with role `to`. */
-export const neededPorts = (spec: ClusterSpec, from: Role, to: Role): readonly Needed[] =>
+export const requiredPortsBetween = (spec: ClusterSpec, from: Role, to: Role): readonly RequiredPort[] =>
   clusterPorts(spec, to)
     .filter((opening) => opening.from === 'nodes' || from === 'server')
     .flatMap(({ proto, ports, why }) => ports.map((port) => ({ proto, port: Number(port), why })))
-    .slice(0, PATH_LIMITS.ports)
+    .slice(0, PATH_PROBE_LIMITS.ports)
 
 /** In a large cluster, each agent probes the servers and this many other agents. */
-const NEIGHBOURS = 4
+const SAMPLED_AGENT_PEERS = 4
 
 /** True if the cluster is too large for every host to probe all the others. */
-export const isSampled = (all: readonly End[]): boolean => all.length > PATH_LIMITS.peers + 1
+export const isProbeSampled = (all: readonly ProbeEndpoint[]): boolean =>
+  all.length > PATH_PROBE_LIMITS.peers + 1
 
 /**
  * Returns the hosts that the host at index `at` probes. Each host starts with its successor, so they don't
  * all probe the same host at once. When sampling, every host is probed by some agents, and each server probes
  * a share of the agents.
  */
-export const peersOf = (all: readonly End[], at: number): readonly End[] => {
+export const probePeersOf = (all: readonly ProbeEndpoint[], at: number): readonly ProbeEndpoint[] => {
   const others = [...all.slice(at + 1), ...all.slice(0, at)]
-  if (!isSampled(all)) return others
+  if (!isProbeSampled(all)) return others
   const [servers, agents] = [others.filter(isServer), others.filter((one) => !isServer(one))]
-  if (all[at]?.role !== 'server') return [...servers, ...agents.slice(0, NEIGHBOURS)]
-  const every = Math.ceil(agents.length / (PATH_LIMITS.peers - servers.length))
+  if (all[at]?.role !== 'server') return [...servers, ...agents.slice(0, SAMPLED_AGENT_PEERS)]
+  const every = Math.ceil(agents.length / (PATH_PROBE_LIMITS.peers - servers.length))
   return [...servers, ...agents.filter((_, index) => index % every === at % every)]
 }
 
-const isServer = ({ role }: End): boolean => role === 'server'
+const isServer = ({ role }: ProbeEndpoint): boolean => role === 'server'

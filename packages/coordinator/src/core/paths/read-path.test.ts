@@ -1,25 +1,25 @@
-import { say } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { expect, it } from 'vitest'
-import { type Listening, readPath, throughout } from './read-path.ts'
+import { type ProbeListeners, interpretProbe, stableListeners } from './read-path.ts'
 
 const FLOW = { sent: 20, lost: 20, mtu: 1_450, pathMtu: 0 }
 const PORTS = [
   { proto: 'tcp', port: 6_443 },
   { proto: 'udp', port: 8_472 },
 ] as const
-const THERE: Listening = {
+const THERE: ProbeListeners = {
   ports: [...PORTS],
   hasTunnel: true,
   overlay: { ip: '10.42.1.0', port: 4_000 },
   pod: '10.42.1.2',
 }
-const GONE: Listening = { ports: [], hasTunnel: false, overlay: null, pod: null }
+const GONE: ProbeListeners = { ports: [], hasTunnel: false, overlay: null, pod: null }
 
-const read = (outcome: 'refused' | 'timeout' | 'unreachable', far: Listening) =>
-  readPath(
+const read = (outcome: 'refused' | 'timeout' | 'unreachable', far: ProbeListeners) =>
+  interpretProbe(
     { host: hostIdOf('far'), ports: [outcome, outcome], rttUs: 1, underlay: FLOW, overlay: FLOW, pod: false },
-    PORTS.map((port) => ({ ...port, why: say('port.api') })),
+    PORTS.map((port) => ({ ...port, why: createMessage('port.api') })),
     far,
   )
 
@@ -28,7 +28,7 @@ it.each([
   ['unreachable', 'closed'],
   ['timeout', 'silent'],
 ] as const)('maps the result %s on a listening port to the state %s', (outcome, state) => {
-  expect(read(outcome, throughout(THERE, THERE))).toMatchObject({
+  expect(read(outcome, stableListeners(THERE, THERE))).toMatchObject({
     ports: [{ state }, { state }],
     overlay: FLOW,
     pod: false,
@@ -36,7 +36,7 @@ it.each([
 })
 
 it('reports no network problem when the target stopped listening during the probe', () => {
-  expect(read('refused', throughout(THERE, GONE))).toMatchObject({
+  expect(read('refused', stableListeners(THERE, GONE))).toMatchObject({
     ports: [{ state: 'reached' }],
     underlay: null,
     overlay: null,

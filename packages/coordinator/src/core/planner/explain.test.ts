@@ -1,38 +1,40 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { describe, expect, it } from 'vitest'
-import { explain, explainText } from './explain.ts'
-import { planCluster } from './plan-cluster.ts'
+import { explainRound, formatExplanation } from './explain.ts'
+import { planRound } from './plan-cluster.ts'
 
 describe('explainRound', () => {
   it('returns a message code and a line of text for each action, wait and finding', () => {
-    const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { diskFreeMb: 9_000 } })] })
-    const lines = explain(input, planCluster(input))
-    expect(lines.map(({ kind, host, said }) => `${kind} ${host} ${said.code}`)).toEqual([
+    const { input } = buildPlannerInput({
+      hosts: [buildHost({ name: 'one', measured: { diskFreeMb: 9_000 } })],
+    })
+    const lines = explainRound(input, planRound(input))
+    expect(lines.map(({ kind, host, said: message }) => `${kind} ${host} ${message.code}`)).toEqual([
       'do one step.binary.install',
       'wait one wait.claims',
       'note one finding.disk',
     ])
-    expect(explainText(lines).split('\n')).toEqual([
+    expect(formatExplanation(lines).split('\n')).toEqual([
       'do    one        install k3s v1.36.2+k3s1 (origin: release)   why: one has no k3s; the spec wants v1.36.2+k3s1',
       "wait  one        it hasn't confirmed which cluster it belongs to   ends when: it reports cluster home, incarnation 1",
       'note  one        one has 9000 MB free for k3s and needs 10240 MB; on a full disk pods are evicted',
       '',
     ])
-    expect(explainText([])).toBe('')
+    expect(formatExplanation([])).toBe('')
   })
 
   it('shows an unknown host by its ID, and no host for a cluster-wide finding', () => {
-    const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
-    const said = { code: 'finding.to-sqlite', args: { cluster: 'home' } } as const
+    const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+    const message = { code: 'finding.to-sqlite', args: { cluster: 'home' } } as const
     const plan = {
       actions: [],
       waits: [],
       findings: [
-        { level: 'fatal', said, on: [] },
-        { level: 'fatal', said, on: ['h-x' as never] },
+        { level: 'fatal', said: message, on: [] },
+        { level: 'fatal', said: message, on: ['h-x' as never] },
       ],
     } as const
-    expect(explain(input, plan).map(({ host }) => host)).toEqual(['', 'h-x'])
+    expect(explainRound(input, plan).map(({ host }) => host)).toEqual(['', 'h-x'])
   })
 })

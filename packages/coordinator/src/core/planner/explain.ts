@@ -1,32 +1,33 @@
-import { type Finding, type Plan, type PlanInput, render, type Said } from '@drover/protocol'
-import { stepOf } from './actions/step-of.ts'
-import { nameOf } from './servers/name-of.ts'
+import { type Finding, type Round, type PlannerInput, formatMessage, type Message } from '@drover/protocol'
+import { stepDefinitionOf } from './actions/step-of.ts'
+import { hostNameOf } from './servers/name-of.ts'
 
 /** One line of a round's explanation: an action, wait or finding, with the host it concerns. */
-export type Explained = {
+export type ExplanationLine = {
   readonly kind: 'do' | 'wait' | Finding['level']
   readonly host: string
-  readonly said: Said
-  readonly because: Said | null
+  readonly said: Message
+  readonly because: Message | null
 }
 
-const namesOf = (input: PlanInput, on: Finding['on']): string => on.map((id) => nameOf(input, id)).join(', ')
+const namesOf = (input: PlannerInput, on: Finding['on']): string =>
+  on.map((id) => hostNameOf(input, id)).join(', ')
 
 /** Lists a round's actions, then its waits, then its findings, as structured lines. */
-export const explain = (input: PlanInput, plan: Plan): readonly Explained[] => [
-  ...plan.actions.map((action): Explained => ({
+export const explainRound = (input: PlannerInput, plan: Round): readonly ExplanationLine[] => [
+  ...plan.actions.map((action): ExplanationLine => ({
     kind: 'do',
-    host: nameOf(input, action.host),
-    said: stepOf(action.kind).describe(action.params),
+    host: hostNameOf(input, action.host),
+    said: stepDefinitionOf(action.kind).describe(action.params),
     because: action.why,
   })),
-  ...plan.waits.map((wait): Explained => ({
+  ...plan.waits.map((wait): ExplanationLine => ({
     kind: 'wait',
     host: namesOf(input, wait.on.slice(0, 1)),
     said: wait.reason,
     because: wait.endsWhen,
   })),
-  ...plan.findings.map((found): Explained => ({
+  ...plan.findings.map((found): ExplanationLine => ({
     kind: found.level,
     host: namesOf(input, found.on.slice(0, 1)),
     said: found.said,
@@ -34,12 +35,12 @@ export const explain = (input: PlanInput, plan: Plan): readonly Explained[] => [
   })),
 ]
 
-const lineOf = ({ kind, host, said, because }: Explained): string => {
-  const what = `${kind.padEnd(5)} ${host.padEnd(10)} ${render(said)}`
+const lineOf = ({ kind, host, said: message, because }: ExplanationLine): string => {
+  const what = `${kind.padEnd(5)} ${host.padEnd(10)} ${formatMessage(message)}`
   if (because === null) return what
-  return `${what}   ${kind === 'wait' ? 'ends when' : 'why'}: ${render(because)}`
+  return `${what}   ${kind === 'wait' ? 'ends when' : 'why'}: ${formatMessage(because)}`
 }
 
 /** Formats explanation lines as readable text. */
-export const explainText = (lines: readonly Explained[]): string =>
+export const formatExplanation = (lines: readonly ExplanationLine[]): string =>
   lines.map((line) => `${lineOf(line).trimEnd()}\n`).join('')

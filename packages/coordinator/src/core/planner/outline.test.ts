@@ -1,25 +1,25 @@
-import { type ClusterSpec, render, type Request } from '@drover/protocol'
+import { type ClusterSpec, formatMessage, type Request } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { forecast } from '../loop/forecast.ts'
-import { outline } from './outline.ts'
+import { buildPlan } from '../loop/forecast.ts'
+import { outlinePlan } from './outline.ts'
 
 const hosts = ['one', 'two', 'three'].map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at)}` }))
 const planOf = (spec: ClusterSpec) => {
-  const { input, ...chosen } = buildInput({ hosts, spec })
-  return forecast(input, chosen)
+  const { input, ...chosen } = buildPlannerInput({ hosts, spec })
+  return buildPlan(input, chosen)
 }
 const ONE = buildSpec({ agents: { names: ['two'] } })
-const does = (spec: ClusterSpec, before: ClusterSpec | null, requests: readonly object[] = []): string =>
-  outline({
+const summaryOf = (spec: ClusterSpec, before: ClusterSpec | null, requests: readonly object[] = []): string =>
+  outlinePlan({
     plan: planOf(spec),
     found: before && planOf(before),
     requests: requests as Request[],
     nameOf: String,
   })
-    .does.map(render)
+    .does.map(formatMessage)
     .join('; ')
 
 it.each<[ClusterSpec, ClusterSpec | null, string]>([
@@ -35,7 +35,7 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
     'takes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
   ],
   [ONE, ONE, 'makes the hosts match the spec'],
-])('summarizes a spec change: %#', (spec, before, words) => expect(does(spec, before)).toBe(words))
+])('summarizes a spec change: %#', (spec, before, expected) => expect(summaryOf(spec, before)).toBe(expected))
 
 it.each([
   ['delete-cluster', {}, 'deletes home with all its data'],
@@ -43,6 +43,6 @@ it.each([
   ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
   ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],
   ['rotate', { what: 'ca' }, 'replaces the certificate authority'],
-])('summarizes a request: %s %j', (kind, params, words) =>
-  expect(does(ONE, ONE, [{ kind, params }])).toBe(words),
+])('summarizes a request: %s %j', (kind, params, expected) =>
+  expect(summaryOf(ONE, ONE, [{ kind, params }])).toBe(expected),
 )

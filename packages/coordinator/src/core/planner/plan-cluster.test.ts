@@ -1,20 +1,20 @@
 import {
   type HostFacts,
   type OpenOrder,
-  type PlanInput,
-  render,
+  type PlannerInput,
+  formatMessage,
   type Request,
   type Wait,
 } from '@drover/protocol'
-import { freeze } from '@drover/test/kit/builders/freeze.ts'
+import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { ARTIFACTS, buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { TEST_ARTIFACTS, buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { planCluster } from './plan-cluster.ts'
+import { planRound } from './plan-cluster.ts'
 
 const ONE = hostIdOf('one')
 const TWO = hostIdOf('two')
@@ -22,17 +22,17 @@ const hosts = [
   buildHost({ name: 'one' }),
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
-const bare = freeze(buildInput({ hosts }).input)
-const ready = freeze(settledInput(bare))
+const bare = deepFreeze(buildPlannerInput({ hosts }).input)
+const ready = deepFreeze(convergedInput(bare))
 const request = (kind: Request['kind'], state: Request['state'] = 'open'): Request =>
   buildRequest(kind, {}, { state })
 
-const done = (input: PlanInput): readonly string[] =>
-  planCluster(input).actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? host}`)
-const waits = (input: PlanInput): readonly string[] =>
-  planCluster(input).waits.map((wait: Wait) => wait.key.replace(ONE, 'one').replace(TWO, 'two'))
+const actionsOf = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? host}`)
+const waits = (input: PlannerInput): readonly string[] =>
+  planRound(input).waits.map((wait: Wait) => wait.key.replace(ONE, 'one').replace(TWO, 'two'))
 const prepared = (name: 'one' | 'two'): Partial<HostFacts> => ({
-  ...settledFacts(bare, hostIdOf(name)),
+  ...convergedFacts(bare, hostIdOf(name)),
   k3s: {
     role: name === 'one' ? 'server' : 'agent',
     state: 'stopped',
@@ -43,57 +43,56 @@ const prepared = (name: 'one' | 'two'): Partial<HostFacts> => ({
   node: 'absent',
 })
 const k3s = (name: 'one' | 'two', patch: Partial<NonNullable<HostFacts['k3s']>>): Partial<HostFacts> => {
-  const { k3s: running } = settledFacts(bare, hostIdOf(name))
+  const { k3s: running } = convergedFacts(bare, hostIdOf(name))
   return { k3s: running === null ? null : { ...running, ...patch } }
 }
 
 describe('two bare hosts', () => {
   it('installs the binary first, then the config, and starts nothing before the host has its claim', () => {
-    expect(done(bare)).toEqual(['binary.install one', 'binary.install two'])
-    expect(done(withFacts(bare, { [TWO]: { binary: settledFacts(bare, TWO).binary ?? null } }))).toEqual([
-      'binary.install one',
-      'k3s.config two',
-    ])
+    expect(actionsOf(bare)).toEqual(['binary.install one', 'binary.install two'])
+    expect(
+      actionsOf(withFacts(bare, { [TWO]: { binary: convergedFacts(bare, TWO).binary ?? null } })),
+    ).toEqual(['binary.install one', 'k3s.config two'])
     expect(waits(bare)).toEqual(['claim@one', 'api@one'])
-    expect(planCluster(bare).findings).toEqual([])
+    expect(planRound(bare).findings).toEqual([])
   })
 
   it('returns the same action keys for the same input', () => {
-    expect(planCluster(structuredClone(bare))).toEqual(planCluster(bare))
+    expect(planRound(structuredClone(bare))).toEqual(planRound(bare))
   })
 
   it('explains why a binary of the right version is reinstalled', () => {
     const other = { sha256: 'e'.repeat(64), version: bare.spec.k3s.version }
-    const action = planCluster(withFacts(bare, { [ONE]: { binary: other } })).actions.find(({ key }) =>
+    const action = planRound(withFacts(bare, { [ONE]: { binary: other } })).actions.find(({ key }) =>
       key.startsWith('binary.install'),
     )
-    expect(action === undefined ? '' : render(action.why)).toBe(
+    expect(action === undefined ? '' : formatMessage(action.why)).toBe(
       "one has v1.36.2+k3s1, but its binary or images don't match the SHA-256 recorded for the cluster",
     )
   })
   it('waits for a server that has its claim and config but no binary', () => {
     const input = withFacts(bare, { [ONE]: { ...prepared('one'), binary: null } })
-    expect(done(input)).not.toContain('k3s.start one')
-    expect(planCluster(input).waits.map(({ reason }) => render(reason))).toContain(
+    expect(actionsOf(input)).not.toContain('k3s.start one')
+    expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toContain(
       'still missing: the k3s binary',
     )
   })
 
   it('starts the first server once it is prepared, and the agent once the API is up', () => {
     const input = withFacts(bare, { [ONE]: prepared('one'), [TWO]: prepared('two') })
-    expect(done(input)).toEqual(['k3s.start one'])
-    expect(planCluster(input).actions[0]?.params).toEqual({
+    expect(actionsOf(input)).toEqual(['k3s.start one'])
+    expect(planRound(input).actions[0]?.params).toEqual({
       role: 'server',
       cluster: 'home',
       incarnation: 1,
       initialises: true,
       datastore: 'sqlite',
     })
-    expect(done(withFacts(input, { [ONE]: settledFacts(bare, ONE) }, 'up'))).toEqual(['k3s.start two'])
+    expect(actionsOf(withFacts(input, { [ONE]: convergedFacts(bare, ONE) }, 'up'))).toEqual(['k3s.start two'])
   })
 
   it("waits for a started server's API, then for its Node", () => {
-    const started = withFacts(ready, { [ONE]: { ...settledFacts(bare, ONE), node: 'notReady' } })
+    const started = withFacts(ready, { [ONE]: { ...convergedFacts(bare, ONE), node: 'notReady' } })
     expect(waits(withFacts(started, {}, 'down'))).toEqual(['api@one'])
     expect(waits(started)).toEqual(['node@one'])
     expect(
@@ -102,10 +101,12 @@ describe('two bare hosts', () => {
   })
 
   it('restarts k3s when it has failed or stopped', () => {
-    expect(done(withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down'))).toEqual([
+    expect(actionsOf(withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down'))).toEqual([
       'k3s.start one',
     ])
-    expect(done(withFacts(ready, { [TWO]: k3s('two', { state: 'stopped' }) }))).toEqual(['k3s.start two'])
+    expect(actionsOf(withFacts(ready, { [TWO]: k3s('two', { state: 'stopped' }) }))).toEqual([
+      'k3s.start two',
+    ])
   })
 
   it("waits for an agent that is still being prepared or isn't Ready", () => {
@@ -114,18 +115,18 @@ describe('two bare hosts', () => {
   })
 
   it('plans nothing when the cluster matches the spec', () => {
-    expect(planCluster(ready)).toEqual({ actions: [], waits: [], findings: [] })
+    expect(planRound(ready)).toEqual({ actions: [], waits: [], findings: [] })
   })
 
   it("doesn't wait for a Node that a user cordoned", () => {
     expect(
-      planCluster(withFacts(ready, { [ONE]: { node: 'cordoned' }, [TWO]: { node: 'cordoned' } })).waits,
+      planRound(withFacts(ready, { [ONE]: { node: 'cordoned' }, [TWO]: { node: 'cordoned' } })).waits,
     ).toEqual([])
   })
 })
 
 describe('unreachable hosts', () => {
-  const away = (input: PlanInput, name: string, age: number): PlanInput => {
+  const withStaleConnection = (input: PlannerInput, name: string, age: number): PlannerInput => {
     const id = hostIdOf(name)
     const host = input.view.hosts[id]
     if (host === undefined) throw new Error(name)
@@ -140,15 +141,15 @@ describe('unreachable hosts', () => {
   }
 
   it('waits for an offline host and sends it no action', () => {
-    const input = away(bare, 'two', 0)
-    expect(done(input)).toEqual(['binary.install one'])
+    const input = withStaleConnection(bare, 'two', 0)
+    expect(actionsOf(input)).toEqual(['binary.install one'])
     expect(waits(input)).toContain('offline@two')
   })
 
   it('waits for a host whose facts are stale or missing, and shows their age', () => {
-    const old = planCluster({ ...bare, now: 45_001 })
+    const old = planRound({ ...bare, now: 45_001 })
     expect(old.actions).toEqual([])
-    expect(old.waits.map(({ reason }) => render(reason))).toContain('its last report is 45 s old')
+    expect(old.waits.map(({ reason }) => formatMessage(reason))).toContain('its last report is 45 s old')
     const host = bare.view.hosts[TWO]
     const input =
       host === undefined
@@ -157,19 +158,23 @@ describe('unreachable hosts', () => {
             ...bare,
             view: { ...bare.view, hosts: { ...bare.view.hosts, [TWO]: { ...host, seenAt: null } } },
           }
-    expect(done(input)).toEqual(['binary.install one'])
+    expect(actionsOf(input)).toEqual(['binary.install one'])
     expect(waits(input)).toContain('stale@two')
   })
 
   it('still plans with facts that are exactly 45 s old', () =>
-    expect(planCluster({ ...bare, now: 45_000 }).actions).toHaveLength(2))
+    expect(planRound({ ...bare, now: 45_000 }).actions).toHaveLength(2))
 
   it('skips a member missing from the view, and plans nothing if the first server is missing', () => {
     const { [TWO]: _two, ...rest } = bare.view.hosts
-    expect(done({ ...bare, view: { ...bare.view, hosts: rest } })).toEqual(['binary.install one'])
-    const { [ONE]: _one, ...headless } = ready.view.hosts
+    expect(actionsOf({ ...bare, view: { ...bare.view, hosts: rest } })).toEqual(['binary.install one'])
+    const { [ONE]: _one, ...withoutFirstServer } = ready.view.hosts
     expect(
-      planCluster({ ...ready, requests: [request('kubeconfig')], view: { ...ready.view, hosts: headless } }),
+      planRound({
+        ...ready,
+        requests: [request('kubeconfig')],
+        view: { ...ready.view, hosts: withoutFirstServer },
+      }),
     ).toMatchObject({ actions: [], waits: [] })
   })
 })
@@ -179,49 +184,51 @@ describe('a spec change', () => {
   const changed = { ...ready, spec }
 
   it('writes the config on all hosts before restarting any', () => {
-    expect(done(changed)).toEqual(['k3s.config one', 'k3s.config two'])
+    expect(actionsOf(changed)).toEqual(['k3s.config one', 'k3s.config two'])
   })
 
   it('restarts the server before the agents, with the same action as its first start', () => {
-    const text = (id: typeof ONE): Partial<HostFacts> => ({ config: settledFacts(changed, id).config })
+    const text = (id: typeof ONE): Partial<HostFacts> => ({ config: convergedFacts(changed, id).config })
     const stale = withFacts(changed, {
       [ONE]: { ...text(ONE), ...k3s('one', { current: false }) },
       [TWO]: { ...text(TWO), ...k3s('two', { current: false }) },
     })
-    expect(done(stale)).toEqual(['k3s.start one'])
-    const first = planCluster(withFacts(bare, { [ONE]: prepared('one'), [TWO]: prepared('two') })).actions[0]
-    expect(planCluster(stale).actions[0]?.key).toBe(first?.key)
-    expect(done(withFacts(stale, { [ONE]: k3s('one', {}) }))).toEqual(['k3s.start two'])
+    expect(actionsOf(stale)).toEqual(['k3s.start one'])
+    const first = planRound(withFacts(bare, { [ONE]: prepared('one'), [TWO]: prepared('two') })).actions[0]
+    expect(planRound(stale).actions[0]?.key).toBe(first?.key)
+    expect(actionsOf(withFacts(stale, { [ONE]: k3s('one', {}) }))).toEqual(['k3s.start two'])
   })
 
   it('reinstalls the binary or images when their hash differs', () => {
     const artifacts = {
-      ...ARTIFACTS,
+      ...TEST_ARTIFACTS,
       amd64: { binary: 'c'.repeat(64), images: [{ name: 'x.tar', sha256: 'd'.repeat(64) }] },
     }
     const input = { ...ready, settled: { ...ready.settled, artifacts } }
-    expect(done(input)).toEqual(['binary.install one', 'binary.install two'])
+    expect(actionsOf(input)).toEqual(['binary.install one', 'binary.install two'])
     expect(
-      done(withFacts(input, { [ONE]: { binary: { version: spec.k3s.version, sha256: 'c'.repeat(64) } } })),
+      actionsOf(
+        withFacts(input, { [ONE]: { binary: { version: spec.k3s.version, sha256: 'c'.repeat(64) } } }),
+      ),
     ).toHaveLength(2)
   })
 
   it('restarts a failed server with corrected settings even though the API is down', () => {
     const stale = withFacts(ready, { [ONE]: k3s('one', { current: false, state: 'failed' }) }, 'down')
-    expect(done(stale)).toEqual(['k3s.start one'])
+    expect(actionsOf(stale)).toEqual(['k3s.start one'])
   })
 
   it('reports a fatal finding and installs nothing for an architecture without a known hash', () => {
     const input = { ...bare, settled: { ...bare.settled, artifacts: {} } }
-    expect(done(input)).toEqual([])
-    expect(planCluster(input).findings.map(({ said }) => render(said))).toEqual(
+    expect(actionsOf(input)).toEqual([])
+    expect(planRound(input).findings.map(({ said: message }) => formatMessage(message))).toEqual(
       Array.from({ length: 2 }, () => 'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64'),
     )
   })
 })
 
 describe('orders in flight', () => {
-  const [install] = planCluster(bare).actions
+  const [install] = planRound(bare).actions
   const open = (patch: Partial<OpenOrder>): readonly OpenOrder[] =>
     install === undefined
       ? []
@@ -239,20 +246,22 @@ describe('orders in flight', () => {
   it('waits for an order instead of resending it, until facts newer than its end arrive', () => {
     for (const endedAt of [null, 5]) {
       const input = { ...bare, open: open({ endedAt }) }
-      expect(done(input)).toEqual(['binary.install two'])
-      expect(planCluster(input).waits.map(({ reason }) => render(reason))).toContain('running binary.install')
+      expect(actionsOf(input)).toEqual(['binary.install two'])
+      expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toContain(
+        'running binary.install',
+      )
     }
   })
 
   it('also waits for an order of a kind that this coordinator no longer knows', () => {
     const input = { ...ready, open: open({ key: 'old.step@h-x#{}', host: hostIdOf('gone') }) }
-    expect(planCluster(input).waits.map(({ reason }) => render(reason))).toEqual(['running old.step'])
+    expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toEqual(['running old.step'])
   })
 
   it('makes no other server change while one is in flight', () => {
     const stopped = withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down')
     expect(
-      done({ ...stopped, open: open({ key: 'k3s.start@x#{}', class: 'disrupt', change: ONE }) }),
+      actionsOf({ ...stopped, open: open({ key: 'k3s.start@x#{}', class: 'disrupt', change: ONE }) }),
     ).toEqual([])
   })
 })
@@ -260,8 +269,8 @@ describe('orders in flight', () => {
 describe('requests', () => {
   it('reads a kubeconfig from the first server once the API is up, once per request', () => {
     const input = { ...ready, requests: [request('kubeconfig')] }
-    expect(done(input)).toEqual(['kubeconfig.read one'])
-    expect(planCluster(input).actions[0]?.params).toEqual({
+    expect(actionsOf(input)).toEqual(['kubeconfig.read one'])
+    expect(planRound(input).actions[0]?.params).toEqual({
       request: `req-${'a'.repeat(16)}`,
       server: 'https://10.0.0.11:6443',
       context: 'home',
@@ -271,8 +280,8 @@ describe('requests', () => {
       ...input.view.facts,
       answered: { value: { [`req-${'a'.repeat(16)}`]: true as const }, seenAt: 0 },
     }
-    expect(done({ ...input, view: { ...input.view, facts: answered } })).toEqual([])
-    expect(done({ ...ready, requests: [request('kubeconfig', 'withdrawn')] })).toEqual([])
+    expect(actionsOf({ ...input, view: { ...input.view, facts: answered } })).toEqual([])
+    expect(actionsOf({ ...ready, requests: [request('kubeconfig', 'withdrawn')] })).toEqual([])
   })
 
   it('deletes a cluster by uninstalling agents, then the server, and runs no other rule', () => {
@@ -281,7 +290,7 @@ describe('requests', () => {
       requests: [request('delete-cluster')],
       spec: buildSpec({ options: { debug: true } }),
     }
-    expect(done(input)).toEqual(['k3s.uninstall two'])
+    expect(actionsOf(input)).toEqual(['k3s.uninstall two'])
     const gone = {
       binary: null,
       images: {},
@@ -291,18 +300,18 @@ describe('requests', () => {
       route: 'real',
       node: 'absent',
     } as const
-    expect(done(withFacts(input, { [TWO]: gone }))).toEqual(['k3s.uninstall one'])
+    expect(actionsOf(withFacts(input, { [TWO]: gone }))).toEqual(['k3s.uninstall one'])
     const all = withFacts(input, { [ONE]: gone, [TWO]: gone })
-    expect(planCluster(all)).toEqual({ actions: [], waits: [], findings: [] })
-    expect(done({ ...all, requests: [request('delete-cluster', 'done')] })).toEqual([])
-    expect(done({ ...all, requests: [request('delete-cluster', 'withdrawn')] })).not.toEqual([])
+    expect(planRound(all)).toEqual({ actions: [], waits: [], findings: [] })
+    expect(actionsOf({ ...all, requests: [request('delete-cluster', 'done')] })).toEqual([])
+    expect(actionsOf({ ...all, requests: [request('delete-cluster', 'withdrawn')] })).not.toEqual([])
   })
 
   it('skips a host that another cluster has claimed when deleting a cluster', () => {
     const input = { ...ready, requests: [request('delete-cluster')] }
-    const { claim } = settledFacts(ready, TWO)
+    const { claim } = convergedFacts(ready, TWO)
     const other = claim === null ? null : { ...claim, cluster: 'shop' as never }
-    expect(done(withFacts(input, { [TWO]: { claim: other } }))).toEqual(['k3s.uninstall one'])
+    expect(actionsOf(withFacts(input, { [TWO]: { claim: other } }))).toEqual(['k3s.uninstall one'])
   })
 })
 
@@ -313,10 +322,10 @@ describe('many agents', () => {
       buildHost({ name: `n${index}`, ip: `10.0.0.${20 + index}`, labels: { role: 'worker' } }),
     ),
   ]
-  const input = buildInput({ hosts: many.flatMap((host) => (host === undefined ? [] : [host])) }).input
+  const input = buildPlannerInput({ hosts: many.flatMap((host) => (host === undefined ? [] : [host])) }).input
 
   it('restarts a tenth of the agents at a time', () => {
-    const running = settledInput(input)
+    const running = convergedInput(input)
     const stale = withFacts(
       running,
       Object.fromEntries(
@@ -326,6 +335,6 @@ describe('many agents', () => {
         ]),
       ),
     )
-    expect(planCluster(stale).actions).toHaveLength(3)
+    expect(planRound(stale).actions).toHaveLength(3)
   })
 })

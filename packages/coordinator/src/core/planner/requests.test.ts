@@ -1,30 +1,30 @@
 import type { OpenOrder } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { forecast } from '../loop/forecast.ts'
+import { buildPlan } from '../loop/forecast.ts'
 import { actionKey } from './actions/action.ts'
-import { approvedRequests, awaitedOrders, isAnswered, leftBehind } from './requests.ts'
+import { approvedRequests, awaitedOrders, isKubeconfigRead, hostsSkippedByDeletion } from './requests.ts'
 
-const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
+const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
 const [read, remove] = [buildRequest('kubeconfig'), buildRequest('delete-cluster', {}, { id: 'b' })]
 
 describe('requests', () => {
   it('acts on a deletion only after a plan that lists it is approved', () => {
     expect(approvedRequests([read, remove], null)).toEqual([read])
-    expect(approvedRequests([read, remove], forecast(input))).toEqual([read])
+    expect(approvedRequests([read, remove], buildPlan(input))).toEqual([read])
     expect(
-      approvedRequests([read, remove], forecast({ ...settledInput(input), requests: [remove] })),
+      approvedRequests([read, remove], buildPlan({ ...convergedInput(input), requests: [remove] })),
     ).toEqual([read, remove])
   })
 
   it('skips exactly the hosts that a deletion request lists', () => {
     const id = hostIdOf('one')
-    expect([...leftBehind(buildRequest('delete-cluster', { without: [id] }))]).toEqual([id])
-    expect([leftBehind(remove).size, leftBehind(undefined).size]).toEqual([0, 0])
+    expect([...hostsSkippedByDeletion(buildRequest('delete-cluster', { without: [id] }))]).toEqual([id])
+    expect([hostsSkippedByDeletion(remove).size, hostsSkippedByDeletion(undefined).size]).toEqual([0, 0])
   })
 
   it.each(['delete-cluster', 'restore'] as const)(
@@ -45,8 +45,8 @@ describe('requests', () => {
   )
 
   it('treats a kubeconfig request as served once a server has read it', () => {
-    expect(isAnswered(input, read)).toBe(false)
+    expect(isKubeconfigRead(input, read)).toBe(false)
     const facts = { answered: { value: { [read.id]: true as const }, seenAt: 0 } }
-    expect(isAnswered({ ...input, view: { ...input.view, facts } }, read)).toBe(true)
+    expect(isKubeconfigRead({ ...input, view: { ...input.view, facts } }, read)).toBe(true)
   })
 })

@@ -1,32 +1,34 @@
 import {
-  type Forecast,
+  type Plan,
   type HostId,
   type OpenOrder,
-  type PlanInput,
+  type PlannerInput,
   type Request,
   type RequestKind,
   type RequestOf,
   REQUESTS,
 } from '@drover/protocol'
-import { hasFirewall, holdsAnything } from './servers/left-on-host.ts'
-import { membersOf, type Member, seedOf } from './servers/members.ts'
-import { leftOut } from './servers/older-servers.ts'
+import { hasDroverFirewall, hasClusterFiles } from './servers/left-on-host.ts'
+import { membersOf, type Member, firstServerOf } from './servers/members.ts'
+import { hostsSkippedByRestore } from './servers/older-servers.ts'
 
 /** Returns a type guard for requests of one kind. */
-export const isOfKind =
+export const isRequestOfKind =
   <K extends RequestKind>(kind: K) =>
   (request: Request): request is Extract<Request, RequestOf<K>> =>
     request.kind === kind
 
 /** Returns the open or completed request to delete the cluster. Once one exists, no other rule runs again. */
-export const deletionOf = ({
+export const deletionRequestOf = ({
   requests,
-}: Pick<PlanInput, 'requests'>): RequestOf<'delete-cluster'> | undefined =>
-  requests.filter(isOfKind('delete-cluster')).find(({ state }) => state === 'open' || state === 'done')
+}: Pick<PlannerInput, 'requests'>): RequestOf<'delete-cluster'> | undefined =>
+  requests.filter(isRequestOfKind('delete-cluster')).find(({ state }) => state === 'open' || state === 'done')
 
 /** Returns the open request to restore a snapshot, if any. */
-export const restoreOf = ({ requests }: Pick<PlanInput, 'requests'>): RequestOf<'restore'> | undefined =>
-  requests.filter(isOfKind('restore')).find(({ state }) => state === 'open')
+export const restoreRequestOf = ({
+  requests,
+}: Pick<PlannerInput, 'requests'>): RequestOf<'restore'> | undefined =>
+  requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
 
 /** True for request kinds that need an approved plan. The other kinds only need an authorized user. */
 export const needsApproval = ({ kind }: Pick<Request, 'kind'>): boolean => REQUESTS[kind].needsApproval
@@ -35,15 +37,13 @@ export const needsApproval = ({ kind }: Pick<Request, 'kind'>): boolean => REQUE
  * Returns the requests that the reconciler may act on. A request that needs approval counts only if the
  * approved plan lists it.
  */
-export const approvedRequests = (
-  requests: readonly Request[],
-  forecast: Forecast | null,
-): readonly Request[] =>
-  requests.filter((request) => !needsApproval(request) || forecast?.requests.includes(request.id) === true)
+export const approvedRequests = (requests: readonly Request[], plan: Plan | null): readonly Request[] =>
+  requests.filter((request) => !needsApproval(request) || plan?.requests.includes(request.id) === true)
 
 /** Returns the hosts that a cluster deletion leaves untouched, because they are permanently offline. */
-export const leftBehind = (request: RequestOf<'delete-cluster'> | undefined): ReadonlySet<HostId> =>
-  new Set(request?.params.without)
+export const hostsSkippedByDeletion = (
+  request: RequestOf<'delete-cluster'> | undefined,
+): ReadonlySet<HostId> => new Set(request?.params.without)
 
 /**
  * Returns the open orders that are still awaited, which excludes those of hosts the operator declared
@@ -53,48 +53,58 @@ export const awaitedOrders = (
   open: readonly OpenOrder[],
   requests: readonly Request[],
 ): readonly OpenOrder[] => {
-  const gone = new Set([...leftBehind(deletionOf({ requests })), ...leftOut(restoreOf({ requests }))])
+  const gone = new Set([
+    ...hostsSkippedByDeletion(deletionRequestOf({ requests })),
+    ...hostsSkippedByRestore(restoreRequestOf({ requests })),
+  ])
   return open.filter(({ host }) => !gone.has(host))
 }
 
 /** Returns the members that still have something for a cluster deletion to uninstall. */
-export const toUninstall = (input: PlanInput, request: RequestOf<'delete-cluster'>): readonly Member[] => {
-  const away = leftBehind(request)
+export const membersToUninstall = (
+  input: PlannerInput,
+  request: RequestOf<'delete-cluster'>,
+): readonly Member[] => {
+  const skipped = hostsSkippedByDeletion(request)
   return membersOf(input).filter(
-    (member) => !away.has(member.id) && holdsAnything(member, input.spec.cluster),
+    (member) => !skipped.has(member.id) && hasClusterFiles(member, input.spec.cluster),
   )
 }
 
 /** Returns the members on which a cluster deletion has removed everything except the firewall. */
-export const toUnguard = (input: PlanInput, request: RequestOf<'delete-cluster'>): readonly Member[] => {
-  const away = leftBehind(request)
+export const membersWithLeftoverFirewall = (
+  input: PlannerInput,
+  request: RequestOf<'delete-cluster'>,
+): readonly Member[] => {
+  const skipped = hostsSkippedByDeletion(request)
   return membersOf(input).filter(
-    (member) => !away.has(member.id) && hasFirewall(member) && !holdsAnything(member, input.spec.cluster),
+    (member) =>
+      !skipped.has(member.id) && hasDroverFirewall(member) && !hasClusterFiles(member, input.spec.cluster),
   )
 }
 
 /** True once a server has read the requested kubeconfig. */
-export const isAnswered = (input: PlanInput, { id }: Request): boolean =>
+export const isKubeconfigRead = (input: PlannerInput, { id }: Request): boolean =>
   input.view.facts.answered?.value[id] === true
 
 /**
  * True if the host has a complete snapshot with this name that belongs to this cluster and decrypts with its
  * token.
  */
-export const hasSnapshot = (input: PlanInput, { own }: Member, name: string): boolean => {
-  const held = own.snapshots[name]
-  return held?.cluster === input.spec.cluster && held.foreign !== true
+export const hasSnapshot = (input: PlannerInput, { own }: Member, name: string): boolean => {
+  const snapshot = own.snapshots[name]
+  return snapshot?.cluster === input.spec.cluster && snapshot.foreign !== true
 }
 
 /**
  * Returns `name`, with a numeric suffix if a server still has a snapshot of that name from an earlier
  * cluster, which this cluster's token can't decrypt.
  */
-export const freeName = (input: PlanInput, name: string): string => {
+export const unusedSnapshotName = (input: PlannerInput, name: string): string => {
   const isTaken = (one: string): boolean =>
     membersOf(input, 'server').some(({ own }) => own.snapshots[one]?.foreign === true)
   let free = name
-  for (let more = 2; isTaken(free); more += 1) free = `${name}-${String(more)}`
+  for (let suffix = 2; isTaken(free); suffix += 1) free = `${name}-${String(suffix)}`
   return free
 }
 
@@ -102,15 +112,16 @@ export const freeName = (input: PlanInput, name: string): string => {
  * True once the first server's claim has the new incarnation, which happens when the snapshot has been
  * restored.
  */
-export const isSnapshotInPlace = (input: PlanInput): boolean =>
-  (seedOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
+export const isSnapshotRestored = (input: PlannerInput): boolean =>
+  (firstServerOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
 
 /** The name of the first snapshot after a restore. That snapshot shows how much data was restored. */
-export const firstAfter = (input: PlanInput): string => freeName(input, firstName(input.settled.incarnation))
+export const postRestoreSnapshotName = (input: PlannerInput): string =>
+  unusedSnapshotName(input, defaultPostRestoreName(input.settled.incarnation))
 
 /** The name of an incarnation's first snapshot, unless an earlier cluster left one with that name. */
-export const firstName = (incarnation: number): string => `restored-${String(incarnation)}`
+export const defaultPostRestoreName = (incarnation: number): string => `restored-${String(incarnation)}`
 
 /** True if any server has a complete snapshot with this name. */
-export const isHeld = (input: PlanInput, name: string): boolean =>
+export const anyServerHasSnapshot = (input: PlannerInput, name: string): boolean =>
   membersOf(input, 'server').some((server) => hasSnapshot(input, server, name))

@@ -1,16 +1,16 @@
 import { isStepKind, type Ms, type StepClass, type Time } from '@drover/protocol'
-import { stepOf } from '../planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../planner/actions/step-of.ts'
 
-const MINUTE = 60_000
+const MINUTE_MS = 60_000
 /** Extra time for a step to undo its work and report the result. */
-const GRACE_MS = 2 * MINUTE
+const GRACE_MS = 2 * MINUTE_MS
 
 /**
  * How long after its creation a host accepts an order. It was planned from the state of that moment, so a
  * host that gets it later refuses it, and the planner decides again. A restart depends on who votes right
  * now, and expires soonest.
  */
-export const orderLifetime = (stepClass: StepClass): Ms => (stepClass === 'disrupt' ? 2 : 15) * MINUTE
+export const orderLifetime = (stepClass: StepClass): Ms => (stepClass === 'disrupt' ? 2 : 15) * MINUTE_MS
 
 /** When an order should have ended even if its host accepted it at the last moment. */
 export const orderDeadline = (order: {
@@ -20,5 +20,5 @@ export const orderDeadline = (order: {
 }): Time =>
   order.createdAt +
   orderLifetime(order.class) +
-  (isStepKind(order.kind) ? stepOf(order.kind).timeout : 0) +
+  (isStepKind(order.kind) ? stepDefinitionOf(order.kind).timeout : 0) +
   GRACE_MS

@@ -1,6 +1,6 @@
 import { type OrderReport, OrderReportSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { isBegun, isEnded, type OrderEvent, type OrderState, transitionOrder } from './order.ts'
+import { isOrderStarted, isOrderEnded, type OrderEvent, type OrderState, transitionOrder } from './order.ts'
 
 const base = { order: `ord-${'a'.repeat(16)}`, attempt: 1 }
 const report = (body: object): OrderReport => OrderReportSchema.parse({ ...base, ...body })
@@ -24,7 +24,7 @@ const from = (...events: readonly OrderEvent[]): OrderState =>
 
 describe('transitionOrder', () => {
   it('moves an order from sent through each phase to done', () => {
-    const way = [
+    const events = [
       SENT,
       reported({ state: 'received' }),
       progress('checking'),
@@ -32,7 +32,7 @@ describe('transitionOrder', () => {
       progress('verifying'),
       DONE,
     ]
-    expect(way.map((_, index) => from(...way.slice(0, index + 1)).kind)).toEqual([
+    expect(events.map((_, index) => from(...events.slice(0, index + 1)).kind)).toEqual([
       'sent',
       'received',
       'checking',
@@ -40,7 +40,13 @@ describe('transitionOrder', () => {
       'verifying',
       'done',
     ])
-    expect(from(...way)).toEqual({ kind: 'done', at: 9, result: { bytes: 1 }, recovered: true, elapsedMs: 7 })
+    expect(from(...events)).toEqual({
+      kind: 'done',
+      at: 9,
+      result: { bytes: 1 },
+      recovered: true,
+      elapsedMs: 7,
+    })
   })
 
   it('records a failure with its undo result, and a refusal', () => {
@@ -75,7 +81,7 @@ describe('transitionOrder', () => {
   it('ignores further events once an order has ended', () => {
     for (const end of [DONE, FAILED, REFUSED, SUPERSEDED]) {
       const ended = from(end)
-      expect(isEnded(ended)).toBe(true)
+      expect(isOrderEnded(ended)).toBe(true)
       for (const event of [SENT, DONE, FAILED, REFUSED, SUPERSEDED, progress('applying')])
         expect(transitionOrder(ended, event)).toBe(ended)
     }
@@ -83,7 +89,7 @@ describe('transitionOrder', () => {
 
   it('counts an order as started once the host has received it', () => {
     expect(
-      [from(), from(SENT), from(SENT, reported({ state: 'received' })), from(DONE)].map(isBegun),
+      [from(), from(SENT), from(SENT, reported({ state: 'received' })), from(DONE)].map(isOrderStarted),
     ).toEqual([false, false, true, false])
   })
 })

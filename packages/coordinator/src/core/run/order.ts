@@ -53,16 +53,16 @@ const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'supe
  * True once the coordinator has stopped waiting for an order. Repeats of the agent's last report then change
  * nothing, except that an abandoned order still accepts a late result.
  */
-export const isEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
+export const isOrderEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
 
 /** True if the host may have started the order, so that only the host can say how it ended. */
-export const isBegun = (state: OrderState): boolean =>
-  state.kind !== 'queued' && state.kind !== 'sent' && !isEnded(state)
+export const isOrderStarted = (state: OrderState): boolean =>
+  state.kind !== 'queued' && state.kind !== 'sent' && !isOrderEnded(state)
 
 const reported = (state: OrderState, at: Time, report: OrderReport): OrderState => {
   switch (report.state) {
     case 'received':
-      return isBegun(state) ? state : { kind: 'received', at }
+      return isOrderStarted(state) ? state : { kind: 'received', at }
     case 'progress':
       return { kind: report.phase, at, detail: report.detail, elapsedMs: report.elapsedMs }
     case 'done':
@@ -85,7 +85,7 @@ const reported = (state: OrderState, at: Time, report: OrderReport): OrderState 
 const afterAbandoned = (state: Abandoned, event: OrderEvent): OrderState => {
   if (event.kind === 'abandoned') return event
   const late = event.kind === 'reported' ? reported(state, event.at, event.report) : state
-  return isEnded(late) ? late : state
+  return isOrderEnded(late) ? late : state
 }
 
 /**
@@ -94,15 +94,15 @@ const afterAbandoned = (state: Abandoned, event: OrderEvent): OrderState => {
  */
 export const transitionOrder = (state: OrderState, event: OrderEvent): OrderState => {
   if (state.kind === 'abandoned') return afterAbandoned(state, event)
-  if (isEnded(state)) return state
+  if (isOrderEnded(state)) return state
   switch (event.kind) {
     case 'abandoned':
       return event
     case 'sent':
-      return isBegun(state) ? state : { kind: 'sent', at: event.at }
+      return isOrderStarted(state) ? state : { kind: 'sent', at: event.at }
     case 'reported':
       return reported(state, event.at, event.report)
     case 'superseded':
-      return isBegun(state) ? state : { kind: 'superseded', at: event.at, by: event.by }
+      return isOrderStarted(state) ? state : { kind: 'superseded', at: event.at, by: event.by }
   }
 }

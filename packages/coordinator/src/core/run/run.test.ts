@@ -1,14 +1,23 @@
 import type { Run, RunState } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { describe, expect, it } from 'vitest'
-import { canRetry, isActive, isOver, leftBy, type RunEvent, startRun, transitionRun, whyAsk } from './run.ts'
+import {
+  canRetryRun,
+  isRunActive,
+  isRunOver,
+  agentsSkippedBy,
+  type RunEvent,
+  startRun,
+  transitionRun,
+  approvalNeededMessage,
+} from './run.ts'
 
-const said = { code: 'run.asks.new', args: { kind: 'k3s.start', host: 'one' } } as const
+const message = { code: 'run.asks.new', args: { kind: 'k3s.start', host: 'one' } } as const
 const STATES: readonly RunState[] = [
   { kind: 'running' },
   { kind: 'waiting' },
-  { kind: 'asking', said },
-  { kind: 'failed', said },
+  { kind: 'asking', said: message },
+  { kind: 'failed', said: message },
   { kind: 'cancelled', by: 'anna' },
   { kind: 'superseded', by: 'run-2' },
   { kind: 'done' },
@@ -31,8 +40,8 @@ describe('run state machine', () => {
     const event: RunEvent = { kind: 'planned', actions: 0, waits: 0, open: 0, left }
     const run = transitionRun(inState({ kind: 'waiting' }), event)
     expect(run.state).toEqual({ kind: 'done', left })
-    expect(leftBy(run)).toEqual(left)
-    expect(leftBy(inState({ kind: 'done' }))).toEqual([])
+    expect(agentsSkippedBy(run)).toEqual(left)
+    expect(agentsSkippedBy(inState({ kind: 'done' }))).toEqual([])
   })
 
   it.each<[string, RunEvent, readonly string[]]>([
@@ -58,12 +67,12 @@ describe('run state machine', () => {
     ],
     [
       'a question',
-      { kind: 'asks', said },
+      { kind: 'asks', said: message },
       ['asking', 'asking', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
     [
       'a fatal finding',
-      { kind: 'fatal', said },
+      { kind: 'fatal', said: message },
       ['failed', 'failed', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
     [
@@ -83,12 +92,12 @@ describe('run state machine', () => {
     ],
     [
       'a failure that may pass',
-      { kind: 'order-failed', key: 'k', code: 'k3s.start', said },
+      { kind: 'order-failed', key: 'k', code: 'k3s.start', said: message },
       ['running', 'waiting', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
     [
       'a failure that will not',
-      { kind: 'order-failed', key: 'k', code: 'binary.hash', said },
+      { kind: 'order-failed', key: 'k', code: 'binary.hash', said: message },
       ['asking', 'asking', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
   ])('moves each state correctly on %s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
@@ -96,7 +105,7 @@ describe('run state machine', () => {
   it('counts sends and results, even after a cancel', () => {
     const events: readonly RunEvent[] = [
       { kind: 'sent', key: 'k' },
-      { kind: 'order-failed', key: 'k', code: 'step.tool', said },
+      { kind: 'order-failed', key: 'k', code: 'step.tool', said: message },
       { kind: 'sent', key: 'k' },
       { kind: 'cancelled', by: 'anna' },
       { kind: 'order-done', key: 'k' },
@@ -113,7 +122,7 @@ describe('run state machine', () => {
       c: { sent: 1, done: 1, failed: 0 },
       d: { sent: 2, done: 0, failed: 0 },
     }
-    const asking = { ...inState({ kind: 'asking', said }), attempts }
+    const asking = { ...inState({ kind: 'asking', said: message }), attempts }
     expect(transitionRun(asking, { kind: 'retried' }).attempts).toEqual({
       a: { sent: 0, done: 0, failed: 0 },
       b: { sent: 1, done: 1, failed: 0 },
@@ -125,17 +134,17 @@ describe('run state machine', () => {
   it('classifies each state as active, retryable or over', () => {
     expect(
       STATES.map((state) =>
-        [isActive({ state }), canRetry({ state }), isOver({ state })].map(Number).join(''),
+        [isRunActive({ state }), canRetryRun({ state }), isRunOver({ state })].map(Number).join(''),
       ),
     ).toEqual(['100', '100', '010', '010', '010', '001', '001'])
   })
 
   it('explains why an action needs the operator', () => {
     const failed = { ...startRun('run-1', 'hash'), attempts: { k: { sent: 4, done: 0, failed: 4 } } }
-    expect(whyAsk(failed, { key: 'k', kind: 'k3s.start' }, 'one').args).toMatchObject({
+    expect(approvalNeededMessage(failed, { key: 'k', kind: 'k3s.start' }, 'one').args).toMatchObject({
       host: 'one',
       failed: 4,
     })
-    expect(whyAsk(failed, { key: 'other', kind: 'k3s.start' }, 'one')).toEqual(said)
+    expect(approvalNeededMessage(failed, { key: 'other', kind: 'k3s.start' }, 'one')).toEqual(message)
   })
 })

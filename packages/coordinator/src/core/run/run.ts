@@ -3,12 +3,12 @@ import {
   ERRORS,
   type ErrorCode,
   type HostId,
-  render,
+  formatMessage,
   type Run,
   type RunState,
-  type Said,
-  type Attempts,
-  say,
+  type Message,
+  type AttemptCounts,
+  createMessage,
 } from '@drover/protocol'
 
 type Counts = {
@@ -20,60 +20,63 @@ type Counts = {
 
 /** An event in a run's state machine. */
 export type RunEvent =
-  /**
-   * A planning round, with its numbers of actions, waits and open orders, and the offline agents it skips.
-   */
+  /** A planning round, with its numbers of actions, waits and open orders, and the offline agents it skips. */
   | ({ readonly kind: 'planned' } & Counts)
   | { readonly kind: 'sent'; readonly key: ActionKey }
   | { readonly kind: 'order-done'; readonly key: ActionKey }
-  | { readonly kind: 'order-failed'; readonly key: ActionKey; readonly code: ErrorCode; readonly said: Said }
-  | { readonly kind: 'asks'; readonly said: Said }
-  | { readonly kind: 'fatal'; readonly said: Said }
+  | {
+      readonly kind: 'order-failed'
+      readonly key: ActionKey
+      readonly code: ErrorCode
+      readonly said: Message
+    }
+  | { readonly kind: 'asks'; readonly said: Message }
+  | { readonly kind: 'fatal'; readonly said: Message }
   | { readonly kind: 'paused'; readonly by: string }
   | { readonly kind: 'cancelled'; readonly by: string }
   | { readonly kind: 'superseded'; readonly by: string }
   | { readonly kind: 'retried' }
 
 /** Creates the run for a plan that was just approved. */
-export const startRun = (id: string, forecast: string): Run => ({
+export const startRun = (id: string, plan: string): Run => ({
   id,
-  forecast,
+  forecast: plan,
   attempts: {},
   state: { kind: 'running' },
 })
 
 /** True while the reconciler may send orders for the run. */
-export const isActive = ({ state }: Pick<Run, 'state'>): boolean =>
+export const isRunActive = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'running' || state.kind === 'waiting'
 
 /** True if the run can't be resumed: it is done, or a newer approval superseded it. */
-export const isOver = ({ state }: Pick<Run, 'state'>): boolean =>
+export const isRunOver = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'done' || state.kind === 'superseded'
 
 /** Returns the offline agents that a run finished without. They get the missed changes when they are back. */
-export const leftBy = ({ state }: Pick<Run, 'state'>): readonly HostId[] =>
+export const agentsSkippedBy = ({ state }: Pick<Run, 'state'>): readonly HostId[] =>
   state.kind === 'done' ? (state.left ?? []) : []
 
 /**
  * Returns a run as it is stored. A finished run drops its attempt counts, whose keys contain each step's full
  * params.
  */
-export const keptRun = <R extends Run>(run: R): R => (isOver(run) ? { ...run, attempts: {} } : run)
+export const compactRun = <R extends Run>(run: R): R => (isRunOver(run) ? { ...run, attempts: {} } : run)
 
 /** True if `retry` can resume the run: it is cancelled, paused, failed or waiting for the operator. */
-export const canRetry = (run: Pick<Run, 'state'>): boolean => !isActive(run) && !isOver(run)
+export const canRetryRun = (run: Pick<Run, 'state'>): boolean => !isRunActive(run) && !isRunOver(run)
 
-const NOTHING: Attempts = { sent: 0, done: 0, failed: 0 }
+const NO_ATTEMPTS: AttemptCounts = { sent: 0, done: 0, failed: 0 }
 
-const spend = (run: Run, key: ActionKey, what: keyof Attempts): Run => {
-  const attempts = run.attempts[key] ?? NOTHING
-  return { ...run, attempts: { ...run.attempts, [key]: { ...attempts, [what]: attempts[what] + 1 } } }
+const countAttempt = (run: Run, key: ActionKey, counter: keyof AttemptCounts): Run => {
+  const attempts = run.attempts[key] ?? NO_ATTEMPTS
+  return { ...run, attempts: { ...run.attempts, [key]: { ...attempts, [counter]: attempts[counter] + 1 } } }
 }
 
 const withState = (run: Run, state: RunState): Run => ({ ...run, state })
 
 const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => {
-  if (!isActive(run)) return run
+  if (!isRunActive(run)) return run
   if (actions + open > 0) return withState(run, { kind: 'running' })
   if (waits > 0) return withState(run, { kind: 'waiting' })
   return withState(run, left.length === 0 ? { kind: 'done' } : { kind: 'done', left })
@@ -81,17 +84,15 @@ const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => 
 
 /** A non-retryable failure stops the run until the operator has looked at it. */
 const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
-  const next = spend(run, event.key, 'failed')
-  return isActive(run) && !ERRORS[event.code].retryable
+  const next = countAttempt(run, event.key, 'failed')
+  return isRunActive(run) && !ERRORS[event.code].retryable
     ? withState(next, { kind: 'asking', said: event.said })
     : next
 }
 
-const stopped = (run: Run, state: RunState): Run => (isActive(run) ? withState(run, state) : run)
+const stopped = (run: Run, state: RunState): Run => (isRunActive(run) ? withState(run, state) : run)
 
-/**
- * A retry remembers which actions succeeded, and resets the counts of failed, withdrawn and repeated ones.
- */
+/** A retry remembers which actions succeeded, and resets the counts of failed, withdrawn and repeated ones. */
 const retried = (run: Run): Run => {
   const attempts = Object.entries(run.attempts).map(
     ([key, { done }]) => [key, { sent: Math.min(done, 1), done, failed: 0 }] as const,
@@ -102,19 +103,19 @@ const retried = (run: Run): Run => {
 type Handlers = { readonly [K in RunEvent['kind']]: (run: Run, event: Extract<RunEvent, { kind: K }>) => Run }
 
 const ended = (run: Run, event: { readonly kind: 'cancelled' | 'superseded'; readonly by: string }): Run =>
-  isOver(run) ? run : withState(run, { kind: event.kind, by: event.by })
+  isRunOver(run) ? run : withState(run, { kind: event.kind, by: event.by })
 
 const HANDLERS: Handlers = {
   planned,
-  sent: (run, { key }) => spend(run, key, 'sent'),
-  'order-done': (run, { key }) => spend(run, key, 'done'),
+  sent: (run, { key }) => countAttempt(run, key, 'sent'),
+  'order-done': (run, { key }) => countAttempt(run, key, 'done'),
   'order-failed': failed,
-  asks: (run, { said }) => stopped(run, { kind: 'asking', said }),
-  fatal: (run, { said }) => stopped(run, { kind: 'failed', said }),
-  paused: (run, { by }) => stopped(run, { kind: 'paused', said: say('run.paused', { who: by }) }),
+  asks: (run, { said: message }) => stopped(run, { kind: 'asking', said: message }),
+  fatal: (run, { said: message }) => stopped(run, { kind: 'failed', said: message }),
+  paused: (run, { by }) => stopped(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) }),
   cancelled: ended,
   superseded: ended,
-  retried: (run) => (canRetry(run) ? retried(run) : run),
+  retried: (run) => (canRetryRun(run) ? retried(run) : run),
 }
 
 /**
@@ -128,20 +129,20 @@ export const transitionRun = (run: Run, event: RunEvent): Run =>
  * Explains why an action needs the operator: it failed or was repeated too often, or isn't in the approved
  * plan.
  */
-export const whyAsk = (
+export const approvalNeededMessage = (
   run: Run,
   action: { readonly key: ActionKey; readonly kind: string },
   host: string,
-): Said => {
-  const { failed: lost, done } = run.attempts[action.key] ?? NOTHING
-  if (lost > 0)
-    return say('run.asks.again', {
+): Message => {
+  const { failed: failures, done } = run.attempts[action.key] ?? NO_ATTEMPTS
+  if (failures > 0)
+    return createMessage('run.asks.again', {
       kind: action.kind,
       host,
-      failed: lost,
-      message: render(say('run.limit')),
+      failed: failures,
+      message: formatMessage(createMessage('run.limit')),
     })
   return done > 0
-    ? say('run.asks.undone', { kind: action.kind, host, done })
-    : say('run.asks.new', { kind: action.kind, host })
+    ? createMessage('run.asks.undone', { kind: action.kind, host, done })
+    : createMessage('run.asks.new', { kind: action.kind, host })
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { editDistance, nearest } from './edit-distance.ts'
+import { editDistance, closestMatch } from './edit-distance.ts'
 
 describe('edit distance', () => {
   it.each([
@@ -15,9 +15,9 @@ describe('edit distance', () => {
   })
 
   it('finds the closest word ignoring case and dashes, or null if none is close', () => {
-    expect(nearest('apiendpoint', ['apiEndpoint', 'agents'])).toBe('apiEndpoint')
-    expect(nearest('tls_sans', ['tlsSans'])).toBe('tlsSans')
-    expect(nearest('x', ['apiEndpoint', 'agents'])).toBeNull()
-    expect(nearest('a', [])).toBeNull()
+    expect(closestMatch('apiendpoint', ['apiEndpoint', 'agents'])).toBe('apiEndpoint')
+    expect(closestMatch('tls_sans', ['tlsSans'])).toBe('tlsSans')
+    expect(closestMatch('x', ['apiEndpoint', 'agents'])).toBeNull()
+    expect(closestMatch('a', [])).toBeNull()
   })
 })

@@ -15,15 +15,15 @@ export const editDistance = (a: string, b: string): number => {
   return at(a.length, b.length)
 }
 
-const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '')
+const normalize = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '')
 
 /** Returns the known word closest to the input, or null if more than a third of its letters would differ. */
-export const nearest = (written: string, known: readonly string[]): string | null => {
-  const short = plain(written.slice(0, 64))
+export const closestMatch = (written: string, known: readonly string[]): string | null => {
+  const short = normalize(written.slice(0, 64))
   let best: string | null = null
   let distance = Infinity
   for (const word of known) {
-    const found = editDistance(short, plain(word))
+    const found = editDistance(short, normalize(word))
     if (found < distance && found <= Math.max(1, Math.floor(word.length / 3)))
       [best, distance] = [word, found]
   }

@@ -1,21 +1,21 @@
-import type { Fault } from '@drover/protocol'
+import type { FieldError } from '@drover/protocol'
 import { type Document, isCollection, isMap, isPair, type LineCounter } from 'yaml'
-import { nearest } from './edit-distance.ts'
-import { lookalikeIn } from './lookalikes.ts'
+import { closestMatch } from './edit-distance.ts'
+import { findLookalike } from './lookalikes.ts'
 
 /** A parsed YAML document, with a line counter to locate its nodes. */
-export type Source = { readonly doc: Document; readonly lines: LineCounter }
+export type YamlSource = { readonly doc: Document; readonly lines: LineCounter }
 
 /** The path to a spec field, in zod's format. */
-export type Path = readonly PropertyKey[]
+export type SpecPath = readonly PropertyKey[]
 
 /** The maximum number of errors reported for one spec. */
-export const MOST_FAULTS = 20
+export const MAX_SPEC_ERRORS = 20
 
 const keyText = (key: unknown): string =>
   typeof key === 'object' && key !== null && 'value' in key ? String(key.value) : String(key)
 
-const nodeAt = (doc: Document, path: Path): unknown =>
+const nodeAt = (doc: Document, path: SpecPath): unknown =>
   path.length === 0 ? doc.contents : doc.getIn(path, true)
 
 const rangeOf = (node: unknown): number | null =>
@@ -24,7 +24,7 @@ const rangeOf = (node: unknown): number | null =>
     : null
 
 /** Returns the text offset of the key or list item at a path, or of its nearest existing parent. */
-const offsetOf = ({ doc }: Source, path: Path): number => {
+const offsetOf = ({ doc }: YamlSource, path: SpecPath): number => {
   for (let depth = path.length; depth > 0; depth -= 1) {
     const parent = nodeAt(doc, path.slice(0, depth - 1))
     const key = path[depth - 1]
@@ -38,7 +38,7 @@ const offsetOf = ({ doc }: Source, path: Path): number => {
 }
 
 /** Converts a text offset to a one-based line and column. */
-export const placeOf = (
+export const positionOf = (
   lines: LineCounter,
   offset: number,
 ): { readonly line: number; readonly column: number } => {
@@ -47,21 +47,21 @@ export const placeOf = (
 }
 
 /** Returns the one-based line of the field at a path. */
-export const lineOf = (source: Source, path: Path): number =>
-  placeOf(source.lines, offsetOf(source, path)).line
+export const lineOfPath = (source: YamlSource, path: SpecPath): number =>
+  positionOf(source.lines, offsetOf(source, path)).line
 
-const SHOWN = 100
+const MAX_VALUE_LENGTH = 100
 
 /** Formats a value for an error message, truncated. Returns null if there is no value. */
-export const shown = (value: unknown): string | null => {
+export const formatValue = (value: unknown): string | null => {
   if (value === undefined || value === null) return null
   const text = typeof value === 'string' ? value : JSON.stringify(value)
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
 }
 
 /** A problem with one spec field, before its position in the text is known. */
-export type Wrong = {
-  readonly path: Path
+export type SpecIssue = {
+  readonly path: SpecPath
   readonly value?: unknown
   readonly reason: string
   /** The valid names for the last segment of the path, used for suggestions. */
@@ -69,23 +69,23 @@ export type Wrong = {
 }
 
 /** Adds the line and column to an issue. If the text has lookalike letters, that replaces the reason. */
-export const faultAt = (source: Source, { path, value, reason, known }: Wrong): Fault => {
+export const locateIssue = (source: YamlSource, { path, value, reason, known }: SpecIssue): FieldError => {
   const name = String(path.at(-1))
-  const odd = lookalikeIn(known === undefined ? (shown(value) ?? '') : name)
+  const lookalike = findLookalike(known === undefined ? (formatValue(value) ?? '') : name)
   return {
     path: path.map(String).join('.'),
-    ...placeOf(source.lines, offsetOf(source, path)),
-    value: shown(value),
-    reason: odd?.reason ?? reason,
-    nearest: odd === null ? nearest(name, known ?? []) : null,
+    ...positionOf(source.lines, offsetOf(source, path)),
+    value: formatValue(value),
+    reason: lookalike?.reason ?? reason,
+    nearest: lookalike === null ? closestMatch(name, known ?? []) : null,
   }
 }
 
 /** Locates a spec's issues, keeping only the first for each field, because later ones follow from it. */
-export const faultsAt = (source: Source, wrong: readonly Wrong[]): readonly Fault[] => {
-  const first = new Map(wrong.toReversed().map((one) => [one.path.map(String).join('.'), one]))
-  return wrong
+export const locateIssues = (source: YamlSource, issues: readonly SpecIssue[]): readonly FieldError[] => {
+  const first = new Map(issues.toReversed().map((one) => [one.path.map(String).join('.'), one]))
+  return issues
     .filter((one) => first.get(one.path.map(String).join('.')) === one)
-    .slice(0, MOST_FAULTS)
-    .map((one) => faultAt(source, one))
+    .slice(0, MAX_SPEC_ERRORS)
+    .map((one) => locateIssue(source, one))
 }

@@ -14,7 +14,7 @@ export const GATE_LOCKED_FROM: Readonly<Record<string, string | null>> = {
 }
 
 /** Returns why this k3s version wouldn't start with these `Gate=bool` pairs, or null if it would. */
-export const lockedGate = (pairs: string, version: string): string | null => {
+export const lockedGateError = (pairs: string, version: string): string | null => {
   for (const pair of pairs.split(',')) {
     const [gate = '', value] = pair.split('=')
     const from = Object.hasOwn(GATE_LOCKED_FROM, gate) ? GATE_LOCKED_FROM[gate] : null

@@ -3,7 +3,7 @@ import type { AddonSpec, ClusterSpec } from '@drover/protocol'
 /** The metadata of a built-in add-on that is needed before its files are rendered. */
 export type KnownAddon = {
   /** The spec fields that only this add-on accepts. */
-  readonly takes: readonly (keyof AddonSpec)[]
+  readonly fields: readonly (keyof AddonSpec)[]
   /** The k3s components that this add-on replaces. */
   readonly disables: readonly string[]
   /** The ports that this add-on uses between nodes. */
@@ -14,11 +14,11 @@ const gossip = (['tcp', 'udp'] as const).map((proto) => ({ proto, port: 7_946 })
 
 /** The built-in add-ons. Each has its chart in the protocol package and its renderer in `planner/addons`. */
 export const KNOWN_ADDONS: Readonly<Record<string, KnownAddon>> = {
-  metallb: { takes: ['pool'], disables: ['servicelb'], ports: gossip },
-  longhorn: { takes: [], disables: [], ports: [] },
-  'cert-manager': { takes: ['email'], disables: [], ports: [] },
-  traefik: { takes: [], disables: ['traefik'], ports: [] },
-  monitoring: { takes: [], disables: [], ports: [{ proto: 'tcp', port: 9_100 }] },
+  metallb: { fields: ['pool'], disables: ['servicelb'], ports: gossip },
+  longhorn: { fields: [], disables: [], ports: [] },
+  'cert-manager': { fields: ['email'], disables: [], ports: [] },
+  traefik: { fields: [], disables: ['traefik'], ports: [] },
+  monitoring: { fields: [], disables: [], ports: [{ proto: 'tcp', port: 9_100 }] },
 }
 
 /** Returns a built-in add-on's metadata, or undefined for a custom manifest. */
@@ -29,5 +29,5 @@ const known = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly KnownAddo
   addons.flatMap((addon) => knownAddon(addon) ?? [])
 
 /** Returns the k3s components that a spec's add-ons replace. */
-export const disabledBy = (spec: Pick<ClusterSpec, 'addons'>): readonly string[] =>
+export const componentsReplacedByAddons = (spec: Pick<ClusterSpec, 'addons'>): readonly string[] =>
   known(spec).flatMap(({ disables }) => disables)

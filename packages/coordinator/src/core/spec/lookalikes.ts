@@ -19,11 +19,16 @@ const latinOf = (letter: string): readonly [latin: string, script: string] | und
  * Detects letters that only look like ASCII, and returns the corrected text with an explanation. Null if
  * there are none or the text wouldn't become ASCII.
  */
-export const lookalikeIn = (text: string): { readonly meant: string; readonly reason: string } | null => {
+export const findLookalike = (
+  text: string,
+): { readonly corrected: string; readonly reason: string } | null => {
   const letters = Array.from(text.slice(0, 200))
-  const odd = letters.find((letter) => latinOf(letter) !== undefined)
+  const lookalike = letters.find((letter) => latinOf(letter) !== undefined)
   const meant = letters.map((letter) => latinOf(letter)?.[0] ?? letter).join('')
-  if (odd === undefined || /[^ -~]/.test(meant)) return null
-  const [latin = '', script = ''] = latinOf(odd) ?? []
-  return { meant, reason: `has a ${script} ${odd}, which only looks like ${latin}: type ${meant}` }
+  if (lookalike === undefined || /[^ -~]/.test(meant)) return null
+  const [latin = '', script = ''] = latinOf(lookalike) ?? []
+  return {
+    corrected: meant,
+    reason: `has a ${script} ${lookalike}, which only looks like ${latin}: type ${meant}`,
+  }
 }

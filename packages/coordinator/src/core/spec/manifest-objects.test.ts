@@ -1,9 +1,9 @@
-import { readManifest } from '@drover/protocol'
+import { parseManifestHeader } from '@drover/protocol'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '@drover/test/kit/builders/large-manifests.ts'
-import { faultsOf, GOOD } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, VALID_SPEC } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { readObjects } from './manifest-objects.ts'
+import { parseManifestObjects } from './manifest-objects.ts'
 import { approvedManifest, checkedManifest } from './manifest-summary.ts'
 import { parseSpec } from './parse-spec.ts'
 import { createTextCache } from './text-cache.ts'
@@ -13,7 +13,7 @@ const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(dept
 
 describe('manifest parsing', () => {
   it.each(Object.entries(LARGE_MANIFESTS))('accepts a large manifest with %s', (_shape, make) => {
-    expect(readObjects(make(50_000)).fault).toBeNull()
+    expect(parseManifestObjects(make(50_000)).fault).toBeNull()
   })
 
   it.each([
@@ -22,7 +22,7 @@ describe('manifest parsing', () => {
     ['only open brackets', /^line 4: is nested too deeply$/],
     ['many large aliases', /^line \d+: its aliases stand for too much text/],
   ])('rejects a large manifest with %s', (shape, fault) => {
-    expect(readObjects(LARGE_BAD_MANIFESTS[shape]?.(120_000) ?? '').fault).toMatch(fault)
+    expect(parseManifestObjects(LARGE_BAD_MANIFESTS[shape]?.(120_000) ?? '').fault).toMatch(fault)
   })
 
   it.each([
@@ -34,7 +34,7 @@ describe('manifest parsing', () => {
     'a: |+\r\n  x\r\n\r\nb: >-\r\n  y\r\n  z\r\n',
     '__proto__: { kind: Secret }\nconstructor: 1\n...\n',
   ])('parses the same values as the YAML library used for specs: %j', (rest) => {
-    const [object] = readObjects(HEAD + rest).objects ?? []
+    const [object] = parseManifestObjects(HEAD + rest).objects ?? []
     expect(object?.fields).toEqual(parse(HEAD + rest, { logLevel: 'silent' }))
   })
 
@@ -54,7 +54,7 @@ describe('manifest parsing', () => {
     [`a: ${nested(200)}`, 'line 4: is nested too deeply'],
     ['...\nb: 1', 'line 1: separate documents with a line of three dashes'],
   ])('reports the line and the mistake: %j', (rest, fault) => {
-    expect(readObjects(HEAD + rest).fault).toBe(fault)
+    expect(parseManifestObjects(HEAD + rest).fault).toBe(fault)
   })
 
   it("keeps the file of a manifest that an earlier release approved but today's check rejects", () => {
@@ -69,24 +69,26 @@ describe('manifest parsing', () => {
       (_, n) => `{ apiVersion: v1, kind: Pod, metadata: { name: p${n} } }`,
     )
     const [file] = approvedManifest(pods.join('\n---\n')).files
-    expect(readManifest(file?.text ?? '')?.pods).toHaveLength(256)
+    expect(parseManifestHeader(file?.text ?? '')?.pods).toHaveLength(256)
   })
 
   it('rejects an empty manifest file', () => {
-    const { faults } = parseSpec(`${GOOD}addons: [{ name: a, manifest: a.yaml }]`, null, { 'a.yaml': '' })
+    const { faults } = parseSpec(`${VALID_SPEC}addons: [{ name: a, manifest: a.yaml }]`, null, {
+      'a.yaml': '',
+    })
     expect(faults.map(({ reason }) => reason)).toEqual(['is empty'])
   })
 
   it('counts a file towards the size limit once for each add-on that uses it', () => {
     const addons = ['a', 'b', 'c'].map((name) => `{ name: ${name}, manifest: a.yaml }`).join(', ')
-    const { faults } = parseSpec(`${GOOD}addons: [${addons}]`, null, { 'a.yaml': HEAD.padEnd(400_000) })
+    const { faults } = parseSpec(`${VALID_SPEC}addons: [${addons}]`, null, { 'a.yaml': HEAD.padEnd(400_000) })
     expect(faults.map(({ reason }) => reason).join()).toMatch('together are larger than 1 MiB')
   })
 })
 
 describe('add-on values', () => {
   const faultOf = (value: string): string =>
-    faultsOf(`${GOOD}addons:\n  - name: traefik\n    values:\n      a: ${value}\n`).join()
+    specErrorsOf(`${VALID_SPEC}addons:\n  - name: traefik\n    values:\n      a: ${value}\n`).join()
 
   it('accepts nested values up to a depth limit', () => {
     expect(faultOf(nested(90))).toBe('')

@@ -6,13 +6,13 @@ type Fields = Readonly<Record<string, unknown>>
 export type KubeObject = {
   readonly kind: string
   readonly name: string
-  readonly space: string
+  readonly namespace: string
   readonly fields: Fields
   readonly text: string
 }
 
 /** A manifest's objects, or an error with its line number. */
-export type ReadObjects =
+export type ParsedManifest =
   | { readonly objects: readonly KubeObject[]; readonly fault: null }
   | { readonly objects: null; readonly fault: string }
 
@@ -28,18 +28,18 @@ export const fieldAt = (fields: unknown, ...keys: readonly string[]): unknown =>
 const objectIn = (fields: Fields, text: string): KubeObject => ({
   kind: textOf(fields['kind']),
   name: textOf(fieldAt(fields, 'metadata', 'name')),
-  space: textOf(fieldAt(fields, 'metadata', 'namespace')) || 'default',
+  namespace: textOf(fieldAt(fields, 'metadata', 'namespace')) || 'default',
   fields,
   text,
 })
 
-const wrongWith = ({ kind, name, fields }: KubeObject): string | null => {
+const objectError = ({ kind, name, fields }: KubeObject): string | null => {
   if (kind === '' || textOf(fields['apiVersion']) === '')
     return "isn't a Kubernetes object: it needs apiVersion and kind"
   return name === '' ? `${kind} needs metadata.name` : null
 }
 
-type Found = readonly KubeObject[] | { readonly at: number; readonly reason: string }
+type DocumentResult = readonly KubeObject[] | { readonly at: number; readonly reason: string }
 
 /** Matches the first line that is neither empty nor a comment. */
 const CONTENT = /^[ \t]*[^\s#]/m
@@ -54,17 +54,20 @@ const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
 
 const lineBreaksIn = (text: string): number => text.split(/\r\n?|\n/).length - 1
 
-const readOne = (text: string, parse: DocumentParser): Found => {
+const readOne = (text: string, parse: DocumentParser): DocumentResult => {
   const parsed = parse(text)
   if ('error' in parsed) return parsed.error
   if (parsed.value === null) return []
   const objects = objectsIn(isFields(parsed.value) ? parsed.value : {}, text)
-  const [reason] = objects.flatMap((object) => wrongWith(object) ?? [])
+  const [reason] = objects.flatMap((object) => objectError(object) ?? [])
   return reason === undefined ? objects : { at: text.search(CONTENT), reason }
 }
 
 /** Parses a manifest's documents the way k3s does: any line that starts with three dashes ends a document. */
-export const readObjects = (text: string, parse: DocumentParser = createDocumentParser()): ReadObjects => {
+export const parseManifestObjects = (
+  text: string,
+  parse: DocumentParser = createDocumentParser(),
+): ParsedManifest => {
   const pieces = text.split(/^---.*$/m)
   const objects: KubeObject[] = []
   for (const [index, piece] of pieces.entries()) {

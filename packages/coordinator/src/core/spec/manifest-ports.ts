@@ -23,7 +23,7 @@ const portsAt = (owner: unknown, key: string): readonly string[] =>
     return typeof port === 'number' && port > 0 ? [`${proto === 'UDP' ? 'udp' : 'tcp'}/${String(port)}`] : []
   })
 
-const ofPods = ({ kind, fields }: KubeObject, by: string): readonly HostPort[] => {
+const podHostPorts = ({ kind, fields }: KubeObject, by: string): readonly HostPort[] => {
   const pod = kind === 'Pod' ? fields['spec'] : fieldAt(fields, 'spec', 'template', 'spec')
   const key = fieldAt(pod, 'hostNetwork') === true ? 'containerPort' : 'hostPort'
   const isEverywhere =
@@ -34,7 +34,7 @@ const ofPods = ({ kind, fields }: KubeObject, by: string): readonly HostPort[] =
 }
 
 /** ServiceLB opens a Service's ports on every host, or only on the pool that its label names. */
-const ofService = ({ fields }: KubeObject, by: string): readonly HostPort[] => {
+const serviceHostPorts = ({ fields }: KubeObject, by: string): readonly HostPort[] => {
   const { spec } = fields
   if (fieldAt(spec, 'type') !== 'LoadBalancer' || fieldAt(spec, 'loadBalancerClass') !== undefined) return []
   const isEverywhere =
@@ -46,8 +46,8 @@ const ofService = ({ fields }: KubeObject, by: string): readonly HostPort[] => {
 export const manifestPorts = (objects: readonly KubeObject[]): readonly ManifestPort[] =>
   objects
     .flatMap((object) => {
-      const by = `${object.kind} ${object.space}/${object.name}`.slice(0, 400)
+      const by = `${object.kind} ${object.namespace}/${object.name}`.slice(0, 400)
       const isService = object.kind === 'Service'
-      return (isService ? ofService : ofPods)(object, by).map((port) => ({ ...port, isService }))
+      return (isService ? serviceHostPorts : podHostPorts)(object, by).map((port) => ({ ...port, isService }))
     })
     .slice(0, MAX_PORTS)

@@ -1,5 +1,5 @@
 import { type ManifestFile, manifestFiles } from './manifest-files.ts'
-import { type KubeObject, type ReadObjects, readObjects } from './manifest-objects.ts'
+import { type KubeObject, type ParsedManifest, parseManifestObjects } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseLeniently } from './manifest-yaml.ts'
 import { createTextCache, type TextCache } from './text-cache.ts'
@@ -14,7 +14,7 @@ export type ManifestSummary = {
   readonly dataObjects: readonly string[]
 }
 
-const HOLDS_DATA: readonly string[] = [
+const DATA_KINDS: readonly string[] = [
   'PersistentVolumeClaim',
   'PersistentVolume',
   'Namespace',
@@ -32,14 +32,14 @@ const secretFault = (objects: readonly KubeObject[]): string | null => {
     : `secrets don't belong in a spec: create Secret ${secret.name} with kubectl, and leave it out here`
 }
 
-const summarize = (read: ReadObjects): ManifestSummary => {
+const summarize = (read: ParsedManifest): ManifestSummary => {
   const objects = read.objects ?? []
   return {
     fault: read.fault ?? secretFault(objects),
     files: manifestFiles(objects),
     ports: manifestPorts(objects),
     dataObjects: objects
-      .filter(({ kind }) => HOLDS_DATA.includes(kind))
+      .filter(({ kind }) => DATA_KINDS.includes(kind))
       .map(({ kind, name }) => `${kind} ${name}`),
   }
 }
@@ -53,7 +53,7 @@ const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
 
 /** Validates and summarizes a manifest, using the cache. */
 export const checkedManifest = (text: string): ManifestSummary =>
-  manifestSummaries.get(text, () => summarize(readObjects(text)))
+  manifestSummaries.get(text, () => summarize(parseManifestObjects(text)))
 
 /**
  * Summarizes a manifest that any Drover release has accepted. It keeps its objects even if today's check
@@ -63,5 +63,5 @@ export const approvedManifest = (text: string): ManifestSummary => {
   const summary = checkedManifest(text)
   return summary.fault === null
     ? summary
-    : lenientSummaries.get(text, () => summarize(readObjects(text, parseLeniently)))
+    : lenientSummaries.get(text, () => summarize(parseManifestObjects(text, parseLeniently)))
 }

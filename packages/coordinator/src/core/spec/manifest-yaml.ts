@@ -1,10 +1,12 @@
 import { FAILSAFE_SCHEMA, load, type LoadOptions, type State, Type, YAMLException } from 'js-yaml'
 import { parseDocument } from 'yaml'
-import { isDeep, MAX_DEPTH } from './read-yaml.ts'
-import { type Oddity, syntaxOddity } from './syntax-oddity.ts'
+import { isIndentedTooDeeply, MAX_YAML_DEPTH } from './read-yaml.ts'
+import { type YamlProblem, explainSyntaxError } from './syntax-oddity.ts'
 
 /** The value of one YAML document, or its first error. */
-export type ParsedDocument = { readonly value: unknown } | { readonly error: Pick<Oddity, 'at' | 'reason'> }
+export type ParsedDocument =
+  | { readonly value: unknown }
+  | { readonly error: Pick<YamlProblem, 'at' | 'reason'> }
 
 /** Parses one document of a manifest per call. */
 export type DocumentParser = (text: string) => ParsedDocument
@@ -55,10 +57,8 @@ const REASONS: readonly (readonly [string, string])[] = [
   ['null byte', 'there is a control character: remove it'],
 ]
 
-/**
- * Artifacts of copy and paste. Unlike a spec, a manifest isn't corrected, because it is applied as written.
- */
-const PASTED: readonly (readonly [RegExp, string])[] = [
+/** Artifacts of copy and paste. Unlike a spec, a manifest isn't corrected, because it is applied as written. */
+const PASTE_ARTIFACTS: readonly (readonly [RegExp, string])[] = [
   [/^```/m, 'this line is the fence of a Markdown code block: delete it'],
   [
     /^ *(?:-|(?:- )?[\w./-]+:)?\u00A0/m,
@@ -66,8 +66,8 @@ const PASTED: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-const pastedIn = (text: string): Pick<Oddity, 'at' | 'reason'> | undefined =>
-  PASTED.map(([pattern, reason]) => ({ at: text.search(pattern), reason })).find(({ at }) => at >= 0)
+const findPasteArtifact = (text: string): Pick<YamlProblem, 'at' | 'reason'> | undefined =>
+  PASTE_ARTIFACTS.map(([pattern, reason]) => ({ at: text.search(pattern), reason })).find(({ at }) => at >= 0)
 
 class LimitError extends Error {
   readonly at: number
@@ -86,18 +86,16 @@ const errorOf = (text: string, error: unknown): ParsedDocument => {
   // A line without a colon is only noticed at the colon of the next one.
   const isLate = reason.includes('multiline key') && at === mark?.position
   const from = isLate ? text.slice(0, text.lastIndexOf('\n', at)).trimEnd().length : at
-  return { error: pastedIn(text) ?? syntaxOddity(text, { code: '', pos: [from, from] }) }
+  return { error: findPasteArtifact(text) ?? explainSyntaxError(text, { code: '', pos: [from, from] }) }
 }
 
-/**
- * Returns a function that adds up the expanded size of aliases, and throws as soon as it exceeds the limit.
- */
+/** Returns a function that adds up the expanded size of aliases, and throws as soon as it exceeds the limit. */
 const createAliasCounter = (): ((value: unknown, at: number) => void) => {
   let total = 0
   const count = (value: unknown, at: number, depth: number): void => {
     total += typeof value === 'string' ? 1 + value.length : 1
     if (total > MAX_ALIASED) throw new LimitError('its aliases stand for too much text: use fewer', at)
-    if (depth > MAX_DEPTH) throw new LimitError(TOO_DEEP, at)
+    if (depth > MAX_YAML_DEPTH) throw new LimitError(TOO_DEEP, at)
     if (typeof value !== 'object' || value === null) return
     if (!Array.isArray(value)) total += Object.keys(value).join('').length
     for (const inner of Object.values(value)) count(inner, at, depth + 1)
@@ -111,13 +109,13 @@ const createAliasCounter = (): ((value: unknown, at: number) => void) => {
  */
 export const createDocumentParser = (): DocumentParser => {
   const count = createAliasCounter()
-  const options: LoadOptions & { readonly maxDepth: number } = { schema: SCHEMA, maxDepth: MAX_DEPTH }
+  const options: LoadOptions & { readonly maxDepth: number } = { schema: SCHEMA, maxDepth: MAX_YAML_DEPTH }
   // An alias is the only node that has a value but no kind.
   const listener = (event: string, { kind, result, position }: State): void => {
     if (event === 'close' && (kind as string | null) === null && result !== null) count(result, position - 1)
   }
   return (text) => {
-    if (isDeep(text)) return { error: { at: 0, reason: TOO_DEEP } }
+    if (isIndentedTooDeeply(text)) return { error: { at: 0, reason: TOO_DEEP } }
     try {
       if (!text.includes('&') || !text.includes('*')) return { value: load(text, options) ?? null }
       const value = load(text, { ...options, listener }) ?? null

@@ -1,14 +1,14 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { optionTable } from './options.ts'
 import { parseSpec } from './parse-spec.ts'
 
-const withOption = (line: string): string => replaced('{ disable: [traefik] }', `\n  ${line}`)
+const withOption = (line: string): string => validSpecReplacing('{ disable: [traefik] }', `\n  ${line}`)
 /** Extracts the suggested line from an error message. */
 const lineIn = (fault: string): string | undefined => /: type (.*)$/.exec(fault)?.[1]
-const told = (line: string): string | undefined => lineIn(faultsOf(withOption(line))[0] ?? '')
+const suggestionFor = (line: string): string | undefined => lineIn(specErrorsOf(withOption(line))[0] ?? '')
 
-const WRONG = [
+const INVALID_VALUES = [
   '0644',
   '"0644"',
   'x y',
@@ -30,11 +30,13 @@ describe('suggestions for an invalid option value', () => {
   it.each(Object.entries(table))('suggests only valid lines for %s', (name, { on, args }) => {
     const section = (line: string): string => withOption(line).replace('options:', `${roles[on]}:`)
     const flags = Object.keys(args ?? {}).map((flag) => `["${flag}=?"]`)
-    const faults = [...WRONG, ...flags].flatMap((value) => faultsOf(section(`${name}: ${value}`)))
+    const faults = [...INVALID_VALUES, ...flags].flatMap((value) =>
+      specErrorsOf(section(`${name}: ${value}`)),
+    )
     const lines = faults.flatMap((fault) => lineIn(fault) ?? [])
     expect(lines.length).toBeGreaterThan(0)
     const refused = [...new Set(lines)]
-      .map((line) => [line, ...faultsOf(section(line))])
+      .map((line) => [line, ...specErrorsOf(section(line))])
       .filter(({ length }) => length > 1)
     expect(refused).toEqual([])
   })
@@ -55,7 +57,7 @@ describe('suggestions for an invalid option value', () => {
     ['debug: 0', 'debug: false'],
     ['kubelet-arg: [max-pod=200]', 'kubelet-arg: [max-pods=100]'],
     ['kube-apiserver-arg: [anonymous-auth=true]', undefined],
-  ])('corrects %s to %s', (typed, line) => expect(told(typed)).toBe(line))
+  ])('corrects %s to %s', (typed, line) => expect(suggestionFor(typed)).toBe(line))
 
   it('accepts component flags in command-line form or as keys', () => {
     for (const typed of ['--max-pods=200', '[max-pods: 200]', '{ max-pods: 200 }', '["--max-pods=200"]'])
@@ -66,9 +68,9 @@ describe('suggestions for an invalid option value', () => {
 })
 
 it('suggests the first usable range when a field has two', () => {
-  const text = replaced(
+  const text = validSpecReplacing(
     '10.0.0.0/24',
     '10.0.0.0/24, pods: "fd00:42::/56,10.44.0.0/16", services: ["10.45.0.0/16", "fd00:43::/112"]',
   )
-  expect(faultsOf(text).map(lineIn)).toEqual(['pods: 10.44.0.0/16', 'services: 10.45.0.0/16'])
+  expect(specErrorsOf(text).map(lineIn)).toEqual(['pods: 10.44.0.0/16', 'services: 10.45.0.0/16'])
 })

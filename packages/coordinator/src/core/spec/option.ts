@@ -1,12 +1,12 @@
 import type { Role } from '@drover/protocol'
 
 /** A k3s option's value type. A `list` option may be repeated. */
-export type OptionType = 'bool' | 'int' | 'string' | 'list'
+export type K3sOptionType = 'bool' | 'int' | 'string' | 'list'
 
 /** A k3s option: the roles that accept it, its type and its allowed values. */
-export type Option = {
+export type K3sOption = {
   readonly on: Role | 'both'
-  readonly type: OptionType
+  readonly type: K3sOptionType
   /** The only allowed values. */
   readonly choices?: readonly string[]
   /** The pattern that a value must match, and its description for error messages. */
@@ -23,4 +23,4 @@ export type Option = {
 }
 
 /** k3s options by name, without the leading dashes. */
-export type OptionTable = Readonly<Record<string, Option>>
+export type K3sOptionTable = Readonly<Record<string, K3sOption>>

@@ -1,4 +1,4 @@
-import type { OptionTable } from './option.ts'
+import type { K3sOptionTable } from './option.ts'
 import { API_SERVER_ARGS, CONTROLLER_ARGS, KUBELET_ARGS, PROXY_ARGS, SCHEDULER_ARGS } from './passed-args.ts'
 
 const server = { on: 'server' } as const
@@ -45,7 +45,7 @@ const MODULES = { pattern: /^[\w*.]+=\d{1,2}(?:,[\w*.]+=\d{1,2})*$/, text: 'pair
  * types and roles come from v1.36's `--help`, and are checked against the binary in `K3S_BIN` if set. They
  * differ from v1.32.4's only in `etcd-s3-*`.
  */
-export const OPTIONS_V1_36: OptionTable = {
+export const OPTIONS_V1_36: K3sOptionTable = {
   'cluster-dns': { ...server, type: 'list', form: ADDRESS, example: '10.43.0.10' },
   'cluster-domain': { ...server, type: 'string', form: DOMAIN, example: 'cluster.local' },
   debug: { ...both, type: 'bool' },

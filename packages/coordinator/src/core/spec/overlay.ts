@@ -1,8 +1,8 @@
 import { type ClusterSpec } from '@drover/protocol'
-import { optionsFor } from './options.ts'
+import { k3sOptionsFor } from './options.ts'
 
 /** How pods on different hosts reach each other. */
-export type Overlay = {
+export type PodNetwork = {
   /** The flannel backend's name. */
   readonly backend: string
   /** The UDP ports that carry pod traffic. Empty if packets aren't encapsulated. */
@@ -13,19 +13,19 @@ export type Overlay = {
   readonly modules: readonly string[]
 }
 
-const BACKENDS: Readonly<Record<string, Omit<Overlay, 'backend'>>> = {
+const BACKENDS: Readonly<Record<string, Omit<PodNetwork, 'backend'>>> = {
   vxlan: { ports: [8_472], overhead: 50, modules: ['vxlan'] },
   'wireguard-native': { ports: [51_820, 51_821], overhead: 80, modules: ['wireguard'] },
 }
 
 /** Returns a spec's pod network, with the ports from k3s's documented inbound rules. */
-export const overlayOf = (spec: ClusterSpec): Overlay => {
-  const backend = String(optionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan')
+export const podNetworkOf = (spec: ClusterSpec): PodNetwork => {
+  const backend = String(k3sOptionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan')
   return { backend, ...(BACKENDS[backend] ?? { ports: [], overhead: 0, modules: [] }) }
 }
 
 /** Returns the path of the spec field that sets the flannel backend. */
-export const backendPath = ({ network, serverOptions }: ClusterSpec): readonly string[] => {
+export const flannelBackendPath = ({ network, serverOptions }: ClusterSpec): readonly string[] => {
   if (network.flannel !== undefined) return ['network', 'flannel']
   return [Object.hasOwn(serverOptions, 'flannel-backend') ? 'serverOptions' : 'options', 'flannel-backend']
 }

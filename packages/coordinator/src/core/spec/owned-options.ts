@@ -7,7 +7,7 @@ const ports = 'k3s uses its documented ports'
 const one = 'Drover decides which server creates the cluster'
 
 /** Options that Drover sets itself, each with what to use instead. */
-export const OWNED_OPTIONS: Readonly<Record<string, string>> = {
+export const MANAGED_OPTIONS: Readonly<Record<string, string>> = {
   'advertise-address': 'use network.node',
   'advertise-port': 'the API is always on 6443',
   'agent-token': secret,
@@ -61,8 +61,8 @@ export const OWNED_OPTIONS: Readonly<Record<string, string>> = {
 }
 
 /** Returns what to use instead of an option that Drover sets, or undefined if Drover doesn't set it. */
-export const ownedBy = (name: string): string | undefined => {
-  if (Object.hasOwn(OWNED_OPTIONS, name)) return OWNED_OPTIONS[name]
+export const managedOptionAdvice = (name: string): string | undefined => {
+  if (Object.hasOwn(MANAGED_OPTIONS, name)) return MANAGED_OPTIONS[name]
   if (/^etcd-(?:snapshot|disable-snapshots|s3)/.test(name)) return snapshots
   return name.startsWith('etcd-') ? etcd : undefined
 }
@@ -79,8 +79,8 @@ const REFUSED_OPTIONS: Readonly<Record<string, string>> = {
 }
 
 /** Returns why a spec may not use a k3s option, or undefined if it may. */
-export const refusedBecause = (name: string): string | undefined => {
+export const forbiddenOptionReason = (name: string): string | undefined => {
   if (Object.hasOwn(REFUSED_OPTIONS, name)) return REFUSED_OPTIONS[name]
-  const owned = ownedBy(name)
+  const owned = managedOptionAdvice(name)
   return owned === undefined ? undefined : `Drover sets this itself: ${owned}`
 }

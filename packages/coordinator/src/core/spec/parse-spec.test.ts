@@ -1,10 +1,15 @@
-import { faultsOf, GOOD, replaced, withLine } from '@drover/test/kit/builders/spec-faults.ts'
+import {
+  specErrorsOf,
+  VALID_SPEC,
+  validSpecReplacing,
+  validSpecWithLine,
+} from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from './parse-spec.ts'
 
 describe('a valid spec', () => {
   it('fills in the defaults', () => {
-    const { spec, faults } = parseSpec(GOOD)
+    const { spec, faults } = parseSpec(VALID_SPEC)
     expect(faults).toEqual([])
     expect(spec?.network).toEqual({ node: '10.0.0.0/24', pods: '10.42.0.0/16', services: '10.43.0.0/16' })
     expect(spec?.k3s.origin).toBe('release')
@@ -51,13 +56,13 @@ describe('strings that YAML reads as other types', () => {
   it.each(['1234567890'.repeat(6) + '1234', `1e${'3'.repeat(62)}`, '0'.repeat(64)])(
     'keeps the hash %s as typed',
     (hash) => {
-      const text = replaced('origin: release', `origin: release, sha256: { amd64: ${hash} }`)
+      const text = validSpecReplacing('origin: release', `origin: release, sha256: { amd64: ${hash} }`)
       expect(parseSpec(text).spec?.k3s.sha256?.amd64).toBe(hash)
     },
   )
 
   it('keeps label values as typed', () => {
-    const text = replaced('role: worker', 'role: true, rack: 07, gpu:')
+    const text = validSpecReplacing('role: worker', 'role: true, rack: 07, gpu:')
     expect(parseSpec(text).spec?.agents?.select).toEqual({ role: 'true', rack: '07', gpu: '' })
   })
 })
@@ -81,37 +86,41 @@ describe('YAML', () => {
     ],
     ['keys that are no words', '? [a]\n: 1\n', ['1:1 : a key must be a plain word']],
     ['5 MiB', 'a: b\n'.repeat(1_048_576), ['null:null : the spec is longer than 262144 characters']],
-  ])('rejects %s', (_what, text, faults) => expect(faultsOf(text)).toEqual(faults))
+  ])('rejects %s', (_what, text, faults) => expect(specErrorsOf(text)).toEqual(faults))
 
   it.each([
     ['an empty text', ''],
     ['a list', '- a\n'],
     ['a word', 'prod\n'],
   ])('rejects %s as not being a spec', (_what, text) => {
-    expect(faultsOf(text)).toEqual([expect.stringContaining('1:1 : this is no cluster spec')])
+    expect(specErrorsOf(text)).toEqual([expect.stringContaining('1:1 : this is no cluster spec')])
   })
 
   it('rejects deeply nested input without exhausting the stack', () => {
     const block = Array.from({ length: 700 }, (_, depth) => `${' '.repeat(depth)}a:\n`).join('')
-    expect(faultsOf('['.repeat(3000))).toEqual([expect.stringMatching(/^1:\d+ : this is nested too deeply$/)])
-    expect(faultsOf(block)).toEqual(['null:null : the spec is nested too deeply'])
+    expect(specErrorsOf('['.repeat(3000))).toEqual([
+      expect.stringMatching(/^1:\d+ : this is nested too deeply$/),
+    ])
+    expect(specErrorsOf(block)).toEqual(['null:null : the spec is nested too deeply'])
   })
 
   it('rejects the ambiguous number 010', () =>
-    expect(faultsOf(replaced('count: 1', 'count: 010'))).toEqual([
+    expect(specErrorsOf(validSpecReplacing('count: 1', 'count: 010'))).toEqual([
       '4:12 servers.count: must be a whole number, such as count: 3',
     ]))
 
   it('rejects 1_000 as a number', () =>
-    expect(faultsOf(replaced('count: 1', 'count: 1_000'))).toEqual([
+    expect(specErrorsOf(validSpecReplacing('count: 1', 'count: 1_000'))).toEqual([
       '4:12 servers.count: must be a whole number, such as count: 3',
     ]))
 
   it('rejects __proto__ like any other unknown key', () => {
-    expect(faultsOf(withLine('__proto__: { x: 1 }'))).toEqual([
+    expect(specErrorsOf(validSpecWithLine('__proto__: { x: 1 }'))).toEqual([
       expect.stringMatching(/^9:1 __proto__: is unknown here/),
     ])
-    expect(faultsOf(replaced('disable: [traefik]', '__proto__: x, constructor: y'))).not.toEqual([])
+    expect(
+      specErrorsOf(validSpecReplacing('disable: [traefik]', '__proto__: x, constructor: y')),
+    ).not.toEqual([])
   })
 })
 
@@ -124,7 +133,9 @@ describe('secrets', () => {
     'tlsSans: ["abcdef.0123456789abcdef"]',
   ])('rejects %s without showing the value', (line) => {
     const { faults } = parseSpec(
-      line.startsWith('options') ? replaced('options: { disable: [traefik] }', line) : withLine(line),
+      line.startsWith('options')
+        ? validSpecReplacing('options: { disable: [traefik] }', line)
+        : validSpecWithLine(line),
     )
     expect(faults).toHaveLength(1)
     expect(faults[0]?.reason).toMatch(/^secrets don't belong in a spec/)
@@ -132,19 +143,23 @@ describe('secrets', () => {
   })
 
   it('accepts an option whose name only sounds like a secret', () => {
-    expect(faultsOf(replaced('disable: [traefik]', 'secrets-encryption: true'))).toEqual([])
+    expect(specErrorsOf(validSpecReplacing('disable: [traefik]', 'secrets-encryption: true'))).toEqual([])
   })
 })
 
 describe('spec errors', () => {
   it('includes the given value, truncated', () => {
-    expect(parseSpec(replaced('prod', `"${'x'.repeat(300)}"`)).faults[0]?.value).toBe(`${'x'.repeat(100)}…`)
-    expect(parseSpec(replaced('count: 1', 'count: [1]')).faults[0]?.value).toBe('[1]')
+    expect(parseSpec(validSpecReplacing('prod', `"${'x'.repeat(300)}"`)).faults[0]?.value).toBe(
+      `${'x'.repeat(100)}…`,
+    )
+    expect(parseSpec(validSpecReplacing('count: 1', 'count: [1]')).faults[0]?.value).toBe('[1]')
   })
 
   it('reports all errors at once', () => {
     expect(
-      faultsOf(replaced('prod', 'X').replace('v1.36.2+k3s1', 'newest').replace('sqlite', 'postgres')),
+      specErrorsOf(
+        validSpecReplacing('prod', 'X').replace('v1.36.2+k3s1', 'newest').replace('sqlite', 'postgres'),
+      ),
     ).toEqual([
       '1:1 cluster: must be lower-case letters, digits and dashes, with no dash at either end, 63 characters at most',
       '2:8 k3s.version: must be stable, latest, a line such as 1.36, or a complete release tag such as v1.36.2+k3s1',

@@ -1,16 +1,22 @@
-import { type ClusterSpec, ClusterSpecSchema, type Fault, type Finding, plainText } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  ClusterSpecSchema,
+  type FieldError,
+  type Finding,
+  normalizePastedYaml,
+} from '@drover/protocol'
 import { checkSpec } from './check-spec.ts'
-import { faultsAt, type Source } from './fault.ts'
-import { findCaveats } from './find-caveats.ts'
+import { locateIssues, type YamlSource } from './fault.ts'
+import { specWarningsOf } from './find-caveats.ts'
 import { findSecrets } from './find-secrets.ts'
-import { readAsMeant } from './meant/read-as-meant.ts'
-import { understoodFindings } from './meant/understood-findings.ts'
-import { NEWEST_KNOWN } from './options.ts'
-import { readYaml, type ReadYaml } from './read-yaml.ts'
-import type { FoundRelease, Release } from './release/choose-release.ts'
-import { type ReleaseAsked, releaseAskedIn, withVersion } from './release/release-asked.ts'
-import { schemaFaults } from './schema-faults.ts'
-import { type SpecFiles, withFiles } from './with-files.ts'
+import { normalizeSpec } from './meant/read-as-meant.ts'
+import { normalizationNotes } from './meant/understood-findings.ts'
+import { NEWEST_KNOWN_K3S_MINOR } from './options.ts'
+import { readYaml, type YamlReadResult } from './read-yaml.ts'
+import type { FoundRelease, ReleaseChoice } from './release/choose-release.ts'
+import { type VersionAliasQuery, versionAliasIn, withVersion } from './release/release-asked.ts'
+import { schemaErrors } from './schema-faults.ts'
+import { type SpecFiles, inlineSpecFiles } from './with-files.ts'
 
 /**
  * A valid cluster spec, with notes on normalized fields and its version alias, if any. Or all errors in its
@@ -25,21 +31,25 @@ export type ParsedSpec =
     }
   | {
       readonly spec: null
-      readonly faults: readonly Fault[]
+      readonly faults: readonly FieldError[]
       /**
        * Set if the spec uses a version alias that hasn't been resolved. The errors apply only if it stays
        * unresolved.
        */
-      readonly asked?: ReleaseAsked
+      readonly asked?: VersionAliasQuery
     }
 
-type Meant = ReturnType<typeof readAsMeant>
+type NormalizedSpec = ReturnType<typeof normalizeSpec>
 
-const refused = (faults: readonly Fault[]): ParsedSpec => ({ spec: null, faults })
+const refused = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
 
-const judge = (source: Source, { value, understood }: Meant, release: FoundRelease | null): ParsedSpec => {
+const validate = (
+  source: YamlSource,
+  { value, understood }: NormalizedSpec,
+  release: FoundRelease | null,
+): ParsedSpec => {
   const parsed = ClusterSpecSchema.safeParse(value)
-  if (!parsed.success) return refused(schemaFaults(source, parsed.error.issues))
+  if (!parsed.success) return refused(schemaErrors(source, parsed.error.issues))
   const faults = checkSpec(source, parsed.data)
   return faults.length > 0
     ? refused(faults)
@@ -48,8 +58,8 @@ const judge = (source: Source, { value, understood }: Meant, release: FoundRelea
         faults: [],
         notes: [
           ...(release === null ? [] : [release.note]),
-          ...understoodFindings(source, understood),
-          ...findCaveats(parsed.data),
+          ...normalizationNotes(source, understood),
+          ...specWarningsOf(parsed.data),
         ],
         versionWord: release?.word ?? null,
       }
@@ -57,32 +67,46 @@ const judge = (source: Source, { value, understood }: Meant, release: FoundRelea
 
 const VERSION = ['k3s', 'version']
 /** If no release was found, the rest of the spec is validated against this version. */
-const STAND_IN = `${NEWEST_KNOWN}.0+k3s1`
+const PLACEHOLDER_VERSION = `${NEWEST_KNOWN_K3S_MINOR}.0+k3s1`
 
 /** Validates a spec, replacing a version alias with the chosen release. */
-const judgeRelease = (source: Source, meant: Meant, release: Release | null): ParsedSpec => {
-  const asked = releaseAskedIn(meant.value)
-  if (asked === null) return judge(source, meant, null)
-  if (release === null) return { spec: null, faults: judge(source, meant, null).faults, asked }
+const validateWithRelease = (
+  source: YamlSource,
+  normalized: NormalizedSpec,
+  release: ReleaseChoice | null,
+): ParsedSpec => {
+  const asked = versionAliasIn(normalized.value)
+  if (asked === null) return validate(source, normalized, null)
+  if (release === null) return { spec: null, faults: validate(source, normalized, null).faults, asked }
   if (release.version !== null)
-    return judge(source, { ...meant, value: withVersion(meant.value, release.version) }, release)
-  const [unnamed] = faultsAt(source, [{ path: VERSION, value: asked.typed, reason: release.reason }])
-  const others = judge(source, { ...meant, value: withVersion(meant.value, STAND_IN) }, null).faults
-  return refused([...(unnamed === undefined ? [] : [unnamed]), ...others])
+    return validate(source, { ...normalized, value: withVersion(normalized.value, release.version) }, release)
+  const [versionError] = locateIssues(source, [{ path: VERSION, value: asked.typed, reason: release.reason }])
+  const others = validate(
+    source,
+    { ...normalized, value: withVersion(normalized.value, PLACEHOLDER_VERSION) },
+    null,
+  ).faults
+  return refused([...(versionError === undefined ? [] : [versionError]), ...others])
 }
 
-const asWritten = ({ doc }: Source): Meant => ({ value: doc.toJS({ maxAliasCount: 0 }), understood: [] })
+const asWritten = ({ doc }: YamlSource): NormalizedSpec => ({
+  value: doc.toJS({ maxAliasCount: 0 }),
+  understood: [],
+})
 
-const whole = (meant: Meant, files: SpecFiles): Meant => ({ ...meant, value: withFiles(meant.value, files) })
+const withFileContents = (normalized: NormalizedSpec, files: SpecFiles): NormalizedSpec => ({
+  ...normalized,
+  value: inlineSpecFiles(normalized.value, files),
+})
 
 const read = (
-  { source, faults }: ReadYaml,
-  valueOf: (source: Source) => Meant,
-  release: Release | null,
+  { source, faults }: YamlReadResult,
+  valueOf: (source: YamlSource) => NormalizedSpec,
+  release: ReleaseChoice | null,
 ): ParsedSpec => {
   if (faults.length > 0) return refused(faults)
   const secrets = findSecrets(source)
-  return secrets.length > 0 ? refused(secrets) : judgeRelease(source, valueOf(source), release)
+  return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, valueOf(source), release)
 }
 
 /**
@@ -91,18 +115,18 @@ const read = (
  */
 export const parseSpec = (
   text: string,
-  release: Release | null = null,
+  release: ReleaseChoice | null = null,
   files: SpecFiles = {},
 ): ParsedSpec => {
   const written = readYaml(text)
   const parsed = written.isAmbiguous
     ? refused([])
-    : read(written, (source) => whole(asWritten(source), files), release)
+    : read(written, (source) => withFileContents(asWritten(source), files), release)
   if (parsed.spec !== null) return parsed
-  const plain = plainText(text)
+  const plain = normalizePastedYaml(text)
   return read(
     plain === text ? written : readYaml(plain),
-    (source) => whole(readAsMeant(source), files),
+    (source) => withFileContents(normalizeSpec(source), files),
     release,
   )
 }

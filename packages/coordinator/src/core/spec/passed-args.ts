@@ -1,7 +1,7 @@
 import { GATE_LOCKED_FROM } from './feature-gates.ts'
 
 const count = /^\d{1,6}$/
-const span = /^\d{1,6}(?:ms|s|m|h)(?:\d{1,2}(?:s|m))?$/
+const duration = /^\d{1,6}(?:ms|s|m|h)(?:\d{1,2}(?:s|m))?$/
 const names = /^[A-Za-z0-9]+(?:,[A-Za-z0-9]+)*$/
 const suites = /^TLS_[A-Z0-9_]+(?:,TLS_[A-Z0-9_]+)*$/
 const tlsVersion = /^VersionTLS1[23]$/
@@ -23,7 +23,7 @@ const eviction = /^[a-z.A-Z]+<[0-9.]+(?:Ki|Mi|Gi|%)?(?:,[a-z.A-Z]+<[0-9.]+(?:Ki|
 /** An example value for each pattern. */
 const VALUES: ReadonlyMap<RegExp, string> = new Map([
   [count, '100'],
-  [span, '30s'],
+  [duration, '30s'],
   [names, 'NodeRestriction'],
   [suites, 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'],
   [tlsVersion, 'VersionTLS12'],
@@ -60,7 +60,7 @@ export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
   'default-not-ready-toleration-seconds': count,
   'default-unreachable-toleration-seconds': count,
   'enable-admission-plugins': names,
-  'event-ttl': span,
+  'event-ttl': duration,
   'feature-gates': gates,
   'max-mutating-requests-inflight': count,
   'max-requests-inflight': count,
@@ -72,7 +72,7 @@ export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
   'oidc-username-claim': claim,
   'oidc-username-prefix': claim,
   profiling: off,
-  'request-timeout': span,
+  'request-timeout': duration,
   'service-account-extend-token-expiration': flag,
   'tls-cipher-suites': suites,
   'tls-min-version': tlsVersion,
@@ -81,8 +81,8 @@ export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
 /** The flags that a spec may pass to kube-controller-manager. */
 export const CONTROLLER_ARGS: Readonly<Record<string, RegExp>> = {
   'feature-gates': gates,
-  'node-monitor-grace-period': span,
-  'node-monitor-period': span,
+  'node-monitor-grace-period': duration,
+  'node-monitor-period': duration,
   profiling: off,
   'terminated-pod-gc-threshold': count,
   'tls-cipher-suites': suites,
@@ -110,10 +110,10 @@ export const KUBELET_ARGS: Readonly<Record<string, RegExp>> = {
   'image-gc-low-threshold': count,
   'kube-reserved': resources,
   'max-pods': count,
-  'node-status-update-frequency': span,
+  'node-status-update-frequency': duration,
   'pod-max-pids': count,
   'serialize-image-pulls': flag,
-  'streaming-connection-idle-timeout': span,
+  'streaming-connection-idle-timeout': duration,
   'system-reserved': resources,
   'tls-cipher-suites': suites,
   'tls-min-version': tlsVersion,

@@ -1,10 +1,10 @@
 import { type ClusterSpec, parseAddress, parseCidr } from '@drover/protocol'
 
 /** An inclusive range of IP addresses, as numbers. */
-export type Pool = { readonly family: 4 | 6; readonly first: bigint; readonly last: bigint }
+export type AddressPool = { readonly family: 4 | 6; readonly first: bigint; readonly last: bigint }
 
 /** Parses `10.0.0.100-10.0.0.150` or `10.0.0.128/25`. Returns null for anything else. */
-export const poolOf = (text: string): Pool | null => {
+export const parseAddressPool = (text: string): AddressPool | null => {
   const cidr = parseCidr(text)
   if (cidr !== null) {
     const size = 1n << BigInt((cidr.family === 4 ? 32 : 128) - cidr.prefix)
@@ -18,27 +18,31 @@ export const poolOf = (text: string): Pool | null => {
 }
 
 /** True if the pool contains the address. */
-export const isInPool = ({ family, first, last }: Pool, ip: string): boolean => {
+export const isInPool = ({ family, first, last }: AddressPool, ip: string): boolean => {
   const address = parseAddress(ip)
   return address !== null && address.family === family && first <= address.value && address.value <= last
 }
 
 /** True if two pools have an address in common. */
-export const poolsMeet = (a: Pool, b: Pool): boolean =>
+export const poolsOverlap = (a: AddressPool, b: AddressPool): boolean =>
   a.family === b.family && a.first <= b.last && b.first <= a.last
 
 /** Extra addresses that hosts answer ARP for. `what` is the spec field and `text` is its value. */
-export type Announced = { readonly what: 'vip' | 'pool'; readonly text: string; readonly pool: Pool }
+export type AnnouncedAddresses = {
+  readonly what: 'vip' | 'pool'
+  readonly text: string
+  readonly pool: AddressPool
+}
 
 /** Returns a spec's virtual IP and load balancer pools. */
-export const announcedIn = ({
+export const announcedAddressesOf = ({
   vip,
   addons = [],
-}: Pick<ClusterSpec, 'vip' | 'addons'>): readonly Announced[] =>
+}: Pick<ClusterSpec, 'vip' | 'addons'>): readonly AnnouncedAddresses[] =>
   [
     ...(vip === undefined ? [] : [['vip', vip.address, `${vip.address}/32`] as const]),
     ...addons.flatMap(({ pool = [] }) => pool.map((text) => ['pool', text, text] as const)),
   ].flatMap(([what, text, range]) => {
-    const pool = poolOf(range)
+    const pool = parseAddressPool(range)
     return pool === null ? [] : [{ what, text, pool }]
   })

@@ -1,4 +1,4 @@
-import type { Fault } from '@drover/protocol'
+import type { FieldError } from '@drover/protocol'
 import {
   isAlias,
   isCollection,
@@ -10,11 +10,11 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml'
-import { MOST_FAULTS, placeOf, type Source } from './fault.ts'
-import { type Oddity, syntaxOddity } from './syntax-oddity.ts'
+import { MAX_SPEC_ERRORS, positionOf, type YamlSource } from './fault.ts'
+import { type YamlProblem, explainSyntaxError } from './syntax-oddity.ts'
 
 /** The maximum length of a spec. Real specs are only a few lines long. */
-export const MAX_SPEC = 262_144
+export const MAX_SPEC_CHARS = 262_144
 /** The maximum number of lines and values. A thousand servers and a thousand agents use half of it. */
 const MAX_VALUES = 4_000
 
@@ -22,14 +22,14 @@ const MAX_VALUES = 4_000
  * A parsed YAML document and its errors. `isAmbiguous` means that it has a number with a leading zero, whose
  * meaning depends on the field.
  */
-export type ReadYaml = {
-  readonly source: Source
-  readonly faults: readonly Fault[]
+export type YamlReadResult = {
+  readonly source: YamlSource
+  readonly faults: readonly FieldError[]
   readonly isAmbiguous: boolean
 }
 
 /** Reports anchors where they are defined, aliases that have no anchor, and tags. */
-const oddityOf = (node: unknown, anchors: ReadonlySet<string>): string | null => {
+const forbiddenFeatureOf = (node: unknown, anchors: ReadonlySet<string>): string | null => {
   if (isAlias(node))
     return anchors.has(node.source)
       ? null
@@ -40,20 +40,20 @@ const oddityOf = (node: unknown, anchors: ReadonlySet<string>): string | null =>
   return node.tag === undefined ? null : "tags aren't allowed"
 }
 
-const twice = ({ items }: YAMLMap): readonly Oddity[] => {
+const duplicateKeys = ({ items }: YAMLMap): readonly YamlProblem[] => {
   const seen = new Map<unknown, number>()
   return items.flatMap(({ key }) => {
     if (!isScalar(key)) return []
     const [name, at] = [String(key.value), key.range?.[0] ?? 0]
-    const isTwice = seen.has(name)
+    const isDuplicate = seen.has(name)
     seen.set(name, at)
-    return isTwice ? [{ at, reason: 'this key is used twice', value: null }] : []
+    return isDuplicate ? [{ at, reason: 'this key is used twice', value: null }] : []
   })
 }
 
 /** Finds anything that two YAML parsers could read differently. */
-const findOddities = ({ doc }: Source): readonly Oddity[] => {
-  const found: Oddity[] = []
+const findAmbiguities = ({ doc }: YamlSource): readonly YamlProblem[] => {
+  const found: YamlProblem[] = []
   const anchors = new Set<string>()
   visit(doc, { Value: (_key, { anchor }) => void (anchor !== undefined && anchors.add(anchor)) })
   visit(doc, {
@@ -67,12 +67,12 @@ const findOddities = ({ doc }: Source): readonly Oddity[] => {
         })
     },
     Node: (_key, node, path) => {
-      if (path.length > MAX_DEPTH && path.filter((one) => isCollection(one)).length > MAX_DEPTH) {
+      if (path.length > MAX_YAML_DEPTH && path.filter((one) => isCollection(one)).length > MAX_YAML_DEPTH) {
         found.push({ at: node.range?.[0] ?? 0, reason: 'this is nested too deeply', value: null })
         return visit.BREAK
       }
-      if (isMap(node)) found.push(...twice(node))
-      const reason = oddityOf(node, anchors)
+      if (isMap(node)) found.push(...duplicateKeys(node))
+      const reason = forbiddenFeatureOf(node, anchors)
       if (reason !== null) found.push({ at: node.range?.[0] ?? 0, reason, value: null })
       return undefined
     },
@@ -80,7 +80,7 @@ const findOddities = ({ doc }: Source): readonly Oddity[] => {
   return found
 }
 
-const hasLeadingZero = ({ doc }: Source): boolean => {
+const hasLeadingZero = ({ doc }: YamlSource): boolean => {
   let found = false
   visit(doc, {
     Scalar: (_key, { value, source = '' }) => {
@@ -94,16 +94,16 @@ const hasLeadingZero = ({ doc }: Source): boolean => {
 const sizeOf = (text: string): number =>
   (text.match(/[,[{]|- |\n(?=[ \t]*[^\s#])/g)?.length ?? 0) + (text.match(/\n/g)?.length ?? 0) / 4
 
-const DEEPEST = 40
+const MAX_INDENT_LEVELS = 40
 /** The maximum nesting of lists and mappings, whether indented or in brackets. */
-export const MAX_DEPTH = 100
+export const MAX_YAML_DEPTH = 100
 
 /** True if the text has too many indentation levels. Parsing time grows quadratically with them. */
-export const isDeep = (text: string): boolean => {
+export const isIndentedTooDeeply = (text: string): boolean => {
   const open: number[] = []
   for (const [indent] of text.matchAll(/^ *(?=[^\s#])/gm)) {
     while ((open.at(-1) ?? -1) >= indent.length) open.pop()
-    if (open.push(indent.length) > DEEPEST) return true
+    if (open.push(indent.length) > MAX_INDENT_LEVELS) return true
   }
   return false
 }
@@ -111,9 +111,7 @@ export const isDeep = (text: string): boolean => {
 /** A value of a valid spec takes at most five tokens. */
 const MAX_TOKENS = 5 * MAX_VALUES
 
-/**
- * Counts what {@link sizeOf} misses, such as stray brackets, each of which makes the parser create an error.
- */
+/** Counts what {@link sizeOf} misses, such as stray brackets, each of which makes the parser create an error. */
 const hasTooManyTokens = (text: string): boolean => {
   if (text.length <= MAX_TOKENS) return false
   let count = 0
@@ -122,11 +120,11 @@ const hasTooManyTokens = (text: string): boolean => {
   return false
 }
 
-const tooMuch = (text: string): string | null => {
-  if (text.length > MAX_SPEC) return `the spec is longer than ${MAX_SPEC} characters`
+const sizeLimitError = (text: string): string | null => {
+  if (text.length > MAX_SPEC_CHARS) return `the spec is longer than ${MAX_SPEC_CHARS} characters`
   if (sizeOf(text) > MAX_VALUES || hasTooManyTokens(text))
     return `the spec has more than ${MAX_VALUES} lines and values`
-  return isDeep(text) ? 'the spec is nested too deeply' : null
+  return isIndentedTooDeeply(text) ? 'the spec is nested too deeply' : null
 }
 
 const OPTIONS = {
@@ -141,9 +139,9 @@ const OPTIONS = {
  * Parses one YAML 1.2 document with the core schema, rejecting aliases, anchors, tags, merge keys, duplicate
  * keys and warnings. Only the first syntax error is reported, because the others follow from it.
  */
-export const readYaml = (text: string): ReadYaml => {
+export const readYaml = (text: string): YamlReadResult => {
   const lines = new LineCounter()
-  const reason = tooMuch(text)
+  const reason = sizeLimitError(text)
   const doc = parseDocument(reason === null ? text : '', { ...OPTIONS, lineCounter: lines })
   const source = { doc, lines }
   if (reason !== null) {
@@ -151,9 +149,9 @@ export const readYaml = (text: string): ReadYaml => {
     return { source, faults: [fault], isAmbiguous: false }
   }
   const [first] = [...doc.errors, ...doc.warnings].toSorted((a, b) => a.pos[0] - b.pos[0])
-  const odd = first === undefined ? findOddities(source) : [syntaxOddity(text, first)]
-  const faults = odd
-    .slice(0, MOST_FAULTS)
-    .map(({ at, ...about }) => ({ path: '', ...placeOf(lines, at), ...about, nearest: null }))
+  const problems = first === undefined ? findAmbiguities(source) : [explainSyntaxError(text, first)]
+  const faults = problems
+    .slice(0, MAX_SPEC_ERRORS)
+    .map(({ at, ...details }) => ({ path: '', ...positionOf(lines, at), ...details, nearest: null }))
   return { source, faults, isAmbiguous: faults.length === 0 && hasLeadingZero(source) }
 }

@@ -1,6 +1,6 @@
-import { PORT_NAMES } from '@drover/protocol'
+import { NAMED_PORTS } from '@drover/protocol'
 import type * as z from 'zod'
-import type { Path } from './fault.ts'
+import type { SpecPath } from './fault.ts'
 
 type Issue = z.core.$ZodIssue
 
@@ -57,11 +57,12 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   agentOptions: 'agentOptions: { debug: true }',
 }
 
-const generic = (path: Path): string =>
+const pathPattern = (path: SpecPath): string =>
   path.map((key) => (typeof key === 'number' ? '*' : String(key))).join('.')
 
 /** Returns an example line for a spec field. */
-export const exampleOf = (path: Path): string => EXAMPLES[generic(path)] ?? `${String(path.at(-1))}: VALUE`
+export const fieldExampleOf = (path: SpecPath): string =>
+  EXAMPLES[pathPattern(path)] ?? `${String(path.at(-1))}: VALUE`
 
 const KINDS: Readonly<Record<string, string>> = {
   number: 'must be a whole number',
@@ -73,26 +74,26 @@ const KINDS: Readonly<Record<string, string>> = {
   boolean: 'must be true or false',
 }
 
-const bound = (issue: Issue): string | null => {
+const boundsMessage = (issue: Issue): string | null => {
   if (issue.code === 'too_small') {
-    const least = String(issue.minimum)
-    if (issue.origin === 'string' && least === '1') return 'is empty'
+    const min = String(issue.minimum)
+    if (issue.origin === 'string' && min === '1') return 'is empty'
     return issue.origin === 'number' || issue.origin === 'int'
-      ? `must be ${least} or more`
-      : `must have at least ${least}`
+      ? `must be ${min} or more`
+      : `must have at least ${min}`
   }
   if (issue.code !== 'too_big') return null
-  const most = String(issue.maximum)
+  const max = String(issue.maximum)
   return issue.origin === 'number' || issue.origin === 'int'
-    ? `must be ${most} or less`
-    : `can have ${most} ${issue.origin === 'string' ? 'characters' : 'entries'} at most`
+    ? `must be ${max} or less`
+    : `can have ${max} ${issue.origin === 'string' ? 'characters' : 'entries'} at most`
 }
 
-const TOP =
+const NOT_A_SPEC =
   'this is no cluster spec: it has lines such as cluster: home, k3s: { version: stable } and servers: { count: 1 }'
 
 /** Describes the format of fields for which zod's own message isn't helpful. */
-const FORMS: Readonly<Record<string, string>> = {
+const FIELD_FORMATS: Readonly<Record<string, string>> = {
   'k3s.version':
     'must be stable, latest, a line such as 1.36, or a complete release tag such as v1.36.2+k3s1',
   snapshots: 'must be false, or have schedule, timeZone and keep',
@@ -105,31 +106,34 @@ const FORMS: Readonly<Record<string, string>> = {
     'must be a list of networks such as 203.0.113.0/24; an empty list would lock everyone out',
   'firewall.admins.*': 'must be a network such as 203.0.113.0/24',
   'firewall.ssh.*': 'must be a port such as 22',
-  'firewall.expose.*.ports.*': `must be a port from 1 to 65535, a range such as 8000-8100, or one of the names ${Object.keys(PORT_NAMES).join(', ')}`,
+  'firewall.expose.*.ports.*': `must be a port from 1 to 65535, a range such as 8000-8100, or one of the names ${Object.keys(NAMED_PORTS).join(', ')}`,
   'vip.address': 'must be an IPv4 address such as 192.168.20.225',
   'tlsSans.*': 'must be a hostname or an address, without scheme and port',
 }
 
 /** True for zod's generic messages, which only say that a value is invalid. */
-const isUnsaid = (message: string): boolean => message.startsWith('Invalid ')
+const isGenericMessage = (message: string): boolean => message.startsWith('Invalid ')
 
-const ownWords = (issue: Issue): string => {
+const defaultMessage = (issue: Issue): string => {
   if (issue.code === 'invalid_value') return `must be ${issue.values.map(String).join(' or ')}`
   if (issue.code === 'invalid_type') return KINDS[issue.expected] ?? 'has the wrong form'
   const [inner] = issue.code === 'invalid_key' || issue.code === 'invalid_element' ? issue.issues : []
   const { message } = inner ?? issue
-  return isUnsaid(message) ? 'has the wrong form' : message
+  return isGenericMessage(message) ? 'has the wrong form' : message
 }
 
 /** Turns a zod issue into a readable message, with an example line where that helps. */
-export const wordsFor = (issue: Issue): string => {
-  if (issue.path.length === 0) return TOP
-  const form = FORMS[generic(issue.path)]
+export const describeSchemaIssue = (issue: Issue): string => {
+  if (issue.path.length === 0) return NOT_A_SPEC
+  const form = FIELD_FORMATS[pathPattern(issue.path)]
   if (form !== undefined) return form
-  if (/^(?:options|serverOptions|agentOptions)\./.test(generic(issue.path)) && issue.code === 'invalid_union')
+  if (
+    /^(?:options|serverOptions|agentOptions)\./.test(pathPattern(issue.path)) &&
+    issue.code === 'invalid_union'
+  )
     return 'must be true or false, a whole number, a word or a list of words'
-  const said = bound(issue) ?? ownWords(issue)
-  const example = EXAMPLES[generic(issue.path)]
-  const isShown = issue.code === 'invalid_type' || said === 'has the wrong form'
-  return isShown && example !== undefined ? `${said}, such as ${example}` : said
+  const message = boundsMessage(issue) ?? defaultMessage(issue)
+  const example = EXAMPLES[pathPattern(issue.path)]
+  const needsExample = issue.code === 'invalid_type' || message === 'has the wrong form'
+  return needsExample && example !== undefined ? `${message}, such as ${example}` : message
 }

@@ -1,8 +1,8 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { isSharedAlike } from './shared-options.ts'
+import { haveSameInheritedOptions } from './shared-options.ts'
 
 it.each([
   ['another flannel backend', { 'flannel-backend': 'host-gw' }, false],
@@ -13,19 +13,19 @@ it.each([
     { 'flannel-backend': 'wireguard-native', 'disable-helm-controller': true },
     true,
   ],
-])('compares the options that agents inherit after a change to %s', (_what, serverOptions, alike) => {
+])('compares the options that agents inherit after a change to %s', (_what, serverOptions, expected) => {
   const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
-  expect(isSharedAlike(before, buildSpec({ serverOptions }))).toBe(alike)
+  expect(haveSameInheritedOptions(before, buildSpec({ serverOptions }))).toBe(expected)
 })
 
 it('increments the generation only when the settings that agents inherit change', () => {
   const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
   const next = (
-    previous: ReturnType<typeof buildInput> | null,
+    previous: ReturnType<typeof buildPlannerInput> | null,
     approved: ReturnType<typeof buildSpec>,
     spec: ReturnType<typeof buildSpec>,
   ) =>
-    buildInput({
+    buildPlannerInput({
       hosts: [buildHost({ name: 'one' })],
       spec,
       previous: previous?.settled ?? null,
@@ -35,5 +35,10 @@ it('increments the generation only when the settings that agents inherit change'
   const changed = next(first, vxlan, hostGw)
   const again = next(changed, hostGw, hostGw)
   const back = next(again, hostGw, vxlan)
-  expect([first, changed, again, back].map(({ settled }) => settled.shared)).toEqual([undefined, 1, 1, 2])
+  expect([first, changed, again, back].map(({ settled: resolved }) => resolved.shared)).toEqual([
+    undefined,
+    1,
+    1,
+    2,
+  ])
 })

@@ -1,8 +1,8 @@
 import type { ClusterSpec } from '@drover/protocol'
-import { optionsFor } from './options.ts'
+import { k3sOptionsFor } from './options.ts'
 
 /** Server options that k3s agents fetch from a server, only at startup. */
-const SHARED = [
+const INHERITED_OPTIONS = [
   'disable-cloud-controller',
   'disable-kube-proxy',
   'disable-network-policy',
@@ -16,7 +16,7 @@ const SHARED = [
 ] as const
 
 /** True if both specs have the same inherited options, so agents don't need a restart. */
-export const isSharedAlike = (one: ClusterSpec, other: ClusterSpec): boolean => {
-  const [a, b] = [optionsFor(one, 'server'), optionsFor(other, 'server')]
-  return SHARED.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
+export const haveSameInheritedOptions = (one: ClusterSpec, other: ClusterSpec): boolean => {
+  const [a, b] = [k3sOptionsFor(one, 'server'), k3sOptionsFor(other, 'server')]
+  return INHERITED_OPTIONS.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
 }

@@ -1,10 +1,10 @@
-import { lookalikeIn } from './lookalikes.ts'
+import { findLookalike } from './lookalikes.ts'
 
 /** A problem at an offset in YAML text, with the offending text. */
-export type Oddity = { readonly at: number; readonly reason: string; readonly value: string | null }
+export type YamlProblem = { readonly at: number; readonly reason: string; readonly value: string | null }
 
 /** An error from the YAML library, with its code and position. */
-type Found = { readonly code: string; readonly pos: readonly [number, number] }
+type LibraryError = { readonly code: string; readonly pos: readonly [number, number] }
 
 /** Errors that can be explained without looking at the line. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 const KEY = String.raw`(?:- +)?[A-Za-z][\w.-]*`
 /** Common mistakes that can be recognized from one line, each with the corrected line. */
-const LINES: readonly (readonly [RegExp, (found: readonly string[]) => string])[] = [
+const LINE_MISTAKES: readonly (readonly [RegExp, (found: readonly string[]) => string])[] = [
   [
     new RegExp(`^(${KEY}):([^\\s:/].*)$`),
     ([, key, value]) => `a space is missing after the colon: type ${key}: ${value}`,
@@ -44,15 +44,15 @@ const LINES: readonly (readonly [RegExp, (found: readonly string[]) => string])[
 ]
 
 /** A longer line is neither searched nor repeated in a message. */
-const MAX_LINE = 500
+const MAX_LINE_LENGTH = 500
 
 /** Explains a mistake that is visible in a single spec line, or returns null if there is none. */
-export const lineFault = (line: string): string | null => {
-  if (line.length > MAX_LINE) return null
+export const explainLineMistake = (line: string): string | null => {
+  if (line.length > MAX_LINE_LENGTH) return null
   const text = line.replace(/(?:^|\s)#.*$/, '').trim()
-  const odd = lookalikeIn(text.replaceAll(/[^\uFF01-\uFF5E ]/g, ''))
-  if (odd !== null) return `this line ${odd.reason}`
-  for (const [pattern, reason] of LINES) {
+  const lookalike = findLookalike(text.replaceAll(/[^\uFF01-\uFF5E ]/g, ''))
+  if (lookalike !== null) return `this line ${lookalike.reason}`
+  for (const [pattern, reason] of LINE_MISTAKES) {
     const found = pattern.exec(text)
     if (found !== null) return reason([...found])
   }
@@ -62,7 +62,7 @@ export const lineFault = (line: string): string | null => {
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
 
 /** Finds a bracket or quote that is never closed, or a bracket that was never opened. */
-const unbalanced = (text: string): Oddity | null => {
+const findUnbalanced = (text: string): YamlProblem | null => {
   const open: { readonly at: number; readonly closing: string }[] = []
   for (const found of text.matchAll(
     /(?<![^\s[{,:])(?:"(?:[^"\\\n]|\\.)*"|'(?:[^'\n]|'')*'|#.*|["'])|[[\]{}]/g,
@@ -85,7 +85,7 @@ const unbalanced = (text: string): Oddity | null => {
     : { at: left.at, reason: `a bracket opens here and isn't closed: type ${left.closing}`, value: null }
 }
 
-const INDENTED =
+const BAD_INDENTATION =
   "this line doesn't fit the ones above it: keys that belong together start in the same column, and what belongs to a key starts two spaces further right"
 
 /** Returns the line at an offset, or the closest non-empty line before it. */
@@ -98,12 +98,12 @@ const lineAt = (text: string, offset: number): { readonly at: number; readonly l
 }
 
 /** Explains a YAML syntax error, including what to type instead. */
-export const syntaxOddity = (text: string, { code, pos: [offset] }: Found): Oddity => {
+export const explainSyntaxError = (text: string, { code, pos: [offset] }: LibraryError): YamlProblem => {
   const reason = REASONS[code]
   if (reason !== undefined) return { at: offset, reason, value: null }
   const { at, line } = lineAt(text, offset)
   const value = line.trim().slice(0, 100)
-  const fault = lineFault(line)
+  const fault = explainLineMistake(line)
   if (fault !== null) return { at, reason: fault, value }
-  return unbalanced(text) ?? { at, reason: INDENTED, value }
+  return findUnbalanced(text) ?? { at, reason: BAD_INDENTATION, value }
 }

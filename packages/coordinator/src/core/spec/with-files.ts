@@ -17,7 +17,7 @@ const withFile = (addon: unknown, files: SpecFiles): unknown => {
  * Replaces each manifest file name in a spec with the file's content. The result is what gets validated,
  * approved and stored.
  */
-export const withFiles = (spec: unknown, files: SpecFiles): unknown =>
+export const inlineSpecFiles = (spec: unknown, files: SpecFiles): unknown =>
   isFields(spec) && Array.isArray(spec['addons'])
     ? { ...spec, addons: spec['addons'].map((addon: unknown) => withFile(addon, files)) }
     : spec

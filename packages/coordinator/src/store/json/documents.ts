@@ -2,35 +2,44 @@ import * as z from 'zod'
 import {
   HostFactsMessageSchema,
   InventorySchema,
-  NodeSeenSchema,
-  type Receiver,
+  ObservedNodeSchema,
+  type NotificationChannelResponse,
   REQUESTS,
 } from '@drover/protocol'
-import type { Answer } from '@drover/protocol/say'
-import type { Notice } from '../../core/notify/notices.ts'
-import { ANY_OBJECT, mapOf, MESSAGE, objectOf, STRINGS } from './object-of.ts'
+import type { Summary } from '@drover/protocol/say'
+import type { TrackedAlert } from '../../core/notify/notices.ts'
+import {
+  AnyObjectSchema,
+  storedMapSchema,
+  StoredMessageSchema,
+  storedObjectSchema,
+  StringListSchema,
+} from './object-of.ts'
 import {
   STORED_ATTEMPTS,
-  STORED_CHOICES,
+  STORED_RESOLVED_CONFIG,
   STORED_ORDER_STATE,
   STORED_PLAN,
   STORED_RUN_STATE,
   STORED_SPEC,
 } from './plan-schemas.ts'
-import type { Document } from './read-json.ts'
-import { shapeOf } from './shape-of.ts'
+import type { JsonDocument } from './read-json.ts'
+import { lenientSchemaOf } from './shape-of.ts'
 
 const [text, number] = [z.string(), z.number()]
 const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]
 
-const document = <T>(name: string, schema: z.ZodType<T>): Document<T> => ({ name, schema })
+const document = <T>(name: string, schema: z.ZodType<T>): JsonDocument<T> => ({ name, schema })
 
 /** Facts that an older agent didn't report get their defaults, as on the wire. */
 const facts = z.object({
   value: z.object({
-    facts: shapeOf(HostFactsMessageSchema.shape.facts, 'filled'),
+    facts: lenientSchemaOf(HostFactsMessageSchema.shape.facts, 'filled'),
     cluster: z
-      .object({ ready: z.boolean(), nodes: mapOf(shapeOf(NodeSeenSchema, 'filled')).nullable() })
+      .object({
+        ready: z.boolean(),
+        nodes: storedMapSchema(lenientSchemaOf(ObservedNodeSchema, 'filled')).nullable(),
+      })
       .nullable(),
   }),
   seenAt: number,
@@ -38,12 +47,12 @@ const facts = z.object({
 })
 
 const inventory = z.object({
-  sections: shapeOf(InventorySchema, 'filled'),
-  seenAt: mapOf(number),
-  rttUs: mapOf(number).exactOptional(),
+  sections: lenientSchemaOf(InventorySchema, 'filled'),
+  seenAt: storedMapSchema(number),
+  rttUs: storedMapSchema(number).exactOptional(),
 })
 
-const receiver = objectOf<Receiver>({
+const receiver = storedObjectSchema<NotificationChannelResponse>({
   name: text,
   form: text,
   at: text,
@@ -54,16 +63,16 @@ const receiver = objectOf<Receiver>({
   failure: textOrNull,
 })
 
-const notice = objectOf<Notice>({
+const notice = storedObjectSchema<TrackedAlert>({
   id: text,
-  cause: objectOf<Answer>({
+  cause: storedObjectSchema<Summary>({
     kind: text,
     mark: text,
     cluster: textOrNull,
-    about: STRINGS,
+    about: StringListSchema,
     sentence: text,
-    lines: STRINGS,
-    to: ANY_OBJECT.nullable(),
+    lines: StringListSchema,
+    to: AnyObjectSchema.nullable(),
   }),
   since: number,
   goneAt: numberOrNull,
@@ -73,18 +82,18 @@ const notice = objectOf<Notice>({
 })
 
 /** Every kind of JSON that the database holds, apart from requests and settings. */
-export const DOCUMENTS = {
+export const JSON_DOCUMENTS = {
   spec: document('spec', STORED_SPEC),
-  choices: document('resolved config', STORED_CHOICES),
+  choices: document('resolved config', STORED_RESOLVED_CONFIG),
   plan: document('plan', STORED_PLAN),
-  specText: document('spec text', z.object({ text, files: mapOf(text) })),
+  specText: document('spec text', z.object({ text, files: storedMapSchema(text) })),
   runState: document('run state', STORED_RUN_STATE),
   attempts: document('attempts', STORED_ATTEMPTS),
   orderState: document('order state', STORED_ORDER_STATE),
-  message: document('message', MESSAGE),
-  findings: document('findings', z.array(MESSAGE)),
-  labels: document('labels', mapOf(text)),
-  cidrs: document('CIDRs', STRINGS),
+  message: document('message', StoredMessageSchema),
+  findings: document('findings', z.array(StoredMessageSchema)),
+  labels: document('labels', storedMapSchema(text)),
+  cidrs: document('CIDRs', StringListSchema),
   machine: document(
     'machine',
     z.object({ machineId: textOrNull, productUuid: textOrNull, macs: textOrNull }),
@@ -97,10 +106,10 @@ export const DOCUMENTS = {
 } as const
 
 /** The parameters of each kind of request. */
-export const REQUEST_DOCUMENTS: ReadonlyMap<string, Document<unknown>> = new Map(
+export const REQUEST_DOCUMENTS: ReadonlyMap<string, JsonDocument<unknown>> = new Map(
   Object.entries(REQUESTS).map(([kind, { params }]) => [
     kind,
-    document(`${kind} request`, shapeOf<unknown>(params, 'filled')),
+    document(`${kind} request`, lenientSchemaOf<unknown>(params, 'filled')),
   ]),
 )
 
@@ -113,20 +122,20 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   'copies-have-own-keys': z.boolean(),
   'copies-reencrypt-after': number,
   'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
-  boots: z.looseObject({ seen: STRINGS, at: number }),
-  foretold: STRINGS,
-  'free-space': mapOf(z.array(z.tuple([number, number]))),
+  boots: z.looseObject({ seen: StringListSchema, at: number }),
+  foretold: StringListSchema,
+  'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
   restore: z.looseObject({
     since: number,
     detectedBy: textOrNull,
     epochSeen: number,
-    hosts: mapOf(mapOf(text)),
+    hosts: storedMapSchema(storedMapSchema(text)),
     confirmed: z.looseObject({ by: text, at: number }).nullable(),
   }),
 }
 
 /** Returns the JSON document type for a setting. An unlisted setting may hold any JSON. */
-export const settingDocument = (key: string): Document<unknown> => {
+export const settingDocument = (key: string): JsonDocument<unknown> => {
   const [name = key] = key.split('/')
   return document(`setting ${name}`, SETTINGS[name] ?? z.unknown())
 }

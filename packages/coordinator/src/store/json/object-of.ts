@@ -1,15 +1,15 @@
 import * as z from 'zod'
-import type { Said } from '@drover/protocol'
+import type { Message } from '@drover/protocol'
 
 /**
  * Builds the schema of a stored object. The compiler requires every mandatory field of `T`, and unknown
  * fields are kept.
  */
-export const objectOf = <T>(fields: { readonly [K in keyof T]: z.ZodType }): z.ZodType<T> =>
+export const storedObjectSchema = <T>(fields: { readonly [K in keyof T]: z.ZodType }): z.ZodType<T> =>
   z.looseObject(fields as z.ZodRawShape) as z.ZodType<T>
 
 /** Builds the schema of a stored union discriminated by `kind`, from the other fields of each kind. */
-export const kindsOf = <T extends { readonly kind: string }>(kinds: {
+export const storedUnionSchema = <T extends { readonly kind: string }>(kinds: {
   readonly [K in T['kind']]: z.ZodRawShape
 }): z.ZodType<T> => {
   const options = Object.entries<z.ZodRawShape>(kinds).map(([kind, fields]) =>
@@ -19,19 +19,23 @@ export const kindsOf = <T extends { readonly kind: string }>(kinds: {
 }
 
 /** Builds the schema of a stored object whose values all have one schema. */
-export const mapOf = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(z.string(), value)
+export const storedMapSchema = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
+  z.record(z.string(), value)
 
 /** An object of stored JSON, before it is validated. */
-export type Fields = Readonly<Record<string, unknown>>
+export type JsonFields = Readonly<Record<string, unknown>>
 
 /** True for an object that is not a list. */
-export const isObject = (value: unknown): value is Fields =>
+export const isObject = (value: unknown): value is JsonFields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Accepts any object without copying it. Its reader checks the fields or passes them on unchanged. */
-export const ANY_OBJECT: z.ZodType = z.custom(isObject, 'expected an object')
+export const AnyObjectSchema: z.ZodType = z.custom(isObject, 'expected an object')
 
-export const STRINGS: z.ZodType<string[]> = z.array(z.string())
+export const StringListSchema: z.ZodType<string[]> = z.array(z.string())
 
 /** A stored message. Any code is accepted, because history outlives the table of messages. */
-export const MESSAGE: z.ZodType<Said> = objectOf<Said>({ code: z.string(), args: ANY_OBJECT })
+export const StoredMessageSchema: z.ZodType<Message> = storedObjectSchema<Message>({
+  code: z.string(),
+  args: AnyObjectSchema,
+})

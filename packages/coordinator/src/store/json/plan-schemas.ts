@@ -1,77 +1,86 @@
 import * as z from 'zod'
 import {
-  type Attempts,
+  type AttemptCounts,
   type ClusterSpec,
   ClusterSpecSchema,
   type Finding,
-  type Forecast,
-  type Phase,
+  type Plan,
+  type PlanPhase,
   type RunState,
-  type Settled,
+  type ResolvedConfig,
   type Wait,
 } from '@drover/protocol'
 import type { OrderState } from '../../core/run/order.ts'
-import { ANY_OBJECT, type Fields, isObject, kindsOf, mapOf, MESSAGE, objectOf, STRINGS } from './object-of.ts'
-import { shapeOf } from './shape-of.ts'
+import {
+  AnyObjectSchema,
+  type JsonFields,
+  isObject,
+  storedUnionSchema,
+  storedMapSchema,
+  StoredMessageSchema,
+  storedObjectSchema,
+  StringListSchema,
+} from './object-of.ts'
+import { lenientSchemaOf } from './shape-of.ts'
 
 const [text, number] = [z.string(), z.number()]
 const role = z.enum(['server', 'agent'])
-const addresses = mapOf(z.looseObject({ ip: text, iface: text }))
+const addresses = storedMapSchema(z.looseObject({ ip: text, iface: text }))
 
 /**
  * An approved spec has all its defaults written out. A new default needs an upgrade that fills in the
  * previous behaviour.
  */
-export const STORED_SPEC: z.ZodType<ClusterSpec> = shapeOf(ClusterSpecSchema, 'required')
+export const STORED_SPEC: z.ZodType<ClusterSpec> = lenientSchemaOf(ClusterSpecSchema, 'required')
 
-export const STORED_CHOICES: z.ZodType<Settled> = objectOf<Settled>({
+export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSchema<ResolvedConfig>({
   incarnation: number,
   seed: text,
-  roles: mapOf(role),
-  leaving: STRINGS.optional(),
-  lost: mapOf(z.looseObject({ role, at: number })).optional(),
-  adopts: STRINGS.optional(),
-  forced: STRINGS.optional(),
+  roles: storedMapSchema(role),
+  leaving: StringListSchema.optional(),
+  lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
+  adopts: StringListSchema.optional(),
+  forced: StringListSchema.optional(),
   node: addresses,
   external: addresses.optional(),
   apiEndpoint: text,
-  artifacts: mapOf(
+  artifacts: storedMapSchema(
     z.looseObject({ binary: text, images: z.array(z.looseObject({ name: text, sha256: text })) }),
   ),
   shared: number.optional(),
-  rotated: mapOf(number).optional(),
+  rotated: storedMapSchema(number).optional(),
   versionWord: text.optional(),
-  gpus: mapOf(text).optional(),
+  gpus: storedMapSchema(text).optional(),
   etcd: z.looseObject({ heartbeatMs: number, electionMs: number }).optional(),
   firewall: z
     .looseObject({
-      hosts: mapOf(z.looseObject({ guarded: STRINGS, coordinator: number.nullable() })),
-      witnesses: STRINGS,
+      hosts: storedMapSchema(z.looseObject({ guarded: StringListSchema, coordinator: number.nullable() })),
+      witnesses: StringListSchema,
     })
     .optional(),
-  why: z.array(MESSAGE),
+  why: z.array(StoredMessageSchema),
 })
 
 const waits = z.array(
-  objectOf<Wait>({
+  storedObjectSchema<Wait>({
     key: text,
-    reason: MESSAGE,
-    on: STRINGS,
-    endsWhen: MESSAGE,
+    reason: StoredMessageSchema,
+    on: StringListSchema,
+    endsWhen: StoredMessageSchema,
     limit: number,
-    assume: ANY_OBJECT,
+    assume: AnyObjectSchema,
   }),
 )
 
-const isText = (value: unknown): boolean => typeof value === 'string'
+const isString = (value: unknown): boolean => typeof value === 'string'
 
-const isAction = ({ key, kind, host, class: stepClass, params, why }: Fields): boolean =>
-  [key, kind, host, stepClass].every(isText) && isObject(params) && isObject(why) && isText(why['code'])
+const isAction = ({ key, kind, host, class: stepClass, params, why }: JsonFields): boolean =>
+  [key, kind, host, stepClass].every(isString) && isObject(params) && isObject(why) && isString(why['code'])
 
-const isLine = ({ action, touches, waits: held, members, voters, tolerates }: Fields): boolean =>
+const isLine = ({ action, touches, waits: lineWaits, members, voters, tolerates }: JsonFields): boolean =>
   isObject(action) &&
   isAction(action) &&
-  [touches, held].every(Array.isArray) &&
+  [touches, lineWaits].every(Array.isArray) &&
   [members, voters, tolerates].every(Number.isInteger)
 
 /**
@@ -80,39 +89,43 @@ const isLine = ({ action, touches, waits: held, members, voters, tolerates }: Fi
  */
 const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 
-export const STORED_PLAN: z.ZodType<Forecast> = objectOf<Forecast>({
+export const STORED_PLAN: z.ZodType<Plan> = storedObjectSchema<Plan>({
   cluster: text,
   spec: STORED_SPEC,
-  settled: STORED_CHOICES,
-  requests: STRINGS,
-  phases: z.array(objectOf<Phase>({ lines: z.array(line), waits })),
+  settled: STORED_RESOLVED_CONFIG,
+  requests: StringListSchema,
+  phases: z.array(storedObjectSchema<PlanPhase>({ lines: z.array(line), waits })),
   ifItFails: z.looseObject({ retries: number }),
   findings: z.array(
-    objectOf<Finding>({ level: z.enum(['fatal', 'asks', 'note']), said: MESSAGE, on: STRINGS }),
+    storedObjectSchema<Finding>({
+      level: z.enum(['fatal', 'asks', 'note']),
+      said: StoredMessageSchema,
+      on: StringListSchema,
+    }),
   ),
-  runnersUp: z.array(MESSAGE),
+  runnersUp: z.array(StoredMessageSchema),
 })
 
-export const STORED_RUN_STATE: z.ZodType<RunState> = kindsOf<RunState>({
+export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>({
   running: {},
   waiting: {},
-  done: { left: STRINGS.optional() },
-  asking: { said: MESSAGE },
-  failed: { said: MESSAGE },
-  paused: { said: MESSAGE },
+  done: { left: StringListSchema.optional() },
+  asking: { said: StoredMessageSchema },
+  failed: { said: StoredMessageSchema },
+  paused: { said: StoredMessageSchema },
   cancelled: { by: text },
   superseded: { by: text },
 })
 
 /** How many times a run has sent, completed and failed each action. */
-export const STORED_ATTEMPTS: z.ZodType<Record<string, Attempts>> = mapOf(
-  objectOf<Attempts>({ sent: number, done: number, failed: number }),
+export const STORED_ATTEMPTS: z.ZodType<Record<string, AttemptCounts>> = storedMapSchema(
+  storedObjectSchema<AttemptCounts>({ sent: number, done: number, failed: number }),
 )
 
 const working = { at: number, detail: text, elapsedMs: number }
 const error = { at: number, code: text, message: text }
 
-export const STORED_ORDER_STATE: z.ZodType<OrderState> = kindsOf<OrderState>({
+export const STORED_ORDER_STATE: z.ZodType<OrderState> = storedUnionSchema<OrderState>({
   queued: {},
   sent: { at: number },
   received: { at: number },

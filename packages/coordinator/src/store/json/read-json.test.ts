@@ -1,22 +1,23 @@
 import { createHash } from 'node:crypto'
-import { call } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
-import { readPlan, readForecast } from '../forecasts.ts'
-import { loadWorld } from '../../world/load.ts'
+import { parsePlanRow, readPlanRow } from '../forecasts.ts'
+import { loadFleetState } from '../../world/load.ts'
 import { readClusters } from '../clusters.ts'
 import { readEvents } from '../events.ts'
 import { readSetting } from '../settings.ts'
 import { JSON_VERSION } from './index.ts'
 
-const world = useSite()
+const fixture = useSite()
 
-const run = (statement: string): Promise<unknown> => sql.raw(statement).execute(world.coordinator.context.db)
+const run = (statement: string): Promise<unknown> =>
+  sql.raw(statement).execute(fixture.coordinator.context.db)
 
 const readAll = async (): Promise<void> => {
-  const { db, now, copies } = world.coordinator.context
-  await loadWorld(db, now(), copies)
+  const { db, now, backups: copies } = fixture.coordinator.context
+  await loadFleetState(db, now(), copies)
   await readEvents(db, 0, 100)
   await readSetting(db, 'epoch')
 }
@@ -41,69 +42,76 @@ const DAMAGE = [
 ] as const
 
 it('names the table, row and field when stored JSON is invalid', async () => {
-  await world.begin()
-  await world.coordinator.plan()
+  await fixture.startRun()
+  await fixture.coordinator.plan()
   await readAll()
-  for (const [table, column, damaged, what] of DAMAGE) {
+  for (const [table, column, damaged, description] of DAMAGE) {
     await run('SAVEPOINT intact')
     await run(`UPDATE ${table} SET ${column} = ${damaged}`)
     const start = `^row [\\w-]+ of table ${table} in the coordinator's database is invalid`
-    await expect(readAll()).rejects.toThrow(new RegExp(`${start} \\(${what}.*drover-coordinator restore`))
+    await expect(readAll()).rejects.toThrow(
+      new RegExp(`${start} \\(${description}.*drover-coordinator restore`),
+    )
     await run('ROLLBACK TO intact')
     await run('RELEASE intact')
   }
 })
 
 it('refuses a row that a newer version wrote', async () => {
-  await world.begin()
+  await fixture.startRun()
   await run(`UPDATE cluster SET json_version = ${String(JSON_VERSION + 1)}`)
   await expect(readAll()).rejects.toThrow(/^row home of table cluster .* newer version of Drover/)
 })
 
 it('reads a version 1 spec without a schedule as having snapshots disabled', async () => {
-  await world.begin()
+  await fixture.startRun()
   await run("UPDATE cluster SET json_version = 1, spec = json_remove(spec, '$.snapshots')")
-  expect((await readClusters(world.coordinator.context.db)).map(({ spec }) => spec.snapshots)).toEqual([
+  expect((await readClusters(fixture.coordinator.context.db)).map(({ spec }) => spec.snapshots)).toEqual([
     false,
   ])
 })
 
 it('upgrades a plan of version 1 in memory, and approves it by the hash of its unchanged bytes', async () => {
-  const { db } = world.coordinator.context
-  const made = await world.forecast()
-  const id = String(made.json['id'])
-  const bytes = Buffer.from(String((await readForecast(db, id))?.bytes).replace('"snapshots":false,', ''))
+  const { db } = fixture.coordinator.context
+  const plan = await fixture.forecast()
+  const id = String(plan.json['id'])
+  const bytes = Buffer.from(String((await readPlanRow(db, id))?.bytes).replace('"snapshots":false,', ''))
   const hash = createHash('sha256').update(bytes).digest('hex')
-  expect(hash).not.toBe(made.json['hash'])
+  expect(hash).not.toBe(plan.json['hash'])
   await db.updateTable('forecast').set({ bytes, hash, json_version: 1 }).execute()
-  expect((await world.approve({ ...made, json: { id, hash } })).status).toBe(201)
-  const row = await readForecast(db, id)
+  expect((await fixture.approve({ ...plan, json: { id, hash } })).status).toBe(201)
+  const row = await readPlanRow(db, id)
   expect(row).toMatchObject({ bytes, hash, json_version: 1 })
-  expect(row && readPlan(row).spec.snapshots).toBe(false)
+  expect(row && parsePlanRow(row).spec.snapshots).toBe(false)
 })
 
 it('names the plan line whose step has no params', async () => {
-  const id = String((await world.forecast()).json['id'])
-  const row = await readForecast(world.coordinator.context.db, id)
+  const id = String((await fixture.forecast()).json['id'])
+  const row = await readPlanRow(fixture.coordinator.context.db, id)
   const bytes = Buffer.from(String(row?.bytes).replace('"params":', '"other":'))
-  expect(() => row && readPlan({ ...row, bytes })).toThrow('(plan, field phases.0.lines.0: expected a step')
+  expect(() => row && parsePlanRow({ ...row, bytes })).toThrow(
+    '(plan, field phases.0.lines.0: expected a step',
+  )
 })
 
 it.each([
   ['{"cluster":"home"}', 'plan, field spec'],
   ['{"cluster"', 'plan: not JSON'],
   ['\u001f', "plan: it can't be decompressed"],
-])('returns an error naming the row when a damaged plan is read or approved (%j)', async (text, what) => {
-  const made = await world.forecast()
-  const id = String(made.json['id'])
-  await world.coordinator.context.db
-    .updateTable('forecast')
-    .set({ bytes: Buffer.from(text) })
-    .execute()
-  const message = `row ${id} of table forecast in the coordinator's database is invalid (${what}`
-  for (const answer of [
-    await call(world.coordinator, `GET /api/v1/forecasts/${id}`, { token: world.admin }),
-    await world.approve(made),
-  ])
-    expect([answer.status, answer.json['message']]).toEqual([500, expect.stringContaining(message)])
-})
+])(
+  'returns an error naming the row when a damaged plan is read or approved (%j)',
+  async (text, description) => {
+    const plan = await fixture.forecast()
+    const id = String(plan.json['id'])
+    await fixture.coordinator.context.db
+      .updateTable('forecast')
+      .set({ bytes: Buffer.from(text) })
+      .execute()
+    const message = `row ${id} of table forecast in the coordinator's database is invalid (${description}`
+    for (const answer of [
+      await callApi(fixture.coordinator, `GET /api/v1/forecasts/${id}`, { token: fixture.admin }),
+      await fixture.approve(plan),
+    ])
+      expect([answer.status, answer.json['message']]).toEqual([500, expect.stringContaining(message)])
+  },
+)

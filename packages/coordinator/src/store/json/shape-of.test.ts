@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import * as z from 'zod'
-import { shapeOf } from './shape-of.ts'
+import { lenientSchemaOf } from './shape-of.ts'
 
 const INPUT = z.strictObject({
   name: z.string().regex(/^[a-z]+$/),
@@ -19,7 +19,7 @@ const STORED = { name: 'Old!', ports: [80, 'all'], labels: { long: 0 }, more: { 
 
 it('accepts stored data that only violates input rules, and keeps unknown fields', () => {
   expect(INPUT.safeParse(STORED).success).toBe(false)
-  expect(shapeOf(INPUT, 'required').parse(STORED)).toEqual(STORED)
+  expect(lenientSchemaOf(INPUT, 'required').parse(STORED)).toEqual(STORED)
 })
 
 it.each([
@@ -29,11 +29,11 @@ it.each([
   { labels: [] },
   { more: { keep: '1' } },
   { note: null },
-])('refuses the wrong type in %o', (wrong) => {
-  expect(shapeOf(INPUT, 'filled').safeParse({ ...STORED, ...wrong }).success).toBe(false)
+])('refuses the wrong type in %o', (overrides) => {
+  expect(lenientSchemaOf(INPUT, 'filled').safeParse({ ...STORED, ...overrides }).success).toBe(false)
 })
 
 it.each([undefined, {}])('rejects or fills a missing default, depending on the mode (%o)', (more) => {
-  expect(shapeOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
-  expect(shapeOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
+  expect(lenientSchemaOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
+  expect(lenientSchemaOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
 })

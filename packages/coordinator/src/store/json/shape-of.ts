@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
 /** Whether a missing field that has a default is an error (`required`) or gets the default (`filled`). */
-export type Defaults = 'required' | 'filled'
+export type MissingDefaultMode = 'required' | 'filled'
 
 type Definitions = {
   object: z.core.$ZodObjectDef
@@ -19,7 +19,7 @@ type Definitions = {
   unknown: unknown
 }
 type Convert = (schema: z.core.$ZodType) => z.ZodType
-type Converter<D> = (definition: D, convert: Convert, defaults: Defaults) => z.ZodType
+type Converter<D> = (definition: D, convert: Convert, defaults: MissingDefaultMode) => z.ZodType
 
 const CONVERTERS: { readonly [K in keyof Definitions]: Converter<Definitions[K]> } = {
   object: ({ shape }, convert) =>
@@ -44,7 +44,7 @@ const CONVERTERS: { readonly [K in keyof Definitions]: Converter<Definitions[K]>
  * Returns an input schema with only its types and fields: no limits, formats or refinements, and unknown
  * fields are kept. Stored data is checked against this, so a stricter input rule never makes it unreadable.
  */
-export const shapeOf = <T>(schema: z.ZodType<T>, defaults: Defaults): z.ZodType<T> => {
+export const lenientSchemaOf = <T>(schema: z.ZodType<T>, defaults: MissingDefaultMode): z.ZodType<T> => {
   const convert: Convert = (one) => {
     const { def } = one as z.ZodType
     if (!Object.hasOwn(CONVERTERS, def.type)) return one as z.ZodType

@@ -1,10 +1,14 @@
-import { type Fields, isObject } from './object-of.ts'
+import { type JsonFields, isObject } from './object-of.ts'
 
 /** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
 export const JSON_VERSION = 2
 
 /** Turns one kind of document from the version before `to` into that version. The result is validated. */
-type Upgrade = { readonly to: number; readonly document: string; readonly apply: (stored: Fields) => Fields }
+type Upgrade = {
+  readonly to: number
+  readonly document: string
+  readonly apply: (stored: JsonFields) => JsonFields
+}
 
 /** All upgrades, oldest first. Version 1 is what was stored before rows had a version. */
 const UPGRADES: readonly Upgrade[] = [
@@ -16,16 +20,16 @@ const UPGRADES: readonly Upgrade[] = [
  * Upgrades a stored document to the current version, in memory only, so that a plan's bytes and hash never
  * change. The spec and resolved config inside a plan get their own upgrades.
  */
-export const upgrade = (document: string, stored: unknown, version: number): unknown => {
+export const upgradeStoredJson = (document: string, stored: unknown, version: number): unknown => {
   if (version === JSON_VERSION || !isObject(stored)) return stored
   const parts =
     document === 'plan'
       ? {
-          spec: upgrade('spec', stored['spec'], version),
-          settled: upgrade('resolved config', stored['settled'], version),
+          spec: upgradeStoredJson('spec', stored['spec'], version),
+          settled: upgradeStoredJson('resolved config', stored['settled'], version),
         }
       : {}
-  return UPGRADES.filter((one) => one.document === document && one.to > version).reduce<Fields>(
+  return UPGRADES.filter((one) => one.document === document && one.to > version).reduce<JsonFields>(
     (value, { apply }) => apply(value),
     { ...stored, ...parts },
   )

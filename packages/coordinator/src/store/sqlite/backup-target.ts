@@ -43,9 +43,9 @@ const isReplaceable = (path: string): boolean => {
  * Returns the real path to which a backup of `database` may be written. Throws `request.invalid` for the live
  * database or its side files under any name, and for an existing file that isn't an earlier backup.
  */
-export const backupTarget = (to: string, database: string): string => {
+export const resolveBackupTarget = (to: string, database: string): string => {
   const [target, live] = [followLinks(to), followLinks(database)]
-  const inUse = [lockFileOf(database), ...['', '-wal', '-shm', '-journal'].map((end) => live + end)]
+  const inUse = [lockFileOf(database), ...['', '-wal', '-shm', '-journal'].map((suffix) => live + suffix)]
   if (inUse.some((file) => isSameFile(target, file)))
     refuse(to, "is a part of the coordinator's live database")
   if (!isReplaceable(target)) refuse(to, "exists and isn't a database backup")

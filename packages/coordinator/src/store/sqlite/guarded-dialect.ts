@@ -8,7 +8,7 @@ import {
   SqliteAdapter,
   SqliteDialect,
 } from 'kysely'
-import { refuseInside } from '../transact.ts'
+import { assertOutsideTransaction } from '../transact.ts'
 
 /**
  * Called before and after each commit of a transaction or a single write. Tests use it to kill the process
@@ -54,7 +54,7 @@ const guardedDriver = (driver: Driver, database: Database.Database, onCommit: On
   return {
     init: () => driver.init(),
     acquireConnection: async () => {
-      refuseInside()
+      assertOutsideTransaction()
       await queue.enter()
       const connection = await driver.acquireConnection()
       const watched: DatabaseConnection = watch(connection, {
@@ -104,11 +104,11 @@ const createQueue = (): { readonly enter: () => Promise<void>; readonly leave: (
   }
 }
 
-type Watching = { readonly onCommit: OnCommit; readonly isInTransaction: () => boolean }
+type WatchOptions = { readonly onCommit: OnCommit; readonly isInTransaction: () => boolean }
 
 const watch = (
   connection: DatabaseConnection,
-  { onCommit, isInTransaction }: Watching,
+  { onCommit, isInTransaction }: WatchOptions,
 ): DatabaseConnection => ({
   executeQuery: async <R>(query: CompiledQuery): Promise<QueryResult<R>> => {
     if (query.query.kind === 'SelectQueryNode' || isInTransaction()) return connection.executeQuery<R>(query)

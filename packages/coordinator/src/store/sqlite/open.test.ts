@@ -7,9 +7,9 @@ import { readSetting, writeSetting } from '../settings.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 import { openSqlite } from './open.ts'
 
-const world = useStore()
+const fixture = useStore()
 const raw = <T>(work: (database: Database.Database) => T): T => {
-  const database = new Database(world.file)
+  const database = new Database(fixture.file)
   try {
     return work(database)
   } finally {
@@ -19,8 +19,8 @@ const raw = <T>(work: (database: Database.Database) => T): T => {
 
 describe('the database file', () => {
   it('uses WAL mode, file mode 0600 and only STRICT tables', async () => {
-    const { db } = world.opened
-    expect(statSync(world.file).mode & 0o777).toBe(0o600)
+    const { db } = fixture.opened
+    expect(statSync(fixture.file).mode & 0o777).toBe(0o600)
     expect(raw((database) => database.pragma('journal_mode', { simple: true }))).toBe('wal')
     const loose = raw((database) =>
       database
@@ -42,24 +42,24 @@ describe('the database file', () => {
   })
 
   it('refuses a database written by a newer Drover and leaves it unchanged', async () => {
-    await world.opened.close()
+    await fixture.opened.close()
     raw((database) => database.pragma(`user_version = ${String(MIGRATIONS.length + 1)}`))
-    await expect(openSqlite(world.file, { now: 2 })).rejects.toThrow('newer version of Drover')
+    await expect(openSqlite(fixture.file, { now: 2 })).rejects.toThrow('newer version of Drover')
     expect(raw((database) => database.pragma('user_version', { simple: true }))).toBe(MIGRATIONS.length + 1)
     raw((database) => database.pragma(`user_version = ${String(MIGRATIONS.length)}`))
-    world.opened = await openSqlite(world.file, { now: 3 })
+    fixture.opened = await openSqlite(fixture.file, { now: 3 })
   })
 
   it("refuses a file that isn't a database and doesn't overwrite it", async () => {
-    const other = join(world.folder, 'other.db')
+    const other = join(fixture.folder, 'other.db')
     writeFileSync(other, 'a letter to a friend, which is not a database at all, of some length'.repeat(100))
     await expect(openSqlite(other, { now: 2 })).rejects.toThrow('not a database')
     expect(statSync(other).size).toBe(6800)
   })
 
   it('writes a readable backup before migrating', async () => {
-    await writeSetting(world.opened.db, { key: 'colour', value: 'green' })
-    await world.opened.close()
+    await writeSetting(fixture.opened.db, { key: 'colour', value: 'green' })
+    await fixture.opened.close()
     // Simulate a database from an older version by lowering its schema version.
     raw((database) => {
       for (const { name } of database
@@ -71,11 +71,11 @@ describe('the database file', () => {
       database.exec('ALTER TABLE setting RENAME TO old_setting')
       database.pragma('user_version = 0')
     })
-    world.opened = await openSqlite(world.file, { now: 77 })
-    expect(await readSetting(world.opened.db, 'colour')).toBeNull()
-    const copy = readdirSync(world.folder).find((name) => name.includes('.before-'))
+    fixture.opened = await openSqlite(fixture.file, { now: 77 })
+    expect(await readSetting(fixture.opened.db, 'colour')).toBeNull()
+    const copy = readdirSync(fixture.folder).find((name) => name.includes('.before-'))
     expect(copy).toBe(`drover.db.before-${String(MIGRATIONS.length)}-77`)
-    const kept = new Database(join(world.folder, copy ?? ''), { readonly: true })
+    const kept = new Database(join(fixture.folder, copy ?? ''), { readonly: true })
     expect(kept.prepare("SELECT value FROM old_setting WHERE key = 'colour'").all()).toEqual([
       { value: '"green"' },
     ])
@@ -83,12 +83,12 @@ describe('the database file', () => {
   })
 
   it('keeps the old schema and version when a migration fails halfway', async () => {
-    await world.opened.close()
+    await fixture.opened.close()
     raw((database) => {
       database.exec('DROP TABLE idempotency')
       database.pragma('user_version = 0')
     })
-    await expect(openSqlite(world.file, { now: 5 })).rejects.toThrow('already exists')
+    await expect(openSqlite(fixture.file, { now: 5 })).rejects.toThrow('already exists')
     expect(raw((database) => database.pragma('user_version', { simple: true }))).toBe(0)
     expect(
       raw((database) =>
@@ -99,13 +99,13 @@ describe('the database file', () => {
       database.exec('CREATE TABLE idempotency (key TEXT) STRICT')
       database.pragma(`user_version = ${String(MIGRATIONS.length)}`)
     })
-    world.opened = await openSqlite(world.file, { now: 6 })
+    fixture.opened = await openSqlite(fixture.file, { now: 6 })
   })
 
   it('writes a complete backup while the database is open', async () => {
-    await writeSetting(world.opened.db, { key: 'colour', value: 'green' })
-    const to = join(world.folder, 'copy.db')
-    await world.opened.backup(to)
+    await writeSetting(fixture.opened.db, { key: 'colour', value: 'green' })
+    const to = join(fixture.folder, 'copy.db')
+    await fixture.opened.backup(to)
     const copy = await openSqlite(to, { now: 2 })
     expect(await readSetting(copy.db, 'colour')).toBe('green')
     await copy.close()

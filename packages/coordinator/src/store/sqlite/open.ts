@@ -4,19 +4,19 @@ import Database from 'better-sqlite3'
 import { Kysely } from 'kysely'
 import { DroverError } from '@drover/protocol'
 import type { Schema } from '../schema.ts'
-import { backupTo, bindingOption, markAsBackup } from './backup.ts'
+import { writeSqliteBackup, nativeBindingOption, markAsBackup } from './backup.ts'
 import { GuardedDialect, type OnCommit } from './guarded-dialect.ts'
-import { migrate } from './migrate.ts'
+import { migrateDatabase } from './migrate.ts'
 
 /** An open database: `db` for queries, and `backup` to write a complete, verified backup. */
-export type Opened = {
+export type OpenedDatabase = {
   readonly db: Kysely<Schema>
   readonly backup: (file: string) => Promise<void>
   readonly close: () => Promise<void>
 }
 
 /** `now` is in milliseconds, `nativeBinding` is for bundles, and `onCommit` is for tests. */
-export type OpenOptions = {
+export type OpenDatabaseOptions = {
   readonly now: number
   readonly nativeBinding?: string
   readonly onCommit?: OnCommit
@@ -36,17 +36,17 @@ const PRAGMAS = [
  * Opens or creates the database file, verifies that WAL mode and full sync are on, and migrates it after
  * taking a backup.
  */
-export const openSqlite = async (file: string, options: OpenOptions): Promise<Opened> => {
+export const openSqlite = async (file: string, options: OpenDatabaseOptions): Promise<OpenedDatabase> => {
   const fresh = !existsSync(file)
-  const raw = new Database(file, bindingOption(options.nativeBinding))
+  const raw = new Database(file, nativeBindingOption(options.nativeBinding))
   const source = { raw, nativeBinding: options.nativeBinding }
   chmodSync(file, 0o600)
   for (const pragma of PRAGMAS) raw.pragma(pragma)
   assertDurable(raw, file)
-  if (!fresh) assertSound(raw, file)
-  await migrate(source, { file, fresh, now: options.now })
+  if (!fresh) assertIntact(raw, file)
+  await migrateDatabase(source, { file, fresh, now: options.now })
   const db = new Kysely<Schema>({ dialect: new GuardedDialect(raw, options.onCommit) })
-  return { db, backup: async (to) => backupTo(source, to, markAsBackup), close: () => db.destroy() }
+  return { db, backup: async (to) => writeSqliteBackup(source, to, markAsBackup), close: () => db.destroy() }
 }
 
 const assertDurable = (raw: Database.Database, file: string): void => {
@@ -59,11 +59,11 @@ const assertDurable = (raw: Database.Database, file: string): void => {
     )
 }
 
-const assertSound = (raw: Database.Database, file: string): void => {
-  const answer = raw.pragma('quick_check(1)', { simple: true })
-  if (answer !== 'ok')
+const assertIntact = (raw: Database.Database, file: string): void => {
+  const result = raw.pragma('quick_check(1)', { simple: true })
+  if (result !== 'ok')
     throw new DroverError(
       'internal',
-      `${file} is damaged: ${String(answer)}. Nothing was changed. Replace it with a backup: sudo drover-coordinator restore ${join(dirname(file), 'backups')}/FILE`,
+      `${file} is damaged: ${String(result)}. Nothing was changed. Replace it with a backup: sudo drover-coordinator restore ${join(dirname(file), 'backups')}/FILE`,
     )
 }

@@ -1,16 +1,16 @@
 import { request } from 'node:https'
 
 /** How to connect to a server: its URL, the CA to trust, and the client's credentials. */
-export type Access = {
+export type ServerAccess = {
   readonly url: string
   readonly ca?: string
   readonly basic?: string
   readonly certificate?: { readonly cert: string; readonly key: string }
 }
 
-export type Answered = { readonly status: number; readonly body: string }
+export type ClientResponse = { readonly status: number; readonly body: string }
 
-export type Ask = {
+export type ClientRequest = {
   readonly method?: string
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
@@ -25,9 +25,9 @@ const GO_CODES: Readonly<Record<string, string>> = {
 }
 
 /** Formats a transport error as Go's HTTP client would. */
-export function goTransportText(url: string, ask: Ask, error: unknown): string {
+export function goTransportText(url: string, options: ClientRequest, error: unknown): string {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : ''
-  const verb = `${(ask.method ?? 'GET').slice(0, 1)}${(ask.method ?? 'GET').slice(1).toLowerCase()}`
+  const verb = `${(options.method ?? 'GET').slice(0, 1)}${(options.method ?? 'GET').slice(1).toLowerCase()}`
   const address = `${new URL(url).hostname}:${new URL(url).port || '443'}`
   const known = GO_CODES[code]
   const cause =
@@ -36,22 +36,22 @@ export function goTransportText(url: string, ask: Ask, error: unknown): string {
       : known === undefined
         ? String(error instanceof Error ? error.message : error)
         : `dial tcp ${address}: ${known}`
-  return `${verb} "${url}${ask.path}": ${cause}`
+  return `${verb} "${url}${options.path}": ${cause}`
 }
 
 /** Sends one request on a new connection. Rejects with a Go-style error message. */
-export function send(access: Access, ask: Ask): Promise<Answered> {
-  const { promise, resolve, reject } = Promise.withResolvers<Answered>()
-  const fail = (error: unknown): void => reject(new Error(goTransportText(access.url, ask, error)))
+export function sendRequest(access: ServerAccess, options: ClientRequest): Promise<ClientResponse> {
+  const { promise, resolve, reject } = Promise.withResolvers<ClientResponse>()
+  const fail = (error: unknown): void => reject(new Error(goTransportText(access.url, options, error)))
   const headers = {
     connection: 'close',
-    ...(ask.body === undefined ? {} : { 'content-type': 'application/json' }),
-    ...ask.headers,
+    ...(options.body === undefined ? {} : { 'content-type': 'application/json' }),
+    ...options.headers,
   }
   const call = request(
-    new URL(ask.path, access.url),
+    new URL(options.path, access.url),
     {
-      method: ask.method ?? 'GET',
+      method: options.method ?? 'GET',
       headers,
       agent: false,
       timeout: 10_000,
@@ -74,11 +74,11 @@ export function send(access: Access, ask: Ask): Promise<Answered> {
     call.destroy(new Error('context deadline exceeded (Client.Timeout exceeded while awaiting headers)')),
   )
   call.on('error', fail)
-  call.end(ask.body)
+  call.end(options.body)
   return promise
 }
 
 /** Returns the `message` of a Kubernetes `Status` response, or else the body. */
-export function messageOf(answer: Answered): string {
-  return /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(answer.body)?.[1] ?? answer.body.trim()
+export function statusMessageOf(response: ClientResponse): string {
+  return /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(response.body)?.[1] ?? response.body.trim()
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import { writeWhole } from '../files.ts'
-import type { World } from '../world.ts'
+import { writeAtomically } from '../files.ts'
+import type { StandInContext } from '../world.ts'
 
 /** How long a server may take to accept before the next one is tried. */
 const CONNECT_MS = 2000
@@ -35,7 +35,7 @@ function pipe(client: Socket, [address, ...others]: readonly string[]): void {
  * Listens on 127.0.0.1:6444 and proxies each connection to the first server that accepts it, trying the
  * configured server last. Persists the server list to disk.
  */
-export async function startLoadBalancer(world: World, serverUrl: string): Promise<LoadBalancer> {
+export async function startLoadBalancer(context: StandInContext, serverUrl: string): Promise<LoadBalancer> {
   const first = new URL(serverUrl)
   const fallback = `${first.hostname}:${first.port || '443'}`
   const known: string[] = []
@@ -45,8 +45,8 @@ export async function startLoadBalancer(world: World, serverUrl: string): Promis
   })
   listener.listen(6444, '127.0.0.1')
   await once(listener, 'listening')
-  world.log('info', `Updated load balancer k3s-agent-load-balancer default server: ${fallback}`)
-  world.log(
+  context.log('info', `Updated load balancer k3s-agent-load-balancer default server: ${fallback}`)
+  context.log(
     'info',
     `Running load balancer k3s-agent-load-balancer 127.0.0.1:6444 -> [] [default: ${fallback}]`,
   )
@@ -56,8 +56,8 @@ export async function startLoadBalancer(world: World, serverUrl: string): Promis
       if (addresses.length === 0 || String(addresses) === String(known)) return
       known.splice(0, known.length, ...addresses)
       const state = { ServerURL: serverUrl, ServerAddresses: addresses }
-      writeWhole(`${world.paths.agent}/etc/k3s-agent-load-balancer.json`, JSON.stringify(state))
-      world.log(
+      writeAtomically(`${context.paths.agent}/etc/k3s-agent-load-balancer.json`, JSON.stringify(state))
+      context.log(
         'info',
         `Updated load balancer k3s-agent-load-balancer server addresses -> [${addresses.join(' ')}] [default: ${fallback}]`,
       )

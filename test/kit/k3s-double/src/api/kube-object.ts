@@ -9,17 +9,17 @@ export const isJson = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns the nested object at a key path, or an empty object if there is none. */
-export const part = (value: unknown, ...keys: readonly string[]): Json => {
+export const objectAt = (value: unknown, ...keys: readonly string[]): Json => {
   const found = keys.reduce<unknown>((at, key) => (isJson(at) ? at[key] : undefined), value)
   return isJson(found) ? found : {}
 }
 
 /** Returns the value if it is a string, or else the fallback. */
-export const word = (value: unknown, otherwise = ''): string =>
-  typeof value === 'string' ? value : otherwise
+export const stringOr = (value: unknown, fallback = ''): string =>
+  typeof value === 'string' ? value : fallback
 
 /** Returns the objects in the array at a key path, or an empty list if there is none. */
-export const partList = (value: unknown, ...keys: readonly string[]): Json[] => {
+export const objectListAt = (value: unknown, ...keys: readonly string[]): Json[] => {
   const found = keys.reduce<unknown>((at, key) => (isJson(at) ? at[key] : undefined), value)
   return Array.isArray(found) ? found.filter(isJson) : []
 }
@@ -35,7 +35,7 @@ export function parseObject(text: string): KubeObject | undefined {
   try {
     const value: unknown = JSON.parse(text)
     if (!isJson(value)) return undefined
-    const metadata = part(value, 'metadata')
+    const metadata = objectAt(value, 'metadata')
     const name = metadata['name']
     return typeof name === 'string' ? { ...value, metadata: { ...metadata, name } } : undefined
   } catch {

@@ -1,28 +1,28 @@
 import { randomUUID } from 'node:crypto'
 import type { Datastore } from '../datastore/datastore.ts'
-import { type KubeObject, mergePatch, parseObject, part } from './kube-object.ts'
-import { type Call, failure, json, type Reply } from './reply.ts'
-import { storeKey, type Target } from './resources.ts'
+import { type KubeObject, mergePatch, parseObject, objectAt } from './kube-object.ts'
+import { type RouteRequest, statusFailure, jsonReply, type RouteResponse } from './reply.ts'
+import { storeKey, type ApiTarget } from './resources.ts'
 import { tableOf } from './tables.ts'
 
 /** Computes the new version of an object. Returning undefined leaves it unchanged. */
-export type Change = (old: KubeObject | undefined) => KubeObject | undefined
+export type ObjectUpdate = (old: KubeObject | undefined) => KubeObject | undefined
 
 /** Reads and writes Kubernetes objects in a datastore. */
-export type Objects = {
-  readonly read: (target: Target) => Promise<KubeObject | undefined>
-  readonly list: (target: Target) => Promise<KubeObject[]>
+export type ObjectStore = {
+  readonly read: (target: ApiTarget) => Promise<KubeObject | undefined>
+  readonly list: (target: ApiTarget) => Promise<KubeObject[]>
   /**
    * Updates an object with `next`, retrying on concurrent writes. Preserves the UID and creation time, or
    * sets them on a new object.
    */
-  readonly change: (target: Target, next: Change) => Promise<KubeObject | undefined>
-  readonly remove: (target: Target) => Promise<boolean>
+  readonly change: (target: ApiTarget, next: ObjectUpdate) => Promise<KubeObject | undefined>
+  readonly remove: (target: ApiTarget) => Promise<boolean>
 }
 
 const now = (): string => `${new Date().toISOString().slice(0, 19)}Z`
 
-function completed(target: Target, object: KubeObject, old: KubeObject | undefined): KubeObject {
+function completed(target: ApiTarget, object: KubeObject, old: KubeObject | undefined): KubeObject {
   const kept =
     old === undefined
       ? {}
@@ -32,17 +32,17 @@ function completed(target: Target, object: KubeObject, old: KubeObject | undefin
 }
 
 /** Creates an object store on a datastore, using its revisions as `resourceVersion`. */
-export function makeObjects(store: Datastore): Objects {
-  const change: Objects['change'] = async (target, next) => {
+export function createObjectStore(store: Datastore): ObjectStore {
+  const change: ObjectStore['change'] = async (target, next) => {
     for (;;) {
       const entry = await store.get(storeKey(target))
       const old = entry === undefined ? undefined : withVersion(entry)
       const object = next(old)
       if (object === undefined) return undefined
-      const whole = completed(target, object, old)
-      const revision = await store.put(storeKey(target), JSON.stringify(whole), entry?.revision ?? 0)
+      const full = completed(target, object, old)
+      const revision = await store.put(storeKey(target), JSON.stringify(full), entry?.revision ?? 0)
       if (revision !== undefined)
-        return { ...whole, metadata: { ...whole.metadata, resourceVersion: String(revision) } }
+        return { ...full, metadata: { ...full.metadata, resourceVersion: String(revision) } }
     }
   }
   return {
@@ -64,55 +64,62 @@ function withVersion(entry: { readonly value: string; readonly revision: number 
     : { ...object, metadata: { ...object.metadata, resourceVersion: String(entry.revision) } }
 }
 
-const absent = (target: Target): Reply =>
-  failure(404, `${target.resource.name} "${target.name}" not found`, {
+const notFound = (target: ApiTarget): RouteResponse =>
+  statusFailure(404, `${target.resource.name} "${target.name}" not found`, {
     name: target.name ?? '',
     kind: target.resource.name,
   })
 
-async function create(objects: Objects, target: Target, call: Call): Promise<Reply> {
+async function create(objects: ObjectStore, target: ApiTarget, call: RouteRequest): Promise<RouteResponse> {
   const object = parseObject(call.body)
   if (object === undefined)
-    return failure(400, 'the object provided is unrecognized (must be of type Object with a name)')
+    return statusFailure(400, 'the object provided is unrecognized (must be of type Object with a name)')
   const place = { ...target, name: object.metadata.name }
   const namespace = target.namespace === undefined ? {} : { namespace: target.namespace }
   const made = { ...object, metadata: { ...object.metadata, ...namespace } }
   const written = await objects.change(place, (old) => (old === undefined ? made : undefined))
-  if (written !== undefined) return json(201, written)
-  return failure(409, `${target.resource.name} "${place.name}" already exists`, {
+  if (written !== undefined) return jsonReply(201, written)
+  return statusFailure(409, `${target.resource.name} "${place.name}" already exists`, {
     name: place.name,
     kind: target.resource.name,
   })
 }
 
-async function change(objects: Objects, target: Target, call: Call): Promise<Reply> {
-  const given: unknown = JSON.parse(call.body)
-  const meant = part(given, 'metadata')['resourceVersion']
-  const late = new Set<string>()
+async function change(objects: ObjectStore, target: ApiTarget, call: RouteRequest): Promise<RouteResponse> {
+  const body: unknown = JSON.parse(call.body)
+  const expectedVersion = objectAt(body, 'metadata')['resourceVersion']
+  const conflicts = new Set<string>()
   const written = await objects.change(target, (old) => {
     if (old === undefined) return undefined
-    if (call.method === 'PATCH' && meant !== undefined && old.metadata['resourceVersion'] !== meant) {
-      late.add(old.metadata.name)
+    if (
+      call.method === 'PATCH' &&
+      expectedVersion !== undefined &&
+      old.metadata['resourceVersion'] !== expectedVersion
+    ) {
+      conflicts.add(old.metadata.name)
       return undefined
     }
-    const merged = call.method === 'PUT' ? given : mergePatch(old, given)
+    const merged = call.method === 'PUT' ? body : mergePatch(old, body)
     return parseObject(
-      JSON.stringify({ ...part(merged), metadata: { ...part(merged, 'metadata'), name: target.name } }),
+      JSON.stringify({
+        ...objectAt(merged),
+        metadata: { ...objectAt(merged, 'metadata'), name: target.name },
+      }),
     )
   })
-  if (late.size > 0)
-    return failure(
+  if (conflicts.size > 0)
+    return statusFailure(
       409,
       `Operation cannot be fulfilled on ${target.resource.name} "${target.name}": the object has been modified; please apply your changes to the latest version and try again`,
     )
-  return written === undefined ? absent(target) : json(200, written)
+  return written === undefined ? notFound(target) : jsonReply(200, written)
 }
 
-async function remove(objects: Objects, target: Target): Promise<Reply> {
+async function remove(objects: ObjectStore, target: ApiTarget): Promise<RouteResponse> {
   const old = await objects.read(target)
-  if (old === undefined) return absent(target)
+  if (old === undefined) return notFound(target)
   await objects.remove(target)
-  return json(200, {
+  return jsonReply(200, {
     kind: 'Status',
     apiVersion: 'v1',
     metadata: {},
@@ -124,23 +131,23 @@ async function remove(objects: Objects, target: Target): Promise<Reply> {
 /** Reads a field by a dotted path, such as `spec.nodeName`. */
 const fieldOf = (item: KubeObject, path: string): unknown => {
   const keys = path.split('.')
-  return part(item, ...keys.slice(0, -1))[keys.at(-1) ?? '']
+  return objectAt(item, ...keys.slice(0, -1))[keys.at(-1) ?? '']
 }
 
-async function list(objects: Objects, target: Target, call: Call): Promise<Reply> {
+async function list(objects: ObjectStore, target: ApiTarget, call: RouteRequest): Promise<RouteResponse> {
   const wanted = (call.query.get('labelSelector') ?? '').split(',').filter((rule) => rule !== '')
   const [field = '', ...value] = (call.query.get('fieldSelector') ?? '').split('=')
   const items = (await objects.list(target)).filter((item) => {
-    const labels = part(item, 'metadata', 'labels')
-    const isMeant = wanted.every((rule) =>
+    const labels = objectAt(item, 'metadata', 'labels')
+    const matchesLabels = wanted.every((rule) =>
       rule.includes('=') ? labels[rule.split(/==?/)[0] ?? ''] === rule.split(/==?/)[1] : rule in labels,
     )
-    return isMeant && (field === '' || fieldOf(item, field) === value.join('='))
+    return matchesLabels && (field === '' || fieldOf(item, field) === value.join('='))
   })
   const asTable = String(call.headers['accept'] ?? '').includes('as=Table')
   const table = asTable ? tableOf(target.resource.name, items) : null
-  if (table !== null) return json(200, table)
-  return json(200, {
+  if (table !== null) return jsonReply(200, table)
+  return jsonReply(200, {
     kind: `${target.resource.kind}List`,
     apiVersion: target.resource.apiVersion,
     metadata: { resourceVersion: '' },
@@ -148,16 +155,20 @@ async function list(objects: Objects, target: Target, call: Call): Promise<Reply
   })
 }
 
-async function read(objects: Objects, target: Target): Promise<Reply> {
+async function read(objects: ObjectStore, target: ApiTarget): Promise<RouteResponse> {
   const found = await objects.read(target)
-  return found === undefined ? absent(target) : json(200, found)
+  return found === undefined ? notFound(target) : jsonReply(200, found)
 }
 
 /**
  * Answers one request for a stored resource, as the API server would (no watches, no admission, no
  * defaulting).
  */
-export async function answerObject(objects: Objects, target: Target, call: Call): Promise<Reply> {
+export async function handleObjectRequest(
+  objects: ObjectStore,
+  target: ApiTarget,
+  call: RouteRequest,
+): Promise<RouteResponse> {
   if (target.name === undefined)
     return call.method === 'POST' ? create(objects, target, call) : list(objects, target, call)
   switch (call.method) {
@@ -169,6 +180,6 @@ export async function answerObject(objects: Objects, target: Target, call: Call)
     case 'DELETE':
       return remove(objects, target)
     default:
-      return failure(405, 'the server does not allow this method on the requested resource')
+      return statusFailure(405, 'the server does not allow this method on the requested resource')
   }
 }

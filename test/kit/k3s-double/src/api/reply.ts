@@ -1,5 +1,5 @@
 /** A request as route handlers see it, with the peer's address but no socket. */
-export type Call = {
+export type RouteRequest = {
   readonly method: string
   readonly path: string
   readonly query: URLSearchParams
@@ -8,11 +8,15 @@ export type Call = {
   readonly remote: string
 }
 
-export type Reply = { readonly status: number; readonly type: string; readonly body: string }
+export type RouteResponse = { readonly status: number; readonly type: string; readonly body: string }
 
-export const text = (status: number, body: string): Reply => ({ status, type: 'text/plain', body })
+export const textReply = (status: number, body: string): RouteResponse => ({
+  status,
+  type: 'text/plain',
+  body,
+})
 
-export const json = (status: number, value: unknown): Reply => ({
+export const jsonReply = (status: number, value: unknown): RouteResponse => ({
   status,
   type: 'application/json',
   body: `${JSON.stringify(value)}\n`,
@@ -30,7 +34,11 @@ const REASONS: Readonly<Record<number, string>> = {
 }
 
 /** Builds a Kubernetes failure `Status`, indented by two spaces like the responses of k3s. */
-export function failure(code: number, message: string, details?: Readonly<Record<string, string>>): Reply {
+export function statusFailure(
+  code: number,
+  message: string,
+  details?: Readonly<Record<string, string>>,
+): RouteResponse {
   const more = details === undefined ? {} : { details }
   const status = {
     kind: 'Status',
@@ -46,7 +54,7 @@ export function failure(code: number, message: string, details?: Readonly<Record
 }
 
 /** Builds a failure `Status` without `apiVersion`, like the k3s supervisor routes. */
-export function supervisorFailure(code: number, message: string): Reply {
+export function supervisorFailure(code: number, message: string): RouteResponse {
   const status = {
     kind: 'Status',
     metadata: {},

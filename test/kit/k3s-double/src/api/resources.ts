@@ -43,10 +43,10 @@ export const RESOURCES: readonly Resource[] = [
 ]
 
 /** The resource, namespace and name that an API path refers to. */
-export type Target = { readonly resource: Resource; readonly namespace?: string; readonly name?: string }
+export type ApiTarget = { readonly resource: Resource; readonly namespace?: string; readonly name?: string }
 
 /** Reads `/api/v1/…` and `/apis/<group>/<version>/…`; undefined for anything that is not a stored resource. */
-export function parseTarget(path: string): Target | undefined {
+export function parseTarget(path: string): ApiTarget | undefined {
   const parts = path
     .split('/')
     .filter((piece) => piece !== '')
@@ -57,16 +57,20 @@ export function parseTarget(path: string): Target | undefined {
   const [name, object] = inNamespace ? rest.slice(2) : rest
   const resource = RESOURCES.find((known) => known.apiVersion === apiVersion && known.name === name)
   if (resource === undefined || (inNamespace && !resource.namespaced)) return undefined
-  return { resource, ...given('namespace', inNamespace ? rest[1] : undefined), ...given('name', object) }
+  return {
+    resource,
+    ...optionalField('namespace', inNamespace ? rest[1] : undefined),
+    ...optionalField('name', object),
+  }
 }
 
 const SUBRESOURCES: ReadonlySet<string> = new Set(['status', 'finalize'])
 
-const given = <K extends string>(key: K, value: string | undefined): { [P in K]?: string } =>
+const optionalField = <K extends string>(key: K, value: string | undefined): { [P in K]?: string } =>
   value === undefined ? {} : (Object.fromEntries([[key, value]]) as { [P in K]?: string })
 
 /** The datastore key of an object, or the prefix of a list. */
-export function storeKey(target: Target): string {
+export function storeKey(target: ApiTarget): string {
   const folder = target.resource.name === 'nodes' ? 'minions' : target.resource.name
   return `/registry/${folder}/${target.namespace === undefined ? '' : `${target.namespace}/`}${target.name ?? ''}`
 }

@@ -1,11 +1,11 @@
-import { type KubeObject, part, partList, word } from './kube-object.ts'
+import { type KubeObject, objectAt, objectListAt, stringOr } from './kube-object.ts'
 
 type Columns = Readonly<Record<string, (object: KubeObject) => string>>
 
 const name = (object: KubeObject): string => object.metadata.name
 
 const readyOf = (pod: KubeObject): string => {
-  const all = partList(pod, 'status', 'containerStatuses')
+  const all = objectListAt(pod, 'status', 'containerStatuses')
   return `${String(all.filter((one) => one['ready'] === true).length)}/${String(all.length)}`
 }
 
@@ -13,10 +13,10 @@ const readyOf = (pod: KubeObject): string => {
 const COLUMNS: Readonly<Record<string, Columns>> = {
   addons: {
     Name: name,
-    Source: (addon) => word(part(addon, 'spec')['source']),
-    Checksum: (addon) => word(part(addon, 'spec')['checksum']),
+    Source: (addon) => stringOr(objectAt(addon, 'spec')['source']),
+    Checksum: (addon) => stringOr(objectAt(addon, 'spec')['checksum']),
   },
-  pods: { Name: name, Ready: readyOf, Status: (pod) => word(part(pod, 'status')['phase']) },
+  pods: { Name: name, Ready: readyOf, Status: (pod) => stringOr(objectAt(pod, 'status')['phase']) },
 }
 
 /** Formats a list as a Kubernetes `Table`, or returns null if the resource has no columns defined here. */

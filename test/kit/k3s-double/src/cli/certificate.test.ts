@@ -4,19 +4,19 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { runCertificate } from './certificate.ts'
 
-const held = { root: '' }
-const agent = (): string => join(held.root, 'var/lib/rancher/k3s/agent')
+const fixture = { root: '' }
+const agent = (): string => join(fixture.root, 'var/lib/rancher/k3s/agent')
 beforeEach(() => {
-  held.root = mkdtempSync(join(tmpdir(), 'certificate-'))
+  fixture.root = mkdtempSync(join(tmpdir(), 'certificate-'))
   mkdirSync(agent(), { recursive: true })
   for (const name of ['client-kubelet.crt', 'client-ca.crt']) writeFileSync(join(agent(), name), name)
 })
-afterEach(() => rmSync(held.root, { recursive: true, force: true }))
+afterEach(() => rmSync(fixture.root, { recursive: true, force: true }))
 
 const rotate = (...options: readonly string[]): number | Promise<number> =>
   runCertificate({
     given: ['rotate', ...options],
-    env: { K3S_DOUBLE_ROOT: held.root },
+    env: { K3S_DOUBLE_ROOT: fixture.root },
     write: () => {},
     out: () => {},
   })

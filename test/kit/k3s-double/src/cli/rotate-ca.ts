@@ -1,8 +1,8 @@
-import { send } from '../agent/client.ts'
+import { sendRequest } from '../agent/client.ts'
 import { parseToken } from '../config/token.ts'
 import { BOOTSTRAP_FILES } from '../datastore/bootstrap.ts'
 import { readText } from '../files.ts'
-import { Fatal } from '../log.ts'
+import { FatalError } from '../log.ts'
 import type { Paths } from '../paths.ts'
 
 /**
@@ -19,11 +19,11 @@ export async function rotateCa(
     readText(`${path}/tls/${name}`) ?? readText(`${paths.tls}/${name}`) ?? '',
   ])
   const { secret } = parseToken((readText(`${paths.server}/token`) ?? '').trim())
-  const { status, body } = await send(
+  const { status, body } = await sendRequest(
     { url: 'https://127.0.0.1:6443', basic: `server:${secret}` },
     { method: 'PUT', path: '/v1-k3s/cert/cacerts', body: JSON.stringify(Object.fromEntries(files)) },
   )
-  if (status !== 204) throw new Fatal(`see server log for details: ${String(status)} ${body}`)
+  if (status !== 204) throw new FatalError(`see server log for details: ${String(status)} ${body}`)
   out('certificates saved to datastore\n')
   return 0
 }

@@ -1,17 +1,17 @@
 import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { AGENT_FLAGS, SERVER_FLAGS } from '../config/flags.ts'
-import { type Options, readOptions } from '../config/options.ts'
+import { type K3sOptions, readOptions } from '../config/options.ts'
 import { runAgent } from '../agent/run.ts'
-import { Ended, Fatal, makeLog } from '../log.ts'
+import { ExitError, FatalError, makeLog } from '../log.ts'
 import { notifyReady } from '../notify.ts'
 import { DATA_DIR, makePaths } from '../paths.ts'
 import { runServer } from '../server/run.ts'
 import { readSettings } from '../settings.ts'
-import { makeWorld, type World } from '../world.ts'
+import { createStandInContext, type StandInContext } from '../world.ts'
 
 /** The version, arguments, environment and log sink that the process was started with. */
-export type Started = {
+export type Invocation = {
   readonly version: string
   readonly command: string
   readonly given: readonly string[]
@@ -21,28 +21,28 @@ export type Started = {
 
 function prepare(
   role: 'server' | 'agent',
-  started: Started,
-  life: Pick<World, 'stopping' | 'onStop'>,
-): { world: World; options: Options } {
-  const root = started.env['K3S_DOUBLE_ROOT'] ?? ''
-  const log = makeLog(started.write)
+  invocation: Invocation,
+  lifecycle: Pick<StandInContext, 'stopping' | 'onStop'>,
+): { context: StandInContext; options: K3sOptions } {
+  const root = invocation.env['K3S_DOUBLE_ROOT'] ?? ''
+  const log = makeLog(invocation.write)
   const flags = role === 'server' ? SERVER_FLAGS : AGENT_FLAGS
   const configFile = makePaths(root, DATA_DIR).config
   const options = readOptions(
-    { command: role, flags, given: started.given, env: started.env, configFile },
+    { command: role, flags, given: invocation.given, env: invocation.env, configFile },
     log,
   )
   const paths = makePaths(root, options.one('data-dir') ?? DATA_DIR)
   const node = (options.one('node-name') ?? hostname()).toLowerCase()
   return {
     options,
-    world: makeWorld({
-      version: started.version,
+    context: createStandInContext({
+      version: invocation.version,
       node,
       paths,
       settings: readSettings(paths.settings),
       log,
-      ...life,
+      ...lifecycle,
     }),
   }
 }
@@ -54,33 +54,33 @@ function nameProcess(role: string): void {
 }
 
 /** Runs `k3s server` or `k3s agent` until SIGTERM (exit code 0) or a fatal error (exit code 1). */
-export async function runNode(role: 'server' | 'agent', started: Started): Promise<number> {
+export async function runNode(role: 'server' | 'agent', invocation: Invocation): Promise<number> {
   const stop = new AbortController()
-  const { promise: told, resolve } = Promise.withResolvers<void>()
+  const { promise: signalled, resolve } = Promise.withResolvers<void>()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => resolve())
-  const ends: (() => Promise<void>)[] = []
-  const { world, options } = prepare(role, started, {
+  const cleanups: (() => Promise<void>)[] = []
+  const { context, options } = prepare(role, invocation, {
     stopping: stop.signal,
-    onStop: (end) => void ends.push(end),
+    onStop: (end) => void cleanups.push(end),
   })
   nameProcess(role)
   const ready = (): void => {
-    notifyReady(started.env)
-    world.note({ event: 'ready', role })
-    world.reached('after-ready')
+    notifyReady(invocation.env)
+    context.note({ event: 'ready', role })
+    context.reached('after-ready')
   }
-  const run = role === 'server' ? runServer(world, options, ready) : runAgent(world, options, ready)
+  const run = role === 'server' ? runServer(context, options, ready) : runAgent(context, options, ready)
   const failed = run.then(
     () => new Promise<never>(() => undefined),
     (error: unknown) => error,
   )
-  const ended = await Promise.race([told, failed])
+  const ended = await Promise.race([signalled, failed])
   stop.abort()
-  await Promise.all(ends.map((end) => end()))
-  if (ended instanceof Ended) return ended.code
-  if (ended instanceof Fatal) throw ended
-  if (ended instanceof Error) throw new Fatal(`Error: ${ended.message}`)
-  if (role === 'server') world.log('info', 'Closing database connections...')
-  world.note({ event: 'stop', role })
+  await Promise.all(cleanups.map((end) => end()))
+  if (ended instanceof ExitError) return ended.code
+  if (ended instanceof FatalError) throw ended
+  if (ended instanceof Error) throw new FatalError(`Error: ${ended.message}`)
+  if (role === 'server') context.log('info', 'Closing database connections...')
+  context.note({ event: 'stop', role })
   return 0
 }

@@ -1,20 +1,20 @@
 import { SNAPSHOT_FLAGS } from '../config/flags.ts'
 import { readOptions } from '../config/options.ts'
-import { messageOf, send } from '../agent/client.ts'
+import { statusMessageOf, sendRequest } from '../agent/client.ts'
 import { parseToken } from '../config/token.ts'
 import { readText } from '../files.ts'
-import { Fatal, makeLog } from '../log.ts'
+import { FatalError, makeLog } from '../log.ts'
 import { DATA_DIR, makePaths } from '../paths.ts'
-import type { Started } from './run-node.ts'
+import type { Invocation } from './run-node.ts'
 
 /**
  * Implements `k3s etcd-snapshot …` by calling the running server. Every subcommand fails, as it does on a
  * SQLite server.
  */
-export async function runSnapshot(started: Started): Promise<number> {
-  const log = makeLog(started.write)
-  const [, ...rest] = started.given
-  const paths = makePaths(started.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
+export async function runSnapshot(invocation: Invocation): Promise<number> {
+  const log = makeLog(invocation.write)
+  const [, ...rest] = invocation.given
+  const paths = makePaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
   readOptions(
     {
       command: 'etcd-snapshot',
@@ -26,13 +26,13 @@ export async function runSnapshot(started: Started): Promise<number> {
     log,
   )
   const token = readText(paths.token)
-  if (token === undefined) throw new Fatal(`Error: open ${paths.token}: no such file or directory`)
+  if (token === undefined) throw new FatalError(`Error: open ${paths.token}: no such file or directory`)
   const secret = parseToken(token.trim()).secret
-  const answer = await send(
+  const answer = await sendRequest(
     { url: 'https://127.0.0.1:6443', basic: `server:${secret}` },
     { method: 'POST', path: '/db/snapshot', body: '{}' },
   ).catch((error: unknown) => {
-    throw new Fatal(`Error: ${error instanceof Error ? error.message : String(error)}`)
+    throw new FatalError(`Error: ${error instanceof Error ? error.message : String(error)}`)
   })
-  throw new Fatal(`Error: see server log for details: ${messageOf(answer)}`)
+  throw new FatalError(`Error: see server log for details: ${statusMessageOf(answer)}`)
 }

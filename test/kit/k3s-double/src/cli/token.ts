@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import { Fatal } from '../log.ts'
+import { FatalError } from '../log.ts'
 
 const LETTERS = '0123456789abcdefghijklmnopqrstuvwxyz'
 const letters = (count: number): string =>
@@ -11,7 +11,7 @@ export function runToken(from: {
   readonly out: (text: string) => void
 }): number {
   if (from.given[0] !== 'generate')
-    throw new Fatal(`Error: this stand-in has no "token ${from.given[0] ?? ''}"`)
+    throw new FatalError(`Error: this stand-in has no "token ${from.given[0] ?? ''}"`)
   from.out(`${letters(6)}.${letters(16)}\n`)
   return 0
 }

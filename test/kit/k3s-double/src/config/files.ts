@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { parseDocument } from 'yaml'
 import { readText } from '../files.ts'
-import { Fatal } from '../log.ts'
+import { FatalError } from '../log.ts'
 import { goYamlMessage } from './yaml-error.ts'
 
 const asList = (value: unknown): unknown[] => {
@@ -37,16 +37,17 @@ function wrongShape(value: unknown): string {
 function parsePairs(file: string): [string, unknown][] {
   const document = parseDocument(readFileSync(file, 'utf8'))
   const problem = document.errors[0]
-  if (problem !== undefined) throw new Fatal(goYamlMessage(problem))
+  if (problem !== undefined) throw new FatalError(goYamlMessage(problem))
   const value: unknown = document.toJS()
   if (value === null || value === undefined) return []
-  if (typeof value !== 'object' || Array.isArray(value)) throw new Fatal(wrongShape(value))
+  if (typeof value !== 'object' || Array.isArray(value)) throw new FatalError(wrongShape(value))
   return Object.entries(value)
 }
 
 /**
  * Merges `config.yaml` and its drop-ins into `--key=value` arguments. Files are read alphabetically, the last
  * value wins, `key+` appends, and a list yields one argument per item.
+ *
  * @throws FatalError if the YAML is invalid
  */
 export function configArguments(file: string): string[] {

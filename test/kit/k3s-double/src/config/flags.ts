@@ -5,7 +5,7 @@ export type FlagKind = 'string' | 'bool' | 'int' | 'list' | 'duration'
 export type FlagTable = ReadonlyMap<string, FlagKind>
 
 /** Maps one-letter flags to their long names. */
-export const ALIASES: Readonly<Record<string, string>> = {
+export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   c: 'config',
   l: 'log',
   t: 'token',
@@ -16,7 +16,7 @@ export const ALIASES: Readonly<Record<string, string>> = {
 }
 
 /** Environment variables that set a flag when neither a config file nor the command line does. */
-export const ENVIRONMENT: Readonly<Record<string, string>> = {
+export const FLAG_BY_ENV_VAR: Readonly<Record<string, string>> = {
   K3S_TOKEN: 'token',
   K3S_TOKEN_FILE: 'token-file',
   K3S_URL: 'server',

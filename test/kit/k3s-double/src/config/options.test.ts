@@ -4,22 +4,22 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Log } from '../log.ts'
 import { SERVER_FLAGS } from './flags.ts'
-import { type Options, readOptions } from './options.ts'
+import { type K3sOptions, readOptions } from './options.ts'
 
-type Trial = {
+type Fixture = {
   readonly put: (name: string, text: string) => void
-  readonly read: (given?: readonly string[], env?: Readonly<Record<string, string>>) => Options
+  readonly read: (given?: readonly string[], env?: Readonly<Record<string, string>>) => K3sOptions
   readonly said: string[]
 }
 
-function trial(): Trial {
+function createFixture(): Fixture {
   const folder = mkdtempSync(join(tmpdir(), 'options-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   mkdirSync(join(folder, 'config.yaml.d'))
-  const said: string[] = []
-  const log: Log = (level, text) => said.push(`${level} ${text}`)
+  const message: string[] = []
+  const log: Log = (level, text) => message.push(`${level} ${text}`)
   return {
-    said,
+    said: message,
     put: (name, text) => writeFileSync(join(folder, name), text),
     read: (given = [], env = {}) =>
       readOptions(
@@ -31,7 +31,7 @@ function trial(): Trial {
 
 describe('k3s config files', () => {
   it('are merged in name order: the last value wins, and + appends', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', 'node-name: a\nnode-label: [x=1]\n')
     put('config.yaml.d/20.yaml', 'node-name: c\nnode-label+: [y=2]\n')
     put('config.yaml.d/10.yml', 'node-name: b\n')
@@ -41,23 +41,23 @@ describe('k3s config files', () => {
   })
 
   it('drop-ins work without a config.yaml', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml.d/10.yaml', 'protect-kernel-defaults: true\n')
     expect(read().on('protect-kernel-defaults')).toBe(true)
   })
 
   it('a later file replaces a list unless its key ends in +', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', 'disable: [traefik, servicelb]\n')
     put('config.yaml.d/10.yaml', 'disable: coredns\n')
     expect(read().all('disable')).toEqual(['coredns'])
   })
 
   it('an unknown key logs a warning and is skipped', () => {
-    const { put, read, said } = trial()
+    const { put, read, said: message } = createFixture()
     put('config.yaml', 'nosuch: 1\nnode-name: a\n')
     expect(read().one('node-name')).toBe('a')
-    expect(said).toEqual(['warning Unknown flag --nosuch found in config.yaml, skipping\n'])
+    expect(message).toEqual(['warning Unknown flag --nosuch found in config.yaml, skipping\n'])
   })
 
   it.each([
@@ -71,7 +71,7 @@ describe('k3s config files', () => {
       'yaml: unmarshal errors:\n  line 1: cannot unmarshal !!str `a` into yaml.MapItem\n  line 2: cannot unmarshal !!str `b` into yaml.MapItem',
     ],
   ])("invalid YAML %j fails with Go's error message", (text, message) => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', text)
     expect(() => read()).toThrow(message)
   })
@@ -79,7 +79,7 @@ describe('k3s config files', () => {
 
 describe('command line and environment', () => {
   it('the command line overrides files, and both override the environment', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', 'node-name: file\n')
     expect(read(['--node-name', 'line'], { K3S_NODE_NAME: 'env' }).one('node-name')).toBe('line')
     expect(read([], { K3S_NODE_NAME: 'env' }).one('node-name')).toBe('file')
@@ -87,13 +87,13 @@ describe('command line and environment', () => {
   })
 
   it('a command-line list appends to the list from files', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', 'node-label: [file=1]\n')
     expect(read(['--node-label', 'line=1']).all('node-label')).toEqual(['file=1', 'line=1'])
   })
 
   it('parses short flags, --flag=value and switches, and rejects unknown flags', () => {
-    const { read } = trial()
+    const { read } = createFixture()
     const options = read(['-s', 'https://a:6443', '--node-ip=10.0.0.1', '--cluster-init'])
     expect([options.one('server'), options.one('node-ip'), options.on('cluster-init')]).toEqual([
       'https://a:6443',
@@ -105,7 +105,7 @@ describe('command line and environment', () => {
   })
 
   it('masks secrets in the node-args output', () => {
-    const { put, read } = trial()
+    const { put, read } = createFixture()
     put('config.yaml', 'token: hush\nnode-ip: 10.0.0.1\n')
     expect(read(['--agent-token', 'hush']).shown).toEqual([
       'server',

@@ -1,24 +1,25 @@
 import { createHash, X509Certificate } from 'node:crypto'
 import { readText } from '../files.ts'
-import { Fatal } from '../log.ts'
-import type { Options } from './options.ts'
+import { FatalError } from '../log.ts'
+import type { K3sOptions } from './options.ts'
 
 /** A parsed k3s join token. `caHash` is empty for the short format. */
 export type JoinToken = { readonly caHash: string; readonly user: string; readonly secret: string }
 
 /**
  * Parses `K10<64 hex>::<user>:<secret>` or a bare secret.
+ *
  * @throws FatalError with the k3s message if the token is malformed
  */
 export function parseToken(text: string): JoinToken {
-  if (text === '') throw new Fatal('token must not be empty')
+  if (text === '') throw new FatalError('token must not be empty')
   if (!text.startsWith('K10')) return { caHash: '', user: '', secret: text }
   const cut = text.indexOf('::')
   const caHash = cut < 0 ? '' : text.slice(3, cut)
   const rest = cut < 0 ? text.slice(3) : text.slice(cut + 2)
-  if (caHash !== '' && caHash.length !== 64) throw new Fatal('invalid token CA hash length')
+  if (caHash !== '' && caHash.length !== 64) throw new FatalError('invalid token CA hash length')
   const colon = rest.indexOf(':')
-  if (colon < 0 || colon === rest.length - 1) throw new Fatal('invalid token format')
+  if (colon < 0 || colon === rest.length - 1) throw new FatalError('invalid token format')
   return { caHash, user: rest.slice(0, colon), secret: rest.slice(colon + 1) }
 }
 
@@ -45,10 +46,10 @@ export function caHashOf(pem: string): string {
  * Reads the token from `token` or `token-file` (or their `agent-` variants). Returns undefined if neither is
  * set.
  */
-export function tokenFrom(options: Options, prefix: '' | 'agent-'): string | undefined {
+export function tokenFrom(options: K3sOptions, prefix: '' | 'agent-'): string | undefined {
   const file = options.one(`${prefix}token-file`)
   if (file === undefined || file === '') return options.one(`${prefix}token`)
   const text = readText(file)
-  if (text === undefined) throw new Fatal(`Error: open ${file}: no such file or directory`)
+  if (text === undefined) throw new FatalError(`Error: open ${file}: no such file or directory`)
   return text.trim()
 }

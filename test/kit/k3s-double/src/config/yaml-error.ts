@@ -21,6 +21,6 @@ export function goYamlMessage(error: YAMLParseError): string {
       ? (KNOWN[error.code] ?? { text: "could not find expected ':'", by: 'scanner' })
       : { text: `did not find expected ',' or '${unclosed}'`, by: 'parser' }
   // Go counts lines from zero, omits line zero, and adds one only for scanner errors.
-  const shown = known.by === 'parser' ? line - 1 : line
-  return `yaml: ${line > 1 && shown > 0 ? `line ${shown}: ` : ''}${known.text}`
+  const reportedLine = known.by === 'parser' ? line - 1 : line
+  return `yaml: ${line > 1 && reportedLine > 0 ? `line ${reportedLine}: ` : ''}${known.text}`
 }

@@ -1,11 +1,11 @@
 import { createCipheriv, createDecipheriv, createHash, pbkdf2Sync, randomBytes } from 'node:crypto'
 import { existsSync, rmSync, statSync, utimesSync } from 'node:fs'
-import { failedToBootstrap, K3S_SAYS } from '../../../etcd-model/k3s-says.ts'
-import { readText, writeWhole } from '../files.ts'
-import { Fatal } from '../log.ts'
-import { AUTHORITIES } from '../pki/cluster-pki.ts'
-import { pause, type World } from '../world.ts'
-import type { Datastore, Entry } from './datastore.ts'
+import { bootstrapFailedMessage, K3S_ETCD_LOG } from '../../../etcd-model/k3s-says.ts'
+import { readText, writeAtomically } from '../files.ts'
+import { FatalError } from '../log.ts'
+import { CA_FILES } from '../pki/cluster-pki.ts'
+import { pause, type StandInContext } from '../world.ts'
+import type { Datastore, DatastoreEntry } from './datastore.ts'
 
 const LOCK_ATTEMPTS = 5
 
@@ -15,7 +15,7 @@ const keyOf = (secret: string): string =>
 const passKey = (secret: string, salt: string): Buffer => pbkdf2Sync(secret, salt, 4096, 32, 'sha1')
 
 /** Encrypts text under a token's secret: `<salt>:<base64 of nonce, ciphertext and tag>`. */
-export function seal(secret: string, text: string): string {
+export function encryptBootstrap(secret: string, text: string): string {
   const salt = randomBytes(8).toString('hex')
   const nonce = randomBytes(12)
   const cipher = createCipheriv('aes-256-gcm', passKey(secret, salt), nonce)
@@ -25,9 +25,10 @@ export function seal(secret: string, text: string): string {
 
 /**
  * Reverses `encryptBootstrap`.
+ *
  * @throws if the data was encrypted with another secret
  */
-export function unseal(secret: string, sealed: string): string {
+export function decryptBootstrap(secret: string, sealed: string): string {
   const [salt = '', body = ''] = sealed.split(':')
   const bytes = Buffer.from(body, 'base64')
   const decipher = createDecipheriv('aes-256-gcm', passKey(secret, salt), bytes.subarray(0, 12))
@@ -37,7 +38,7 @@ export function unseal(secret: string, sealed: string): string {
 
 /** The files in `server/tls` that the bootstrap data contains. */
 export const BOOTSTRAP_FILES = [
-  ...AUTHORITIES.flatMap(([file]) => [`${file}.crt`, `${file}.key`]),
+  ...CA_FILES.flatMap(([file]) => [`${file}.crt`, `${file}.key`]),
   'service.key',
 ]
 
@@ -45,54 +46,58 @@ export const BOOTSTRAP_FILES = [
  * Serializes the bootstrap files on this server's disk as a map from path in `server/tls` to content. This is
  * what is stored and sent to joining servers.
  */
-export const bootstrapText = (world: World): string =>
+export const bootstrapText = (context: StandInContext): string =>
   JSON.stringify(
-    Object.fromEntries(BOOTSTRAP_FILES.map((name) => [name, readText(`${world.paths.tls}/${name}`) ?? ''])),
+    Object.fromEntries(BOOTSTRAP_FILES.map((name) => [name, readText(`${context.paths.tls}/${name}`) ?? ''])),
   )
 
 /** Adds the current time, in seconds, to serialized bootstrap data. */
-const stamped = (text: string): string =>
+const withTimestamp = (text: string): string =>
   JSON.stringify({ ...(JSON.parse(text) as object), savedAt: Date.now() / 1000 })
 
 /** By how many seconds a file may be newer than the datastore's copy. */
-const SKEW = 3
+const MAX_SKEW_S = 3
 
 /**
  * Writes bootstrap data to disk. If the CAs on disk differ or are missing, `server/tls` is deleted first.
+ *
  * @throws FatalError if the files on disk are newer
  */
-export function restoreToDisk(world: World, text: string): void {
-  world.log('info', 'Reconciling bootstrap data between datastore and disk')
+export function restoreToDisk(context: StandInContext, text: string): void {
+  context.log('info', 'Reconciling bootstrap data between datastore and disk')
   const { savedAt = Date.now() / 1000, ...contents } = JSON.parse(text) as { readonly savedAt?: number }
   const files = Object.entries<string>(contents).map(([name, content]) => ({
-    path: `${world.paths.tls}/${name}`,
+    path: `${context.paths.tls}/${name}`,
     content,
   }))
-  const others = files.filter(({ path, content }) => readText(path) !== content).map(({ path }) => path)
-  if (others.length === 0) return
-  const newer = others.filter((path) => existsSync(path) && statSync(path).mtimeMs / 1000 >= savedAt + SKEW)
-  if (newer.length > 0) throw new Fatal(`${newer.join(', ')} ${K3S_SAYS.newer}`)
-  rmSync(world.paths.tls, { recursive: true, force: true })
+  const differing = files.filter(({ path, content }) => readText(path) !== content).map(({ path }) => path)
+  if (differing.length === 0) return
+  const newer = differing.filter(
+    (path) => existsSync(path) && statSync(path).mtimeMs / 1000 >= savedAt + MAX_SKEW_S,
+  )
+  if (newer.length > 0) throw new FatalError(`${newer.join(', ')} ${K3S_ETCD_LOG.newer}`)
+  rmSync(context.paths.tls, { recursive: true, force: true })
   for (const { path, content } of files) {
-    writeWhole(path, content, path.endsWith('.key') ? 0o600 : 0o644)
+    writeAtomically(path, content, path.endsWith('.key') ? 0o600 : 0o644)
     utimesSync(path, savedAt, savedAt)
   }
 }
 
 /**
  * Rebuilds `server/tls` from the datastore of an initialized server.
+ *
  * @throws FatalError if the bootstrap data is missing or was encrypted with another token
  */
-export function reconcile(
-  world: World,
-  found: readonly Pick<Entry, 'key' | 'value'>[],
+export function reconcileBootstrap(
+  context: StandInContext,
+  found: readonly Pick<DatastoreEntry, 'key' | 'value'>[],
   secret: string,
 ): void {
   const ours = found.find((entry) => entry.key === keyOf(secret))
   if (ours === undefined && found.length > 0)
-    throw new Fatal(failedToBootstrap(`failed to reconcile with local datastore: ${OTHER_TOKEN}`))
-  if (ours === undefined || ours.value === '') throw new Fatal(failedToBootstrap(K3S_SAYS.cut))
-  restoreToDisk(world, unseal(secret, ours.value))
+    throw new FatalError(bootstrapFailedMessage(`failed to reconcile with local datastore: ${OTHER_TOKEN}`))
+  if (ours === undefined || ours.value === '') throw new FatalError(bootstrapFailedMessage(K3S_ETCD_LOG.cut))
+  restoreToDisk(context, decryptBootstrap(secret, ours.value))
 }
 
 /**
@@ -100,7 +105,7 @@ export function reconcile(
  * holds it.
  */
 async function attempt(
-  world: World,
+  context: StandInContext,
   store: Datastore,
   secret: string,
 ): Promise<'locked' | 'loaded' | 'wait'> {
@@ -108,13 +113,13 @@ async function attempt(
   const found = await store.list('/bootstrap/')
   if (found.length === 0) {
     await store.put(key, '')
-    world.log('info', 'Bootstrap key locked for initial create')
+    context.log('info', 'Bootstrap key locked for initial create')
     return 'locked'
   }
   const ours = found.find((entry) => entry.key === key)
-  if (ours === undefined) throw new Fatal(failedToBootstrap(OTHER_TOKEN))
+  if (ours === undefined) throw new FatalError(bootstrapFailedMessage(OTHER_TOKEN))
   if (ours.value === '') return 'wait'
-  restoreToDisk(world, unseal(secret, ours.value))
+  restoreToDisk(context, decryptBootstrap(secret, ours.value))
   return 'loaded'
 }
 
@@ -125,22 +130,22 @@ const OTHER_TOKEN = 'bootstrap data already found and encrypted with different t
  * after five polls, `lockWaitMs` apart. With `firstStart: etcd` the start always fails instead.
  */
 export async function loadBootstrap(
-  world: World,
+  context: StandInContext,
   store: Datastore,
   secret: string,
 ): Promise<'fresh' | 'loaded'> {
-  for (let looks = 1; !world.stopping.aborted; looks += 1) {
-    const outcome = await attempt(world, store, secret)
+  for (let attempts = 1; !context.stopping.aborted; attempts += 1) {
+    const outcome = await attempt(context, store, secret)
     if (outcome !== 'wait') return outcome === 'locked' ? 'fresh' : 'loaded'
-    if (world.settings.firstStart === 'etcd') {
-      throw new Fatal(failedToBootstrap(K3S_SAYS.cut))
+    if (context.settings.firstStart === 'etcd') {
+      throw new FatalError(bootstrapFailedMessage(K3S_ETCD_LOG.cut))
     }
-    if (looks >= LOCK_ATTEMPTS) {
-      world.log('info', 'Bootstrap key lock timed out - deleting lock and retrying')
+    if (attempts >= LOCK_ATTEMPTS) {
+      context.log('info', 'Bootstrap key lock timed out - deleting lock and retrying')
       await store.remove(keyOf(secret))
-      looks = 0
-    } else world.log('info', 'Bootstrap key is locked - waiting for data to be populated by another server')
-    await pause(world, world.settings.lockWaitMs)
+      attempts = 0
+    } else context.log('info', 'Bootstrap key is locked - waiting for data to be populated by another server')
+    await pause(context, context.settings.lockWaitMs)
   }
   return 'loaded'
 }
@@ -149,32 +154,36 @@ export async function loadBootstrap(
  * Saves the CAs encrypted with the token's secret, so the datastore and the token are enough to rebuild
  * `server/tls`.
  */
-export async function saveBootstrap(world: World, store: Datastore, secret: string): Promise<void> {
-  world.log('info', 'Saving cluster bootstrap data to datastore')
-  const held = await store.get(keyOf(secret))
-  if (held !== undefined && held.value !== '') {
-    world.log('warning', 'Bootstrap key already exists')
+export async function saveBootstrap(
+  context: StandInContext,
+  store: Datastore,
+  secret: string,
+): Promise<void> {
+  context.log('info', 'Saving cluster bootstrap data to datastore')
+  const stored = await store.get(keyOf(secret))
+  if (stored !== undefined && stored.value !== '') {
+    context.log('warning', 'Bootstrap key already exists')
     return
   }
-  if (held !== undefined) world.log('info', 'Bootstrap key lock is held')
-  await store.put(keyOf(secret), seal(secret, stamped(bootstrapText(world))))
+  if (stored !== undefined) context.log('info', 'Bootstrap key lock is held')
+  await store.put(keyOf(secret), encryptBootstrap(secret, withTimestamp(bootstrapText(context))))
 }
 
 /** Reads and decrypts the bootstrap data for a token's secret. Returns null if there is none. */
 export async function readBootstrap(store: Datastore, secret: string): Promise<string | null> {
-  const held = await store.get(keyOf(secret))
-  return held === undefined || held.value === '' ? null : unseal(secret, held.value)
+  const stored = await store.get(keyOf(secret))
+  return stored === undefined || stored.value === '' ? null : decryptBootstrap(secret, stored.value)
 }
 
 /** Replaces the stored bootstrap data. Each server writes it to disk at its next start. */
 export async function replaceBootstrap(store: Datastore, secret: string, text: string): Promise<void> {
-  await store.put(keyOf(secret), seal(secret, stamped(text)))
+  await store.put(keyOf(secret), encryptBootstrap(secret, withTimestamp(text)))
 }
 
 /** Re-encrypts the stored bootstrap data with a new token's secret. */
 export async function rotateSecret(store: Datastore, secret: string, next: string): Promise<void> {
-  const held = await store.get(keyOf(secret))
-  if (held === undefined || secret === next) return
-  await store.put(keyOf(next), seal(next, unseal(secret, held.value)))
+  const stored = await store.get(keyOf(secret))
+  if (stored === undefined || secret === next) return
+  await store.put(keyOf(next), encryptBootstrap(next, decryptBootstrap(secret, stored.value)))
   await store.remove(keyOf(secret))
 }

@@ -1,5 +1,5 @@
 import { existsSync, renameSync } from 'node:fs'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 import type { Datastore } from './datastore.ts'
 import { openSqlite } from './sqlite.ts'
 
@@ -7,13 +7,13 @@ import { openSqlite } from './sqlite.ts'
  * Copies every object from `state.db` into etcd and renames the file to `state.db.migrated`. Does nothing if
  * the file doesn't exist.
  */
-export async function migrateToEtcd(world: World, store: Datastore): Promise<void> {
-  const file = `${world.paths.db}/state.db`
+export async function migrateToEtcd(context: StandInContext, store: Datastore): Promise<void> {
+  const file = `${context.paths.db}/state.db`
   if (!existsSync(file)) return
-  world.log('info', 'Migrating content from sqlite to etcd')
-  const old = await openSqlite(world.paths.db, () => undefined)
+  context.log('info', 'Migrating content from sqlite to etcd')
+  const old = await openSqlite(context.paths.db, () => undefined)
   for (const { key, value } of await old.list('/registry/')) {
-    world.log('info', `Migrating etcd key ${key}`)
+    context.log('info', `Migrating etcd key ${key}`)
     await store.put(key, value)
   }
   old.close()

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openSqlite } from './sqlite.ts'
-import { seal, unseal } from './bootstrap.ts'
+import { encryptBootstrap, decryptBootstrap } from './bootstrap.ts'
 
 const newFolder = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'kine-'))
@@ -40,8 +40,8 @@ it("a conditional write succeeds only against the key's current revision", async
 })
 
 it('bootstrap data can only be decrypted with the same token', () => {
-  const sealed = seal('secret', 'the authorities')
-  expect(unseal('secret', sealed)).toBe('the authorities')
-  expect(() => unseal('other', sealed)).toThrow(/authenticate/)
+  const sealed = encryptBootstrap('secret', 'the authorities')
+  expect(decryptBootstrap('secret', sealed)).toBe('the authorities')
+  expect(() => decryptBootstrap('other', sealed)).toThrow(/authenticate/)
   expect(sealed).not.toContain('authorities')
 })

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import type { Log } from '../log.ts'
-import type { Datastore, Entry } from './datastore.ts'
+import type { Datastore, DatastoreEntry } from './datastore.ts'
 
 const SCHEMA = `
 CREATE TABLE IF NOT EXISTS kine (
@@ -13,7 +13,7 @@ CREATE UNIQUE INDEX IF NOT EXISTS kine_name_prev_revision_uindex ON kine (name, 
 
 const NEWEST = `SELECT name, value, id, deleted FROM kine WHERE id IN (SELECT max(id) FROM kine WHERE name >= ? AND name < ? GROUP BY name) ORDER BY name`
 
-const toEntry = (row: Record<string, unknown>): Entry => ({
+const toEntry = (row: Record<string, unknown>): DatastoreEntry => ({
   key: String(row['name']),
   value: row['value'] instanceof Uint8Array ? Buffer.from(row['value']).toString() : '',
   revision: Number(row['id']),
@@ -24,12 +24,12 @@ function store(database: DatabaseSync): Datastore {
   const insert = database.prepare(
     'INSERT INTO kine (name, created, deleted, create_revision, prev_revision, lease, value) VALUES (?, ?, ?, ?, ?, 0, ?)',
   )
-  const live = (prefix: string, end: string): Entry[] =>
+  const live = (prefix: string, end: string): DatastoreEntry[] =>
     newest
       .all(prefix, end)
       .filter((row) => row['deleted'] === 0)
       .map(toEntry)
-  const get = (key: string): Entry | undefined => live(key, `${key}\u0000`)[0]
+  const get = (key: string): DatastoreEntry | undefined => live(key, `${key}\u0000`)[0]
   const write = (key: string, value: string, deleted: 0 | 1): number => {
     const before = newest.all(key, `${key}\u0000`)[0]
     const previous = before === undefined ? 0 : Number(before['id'])
@@ -55,6 +55,7 @@ function store(database: DatabaseSync): Datastore {
 
 /**
  * Opens `server/db/state.db` in WAL mode with kine's table.
+ *
  * @throws SQLite's error if the file is corrupt
  */
 export async function openSqlite(folder: string, log: Log): Promise<Datastore> {

@@ -1,10 +1,10 @@
 import { Agent, request } from 'node:https'
 import { isJson, type Json } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /** An error that etcd returned, as opposed to a transport failure. */
-export class EtcdRefusal extends Error {
+export class EtcdApiError extends Error {
   override readonly name = 'EtcdRefusal'
 }
 
@@ -23,8 +23,8 @@ const TIMEOUT_MS = 10_000
  * Creates a client for the local member (`https://127.0.0.1:2379`) or another one, authenticated with
  * `etcd/client.crt`.
  */
-export function etcdApi(world: World, url: string): EtcdApi {
-  const file = (name: string): string => readText(`${world.paths.tls}/etcd/${name}`) ?? ''
+export function etcdApi(context: StandInContext, url: string): EtcdApi {
+  const file = (name: string): string => readText(`${context.paths.tls}/etcd/${name}`) ?? ''
   const agent = new Agent({
     keepAlive: true,
     ca: file('server-ca.crt'),
@@ -46,7 +46,7 @@ function callOnce(agent: Agent, url: URL, body: string): Promise<Json> {
     response.on('error', reject)
     response.on('end', () => {
       try {
-        resolve(answered(response.statusCode ?? 0, Buffer.concat(chunks).toString()))
+        resolve(parseResponse(response.statusCode ?? 0, Buffer.concat(chunks).toString()))
       } catch (error) {
         reject(error instanceof Error ? error : new Error(String(error)))
       }
@@ -58,9 +58,9 @@ function callOnce(agent: Agent, url: URL, body: string): Promise<Json> {
   return promise
 }
 
-function answered(status: number, text: string): Json {
+function parseResponse(status: number, text: string): Json {
   const value: unknown = JSON.parse(text)
   if (!isJson(value)) throw new Error(`etcd answered ${text}`)
   if (status === 200) return value
-  throw new EtcdRefusal(typeof value['message'] === 'string' ? value['message'] : text)
+  throw new EtcdApiError(typeof value['message'] === 'string' ? value['message'] : text)
 }

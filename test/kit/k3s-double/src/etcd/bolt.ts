@@ -11,6 +11,7 @@ const pageAt = ({ bytes, pageSize }: File, id: number): Buffer => bytes.subarray
 
 /**
  * Returns the root bucket's page ID from the newer of the two meta pages.
+ *
  * @throws Error if neither meta page is valid
  */
 function rootOf({ bytes, pageSize }: File): number {
@@ -43,6 +44,7 @@ function* pairs(file: File, page: Buffer): Generator<BoltPair> {
 /**
  * Reads all pairs of one bucket of a bbolt file, in key order. Small buckets are stored inline in their
  * parent's page.
+ *
  * @throws Error if the bytes aren't a bbolt file
  */
 export function readBucket(bytes: Buffer, name: string): BoltPair[] {

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import type { Options } from '../config/options.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { makePaths } from '../paths.ts'
-import { makeWorld } from '../world.ts'
+import { createStandInContext } from '../world.ts'
 import { readSettings } from '../settings.ts'
-import { etcdArguments, keptName, writeEtcdConfig } from './config.ts'
+import { etcdArguments, ensureMemberName, writeEtcdConfig } from './config.ts'
 
-const optionsOf = (given: readonly string[]): Options => ({
+const optionsOf = (given: readonly string[]): K3sOptions => ({
   one: () => given.at(-1),
   all: (name) => (name === 'etcd-arg' ? given : []),
   on: () => false,
@@ -28,7 +28,7 @@ it('writes a config with a stable member name, in which etcd-arg overrides the d
   const root = mkdtempSync(join(tmpdir(), 'etcd-config-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   const paths = makePaths(root, '/var/lib/rancher/k3s')
-  const world = makeWorld({
+  const context = createStandInContext({
     version: 'v1',
     node: 'p1',
     paths,
@@ -37,11 +37,11 @@ it('writes a config with a stable member name, in which etcd-arg overrides the d
     onStop: () => undefined,
     stopping: new AbortController().signal,
   })
-  const name = keptName(world)
+  const name = ensureMemberName(context)
   expect(name).toMatch(/^p1-[0-9a-f]{8}$/)
-  expect(keptName(world)).toBe(name)
+  expect(ensureMemberName(context)).toBe(name)
   const file = writeEtcdConfig(
-    { world, options: optionsOf(['election-timeout=1000']), name, ip: '10.0.0.1' },
+    { context, options: optionsOf(['election-timeout=1000']), name, ip: '10.0.0.1' },
     { cluster: [`${name}=https://10.0.0.1:2380`], state: 'new' },
   )
   const written = readFileSync(file, 'utf8')

@@ -2,17 +2,17 @@ import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { stringify } from 'yaml'
 import { clientUrl, memberName, peerUrl, withPort } from '../../../etcd-model/member.ts'
-import type { Options } from '../config/options.ts'
-import { readText, writeWhole } from '../files.ts'
+import type { K3sOptions } from '../config/options.ts'
+import { readText, writeAtomically } from '../files.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /**
  * How an etcd member starts: its initial cluster (`name=url`, including itself) and whether that cluster
  * exists already. With `alone` it listens only on loopback, and with `forced` it reuses its data as the only
  * member.
  */
-export type Beginning = {
+export type EtcdStartOptions = {
   readonly cluster: readonly string[]
   readonly state: 'new' | 'existing'
   readonly alone?: boolean
@@ -20,37 +20,38 @@ export type Beginning = {
 }
 
 /** The name, node address and options of this server's etcd member. */
-export type MemberSelf = {
-  readonly world: World
-  readonly options: Options
+export type LocalMember = {
+  readonly context: StandInContext
+  readonly options: K3sOptions
   readonly name: string
   readonly ip: string
 }
 
 /** The directory with the member's data, configuration and name. */
-export const etcdFolder = (world: World): string => `${world.paths.db}/etcd`
+export const etcdFolder = (context: StandInContext): string => `${context.paths.db}/etcd`
 
 /** The marker file that a cluster reset leaves until the next start, so the reset isn't repeated. */
-export const resetFlag = (world: World): string => `${world.paths.db}/reset-flag`
+export const resetFlag = (context: StandInContext): string => `${context.paths.db}/reset-flag`
 
 /** Reads the member's name from `server/db/etcd/name`, generating it on first use. */
-export function keptName(world: World): string {
-  const file = `${etcdFolder(world)}/name`
-  const kept = readText(file)
-  if (kept !== undefined && kept !== '') return kept
-  const made = memberName(world.node, randomInt(2 ** 32))
-  writeWhole(file, made)
-  return made
+export function ensureMemberName(context: StandInContext): string {
+  const file = `${etcdFolder(context)}/name`
+  const stored = readText(file)
+  if (stored !== undefined && stored !== '') return stored
+  const generated = memberName(context.node, randomInt(2 ** 32))
+  writeAtomically(file, generated)
+  return generated
 }
 
 /** True if this server's etcd has run before, which means its write-ahead log exists. */
-export const isEtcdBegun = (world: World): boolean => existsSync(`${etcdFolder(world)}/member/wal`)
+export const isEtcdInitialized = (context: StandInContext): boolean =>
+  existsSync(`${etcdFolder(context)}/member/wal`)
 
-const tls = (world: World, pair: string, authority: string) => ({
-  'cert-file': `${world.paths.tls}/etcd/${pair}.crt`,
+const tls = (context: StandInContext, pair: string, authority: string) => ({
+  'cert-file': `${context.paths.tls}/etcd/${pair}.crt`,
   'client-cert-auth': true,
-  'key-file': `${world.paths.tls}/etcd/${pair}.key`,
-  'trusted-ca-file': `${world.paths.tls}/etcd/${authority}.crt`,
+  'key-file': `${context.paths.tls}/etcd/${pair}.key`,
+  'trusted-ca-file': `${context.paths.tls}/etcd/${authority}.crt`,
 })
 
 const typed = (value: string): string | number | boolean => {
@@ -59,7 +60,7 @@ const typed = (value: string): string | number | boolean => {
 }
 
 /** Converts `etcd-arg` options to etcd config values, which override the k3s defaults. */
-export const etcdArguments = (options: Options): Record<string, string | number | boolean> =>
+export const etcdArguments = (options: K3sOptions): Record<string, string | number | boolean> =>
   Object.fromEntries(
     options
       .all('etcd-arg')
@@ -74,34 +75,34 @@ export const etcdArguments = (options: Options): Record<string, string | number 
  * keys. `listen-client-http-urls` is omitted, because etcd 3.5 would then take port 2382 and stop serving
  * JSON on 2379, which members use to call each other.
  */
-export function writeEtcdConfig(self: MemberSelf, beginning: Beginning): string {
-  const { world, ip } = self
-  const own = beginning.alone === true ? [] : [ip]
+export function writeEtcdConfig(self: LocalMember, startOptions: EtcdStartOptions): string {
+  const { context, ip } = self
+  const own = startOptions.alone === true ? [] : [ip]
   const loopback = loopbackOf(ip)
   const config = {
     'advertise-client-urls': clientUrl(ip),
-    'client-transport-security': tls(world, 'server-client', 'server-ca'),
-    'data-dir': etcdFolder(world),
+    'client-transport-security': tls(context, 'server-client', 'server-ca'),
+    'data-dir': etcdFolder(context),
     'election-timeout': 5000,
     // This is on by default in this etcd version, but not when a config file is used.
     'enable-grpc-gateway': true,
     'experimental-initial-corrupt-check': true,
     'heartbeat-interval': 500,
     'initial-advertise-peer-urls': peerUrl(ip),
-    'initial-cluster': beginning.cluster.join(','),
-    'initial-cluster-state': beginning.state,
+    'initial-cluster': startOptions.cluster.join(','),
+    'initial-cluster-state': startOptions.state,
     'listen-client-urls': [loopback, ...own].map(clientUrl).join(','),
     'listen-metrics-urls': `http://${withPort(loopback, 2381)}`,
     'listen-peer-urls': [loopback, ...own].map(peerUrl).join(','),
     'log-outputs': ['stderr'],
     logger: 'zap',
     name: self.name,
-    'peer-transport-security': tls(world, 'peer-server-client', 'peer-ca'),
+    'peer-transport-security': tls(context, 'peer-server-client', 'peer-ca'),
     'snapshot-count': 10_000,
-    ...(beginning.forced === true ? { 'force-new-cluster': true } : {}),
+    ...(startOptions.forced === true ? { 'force-new-cluster': true } : {}),
     ...etcdArguments(self.options),
   }
-  const file = `${etcdFolder(world)}/config`
-  writeWhole(file, stringify(config))
+  const file = `${etcdFolder(context)}/config`
+  writeAtomically(file, stringify(config))
   return file
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /** A running etcd; `ended` resolves with its exit code, or null after a signal. */
 export type EtcdProcess = { readonly ended: Promise<number | null>; readonly stop: () => Promise<void> }
@@ -11,15 +11,15 @@ export type EtcdProcess = { readonly ended: Promise<number | null>; readonly sto
  */
 const SCRIPT = 'exec 3<&0 </dev/null; (read -r _ <&3; kill -KILL $$ 2>/dev/null) & exec 3<&-; exec "$@"'
 
-const PATIENCE_MS = 5000
+const STOP_TIMEOUT_MS = 5000
 
 /** Starts etcd with a config file. By default it logs to this process's output. */
 export function startEtcd(
-  world: World,
+  context: StandInContext,
   configFile: string,
   log: 'inherit' | 'ignore' = 'inherit',
 ): EtcdProcess {
-  const child = spawn('/bin/sh', ['-c', SCRIPT, 'etcd', world.settings.etcd, '--config-file', configFile], {
+  const child = spawn('/bin/sh', ['-c', SCRIPT, 'etcd', context.settings.etcd, '--config-file', configFile], {
     stdio: ['pipe', log, log],
   })
   const ended = once(child, 'exit').then(([code]: unknown[]) => {
@@ -31,9 +31,9 @@ export function startEtcd(
     stop: async () => {
       if (child.exitCode !== null || child.signalCode !== null) return
       child.kill('SIGTERM')
-      const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE_MS)
+      const killTimer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS)
       await ended
-      clearTimeout(late)
+      clearTimeout(killTimer)
     },
   }
 }

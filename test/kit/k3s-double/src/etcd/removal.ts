@@ -1,17 +1,17 @@
 import { existsSync, renameSync } from 'node:fs'
-import { K3S_SAYS } from '../../../etcd-model/k3s-says.ts'
-import { writeWhole } from '../files.ts'
-import { pause, type World } from '../world.ts'
+import { K3S_ETCD_LOG } from '../../../etcd-model/k3s-says.ts'
+import { writeAtomically } from '../files.ts'
+import { pause, type StandInContext } from '../world.ts'
 import { type EtcdApi, etcdApi } from './api.ts'
 import { etcdFolder } from './config.ts'
 import { listMembers } from './members.ts'
 
-const tombstone = (world: World): string => `${etcdFolder(world)}/tombstone`
+const tombstone = (context: StandInContext): string => `${etcdFolder(context)}/tombstone`
 
 /** True if the first reachable member doesn't list a member with this name. */
-async function isMissing(world: World, name: string, urls: readonly string[]): Promise<boolean> {
+async function isMissing(context: StandInContext, name: string, urls: readonly string[]): Promise<boolean> {
   for (const url of urls) {
-    const api = etcdApi(world, url)
+    const api = etcdApi(context, url)
     const members = await listMembers(api).catch(() => undefined)
     api.close()
     if (members !== undefined) return members.every((member) => member.name !== name)
@@ -19,49 +19,49 @@ async function isMissing(world: World, name: string, urls: readonly string[]): P
   return false
 }
 
-/**
- * If the other members no longer list this one, logs that and writes a tombstone, so the next start rejoins.
- */
-export async function noteRemoval(world: World, name: string, others: readonly string[]): Promise<boolean> {
-  if (!(await isMissing(world, name, others))) return false
-  writeWhole(tombstone(world), '')
-  world.log('info', K3S_SAYS.removed)
+/** If the other members no longer list this one, logs that and writes a tombstone, so the next start rejoins. */
+export async function markIfRemoved(
+  context: StandInContext,
+  name: string,
+  others: readonly string[],
+): Promise<boolean> {
+  if (!(await isMissing(context, name, others))) return false
+  writeAtomically(tombstone(context), '')
+  context.log('info', K3S_ETCD_LOG.removed)
   return true
 }
 
 /** True if this server's member was removed from its cluster. */
-export const hasTombstone = (world: World): boolean => existsSync(tombstone(world))
+export const hasTombstone = (context: StandInContext): boolean => existsSync(tombstone(context))
 
 /** Moves a removed member's data to a backup directory. */
-export function setRemovedAside(world: World): void {
-  world.log('info', K3S_SAYS.rejoins)
-  renameSync(etcdFolder(world), `${world.paths.db}/etcd-backup-${Math.floor(Date.now() / 1000)}`)
+export function backUpRemovedMemberData(context: StandInContext): void {
+  context.log('info', K3S_ETCD_LOG.rejoins)
+  renameSync(etcdFolder(context), `${context.paths.db}/etcd-backup-${Math.floor(Date.now() / 1000)}`)
 }
 
-async function removeOnce(world: World, api: EtcdApi, name: string): Promise<void> {
+async function removeOnce(context: StandInContext, api: EtcdApi, name: string): Promise<void> {
   const member = (await listMembers(api)).find((one) => one.name === name)
   if (member === undefined) return
-  world.log(
+  context.log(
     'info',
     `Removing name=${name} id=${member.id} address=${new URL(member.peerUrls[0] ?? '').hostname} from etcd`,
   )
   await api.call('/v3/cluster/member/remove', { ID: member.id })
-  world.note({ event: 'member-removed', name })
+  context.note({ event: 'member-removed', name })
 }
 
-/**
- * Removes a member by name, retrying every second, because etcd refuses shortly after peers have reconnected.
- */
-export async function removeMember(world: World, api: EtcdApi, name: string): Promise<void> {
-  while (!world.stopping.aborted) {
+/** Removes a member by name, retrying every second, because etcd refuses shortly after peers have reconnected. */
+export async function removeMember(context: StandInContext, api: EtcdApi, name: string): Promise<void> {
+  while (!context.stopping.aborted) {
     try {
-      return await removeOnce(world, api, name)
+      return await removeOnce(context, api, name)
     } catch (error) {
-      world.log(
+      context.log(
         'error',
         `error syncing member ${name}: handler managed-etcd-controller: ${String(error)}, requeuing`,
       )
     }
-    await pause(world, 1000)
+    await pause(context, 1000)
   }
 }

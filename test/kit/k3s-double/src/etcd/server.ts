@@ -1,19 +1,19 @@
-import { K3S_SAYS } from '../../../etcd-model/k3s-says.ts'
+import { K3S_ETCD_LOG } from '../../../etcd-model/k3s-says.ts'
 import { clientUrl } from '../../../etcd-model/member.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import { Ended, Fatal } from '../log.ts'
-import { pause, type World } from '../world.ts'
+import { ExitError, FatalError } from '../log.ts'
+import { pause, type StandInContext } from '../world.ts'
 import { type EtcdApi, etcdApi } from './api.ts'
-import { type Beginning, type MemberSelf, writeEtcdConfig } from './config.ts'
+import { type EtcdStartOptions, type LocalMember, writeEtcdConfig } from './config.ts'
 import { openGateway } from './gateway.ts'
-import { listMembers, readStatus } from './members.ts'
+import { listMembers, readMemberStatus } from './members.ts'
 import { startEtcd } from './process.ts'
-import { noteRemoval } from './removal.ts'
+import { markIfRemoved } from './removal.ts'
 
 /** A server's local etcd member. */
 export type EtcdServer = {
   readonly api: EtcdApi
-  readonly self: MemberSelf
+  readonly self: LocalMember
   /** Starts the member, and resolves once it is a voter with a leader. */
   readonly up: () => Promise<void>
   /** Rejects if etcd exits unexpectedly. */
@@ -26,60 +26,60 @@ export type EtcdServer = {
  * Returns the k3s log message for why the member isn't usable yet, or undefined if it is a voter and a quorum
  * read succeeds.
  */
-async function faultOf(world: World, api: EtcdApi): Promise<string | undefined> {
-  const status = await readStatus(api).catch(() => undefined)
-  if (status === undefined) return K3S_SAYS.silent
-  if (status.isLearner) return K3S_SAYS.notPromoted
+async function faultOf(context: StandInContext, api: EtcdApi): Promise<string | undefined> {
+  const status = await readMemberStatus(api).catch(() => undefined)
+  if (status === undefined) return K3S_ETCD_LOG.silent
+  if (status.isLearner) return K3S_ETCD_LOG.notPromoted
   const read = await api.call('/v3/kv/range', { key: 'AA==' }).catch((error: unknown) => error)
   if (read instanceof Error) return `Failed to test etcd connection: ${read.message}`
-  world.log(
+  context.log(
     'info',
     `Connected to etcd v${status.version} - datastore using ${status.used} of ${status.size} bytes`,
   )
   return undefined
 }
 
-async function untilVoter(world: World, api: EtcdApi): Promise<void> {
-  while (!world.stopping.aborted) {
-    const fault = await faultOf(world, api)
+async function untilVoter(context: StandInContext, api: EtcdApi): Promise<void> {
+  while (!context.stopping.aborted) {
+    const fault = await faultOf(context, api)
     if (fault === undefined) {
-      world.log('info', 'Connection to etcd is ready')
+      context.log('info', 'Connection to etcd is ready')
       return
     }
-    world.log('info', fault)
-    await pause(world, world.settings.etcdTestMs)
+    context.log('info', fault)
+    await pause(context, context.settings.etcdTestMs)
   }
-  throw new Ended(0)
+  throw new ExitError(0)
 }
 
-const FRESH_MS = 1000
-const PEERS_MS = 5000
+const LEADER_CACHE_MS = 1000
+const PEER_POLL_MS = 5000
 
 function leadership(api: EtcdApi): () => Promise<boolean> {
-  let known = { at: -FRESH_MS, leads: false }
+  let cached = { at: -LEADER_CACHE_MS, leads: false }
   return async () => {
-    if (performance.now() - known.at < FRESH_MS) return known.leads
-    const status = await readStatus(api).catch(() => undefined)
-    known = { at: performance.now(), leads: status !== undefined && status.leader === status.id }
-    return known.leads
+    if (performance.now() - cached.at < LEADER_CACHE_MS) return cached.leads
+    const status = await readMemberStatus(api).catch(() => undefined)
+    cached = { at: performance.now(), leads: status !== undefined && status.leader === status.id }
+    return cached.leads
   }
 }
 
 /** Polls the other members' URLs every five seconds, so they are still known after the local member stops. */
-function watchPeers(world: World, api: EtcdApi, ip: string): () => readonly string[] {
-  let known: readonly string[] = []
-  const keep = async (): Promise<void> => {
-    while (!world.stopping.aborted) {
+function watchPeers(context: StandInContext, api: EtcdApi, ip: string): () => readonly string[] {
+  let cached: readonly string[] = []
+  const poll = async (): Promise<void> => {
+    while (!context.stopping.aborted) {
       const members = await listMembers(api).catch(() => [])
       const others = members
         .flatMap((member) => (member.isLearner ? [] : member.clientUrls))
         .filter((url) => new URL(url).hostname !== ip)
-      if (members.length > 0) known = others
-      await pause(world, PEERS_MS)
+      if (members.length > 0) cached = others
+      await pause(context, PEER_POLL_MS)
     }
   }
-  void keep()
-  return () => known
+  void poll()
+  return () => cached
 }
 
 /**
@@ -87,26 +87,26 @@ function watchPeers(world: World, api: EtcdApi, ip: string): () => readonly stri
  * the known peers and the client URLs in `others` are asked whether the member was removed.
  */
 export function etcdServer(
-  self: MemberSelf,
-  begin: () => Promise<Beginning>,
+  self: LocalMember,
+  begin: () => Promise<EtcdStartOptions>,
   others: readonly string[] = [],
 ): EtcdServer {
-  const { world } = self
-  const api = etcdApi(world, clientUrl(loopbackOf(self.ip)))
+  const { context } = self
+  const api = etcdApi(context, clientUrl(loopbackOf(self.ip)))
   const { promise: broken, reject } = Promise.withResolvers<never>()
   broken.catch(() => undefined)
   const up = async (): Promise<void> => {
-    const etcd = startEtcd(world, writeEtcdConfig(self, await begin()))
-    world.onStop(etcd.stop)
-    const peers = watchPeers(world, api, self.ip)
+    const etcd = startEtcd(context, writeEtcdConfig(self, await begin()))
+    context.onStop(etcd.stop)
+    const peers = watchPeers(context, api, self.ip)
     void etcd.ended.then(async (code) => {
       // A SIGTERM for the whole unit reaches etcd first.
-      await pause(world, 500)
-      const removed = await noteRemoval(world, self.name, [...peers(), ...others])
-      if (!removed) reject(new Fatal(`etcd exited: ${code === null ? 'signal' : `exit status ${code}`}`))
+      await pause(context, 500)
+      const removed = await markIfRemoved(context, self.name, [...peers(), ...others])
+      if (!removed) reject(new FatalError(`etcd exited: ${code === null ? 'signal' : `exit status ${code}`}`))
     })
     await openGateway(loopbackOf(self.ip))
-    await untilVoter(world, api)
+    await untilVoter(context, api)
   }
   return { api, self, up, broken, leads: leadership(api) }
 }

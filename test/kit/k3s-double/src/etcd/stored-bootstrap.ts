@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 import { etcdFolder } from './config.ts'
 
 /** A key and value as stored in an etcd member's database file. */
-export type Stored = { readonly key: string; readonly value: string }
+export type StoredRecord = { readonly key: string; readonly value: string }
 
 const PREFIX = '/bootstrap/'
 const KEY_BYTES = PREFIX.length + 12
@@ -19,18 +19,16 @@ function varint(bytes: Buffer, at: number): { readonly value: number; readonly e
   return { value, end: bytes.length }
 }
 
-/**
- * Reads the value (field 5) and modification revision (field 3) of the etcd record whose key ends at `at`.
- */
-function valueBehind(bytes: Buffer, at: number): { readonly value: string; readonly changed: number } {
-  let [place, changed] = [at, 0]
-  while ([0x10, 0x18, 0x20].includes(bytes[place] ?? 0)) {
-    const number = varint(bytes, place + 1)
-    if (bytes[place] === 0x18) changed = number.value
-    place = number.end
+/** Reads the value (field 5) and modification revision (field 3) of the etcd record whose key ends at `at`. */
+function readValueAfterKey(bytes: Buffer, at: number): { readonly value: string; readonly changed: number } {
+  let [offset, changed] = [at, 0]
+  while ([0x10, 0x18, 0x20].includes(bytes[offset] ?? 0)) {
+    const number = varint(bytes, offset + 1)
+    if (bytes[offset] === 0x18) changed = number.value
+    offset = number.end
   }
-  if (bytes[place] !== 0x2a) return { value: '', changed }
-  const { value, end } = varint(bytes, place + 1)
+  if (bytes[offset] !== 0x2a) return { value: '', changed }
+  const { value, end } = varint(bytes, offset + 1)
   return { value: bytes.toString('utf8', end, end + value), changed }
 }
 
@@ -38,14 +36,14 @@ function valueBehind(bytes: Buffer, at: number): { readonly value: string; reado
  * Finds every bootstrap record in a member's database file, newest first. Values are never split, because
  * large ones use contiguous pages.
  */
-export function bootstrapRecords(bytes: Buffer): Stored[] {
-  const found: (Stored & { readonly changed: number })[] = []
+export function bootstrapRecords(bytes: Buffer): StoredRecord[] {
+  const found: (StoredRecord & { readonly changed: number })[] = []
   for (let at = bytes.indexOf(PREFIX); at >= 0; at = bytes.indexOf(PREFIX, at + 1)) {
     const isKey = bytes[at - 2] === 0x0a && bytes[at - 1] === KEY_BYTES
     if (isKey)
       found.push({
         key: bytes.toString('utf8', at, at + KEY_BYTES),
-        ...valueBehind(bytes, at + KEY_BYTES),
+        ...readValueAfterKey(bytes, at + KEY_BYTES),
       })
   }
   return found.toSorted((a, b) => b.changed - a.changed).map(({ key, value }) => ({ key, value }))
@@ -53,11 +51,12 @@ export function bootstrapRecords(bytes: Buffer): Stored[] {
 
 /**
  * Reads a stopped member's bootstrap data from its files, which needs neither etcd nor a quorum.
+ *
  * @throws Error if there is no database yet
  */
-export function storedBootstrap(world: World): Stored[] {
+export function readStoredBootstrap(context: StandInContext): StoredRecord[] {
   try {
-    return bootstrapRecords(readFileSync(`${etcdFolder(world)}/member/snap/db`))
+    return bootstrapRecords(readFileSync(`${etcdFolder(context)}/member/snap/db`))
   } catch {
     throw new Error('failed to create temporary datastore client: failed to read consistent index')
   }

@@ -4,7 +4,7 @@ import { readBucket } from './bolt.ts'
 /** A key and its latest value in an etcd snapshot. */
 export type StoredEntry = { readonly key: string; readonly value: string }
 
-const BYTES = 2
+const WIRE_TYPE_BYTES = 2
 
 function varint(bytes: Buffer, from: number): { readonly value: number; readonly end: number } {
   let value = 0
@@ -22,21 +22,24 @@ function byteFields(bytes: Buffer): Map<number, Buffer> {
   for (let at = 0; at < bytes.length;) {
     const tag = varint(bytes, at)
     const next = varint(bytes, tag.end)
-    if ((tag.value & 7) === BYTES) found.set(tag.value >> 3, bytes.subarray(next.end, next.end + next.value))
-    at = (tag.value & 7) === BYTES ? next.end + next.value : next.end
+    if ((tag.value & 7) === WIRE_TYPE_BYTES)
+      found.set(tag.value >> 3, bytes.subarray(next.end, next.end + next.value))
+    at = (tag.value & 7) === WIRE_TYPE_BYTES ? next.end + next.value : next.end
   }
   return found
 }
 
-const SUM = 32
+const CHECKSUM_BYTES = 32
 
 /**
  * Verifies a snapshot's trailing SHA-256 and returns the database without it.
+ *
  * @throws Error with etcd's message if the checksum is missing or wrong
  */
-export function checkedSnapshot(bytes: Buffer): Buffer {
-  if (bytes.length % 512 !== SUM) throw new Error('snapshot missing hash but --skip-hash-check=false')
-  const [database, sum] = [bytes.subarray(0, -SUM), bytes.subarray(-SUM)]
+export function verifySnapshot(bytes: Buffer): Buffer {
+  if (bytes.length % 512 !== CHECKSUM_BYTES)
+    throw new Error('snapshot missing hash but --skip-hash-check=false')
+  const [database, sum] = [bytes.subarray(0, -CHECKSUM_BYTES), bytes.subarray(-CHECKSUM_BYTES)]
   const got = createHash('sha256').update(database).digest()
   if (!got.equals(sum))
     throw new Error(`expected sha256 [${[...sum].join(' ')}], got [${[...got].join(' ')}]`)
@@ -47,7 +50,7 @@ export function checkedSnapshot(bytes: Buffer): Buffer {
  * Returns the latest value of each key that still exists. Revisions are stored in order, and a deletion has a
  * `t` after its revision.
  */
-export function storedEntries(database: Buffer): StoredEntry[] {
+export function readStoredEntries(database: Buffer): StoredEntry[] {
   const newest = new Map<string, string | undefined>()
   for (const { key: revision, value } of readBucket(database, 'key')) {
     const fields = byteFields(value)

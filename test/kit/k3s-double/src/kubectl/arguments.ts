@@ -1,7 +1,7 @@
 import { KubectlError } from './connect.ts'
 
 /** A parsed kubectl command line. */
-export type Given = { readonly words: readonly string[]; readonly flags: ReadonlyMap<string, string> }
+export type KubectlArgs = { readonly words: readonly string[]; readonly flags: ReadonlyMap<string, string> }
 
 const SHORT: Readonly<Record<string, string>> = {
   o: 'output',
@@ -44,10 +44,10 @@ function readFlag(word: string): Flag {
  * Splits a command line into positional arguments and flags (`--a=b`, `--a b`, `-o json`, `-ojson`,
  * switches).
  */
-export function readGiven(given: readonly string[]): Given {
+export function parseKubectlArgs(argv: readonly string[]): KubectlArgs {
   const words: string[] = []
   const flags = new Map<string, string>()
-  const rest = [...given]
+  const rest = [...argv]
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (!word.startsWith('-') || word === '-') {
       words.push(word)

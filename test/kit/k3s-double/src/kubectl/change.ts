@@ -1,31 +1,31 @@
-import { parseObject, part } from '../api/kube-object.ts'
-import type { Given } from './arguments.ts'
-import { ask, KubectlError } from './connect.ts'
-import { findResource, pathOf, type Session } from './session.ts'
+import { parseObject, objectAt } from '../api/kube-object.ts'
+import type { KubectlArgs } from './arguments.ts'
+import { kubectlRequest, KubectlError } from './connect.ts'
+import { findResource, resourcePath, type KubectlSession } from './session.ts'
 
-const patchNode = (session: Session, name: string, value: unknown): Promise<unknown> =>
-  ask(
+const patchNode = (session: KubectlSession, name: string, value: unknown): Promise<unknown> =>
+  kubectlRequest(
     session.access,
     { method: 'PATCH', path: `/api/v1/nodes/${name}`, body: JSON.stringify(value) },
     'patch nodes',
   )
 
 /** Cordons or uncordons a Node, and returns kubectl's output line. */
-export async function setCordon(session: Session, name: string, on: boolean): Promise<string> {
-  const answer = await ask(session.access, { path: `/api/v1/nodes/${name}` }, 'get nodes')
-  const already = (part(JSON.parse(answer.body), 'spec')['unschedulable'] === true) === on
+export async function setCordon(session: KubectlSession, name: string, on: boolean): Promise<string> {
+  const answer = await kubectlRequest(session.access, { path: `/api/v1/nodes/${name}` }, 'get nodes')
+  const already = (objectAt(JSON.parse(answer.body), 'spec')['unschedulable'] === true) === on
   if (!already) await patchNode(session, name, { spec: { unschedulable: on ? true : null } })
   return `node/${name} ${already ? 'already ' : ''}${on ? 'cordoned' : 'uncordoned'}\n`
 }
 
 /** `kubectl cordon|uncordon NODE…`. */
-export async function changeNode(session: Session, given: Given, on: boolean): Promise<void> {
-  for (const name of given.words) session.out(await setCordon(session, name, on))
+export async function cordonNodes(session: KubectlSession, args: KubectlArgs, on: boolean): Promise<void> {
+  for (const name of args.words) session.out(await setCordon(session, name, on))
 }
 
 /** `kubectl label node NODE key=value key-`. */
-export async function labelNode(session: Session, given: Given): Promise<void> {
-  const [type = '', name = '', ...changes] = given.words
+export async function labelNode(session: KubectlSession, args: KubectlArgs): Promise<void> {
+  const [type = '', name = '', ...changes] = args.words
   if (findResource(type).name !== 'nodes') throw new KubectlError('error: this stand-in labels nodes only')
   const labels = new Map(
     changes.map((text) =>
@@ -37,22 +37,22 @@ export async function labelNode(session: Session, given: Given): Promise<void> {
 }
 
 /** `kubectl patch node NODE --type=merge --patch=JSON`. */
-export async function patchObject(session: Session, given: Given): Promise<void> {
-  const [type = '', name = ''] = given.words
-  if (findResource(type).name !== 'nodes' || given.flags.get('type') !== 'merge')
+export async function patchObject(session: KubectlSession, args: KubectlArgs): Promise<void> {
+  const [type = '', name = ''] = args.words
+  if (findResource(type).name !== 'nodes' || args.flags.get('type') !== 'merge')
     throw new KubectlError('error: this stand-in makes merge patches of nodes only')
-  await patchNode(session, name, JSON.parse(given.flags.get('patch') ?? '{}'))
+  await patchNode(session, name, JSON.parse(args.flags.get('patch') ?? '{}'))
   session.out(`node/${name} patched\n`)
 }
 
 /** Deletes one object. Returns false if it doesn't exist and `mayBeAbsent` is set. */
 async function erase(
-  session: Session,
-  { path, about }: { readonly path: string; readonly about: string },
+  session: KubectlSession,
+  { path, about: operation }: { readonly path: string; readonly about: string },
   mayBeAbsent: boolean,
 ): Promise<boolean> {
   try {
-    await ask(session.access, { method: 'DELETE', path }, about)
+    await kubectlRequest(session.access, { method: 'DELETE', path }, operation)
     return true
   } catch (error) {
     if (mayBeAbsent && error instanceof KubectlError && error.message.includes('NotFound')) return false
@@ -61,13 +61,13 @@ async function erase(
 }
 
 /** `kubectl delete TYPE NAME… [--ignore-not-found]`. */
-export async function deleteObjects(session: Session, given: Given): Promise<void> {
-  const [type = '', ...names] = given.words
+export async function deleteObjects(session: KubectlSession, args: KubectlArgs): Promise<void> {
+  const [type = '', ...names] = args.words
   const resource = findResource(type)
   for (const name of names) {
-    const path = pathOf(resource, given.flags.get('namespace') ?? 'default', name)
+    const path = resourcePath(resource, args.flags.get('namespace') ?? 'default', name)
     if (
-      !(await erase(session, { path, about: `delete ${resource.name}` }, given.flags.has('ignore-not-found')))
+      !(await erase(session, { path, about: `delete ${resource.name}` }, args.flags.has('ignore-not-found')))
     )
       continue
     session.out(`${resource.kind.toLowerCase()} "${name}" deleted\n`)
@@ -75,20 +75,20 @@ export async function deleteObjects(session: Session, given: Given): Promise<voi
 }
 
 /** `kubectl create configmap NAME [--from-literal k=v]` and `kubectl create namespace NAME`. */
-export async function createObject(session: Session, given: Given): Promise<void> {
-  const [type = '', name = ''] = given.words
+export async function createObject(session: KubectlSession, args: KubectlArgs): Promise<void> {
+  const [type = '', name = ''] = args.words
   const resource = findResource(type)
   if (resource.name !== 'configmaps' && resource.name !== 'namespaces')
     throw new KubectlError(`error: this stand-in cannot create ${type}`)
-  const [key = '', ...value] = (given.flags.get('from-literal') ?? '').split('=')
+  const [key = '', ...value] = (args.flags.get('from-literal') ?? '').split('=')
   const body = parseObject(
     JSON.stringify({ metadata: { name }, ...(key === '' ? {} : { data: { [key]: value.join('=') } }) }),
   )
-  await ask(
+  await kubectlRequest(
     session.access,
     {
       method: 'POST',
-      path: pathOf(resource, given.flags.get('namespace') ?? 'default'),
+      path: resourcePath(resource, args.flags.get('namespace') ?? 'default'),
       body: JSON.stringify(body),
     },
     `create ${resource.name}`,

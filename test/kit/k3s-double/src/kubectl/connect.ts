@@ -1,6 +1,12 @@
 import { parse } from 'yaml'
-import { type Access, type Answered, type Ask, messageOf, send } from '../agent/client.ts'
-import { isJson, part, partList } from '../api/kube-object.ts'
+import {
+  type ServerAccess,
+  type ClientResponse,
+  type ClientRequest,
+  statusMessageOf,
+  sendRequest,
+} from '../agent/client.ts'
+import { isJson, objectAt, objectListAt } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
 
 /** A kubectl failure: printed as it is on standard error, exit code 1. */
@@ -12,7 +18,7 @@ const decoded = (value: unknown): string =>
   typeof value === 'string' ? Buffer.from(value, 'base64').toString() : ''
 
 /** Reads an administrator's kubeconfig of k3s's shape: one cluster, one user with a client certificate. */
-export function readAccess(file: string): Access {
+export function readKubeconfigAccess(file: string): ServerAccess {
   const text = readText(file)
   if (text === undefined)
     throw new KubectlError(
@@ -21,10 +27,10 @@ export function readAccess(file: string): Access {
   const document: unknown = parse(text)
   if (!isJson(document))
     throw new KubectlError(`error: error loading config file "${file}": not a kubeconfig`)
-  const [cluster] = partList(document, 'clusters')
-  const [user] = partList(document, 'users')
-  const at = part(cluster, 'cluster')
-  const who = part(user, 'user')
+  const [cluster] = objectListAt(document, 'clusters')
+  const [user] = objectListAt(document, 'users')
+  const at = objectAt(cluster, 'cluster')
+  const who = objectAt(user, 'user')
   return {
     url: String(at['server']),
     ca: decoded(at['certificate-authority-data']),
@@ -33,8 +39,12 @@ export function readAccess(file: string): Access {
 }
 
 /** Sends a request, and converts failures to kubectl's error messages. */
-export async function ask(access: Access, what: Ask, about: string): Promise<Answered> {
-  const answer = await send(access, what).catch((error: unknown) => {
+export async function kubectlRequest(
+  access: ServerAccess,
+  request: ClientRequest,
+  operation: string,
+): Promise<ClientResponse> {
+  const response = await sendRequest(access, request).catch((error: unknown) => {
     const text = error instanceof Error ? error.message : String(error)
     if (!text.includes('connection refused'))
       throw new KubectlError(`Unable to connect to the server: ${text.replace(/^.*?": /, '')}`)
@@ -43,14 +53,14 @@ export async function ask(access: Access, what: Ask, about: string): Promise<Ans
       `The connection to the server ${host} was refused - did you specify the right host or port?`,
     )
   })
-  if (answer.status < 400) return answer
-  throw new KubectlError(refusal(answer, about))
+  if (response.status < 400) return response
+  throw new KubectlError(refusal(response, operation))
 }
 
-function refusal(answer: Answered, about: string): string {
-  if (answer.status === 401) return 'error: You must be logged in to the server (Unauthorized)'
-  if (answer.status === 503)
-    return `Error from server (ServiceUnavailable): the server is currently unable to handle the request (${about})`
-  const reason = /"reason":\s*"(\w+)"/.exec(answer.body)?.[1] ?? 'InternalError'
-  return `Error from server (${reason}): ${messageOf(answer).replaceAll('\\"', '"')}`
+function refusal(response: ClientResponse, operation: string): string {
+  if (response.status === 401) return 'error: You must be logged in to the server (Unauthorized)'
+  if (response.status === 503)
+    return `Error from server (ServiceUnavailable): the server is currently unable to handle the request (${operation})`
+  const reason = /"reason":\s*"(\w+)"/.exec(response.body)?.[1] ?? 'InternalError'
+  return `Error from server (${reason}): ${statusMessageOf(response).replaceAll('\\"', '"')}`
 }

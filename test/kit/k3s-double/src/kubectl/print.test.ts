@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { readGiven } from './arguments.ts'
-import { age, jsonPath, nodeTable, printJson, table } from './print.ts'
+import { parseKubectlArgs } from './arguments.ts'
+import { formatAge, jsonPath, nodeTable, printJson, formatTable } from './print.ts'
 
 it('parses positional arguments, flags and switches', () => {
-  const { words, flags } = readGiven([
+  const { words, flags } = parseKubectlArgs([
     'get',
     'nodes',
     '-A',
@@ -21,7 +21,7 @@ it('parses positional arguments, flags and switches', () => {
     selector: 'x=1',
     'no-headers': 'true',
   })
-  expect(() => readGiven(['-Z'])).toThrow("unknown shorthand flag: 'Z'")
+  expect(() => parseKubectlArgs(['-Z'])).toThrow("unknown shorthand flag: 'Z'")
 })
 
 it.each([
@@ -33,7 +33,7 @@ it.each([
   [86_400 * 3, '3d'],
 ])('formats an age of %i s as %s', (seconds, text) => {
   const now = Date.parse('2026-11-21T00:00:00Z')
-  expect(age(new Date(now - seconds * 1000).toISOString(), now)).toBe(text)
+  expect(formatAge(new Date(now - seconds * 1000).toISOString(), now)).toBe(text)
 })
 
 it('sorts keys and joins jsonpath values', () => {
@@ -60,7 +60,7 @@ it('formats the Node table like kubectl', () => {
     spec: { unschedulable: true },
     status: { conditions: [{ type: 'Ready', status: 'True' }], nodeInfo: { kubeletVersion: 'v1' } },
   }
-  expect(table(nodeTable([node], false))).toMatch(
+  expect(formatTable(nodeTable([node], false))).toMatch(
     /^NAME +STATUS +ROLES +AGE +VERSION\np1 +Ready,SchedulingDisabled +control-plane +\d+s +v1\n$/,
   )
 })

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml'
-import { isJson, type KubeObject, part, partList, word } from '../api/kube-object.ts'
-import { isReady, nameOf } from '../kubelet/node-object.ts'
+import { isJson, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import { isNodeReady, nodeNameOf } from '../kubelet/node-object.ts'
 
 const ordered = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(ordered)
@@ -24,7 +24,7 @@ export const asList = (items: readonly KubeObject[]): unknown => ({
 })
 
 /** An age such as `12s`, `5m10s`, `3h`. */
-export function age(created: unknown, now = Date.now()): string {
+export function formatAge(created: unknown, now = Date.now()): string {
   const seconds = Math.max(0, Math.floor((now - Date.parse(String(created))) / 1000))
   if (seconds < 120) return `${seconds}s`
   if (seconds < 600) return `${Math.floor(seconds / 60)}m${seconds % 60}s`
@@ -33,7 +33,7 @@ export function age(created: unknown, now = Date.now()): string {
 }
 
 /** Columns padded to their widest cell, three spaces apart. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => (row[column] ?? '').length)),
   )
@@ -46,31 +46,34 @@ export function table(rows: readonly (readonly string[])[]): string {
 }
 
 const address = (node: KubeObject, type: string): string =>
-  word(partList(node, 'status', 'addresses').find((one) => one['type'] === type)?.['address'], '<none>')
+  stringOr(
+    objectListAt(node, 'status', 'addresses').find((one) => one['type'] === type)?.['address'],
+    '<none>',
+  )
 
 function nodeRow(node: KubeObject, wide: boolean): string[] {
-  const labels = Object.keys(part(node, 'metadata', 'labels'))
+  const labels = Object.keys(objectAt(node, 'metadata', 'labels'))
   const roles = labels
     .filter((label) => label.startsWith('node-role.kubernetes.io/'))
     .map((label) => label.slice(24))
     .sort()
-  const state = `${isReady(node) ? 'Ready' : 'NotReady'}${part(node, 'spec')['unschedulable'] === true ? ',SchedulingDisabled' : ''}`
-  const info = part(node, 'status', 'nodeInfo')
+  const state = `${isNodeReady(node) ? 'Ready' : 'NotReady'}${objectAt(node, 'spec')['unschedulable'] === true ? ',SchedulingDisabled' : ''}`
+  const info = objectAt(node, 'status', 'nodeInfo')
   const first = [
-    nameOf(node),
+    nodeNameOf(node),
     state,
     roles.length === 0 ? '<none>' : roles.join(','),
-    age(node.metadata['creationTimestamp']),
-    word(info['kubeletVersion']),
+    formatAge(node.metadata['creationTimestamp']),
+    stringOr(info['kubeletVersion']),
   ]
   if (!wide) return first
   return [
     ...first,
     address(node, 'InternalIP'),
     address(node, 'ExternalIP'),
-    word(info['osImage']),
-    word(info['kernelVersion']),
-    word(info['containerRuntimeVersion']),
+    stringOr(info['osImage']),
+    stringOr(info['kernelVersion']),
+    stringOr(info['containerRuntimeVersion']),
   ]
 }
 
@@ -83,9 +86,9 @@ export function nodeTable(nodes: readonly KubeObject[], wide: boolean): string[]
 /** Builds the table for resources other than Nodes: the namespace if requested, the name and the age. */
 export function plainTable(items: readonly KubeObject[], allNamespaces: boolean): string[][] {
   const rows = items.map((item) => [
-    ...(allNamespaces ? [word(item.metadata['namespace'])] : []),
+    ...(allNamespaces ? [stringOr(item.metadata['namespace'])] : []),
     item.metadata.name,
-    age(item.metadata['creationTimestamp']),
+    formatAge(item.metadata['creationTimestamp']),
   ])
   return [[...(allNamespaces ? ['NAMESPACE'] : []), 'NAME', 'AGE'], ...rows]
 }

@@ -1,10 +1,10 @@
-import type { Access } from '../agent/client.ts'
+import type { ServerAccess } from '../agent/client.ts'
 import { RESOURCES, type Resource } from '../api/resources.ts'
 import { KubectlError } from './connect.ts'
 
 /** The connection and output that every kubectl verb receives. */
-export type Session = {
-  readonly access: Access
+export type KubectlSession = {
+  readonly access: ServerAccess
   readonly version: string
   readonly out: (text: string) => void
 }
@@ -27,6 +27,7 @@ const SHORT: Readonly<Record<string, string>> = {
 
 /**
  * Finds a resource by its plural, singular, short name or kind.
+ *
  * @throws KubectlError if the name is unknown
  */
 export function findResource(word: string): Resource {
@@ -42,8 +43,8 @@ export function findResource(word: string): Resource {
 }
 
 /** The API path of a resource's list, or of one object. */
-export function pathOf(resource: Resource, namespace: string | undefined, name = ''): string {
+export function resourcePath(resource: Resource, namespace: string | undefined, name = ''): string {
   const group = resource.apiVersion === 'v1' ? '/api/v1' : `/apis/${resource.apiVersion}`
-  const place = resource.namespaced && namespace !== undefined ? `/namespaces/${namespace}` : ''
-  return `${group}${place}/${resource.name}${name === '' ? '' : `/${name}`}`
+  const namespacePath = resource.namespaced && namespace !== undefined ? `/namespaces/${namespace}` : ''
+  return `${group}${namespacePath}/${resource.name}${name === '' ? '' : `/${name}`}`
 }

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os'
-import type { Options } from '../config/options.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { readText } from '../files.ts'
-import { Fatal } from '../log.ts'
+import { FatalError } from '../log.ts'
 
 const firstV4 = (device: string): string | undefined =>
   networkInterfaces()[device]?.find((address) => address.family === 'IPv4')?.address
@@ -20,29 +20,30 @@ export function defaultDevice(table: string): string | undefined {
 }
 
 /** @throws FatalError if the interface in `flannel-iface` doesn't exist */
-export function checkFlannelInterface(options: Options): void {
+export function checkFlannelInterface(options: K3sOptions): void {
   const device = options.one('flannel-iface') ?? ''
   if (device !== '' && networkInterfaces()[device] === undefined)
-    throw new Fatal(`Error: unable to find interface ${device}: route ip+net: no such network interface`)
+    throw new FatalError(`Error: unable to find interface ${device}: route ip+net: no such network interface`)
 }
 
 /**
  * Chooses the node address: `node-ip`, else the address of `flannel-iface`, else that of the default route's
  * device.
+ *
  * @throws FatalError if there is none
  */
-export function chooseNodeIp(options: Options): string {
+export function chooseNodeIp(options: K3sOptions): string {
   const given = options.all('node-ip')[0]
   if (given !== undefined && given !== '') return given
   const device = options.one('flannel-iface')
   if (device !== undefined && device !== '') {
     const address = firstV4(device)
-    if (address === undefined) throw new Fatal(`Error: failed to find ip of interface ${device}`)
+    if (address === undefined) throw new FatalError(`Error: failed to find ip of interface ${device}`)
     return address
   }
   const found = defaultDevice(readText('/proc/net/route') ?? '')
   const address = found === undefined ? undefined : firstV4(found)
   if (address === undefined)
-    throw new Fatal('Error: no default routes found in "/proc/net/route" or "/proc/net/ipv6_route"')
+    throw new FatalError('Error: no default routes found in "/proc/net/route" or "/proc/net/ipv6_route"')
   return address
 }

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /** Logs an import of every archive in the images directory, as containerd would. Nothing is unpacked. */
-export function importImages(world: World): void {
+export function importImages(context: StandInContext): void {
   const archives = (): string[] => {
     try {
-      return readdirSync(world.paths.images).filter((name) =>
+      return readdirSync(context.paths.images).filter((name) =>
         /\.(tar|tar\.gz|tgz|tar\.zst|tar\.lz4|tar\.bz2)$/.test(name),
       )
     } catch {
@@ -13,7 +13,7 @@ export function importImages(world: World): void {
     }
   }
   for (const name of archives().sort()) {
-    world.log('info', `Importing images from ${world.paths.images}/${name}`)
-    world.log('info', `Imported 1 images from ${world.paths.images}/${name} in 51.955672ms`)
+    context.log('info', `Importing images from ${context.paths.images}/${name}`)
+    context.log('info', `Imported 1 images from ${context.paths.images}/${name} in 51.955672ms`)
   }
 }

@@ -1,4 +1,4 @@
-import type { Options } from '../config/options.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { readText } from '../files.ts'
 
 const ALLOWED = new Set([
@@ -38,8 +38,8 @@ export const KERNEL_DEFAULTS: readonly (readonly [flag: string, wanted: string])
  * Returns the kubelet's error for each sysctl that differs from the required value. Empty unless
  * `protect-kernel-defaults` is set.
  */
-export function kernelFaults(
-  options: Options,
+export function kernelDefaultErrors(
+  options: K3sOptions,
   read: (file: string) => string | undefined = readText,
 ): string[] {
   if (!options.on('protect-kernel-defaults')) return []

@@ -1,19 +1,24 @@
 import { expect, it } from 'vitest'
-import type { Options } from '../config/options.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { defaultDevice } from './addresses.ts'
-import { KERNEL_DEFAULTS, kernelFaults, refusedLabels } from './kernel.ts'
+import { KERNEL_DEFAULTS, kernelDefaultErrors, refusedLabels } from './kernel.ts'
 import { parseLabels, parseTaints } from './node-object.ts'
 
-const options = (on: boolean): Options => ({ one: () => undefined, all: () => [], on: () => on, shown: [] })
+const options = (on: boolean): K3sOptions => ({
+  one: () => undefined,
+  all: () => [],
+  on: () => on,
+  shown: [],
+})
 
 it('reports each wrong sysctl value, but only with protect-kernel-defaults', () => {
   const right = new Map(KERNEL_DEFAULTS.map(([flag, wanted]) => [`/proc/sys/${flag}`, `${wanted}\n`]))
   const read = (file: string): string | undefined => (file.endsWith('/panic') ? '0\n' : right.get(file))
-  expect(kernelFaults(options(true), read)).toEqual([
+  expect(kernelDefaultErrors(options(true), read)).toEqual([
     'invalid kernel flag: kernel/panic, expected value: 10, actual value: 0',
   ])
-  expect(kernelFaults(options(true), (file) => right.get(file))).toEqual([])
-  expect(kernelFaults(options(false), read)).toEqual([])
+  expect(kernelDefaultErrors(options(true), (file) => right.get(file))).toEqual([])
+  expect(kernelDefaultErrors(options(false), read)).toEqual([])
 })
 
 it('refuses node labels in the reserved Kubernetes namespaces', () => {

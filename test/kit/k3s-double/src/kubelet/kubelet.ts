@@ -1,32 +1,32 @@
 import { parseObject } from '../api/kube-object.ts'
-import { type Access, type Answered, send } from '../agent/client.ts'
-import { Ended } from '../log.ts'
+import { type ServerAccess, type ClientResponse, sendRequest } from '../agent/client.ts'
+import { ExitError } from '../log.ts'
 import { pause } from '../world.ts'
-import { kernelFaults, refusedLabels } from './kernel.ts'
-import { newNode, type NodeSelf, nodeStatus, nodeUpdate } from './node-object.ts'
+import { kernelDefaultErrors, refusedLabels } from './kernel.ts'
+import { buildNode, type LocalNode, nodeStatus, nodeUpdate } from './node-object.ts'
 
-const patch = (access: Access, path: string, value: unknown): Promise<Answered> =>
-  send(access, {
+const patch = (access: ServerAccess, path: string, value: unknown): Promise<ClientResponse> =>
+  sendRequest(access, {
     method: 'PATCH',
     path,
     body: JSON.stringify(value),
     headers: { 'content-type': 'application/merge-patch+json' },
   })
 
-const pathOf = (self: NodeSelf): string => `/api/v1/nodes/${self.world.node}`
+const pathOf = (self: LocalNode): string => `/api/v1/nodes/${self.context.node}`
 
 /** Registers the Node, or merges labels and annotations into the existing one. */
-async function register(self: NodeSelf, access: Access): Promise<void> {
-  const found = await send(access, { path: pathOf(self) })
+async function register(self: LocalNode, access: ServerAccess): Promise<void> {
+  const found = await sendRequest(access, { path: pathOf(self) })
   if (found.status === 404) {
-    const answer = await send(access, {
+    const answer = await sendRequest(access, {
       method: 'POST',
       path: '/api/v1/nodes',
-      body: JSON.stringify(newNode(self)),
+      body: JSON.stringify(buildNode(self)),
     })
     if (answer.status !== 201) throw new Error(`Unable to register node with API server: ${answer.body}`)
-    self.world.note({ event: 'registered', node: self.world.node })
-    self.world.log('info', 'Successfully registered node', { logger: 'k3s', node: self.world.node })
+    self.context.note({ event: 'registered', node: self.context.node })
+    self.context.log('info', 'Successfully registered node', { logger: 'k3s', node: self.context.node })
     return
   }
   if (found.status !== 200 || parseObject(found.body) === undefined)
@@ -34,90 +34,99 @@ async function register(self: NodeSelf, access: Access): Promise<void> {
   await patch(access, pathOf(self), nodeUpdate(self))
 }
 
-async function renewLease(self: NodeSelf, access: Access): Promise<void> {
+async function renewLease(self: LocalNode, access: ServerAccess): Promise<void> {
   const folder = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
   const lease = {
     apiVersion: 'coordination.k8s.io/v1',
     kind: 'Lease',
-    metadata: { name: self.world.node, namespace: 'kube-node-lease' },
-    spec: { holderIdentity: self.world.node, leaseDurationSeconds: 40, renewTime: new Date().toISOString() },
+    metadata: { name: self.context.node, namespace: 'kube-node-lease' },
+    spec: {
+      holderIdentity: self.context.node,
+      leaseDurationSeconds: 40,
+      renewTime: new Date().toISOString(),
+    },
   }
-  const answer = await patch(access, `${folder}/${self.world.node}`, { spec: lease.spec })
-  if (answer.status === 404) await send(access, { method: 'POST', path: folder, body: JSON.stringify(lease) })
+  const answer = await patch(access, `${folder}/${self.context.node}`, { spec: lease.spec })
+  if (answer.status === 404)
+    await sendRequest(access, { method: 'POST', path: folder, body: JSON.stringify(lease) })
 }
 
-async function beat(self: NodeSelf, access: Access): Promise<void> {
-  const found = await send(access, { path: pathOf(self) })
+async function heartbeat(self: LocalNode, access: ServerAccess): Promise<void> {
+  const found = await sendRequest(access, { path: pathOf(self) })
   if (found.status === 200) await renewLease(self, access)
   // A kubelet registers only once per process, so a deleted Node returns only after a restart.
   if (found.status === 404)
-    throw new Error(`error getting node "${self.world.node}": nodes "${self.world.node}" not found`)
+    throw new Error(`error getting node "${self.context.node}": nodes "${self.context.node}" not found`)
   if (/"status":"Unknown"/.test(found.body))
     await patch(access, `${pathOf(self)}/status`, nodeStatus(self, true))
 }
 
-async function keepBeating(self: NodeSelf, access: Access): Promise<void> {
-  await pause(self.world, self.world.settings.kubeletMs)
-  await untilDone(self, () => patch(access, `${pathOf(self)}/status`, nodeStatus(self, true)))
-  while (!self.world.stopping.aborted) {
-    await beat(self, access).catch((error: unknown) =>
-      self.world.log('error', 'Error updating node status, will retry', {
+async function runHeartbeats(self: LocalNode, access: ServerAccess): Promise<void> {
+  await pause(self.context, self.context.settings.kubeletMs)
+  await retryUntilDone(self, () => patch(access, `${pathOf(self)}/status`, nodeStatus(self, true)))
+  while (!self.context.stopping.aborted) {
+    await heartbeat(self, access).catch((error: unknown) =>
+      self.context.log('error', 'Error updating node status, will retry', {
         error: error instanceof Error ? error.message : String(error),
         logger: 'k3s',
       }),
     )
-    await pause(self.world, self.world.settings.heartbeatMs)
+    await pause(self.context, self.context.settings.heartbeatMs)
   }
 }
 
-async function untilDone(self: NodeSelf, work: () => Promise<unknown>): Promise<void> {
-  while (!self.world.stopping.aborted) {
+async function retryUntilDone(self: LocalNode, work: () => Promise<unknown>): Promise<void> {
+  while (!self.context.stopping.aborted) {
     try {
       await work()
       return
     } catch (error) {
-      self.world.log('error', 'Unable to register node with API server', {
+      self.context.log('error', 'Unable to register node with API server', {
         error: String(error),
         logger: 'k3s',
-        node: self.world.node,
+        node: self.context.node,
       })
-      await pause(self.world, self.world.settings.retryMs)
+      await pause(self.context, self.context.settings.retryMs)
     }
   }
 }
 
 /** A forbidden label makes the whole process exit with code 0. */
-function checkLabels({ world, options }: NodeSelf): void {
+function checkLabels({ context, options }: LocalNode): void {
   const refused = refusedLabels(options.all('node-label'))
   if (refused.length === 0) return
   const text = `failed to validate kubelet flags: unknown 'kubernetes.io' or 'k8s.io' labels specified with --node-labels: [${refused.join(', ')}]`
-  world.log('error', `Shutdown request received: "kubelet exited: ${text}"`)
-  throw new Ended(0)
+  context.log('error', `Shutdown request received: "kubelet exited: ${text}"`)
+  throw new ExitError(0)
 }
 
 /** A wrong sysctl value makes the process exit with code 1, without a fatal log line. */
-function checkKernel({ world, options }: NodeSelf): void {
-  const faults = kernelFaults(options)
+function checkKernel({ context, options }: LocalNode): void {
+  const faults = kernelDefaultErrors(options)
   if (faults.length === 0) return
-  world.log('error', 'Failed to start ContainerManager', {
+  context.log('error', 'Failed to start ContainerManager', {
     error: faults.length === 1 ? faults.join('') : `[${faults.join(', ')}]`,
     logger: 'k3s',
   })
-  throw new Ended(1)
+  throw new ExitError(1)
 }
 
 /**
  * Starts the kubelet and resolves once the Node is registered. It then becomes Ready and sends heartbeats in
  * the background.
+ *
  * @throws ExitError if a label is forbidden or the `protect-kernel-defaults` check fails
  */
-export async function startKubelet(self: NodeSelf, access: Access): Promise<void> {
-  self.world.log('info', 'Running kubelet --cloud-provider=external --hostname-override=' + self.world.node)
-  self.world.log('info', 'Kubelet version', { kubeletVersion: self.world.version, logger: 'k3s' })
+export async function startKubelet(self: LocalNode, access: ServerAccess): Promise<void> {
+  self.context.log(
+    'info',
+    'Running kubelet --cloud-provider=external --hostname-override=' + self.context.node,
+  )
+  self.context.log('info', 'Kubelet version', { kubeletVersion: self.context.version, logger: 'k3s' })
   checkLabels(self)
   checkKernel(self)
-  await untilDone(self, () => register(self, access))
-  self.world.log('info', `Annotations and labels have been set successfully on node: ${self.world.node}`)
-  self.world.log('info', 'Starting flannel with backend vxlan')
-  void keepBeating(self, access)
+  await retryUntilDone(self, () => register(self, access))
+  self.context.log('info', `Annotations and labels have been set successfully on node: ${self.context.node}`)
+  self.context.log('info', 'Starting flannel with backend vxlan')
+  void runHeartbeats(self, access)
 }

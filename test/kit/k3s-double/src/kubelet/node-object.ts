@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
 import { cpus, release, totalmem } from 'node:os'
-import { isJson, type Json, type KubeObject, part, partList } from '../api/kube-object.ts'
-import type { Options } from '../config/options.ts'
+import { isJson, type Json, type KubeObject, objectAt, objectListAt } from '../api/kube-object.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { readText } from '../files.ts'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /** The data from which the kubelet builds its Node object. */
-export type NodeSelf = {
-  readonly world: World
-  readonly options: Options
+export type LocalNode = {
+  readonly context: StandInContext
+  readonly options: K3sOptions
   readonly ip: string
   /** Whether the node is a server with an etcd member. */
   readonly isMember?: boolean
@@ -67,7 +67,7 @@ export function conditions(ready: boolean): Json[] {
   ]
 }
 
-function nodeInfo(world: World): Json {
+function nodeInfo(context: StandInContext): Json {
   const machine = (readText('/etc/machine-id') ?? '').trim()
   return {
     architecture: arch,
@@ -75,7 +75,7 @@ function nodeInfo(world: World): Json {
     containerRuntimeVersion: 'containerd://2.3.2-k3s2',
     kernelVersion: release(),
     kubeProxyVersion: '',
-    kubeletVersion: world.version,
+    kubeletVersion: context.version,
     machineID: machine,
     operatingSystem: 'linux',
     osImage: /^PRETTY_NAME="(.*)"$/m.exec(readText('/etc/os-release') ?? '')?.[1] ?? 'Linux',
@@ -94,36 +94,36 @@ function resources(): Json {
   }
 }
 
-function annotations(self: NodeSelf): Json {
-  const shown = JSON.stringify(self.options.shown)
+function annotations(self: LocalNode): Json {
+  const nodeArgs = JSON.stringify(self.options.shown)
   return {
     'alpha.kubernetes.io/provided-node-ip': self.ip,
-    'k3s.io/hostname': self.world.node,
+    'k3s.io/hostname': self.context.node,
     'k3s.io/internal-ip': self.ip,
-    'k3s.io/node-args': shown,
-    'k3s.io/node-config-hash': `${createHash('sha256').update(shown).digest('hex').toUpperCase().slice(0, 52)}====`,
+    'k3s.io/node-args': nodeArgs,
+    'k3s.io/node-config-hash': `${createHash('sha256').update(nodeArgs).digest('hex').toUpperCase().slice(0, 52)}====`,
     'k3s.io/node-env': '{}',
     'volumes.kubernetes.io/controller-managed-attach-detach': 'true',
   }
 }
 
 /** The labels every node gets, and those of `node-label`. */
-export const labels = (self: NodeSelf): Json => ({
+export const labels = (self: LocalNode): Json => ({
   'beta.kubernetes.io/arch': arch,
   'beta.kubernetes.io/instance-type': 'k3s',
   'beta.kubernetes.io/os': 'linux',
   'kubernetes.io/arch': arch,
-  'kubernetes.io/hostname': self.world.node,
+  'kubernetes.io/hostname': self.context.node,
   'kubernetes.io/os': 'linux',
   'node.kubernetes.io/instance-type': 'k3s',
   ...parseLabels(self.options.all('node-label')),
 })
 
-const status = (self: NodeSelf, ready: boolean): Json => ({
+const status = (self: LocalNode, ready: boolean): Json => ({
   addresses: [
     { address: self.ip, type: 'InternalIP' },
     ...self.options.all('node-external-ip').map((address) => ({ address, type: 'ExternalIP' })),
-    { address: self.world.node, type: 'Hostname' },
+    { address: self.context.node, type: 'Hostname' },
   ],
   allocatable: resources(),
   capacity: resources(),
@@ -134,15 +134,15 @@ const status = (self: NodeSelf, ready: boolean): Json => ({
   })),
   daemonEndpoints: { kubeletEndpoint: { Port: 10250 } },
   images: [],
-  nodeInfo: nodeInfo(self.world),
+  nodeInfo: nodeInfo(self.context),
 })
 
 /**
  * Builds the Node for a first registration, with the configured labels and taints, plus two taints that are
  * removed shortly after it is Ready.
  */
-export function newNode(self: NodeSelf): KubeObject {
-  const passing = [
+export function buildNode(self: LocalNode): KubeObject {
+  const initialTaints = [
     { effect: 'NoSchedule', key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true' },
     { effect: 'NoSchedule', key: 'node.kubernetes.io/not-ready' },
   ]
@@ -150,14 +150,14 @@ export function newNode(self: NodeSelf): KubeObject {
     apiVersion: 'v1',
     kind: 'Node',
     metadata: {
-      name: self.world.node,
+      name: self.context.node,
       annotations: annotations(self),
       labels: labels(self),
       finalizers: ['wrangler.cattle.io/node'],
     },
     spec: {
-      providerID: `k3s://${self.world.node}`,
-      taints: [...parseTaints(self.options.all('node-taint')), ...passing],
+      providerID: `k3s://${self.context.node}`,
+      taints: [...parseTaints(self.options.all('node-taint')), ...initialTaints],
     },
     status: status(self, false),
   }
@@ -167,17 +167,17 @@ export function newNode(self: NodeSelf): KubeObject {
  * The patch that a restarted kubelet applies to its Node. Labels and annotations are merged, taints are
  * untouched, and the status is posted separately.
  */
-export const nodeUpdate = (self: NodeSelf): Json => ({
+export const nodeUpdate = (self: LocalNode): Json => ({
   metadata: { annotations: annotations(self), labels: labels(self) },
 })
 
 /** The status a kubelet posts. */
-export const nodeStatus = (self: NodeSelf, ready: boolean): Json => ({ status: status(self, ready) })
+export const nodeStatus = (self: LocalNode, ready: boolean): Json => ({ status: status(self, ready) })
 
 /** Whether a Node's Ready condition is True. */
-export const isReady = (node: KubeObject): boolean =>
-  partList(node, 'status', 'conditions').some(
+export const isNodeReady = (node: KubeObject): boolean =>
+  objectListAt(node, 'status', 'conditions').some(
     (one) => isJson(one) && one['type'] === 'Ready' && one['status'] === 'True',
   )
 
-export const nameOf = (node: KubeObject): string => String(part(node, 'metadata')['name'])
+export const nodeNameOf = (node: KubeObject): string => String(objectAt(node, 'metadata')['name'])

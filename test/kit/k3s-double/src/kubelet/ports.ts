@@ -15,7 +15,7 @@ const healthz = (): Server =>
     response.end(known ? 'ok' : '404 page not found\n')
   })
 
-const silent = (): Server => createServer((socket) => socket.destroy())
+const dummyServer = (): Server => createServer((socket) => socket.destroy())
 
 /**
  * Opens the kubelet's and kube-proxy's ports: 10248 and 10256 answer `/healthz`, 10249, 10250 and 10010 only
@@ -24,11 +24,11 @@ const silent = (): Server => createServer((socket) => socket.destroy())
 export async function openNodePorts(nodeIp: string): Promise<void> {
   await bind(healthz(), 10248, loopbackOf(nodeIp))
   await bind(healthz(), 10256, loopbackOf(nodeIp))
-  await openSilent(10249, 10010)
-  await bind(silent(), 10250, '::')
+  await openDummyPorts(10249, 10010)
+  await bind(dummyServer(), 10250, '::')
 }
 
 /** Opens loopback ports that accept connections and close them immediately. */
-export async function openSilent(...ports: readonly number[]): Promise<void> {
-  for (const port of ports) await bind(silent(), port, '127.0.0.1')
+export async function openDummyPorts(...ports: readonly number[]): Promise<void> {
+  for (const port of ports) await bind(dummyServer(), port, '127.0.0.1')
 }

@@ -1,11 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
-import { linkTo, readLink, readText, writeWhole } from '../files.ts'
-import type { World } from '../world.ts'
+import { replaceSymlink, readLink, readText, writeAtomically } from '../files.ts'
+import type { StandInContext } from '../world.ts'
 
-const quiet = (command: string, ...given: readonly string[]): boolean =>
-  spawnSync(command, given, { stdio: 'ignore' }).status === 0
+const runQuietly = (command: string, ...args: readonly string[]): boolean =>
+  spawnSync(command, args, { stdio: 'ignore' }).status === 0
 
 /** The name of the directory in `data` that a k3s release unpacks into. */
 export const unpackedName = (version: string): string => createHash('sha256').update(version).digest('hex')
@@ -14,18 +14,18 @@ export const unpackedName = (version: string): string => createHash('sha256').up
  * Creates `data/<hash>/bin` and `data/current`, plus `data/previous` after an upgrade. Returns false if the
  * release was already unpacked.
  */
-export function unpack(world: World): boolean {
-  const data = `${world.paths.data}/data`
-  const name = unpackedName(world.version)
+export function unpackRelease(context: StandInContext): boolean {
+  const data = `${context.paths.data}/data`
+  const name = unpackedName(context.version)
   if (existsSync(`${data}/${name}/bin/containerd-shim-runc-v2`)) return false
-  world.log('info', `Acquiring lock file ${data}/.lock`)
-  world.log('info', `Preparing data dir ${data}/${name}`)
+  context.log('info', `Acquiring lock file ${data}/.lock`)
+  context.log('info', `Preparing data dir ${data}/${name}`)
   mkdirSync(`${data}/${name}/bin`, { recursive: true })
-  writeWhole(`${data}/.lock`, '')
+  writeAtomically(`${data}/.lock`, '')
   mkdirSync(`${data}/cni`, { recursive: true })
   const before = readLink(`${data}/current`)
-  if (before !== undefined) linkTo(`${data}/previous`, before)
-  linkTo(`${data}/current`, `${data}/${name}`)
+  if (before !== undefined) replaceSymlink(`${data}/previous`, before)
+  replaceSymlink(`${data}/current`, `${data}/${name}`)
   copyFileSync('/bin/sleep', `${data}/${name}/bin/containerd-shim-runc-v2`)
   return true
 }
@@ -38,38 +38,38 @@ const IPTABLES = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-sav
 const XTABLES = '/usr/sbin/xtables-nft-multi'
 
 /** Installs the bundled tools and appends them to PATH, after the host's own, as k3s does. */
-function bringTools(world: World): void {
-  const folder = `${world.paths.data}/data/current/bin/aux`
+function installBundledTools(context: StandInContext): void {
+  const folder = `${context.paths.data}/data/current/bin/aux`
   mkdirSync(folder, { recursive: true })
-  if (existsSync(XTABLES)) for (const name of IPTABLES) linkTo(`${folder}/${name}`, XTABLES)
+  if (existsSync(XTABLES)) for (const name of IPTABLES) replaceSymlink(`${folder}/${name}`, XTABLES)
   if (existsSync('/usr/sbin/nft')) copyFileSync('/usr/sbin/nft', `${folder}/nft`)
   process.env['PATH'] = `${process.env['PATH'] ?? ''}:${folder}`
 }
 
-function shimRuns(world: World): boolean {
-  const wanted = `${world.paths.data}/data/`
+function shimRuns(context: StandInContext): boolean {
+  const wanted = `${context.paths.data}/data/`
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .some((pid) => (readText(`/proc/${pid}/cmdline`) ?? '').startsWith(wanted))
 }
 
 /** Starts a fake containerd shim. It outlives the unit, because the unit only kills its main process. */
-function startShim(world: World): void {
-  if (shimRuns(world)) return
-  const shim = `${world.paths.data}/data/${unpackedName(world.version)}/bin/containerd-shim-runc-v2`
+function startShim(context: StandInContext): void {
+  if (shimRuns(context)) return
+  const shim = `${context.paths.data}/data/${unpackedName(context.version)}/bin/containerd-shim-runc-v2`
   spawn(shim, ['infinity'], { detached: true, stdio: 'ignore' }).unref()
 }
 
 function mountOnce(kind: string, target: string): void {
   mkdirSync(target, { recursive: true })
   const mounts = readText('/proc/self/mounts') ?? ''
-  if (!mounts.includes(` ${target} `)) quiet('mount', '-t', 'tmpfs', kind, target)
+  if (!mounts.includes(` ${target} `)) runQuietly('mount', '-t', 'tmpfs', kind, target)
 }
 
 function addLink(name: string, kinds: readonly (readonly string[])[]): void {
-  if (quiet('ip', 'link', 'show', name)) return
-  if (kinds.some((kind) => quiet('ip', 'link', 'add', name, 'type', ...kind)))
-    quiet('ip', 'link', 'set', name, 'up')
+  if (runQuietly('ip', 'link', 'show', name)) return
+  if (kinds.some((kind) => runQuietly('ip', 'link', 'add', name, 'type', ...kind)))
+    runQuietly('ip', 'link', 'set', name, 'up')
 }
 
 const CHAINS = [
@@ -81,34 +81,38 @@ const CHAINS = [
 ] as const
 
 /** Creates what a node has even without pods: directories, the VXLAN link and netfilter chains. */
-export function prepareNode(world: World, podCidr: string): void {
-  mkdirSync(`${world.paths.run}/containerd`, { recursive: true, mode: 0o711 })
-  mkdirSync(`${world.paths.kubelet}/pods`, { recursive: true, mode: 0o750 })
-  for (const folder of [world.paths.flannel, `${world.paths.logs}/pods`, `${world.paths.logs}/containers`])
+export function prepareNode(context: StandInContext, podCidr: string): void {
+  mkdirSync(`${context.paths.run}/containerd`, { recursive: true, mode: 0o711 })
+  mkdirSync(`${context.paths.kubelet}/pods`, { recursive: true, mode: 0o750 })
+  for (const folder of [
+    context.paths.flannel,
+    `${context.paths.logs}/pods`,
+    `${context.paths.logs}/containers`,
+  ])
     mkdirSync(folder, { recursive: true })
-  writeWhole(
-    `${world.paths.flannel}/subnet.env`,
+  writeAtomically(
+    `${context.paths.flannel}/subnet.env`,
     `FLANNEL_NETWORK=10.42.0.0/16\nFLANNEL_SUBNET=${podCidr.replace('.0/', '.1/')}\nFLANNEL_MTU=1450\nFLANNEL_IPMASQ=true\n`,
     0o644,
   )
-  if (!world.settings.sideEffects) return
-  bringTools(world)
+  if (!context.settings.sideEffects) return
+  installBundledTools(context)
   addLink('flannel.1', [['vxlan', 'id', '1', 'dstport', '8472', 'nolearning'], ['dummy'], ['bridge']])
-  for (const [table, chain] of CHAINS) quiet('iptables', '-w', '-t', table, '-N', chain)
+  for (const [table, chain] of CHAINS) runQuietly('iptables', '-w', '-t', table, '-N', chain)
 }
 
 /** True if `agent/pod-manifests` contains a static pod. */
-export function hasStaticPod(world: World): boolean {
-  const folder = `${world.paths.agent}/pod-manifests`
+export function hasStaticPod(context: StandInContext): boolean {
+  const folder = `${context.paths.agent}/pod-manifests`
   return existsSync(folder) && readdirSync(folder).length > 0
 }
 
 /** Creates the side effects of a first pod: a shim process, its mounts, the bridge and an IP reservation. */
-export function startPod(world: World): void {
-  if (!world.settings.sideEffects) return
-  startShim(world)
-  mountOnce('shm', `${world.paths.run}/containerd/io.containerd.grpc.v1.cri/sandboxes/1f0e/shm`)
-  mountOnce('tmpfs', `${world.paths.kubelet}/pods/5d8a/volumes/kubernetes.io~projected/kube-api-access`)
-  writeWhole(`${world.paths.cni}/networks/cbr0/10.42.0.2`, '1f0e\neth0')
+export function startPod(context: StandInContext): void {
+  if (!context.settings.sideEffects) return
+  startShim(context)
+  mountOnce('shm', `${context.paths.run}/containerd/io.containerd.grpc.v1.cri/sandboxes/1f0e/shm`)
+  mountOnce('tmpfs', `${context.paths.kubelet}/pods/5d8a/volumes/kubernetes.io~projected/kube-api-access`)
+  writeAtomically(`${context.paths.cni}/networks/cbr0/10.42.0.2`, '1f0e\neth0')
   addLink('cni0', [['bridge']])
 }

@@ -13,7 +13,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509'
 import { isIP } from 'node:net'
-import { ALGORITHM, type Key, newKey, readKey } from './keys.ts'
+import { KEY_ALGORITHM, type Key, newKey, readKey } from './keys.ts'
 
 /** A certificate authority: its certificate as PEM and the key that signs. */
 export type Authority = { readonly certificate: string; readonly key: Key; readonly subject: string }
@@ -33,10 +33,10 @@ const USES = {
   both: [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth],
 } as const
 
-const DAY = 86_400_000
+const DAY_MS = 86_400_000
 const serial = (): string => `00${randomBytes(8).toString('hex')}`
 const pem = (certificate: X509Certificate): string => `${certificate.toString('pem').trimEnd()}\n`
-const minuteAgo = (): Date => new Date(Date.now() - 3_600_000)
+const hourAgo = (): Date => new Date(Date.now() - 3_600_000)
 
 /** Creates a self-signed CA named `<prefix>@<unix seconds>` that is valid for ten years. */
 export async function newAuthority(prefix: string): Promise<Authority> {
@@ -45,9 +45,9 @@ export async function newAuthority(prefix: string): Promise<Authority> {
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: subject,
     serialNumber: serial(),
-    notBefore: minuteAgo(),
-    notAfter: new Date(Date.now() + 3650 * DAY),
-    signingAlgorithm: ALGORITHM,
+    notBefore: hourAgo(),
+    notAfter: new Date(Date.now() + 3650 * DAY_MS),
+    signingAlgorithm: KEY_ALGORITHM,
     keys: { privateKey: key.signing, publicKey: key.publicKey },
     extensions: [
       new KeyUsagesExtension(
@@ -70,9 +70,7 @@ export async function readAuthority(certificate: string, keyPem: string): Promis
 const keyIdOf = ({ certificate }: Authority): string =>
   new X509Certificate(certificate).getExtension(SubjectKeyIdentifierExtension)?.keyId ?? ''
 
-/**
- * Signs a leaf certificate that is valid for a year. As in k3s, the PEM contains the leaf followed by the CA.
- */
+/** Signs a leaf certificate that is valid for a year. As in k3s, the PEM contains the leaf followed by the CA. */
 export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Promise<string> {
   const organization = leaf.organization === undefined ? '' : `,O=${leaf.organization}`
   const names = (leaf.names ?? []).map((value) => ({
@@ -83,9 +81,9 @@ export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Prom
     subject: `CN=${leaf.commonName}${organization}`,
     issuer: authority.subject,
     serialNumber: serial(),
-    notBefore: minuteAgo(),
-    notAfter: new Date(Date.now() + 365 * DAY),
-    signingAlgorithm: ALGORITHM,
+    notBefore: hourAgo(),
+    notAfter: new Date(Date.now() + 365 * DAY_MS),
+    signingAlgorithm: KEY_ALGORITHM,
     publicKey: key.publicKey,
     signingKey: authority.key.signing,
     extensions: [

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import { readText, writeWhole } from '../files.ts'
-import type { World } from '../world.ts'
+import { readText, writeAtomically } from '../files.ts'
+import type { StandInContext } from '../world.ts'
 import { type Authority, type Leaf, newAuthority, readAuthority, signLeaf } from './certificates.ts'
 import { newKey, readKey } from './keys.ts'
 
@@ -9,7 +9,7 @@ import { newKey, readKey } from './keys.ts'
 export type ClusterPki = { readonly server: Authority; readonly client: Authority }
 
 /** The CA files in `server/tls` and their common names. These are stored in the bootstrap data. */
-export const AUTHORITIES: readonly (readonly [file: string, name: string])[] = [
+export const CA_FILES: readonly (readonly [file: string, name: string])[] = [
   ['client-ca', 'k3s-client-ca'],
   ['server-ca', 'k3s-server-ca'],
   ['request-header-ca', 'k3s-request-header-ca'],
@@ -17,15 +17,15 @@ export const AUTHORITIES: readonly (readonly [file: string, name: string])[] = [
   ['etcd/peer-ca', 'etcd-peer-ca'],
 ]
 
-type Kept = { readonly file: string; readonly by: string; readonly leaf: Leaf }
+type LeafFile = { readonly file: string; readonly by: string; readonly leaf: Leaf }
 
-const client = (file: string, commonName: string, organization?: string): Kept => ({
+const client = (file: string, commonName: string, organization?: string): LeafFile => ({
   file,
   by: 'client-ca',
   leaf: { commonName, use: 'client', ...(organization === undefined ? {} : { organization }) },
 })
 
-const LEAVES: readonly Kept[] = [
+const LEAVES: readonly LeafFile[] = [
   client('client-admin', 'system:admin', 'system:masters'),
   client('client-supervisor', 'system:k3s-supervisor', 'system:masters'),
   client('client-controller', 'system:kube-controller-manager'),
@@ -59,7 +59,7 @@ const LEAVES: readonly Kept[] = [
  * An etcd member's client-facing and peer certificates. Both are valid for server and client use, and include
  * the node's name and address.
  */
-const etcdLeaves = (names: readonly string[]): Kept[] => [
+const etcdLeaves = (names: readonly string[]): LeafFile[] => [
   {
     file: 'etcd/server-client',
     by: 'etcd/server-ca',
@@ -84,19 +84,19 @@ const KEYS_ONLY = [
   'service.current',
 ]
 
-async function ensureAuthority(world: World, file: string, name: string): Promise<Authority> {
-  const base = `${world.paths.tls}/${file}`
+async function ensureAuthority(context: StandInContext, file: string, name: string): Promise<Authority> {
+  const base = `${context.paths.tls}/${file}`
   const [certificate, key] = [readText(`${base}.crt`), readText(`${base}.key`)]
   if (certificate !== undefined && key !== undefined) return readAuthority(certificate, key)
   const made = await newAuthority(name)
-  world.log(
+  context.log(
     'info',
     `generated self-signed CA certificate ${made.subject}: notBefore=${validity(-1 / 24)} notAfter=${validity(3650)}`,
   )
-  writeWhole(`${base}.crt`, made.certificate, 0o644)
-  writeWhole(`${base}.key`, made.key.pem)
+  writeAtomically(`${base}.crt`, made.certificate, 0o644)
+  writeAtomically(`${base}.key`, made.key.pem)
   if (!file.includes('/') && file !== 'request-header-ca')
-    writeWhole(`${base}.nochain.crt`, made.certificate, 0o644)
+    writeAtomically(`${base}.nochain.crt`, made.certificate, 0o644)
   return made
 }
 
@@ -104,36 +104,36 @@ const validity = (days: number): string =>
   `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`
 
 /** True if an existing certificate covers every IP address that the leaf needs. */
-function holds(certificate: string | undefined, leaf: Leaf): boolean {
+function coversAddresses(certificate: string | undefined, leaf: Leaf): boolean {
   if (certificate === undefined) return false
   const made = new X509Certificate(certificate)
   return (leaf.names ?? []).every((name) => isIP(name) === 0 || made.checkIP(name) !== undefined)
 }
 
-async function ensureLeaf(world: World, kept: Kept, by: Authority): Promise<void> {
-  const base = `${world.paths.tls}/${kept.file}`
-  if (holds(readText(`${base}.crt`), kept.leaf)) return
+async function ensureLeaf(context: StandInContext, leafFile: LeafFile, by: Authority): Promise<void> {
+  const base = `${context.paths.tls}/${leafFile.file}`
+  if (coversAddresses(readText(`${base}.crt`), leafFile.leaf)) return
   const key = await newKey()
-  writeWhole(`${base}.key`, key.pem)
-  writeWhole(`${base}.crt`, await signLeaf(by, kept.leaf, key), 0o644)
-  const organization = kept.leaf.organization === undefined ? '' : `,O=${kept.leaf.organization}`
-  world.log(
+  writeAtomically(`${base}.key`, key.pem)
+  writeAtomically(`${base}.crt`, await signLeaf(by, leafFile.leaf, key), 0o644)
+  const organization = leafFile.leaf.organization === undefined ? '' : `,O=${leafFile.leaf.organization}`
+  context.log(
     'info',
-    `certificate CN=${kept.leaf.commonName}${organization} signed by ${by.subject}: notBefore=${validity(-1 / 24)} notAfter=${validity(365)}`,
+    `certificate CN=${leafFile.leaf.commonName}${organization} signed by ${by.subject}: notBefore=${validity(-1 / 24)} notAfter=${validity(365)}`,
   )
 }
 
 /** Creates any missing files in `server/tls`, and returns the CAs that sign for nodes and users. */
-export async function ensurePki(world: World, nodeIp: string): Promise<ClusterPki> {
+export async function ensurePki(context: StandInContext, nodeIp: string): Promise<ClusterPki> {
   const made = new Map<string, Authority>()
-  for (const [file, name] of AUTHORITIES) made.set(file, await ensureAuthority(world, file, name))
-  for (const kept of [...LEAVES, ...etcdLeaves([world.node, nodeIp])]) {
-    const by = made.get(kept.by)
-    if (by !== undefined) await ensureLeaf(world, kept, by)
+  for (const [file, name] of CA_FILES) made.set(file, await ensureAuthority(context, file, name))
+  for (const leafFile of [...LEAVES, ...etcdLeaves([context.node, nodeIp])]) {
+    const by = made.get(leafFile.by)
+    if (by !== undefined) await ensureLeaf(context, leafFile, by)
   }
   for (const name of KEYS_ONLY) {
-    const file = `${world.paths.tls}/${name}.key`
-    if (readText(file) === undefined) writeWhole(file, (await newKey()).pem)
+    const file = `${context.paths.tls}/${name}.key`
+    if (readText(file) === undefined) writeAtomically(file, (await newKey()).pem)
   }
   const [server, clientAuthority] = [made.get('server-ca'), made.get('client-ca')]
   if (server === undefined || clientAuthority === undefined)
@@ -146,10 +146,10 @@ export async function ensurePki(world: World, nodeIp: string): Promise<ClusterPk
  * CSR. Returns the certificate, CA and key as one PEM.
  */
 export async function signShared(
-  world: World,
+  context: StandInContext,
   by: Authority,
   want: { keyFile: string; leaf: Leaf },
 ): Promise<string> {
-  const pem = readText(`${world.paths.tls}/${want.keyFile}`) ?? ''
+  const pem = readText(`${context.paths.tls}/${want.keyFile}`) ?? ''
   return (await signLeaf(by, want.leaf, await readKey(pem))) + pem
 }

@@ -1,12 +1,19 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { answerObject } from '../api/objects.ts'
-import { type Call, failure, json, type Reply, supervisorFailure, text } from '../api/reply.ts'
-import { parseTarget, RESOURCES, type Target } from '../api/resources.ts'
-import { part } from '../api/kube-object.ts'
+import { handleObjectRequest } from '../api/objects.ts'
+import {
+  type RouteRequest,
+  statusFailure,
+  jsonReply,
+  type RouteResponse,
+  supervisorFailure,
+  textReply,
+} from '../api/reply.ts'
+import { parseTarget, RESOURCES, type ApiTarget } from '../api/resources.ts'
+import { objectAt } from '../api/kube-object.ts'
 import { removeMember } from '../etcd/removal.ts'
-import { COMMIT } from '../world.ts'
+import { K3S_COMMIT } from '../world.ts'
 import { type Identity, inGroup } from './identity.ts'
-import { place, type ServerState } from './state.ts'
+import { apiTarget, type ServerState } from './state.ts'
 
 const CHECKS = [
   'ping',
@@ -21,7 +28,7 @@ const CHECKS = [
 const PROBE_MS = 2000
 
 /** True if the datastore answers a read in time. etcd without a quorum doesn't. */
-const answers = (state: ServerState): Promise<boolean> => {
+const isDatastoreResponsive = (state: ServerState): Promise<boolean> => {
   const read = state.store.get('/registry/health').then(
     () => true,
     () => false,
@@ -29,16 +36,16 @@ const answers = (state: ServerState): Promise<boolean> => {
   return Promise.race([read, wait(PROBE_MS, false)])
 }
 
-async function probe(state: ServerState, call: Call): Promise<Reply | undefined> {
+async function probe(state: ServerState, call: RouteRequest): Promise<RouteResponse | undefined> {
   if (!['/readyz', '/livez', '/healthz'].includes(call.path)) return undefined
-  const isWell = call.query.getAll('exclude').includes('etcd') || (await answers(state))
-  if (isWell && !call.query.has('verbose')) return text(200, 'ok')
+  const isHealthy = call.query.getAll('exclude').includes('etcd') || (await isDatastoreResponsive(state))
+  if (isHealthy && !call.query.has('verbose')) return textReply(200, 'ok')
   const lines = CHECKS.map((name) =>
-    isWell || name !== 'etcd' ? `[+]${name} ok` : `[-]${name} failed: reason withheld`,
+    isHealthy || name !== 'etcd' ? `[+]${name} ok` : `[-]${name} failed: reason withheld`,
   )
-  return text(
-    isWell ? 200 : 500,
-    `${lines.join('\n')}\n${call.path.slice(1)} check ${isWell ? 'passed' : 'failed'}\n`,
+  return textReply(
+    isHealthy ? 200 : 500,
+    `${lines.join('\n')}\n${call.path.slice(1)} check ${isHealthy ? 'passed' : 'failed'}\n`,
   )
 }
 
@@ -53,7 +60,7 @@ export function versionDocument(version: string): Readonly<Record<string, string
     minCompatibilityMajor: major,
     minCompatibilityMinor: String(Number(minor) - 1),
     gitVersion: version,
-    gitCommit: COMMIT,
+    gitCommit: K3S_COMMIT,
     gitTreeState: 'clean',
     buildDate: '2026-06-29T16:44:07Z',
     goVersion: 'go1.26.8',
@@ -62,9 +69,9 @@ export function versionDocument(version: string): Readonly<Record<string, string
   }
 }
 
-function discovery(path: string): Reply | undefined {
+function discovery(path: string): RouteResponse | undefined {
   const version = path === '/api/v1' ? 'v1' : path.replace(/^\/apis\//, '')
-  if (path === '/api') return json(200, { kind: 'APIVersions', versions: ['v1'] })
+  if (path === '/api') return jsonReply(200, { kind: 'APIVersions', versions: ['v1'] })
   const resources = RESOURCES.filter((resource) => resource.apiVersion === version)
   if (resources.length === 0 || !/^\/(api\/v1|apis\/[^/]+\/[^/]+)$/.test(path)) return undefined
   const verbs = ['create', 'delete', 'get', 'list', 'patch', 'update']
@@ -75,11 +82,11 @@ function discovery(path: string): Reply | undefined {
     kind,
     verbs,
   }))
-  return json(200, { kind: 'APIResourceList', groupVersion: version, resources: list })
+  return jsonReply(200, { kind: 'APIResourceList', groupVersion: version, resources: list })
 }
 
 /** A node may access its own Node and Lease, and an admin may access anything. */
-function mayTouch(identity: Identity, target: Target | undefined): boolean {
+function isAuthorized(identity: Identity, target: ApiTarget | undefined): boolean {
   if (inGroup(identity, 'system:masters')) return true
   if (identity.is !== 'user' || !inGroup(identity, 'system:nodes') || target === undefined) return false
   const own = identity.name === `system:node:${target.name}`
@@ -89,17 +96,21 @@ function mayTouch(identity: Identity, target: Target | undefined): boolean {
   )
 }
 
-const objectsReply = async (state: ServerState, target: Target, call: Call): Promise<Reply> => {
+const objectsReply = async (
+  state: ServerState,
+  target: ApiTarget,
+  call: RouteRequest,
+): Promise<RouteResponse> => {
   const node =
     target.resource.name === 'nodes' && call.method === 'DELETE'
       ? await state.objects.read(target)
       : undefined
-  const reply = await answerObject(state.objects, target, call)
+  const reply = await handleObjectRequest(state.objects, target, call)
   if (node === undefined || reply.status !== 200) return reply
-  await state.objects.remove(place('secrets', `${node.metadata.name}.node-password.k3s`, 'kube-system'))
-  const member = part(node, 'metadata', 'annotations')['etcd.k3s.cattle.io/node-name']
+  await state.objects.remove(apiTarget('secrets', `${node.metadata.name}.node-password.k3s`, 'kube-system'))
+  const member = objectAt(node, 'metadata', 'annotations')['etcd.k3s.cattle.io/node-name']
   if (state.etcd !== undefined && typeof member === 'string')
-    void removeMember(state.world, state.etcd.api, member)
+    void removeMember(state.context, state.etcd.api, member)
   return reply
 }
 
@@ -107,17 +118,24 @@ const objectsReply = async (state: ServerState, target: Target, call: Call): Pro
  * Handles the requests that k3s forwards to kube-apiserver. Returns 503 until the API is up, and 401 without
  * a client certificate.
  */
-export async function answerApi(state: ServerState, call: Call, identity: Identity): Promise<Reply> {
+export async function handleApiRequest(
+  state: ServerState,
+  call: RouteRequest,
+  identity: Identity,
+): Promise<RouteResponse> {
   if (!state.phase.api) return supervisorFailure(503, 'apiserver not ready')
-  if (identity.is !== 'user' || identity.by !== 'certificate') return failure(401, 'Unauthorized')
+  if (identity.is !== 'user' || identity.by !== 'certificate') return statusFailure(401, 'Unauthorized')
   const open =
     (await probe(state, call)) ??
-    (call.path === '/version' ? json(200, versionDocument(state.world.version)) : discovery(call.path))
+    (call.path === '/version' ? jsonReply(200, versionDocument(state.context.version)) : discovery(call.path))
   if (open !== undefined) return open
   const target = parseTarget(call.path)
-  if (!mayTouch(identity, target))
-    return failure(403, `User "${identity.name}" cannot ${call.method.toLowerCase()} path "${call.path}"`)
+  if (!isAuthorized(identity, target))
+    return statusFailure(
+      403,
+      `User "${identity.name}" cannot ${call.method.toLowerCase()} path "${call.path}"`,
+    )
   return target === undefined
-    ? failure(404, 'the server could not find the requested resource')
+    ? statusFailure(404, 'the server could not find the requested resource')
     : objectsReply(state, target, call)
 }

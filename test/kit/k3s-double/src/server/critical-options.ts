@@ -1,9 +1,9 @@
-import { failedToBootstrap } from '../../../etcd-model/k3s-says.ts'
-import { type Access, send } from '../agent/client.ts'
+import { bootstrapFailedMessage } from '../../../etcd-model/k3s-says.ts'
+import { type ServerAccess, sendRequest } from '../agent/client.ts'
 import { parseObjectText } from '../api/kube-object.ts'
-import type { Options } from '../config/options.ts'
-import { Fatal } from '../log.ts'
-import type { World } from '../world.ts'
+import type { K3sOptions } from '../config/options.ts'
+import { FatalError } from '../log.ts'
+import type { StandInContext } from '../world.ts'
 
 /**
  * The options that must match on all servers, with their name in `/v1-k3s/config`, their flag and their
@@ -20,11 +20,11 @@ const CRITICAL: readonly (readonly [name: string, flag: string, otherwise: strin
 ]
 
 /** Returns this server's critical options as `/v1-k3s/config` serves them. */
-export const criticalOptions = (options: Options): Record<string, string | boolean> => ({
+export const criticalOptions = (options: K3sOptions): Record<string, string | boolean> => ({
   ...Object.fromEntries(
-    CRITICAL.map(([name, flag, otherwise]) => [
+    CRITICAL.map(([name, flag, defaultValue]) => [
       name,
-      otherwise === false ? options.on(flag) : (options.one(flag) ?? otherwise),
+      defaultValue === false ? options.on(flag) : (options.one(flag) ?? defaultValue),
     ]),
   ),
   DisableServiceLB: options.all('disable').includes('servicelb'),
@@ -36,20 +36,25 @@ const flagOf = (name: string): string =>
 /**
  * Compares a joining server's critical options with those of the server it joins. Only warns if they can't be
  * read.
+ *
  * @throws FatalError if an option differs
  */
-export async function checkCriticalOptions(world: World, options: Options, access: Access): Promise<void> {
-  const answer = await send(access, { path: '/v1-k3s/config' }).catch(() => undefined)
+export async function checkCriticalOptions(
+  context: StandInContext,
+  options: K3sOptions,
+  access: ServerAccess,
+): Promise<void> {
+  const answer = await sendRequest(access, { path: '/v1-k3s/config' }).catch(() => undefined)
   if (answer?.status !== 200) {
-    world.log('warning', `Skipping cluster configuration validation: ${answer?.body ?? 'no answer'}`)
+    context.log('warning', `Skipping cluster configuration validation: ${answer?.body ?? 'no answer'}`)
     return
   }
   const theirs = parseObjectText(answer.body)
   const differing = Object.entries(criticalOptions(options)).filter(([name, value]) => theirs[name] !== value)
-  for (const [name] of differing) world.log('warning', `critical configuration mismatched: ${flagOf(name)}`)
+  for (const [name] of differing) context.log('warning', `critical configuration mismatched: ${flagOf(name)}`)
   if (differing.length > 0)
-    throw new Fatal(
-      failedToBootstrap(
+    throw new FatalError(
+      bootstrapFailedMessage(
         'failed to validate server configuration: critical configuration value mismatch between servers',
       ),
     )

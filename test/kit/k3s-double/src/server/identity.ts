@@ -1,5 +1,5 @@
 import { timingSafeEqual } from 'node:crypto'
-import type { Call } from '../api/reply.ts'
+import type { RouteRequest } from '../api/reply.ts'
 
 /** The authenticated identity of a request. */
 export type Identity =
@@ -14,7 +14,7 @@ export type Identity =
     }
 
 /** The subject of a client certificate that the client authority signed. */
-export type Subject = { readonly CN?: unknown; readonly O?: unknown }
+export type CertificateSubject = { readonly CN?: unknown; readonly O?: unknown }
 
 /** The secrets of the basic auth users `server` and `node`. */
 type Secrets = { readonly server: string; readonly agent: string }
@@ -25,11 +25,15 @@ const same = (a: string, b: string): boolean => {
 }
 
 /** Authenticates by client certificate first, then by basic auth (`server:<secret>` or `node:<secret>`). */
-export function identify(call: Call, subject: Subject | undefined, secrets: Secrets): Identity {
+export function identify(
+  call: RouteRequest,
+  subject: CertificateSubject | undefined,
+  secrets: Secrets,
+): Identity {
   return fromCertificate(subject) ?? fromHeader(call, secrets)
 }
 
-function fromCertificate(subject: Subject | undefined): Identity | undefined {
+function fromCertificate(subject: CertificateSubject | undefined): Identity | undefined {
   if (subject === undefined || typeof subject.CN !== 'string') return undefined
   const groups = (Array.isArray(subject.O) ? subject.O : [subject.O]).filter(
     (group) => typeof group === 'string',
@@ -37,7 +41,7 @@ function fromCertificate(subject: Subject | undefined): Identity | undefined {
   return { is: 'user', name: subject.CN, groups, by: 'certificate' }
 }
 
-function fromHeader(call: Call, secrets: Secrets): Identity {
+function fromHeader(call: RouteRequest, secrets: Secrets): Identity {
   const header = call.headers['authorization']
   if (typeof header !== 'string') return { is: 'nobody' }
   if (!header.startsWith('Basic ')) return { is: 'rejected' }

@@ -1,9 +1,9 @@
 import { chmodSync } from 'node:fs'
-import type { Options } from '../config/options.ts'
-import { readText, writeWhole } from '../files.ts'
+import type { K3sOptions } from '../config/options.ts'
+import { readText, writeAtomically } from '../files.ts'
 import { withPort } from '../../../etcd-model/member.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 
@@ -31,11 +31,11 @@ users:
 }
 
 /** Writes `k3s.yaml` (0600, or `write-kubeconfig-mode`) or the file that `write-kubeconfig` names. */
-export function writeKubeconfig(world: World, options: Options, nodeIp: string): void {
-  const read = (name: string): string => readText(`${world.paths.tls}/${name}`) ?? ''
-  const file = options.one('write-kubeconfig') ?? world.paths.kubeconfig
+export function writeKubeconfig(context: StandInContext, options: K3sOptions, nodeIp: string): void {
+  const read = (name: string): string => readText(`${context.paths.tls}/${name}`) ?? ''
+  const file = options.one('write-kubeconfig') ?? context.paths.kubeconfig
   const mode = Number.parseInt(options.one('write-kubeconfig-mode') ?? '600', 8)
-  writeWhole(
+  writeAtomically(
     file,
     renderKubeconfig({
       url: `https://${withPort(loopbackOf(nodeIp), 6443)}`,
@@ -46,6 +46,6 @@ export function writeKubeconfig(world: World, options: Options, nodeIp: string):
     mode,
   )
   chmodSync(file, mode)
-  world.log('info', `Wrote kubeconfig ${file}`)
-  world.log('info', 'Run: k3s kubectl')
+  context.log('info', `Wrote kubeconfig ${file}`)
+  context.log('info', 'Run: k3s kubectl')
 }

@@ -2,32 +2,32 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
-import { type KubeObject, parseObject, part, word } from '../api/kube-object.ts'
-import { RESOURCES, type Target } from '../api/resources.ts'
+import { type KubeObject, parseObject, objectAt, stringOr } from '../api/kube-object.ts'
+import { RESOURCES, type ApiTarget } from '../api/resources.ts'
 import { pause } from '../world.ts'
-import { place, type ServerState } from './state.ts'
+import { apiTarget, type ServerState } from './state.ts'
 
 const OWNER = 'objectset.rio.cattle.io/owner-name'
 const SYSTEM = 'kube-system'
 
-const ownerOf = (object: KubeObject): unknown => part(object, 'metadata', 'annotations')[OWNER]
+const ownerOf = (object: KubeObject): unknown => objectAt(object, 'metadata', 'annotations')[OWNER]
 
 const owned = (object: KubeObject, addon: string): KubeObject => ({
   ...object,
   metadata: {
     ...object.metadata,
-    annotations: { ...part(object, 'metadata', 'annotations'), [OWNER]: addon },
+    annotations: { ...objectAt(object, 'metadata', 'annotations'), [OWNER]: addon },
   },
 })
 
-const targetOf = (object: KubeObject): Target => {
+const targetOf = (object: KubeObject): ApiTarget => {
   const resource = RESOURCES.find(
     ({ kind, apiVersion }) => kind === object['kind'] && apiVersion === object['apiVersion'],
   )
   if (resource === undefined) throw new Error('the server could not find the requested resource')
   const { name } = object.metadata
   return resource.namespaced
-    ? { resource, name, namespace: word(object.metadata['namespace'], 'default') }
+    ? { resource, name, namespace: stringOr(object.metadata['namespace'], 'default') }
     : { resource, name }
 }
 
@@ -40,7 +40,7 @@ const podOf = (object: KubeObject): readonly KubeObject[] =>
           kind: 'Pod',
           metadata: {
             name: `${object.metadata.name}-0a1b2c`,
-            namespace: word(object.metadata['namespace'], 'default'),
+            namespace: stringOr(object.metadata['namespace'], 'default'),
           },
           status: { phase: 'Running', containerStatuses: [{ ready: true }] },
         },
@@ -54,8 +54,8 @@ const objectsIn = (text: string): readonly KubeObject[] =>
   })
 
 /** Deletes the objects that a manifest file created earlier but no longer contains. */
-async function prune({ objects }: ServerState, addon: string, kept: readonly Target[]): Promise<void> {
-  const isKept = (target: Target): boolean =>
+async function prune({ objects }: ServerState, addon: string, kept: readonly ApiTarget[]): Promise<void> {
+  const isKept = (target: ApiTarget): boolean =>
     kept.some((one) => one.resource === target.resource && one.name === target.name)
   for (const resource of RESOURCES)
     for (const object of await objects.list({ resource }))
@@ -66,7 +66,7 @@ async function prune({ objects }: ServerState, addon: string, kept: readonly Tar
         await objects.remove(targetOf({ ...object, kind: resource.kind, apiVersion: resource.apiVersion }))
 }
 
-async function say({ objects }: ServerState, addon: string, message: string): Promise<void> {
+async function recordFailureEvent({ objects }: ServerState, addon: string, message: string): Promise<void> {
   const name = `${addon}.failed`
   const event = {
     metadata: { name, namespace: SYSTEM },
@@ -75,18 +75,18 @@ async function say({ objects }: ServerState, addon: string, message: string): Pr
     reason: 'ApplyManifestFailed',
     message,
   }
-  await objects.change(place('events', name, SYSTEM), () => event)
+  await objects.change(apiTarget('events', name, SYSTEM), () => event)
 }
 
 async function deploy(state: ServerState, path: string, addon: string): Promise<void> {
   const { objects } = state
   const text = readFileSync(path, 'utf8')
   const record = (checksum: string) =>
-    objects.change(place('addons', addon, SYSTEM), () => ({
+    objects.change(apiTarget('addons', addon, SYSTEM), () => ({
       metadata: { name: addon, namespace: SYSTEM },
       spec: { source: path, checksum },
     }))
-  if ((await objects.read(place('addons', addon, SYSTEM))) === undefined) await record('')
+  if ((await objects.read(apiTarget('addons', addon, SYSTEM))) === undefined) await record('')
   try {
     const wanted = objectsIn(text).map((object) => ({
       object: owned(object, addon),
@@ -101,7 +101,7 @@ async function deploy(state: ServerState, path: string, addon: string): Promise<
     await record(createHash('sha256').update(text).digest('hex'))
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
-    await say(state, addon, `Applying manifest at "${path}" failed: ${why}`)
+    await recordFailureEvent(state, addon, `Applying manifest at "${path}" failed: ${why}`)
     throw error
   }
 }
@@ -111,10 +111,10 @@ async function deploy(state: ServerState, path: string, addon: string): Promise<
  * file changes nothing. Subdirectories, `.skip` files and `--disable` aren't supported.
  */
 export async function watchManifests(state: ServerState): Promise<void> {
-  const { world } = state
-  const folder = join(world.paths.server, 'manifests')
+  const { context } = state
+  const folder = join(context.paths.server, 'manifests')
   const seen = new Map<string, number>()
-  while (!world.stopping.aborted) {
+  while (!context.stopping.aborted) {
     for (const file of readdirSync(folder)
       .filter((name) => /^[^.].*\.(?:ya?ml|json)$/i.test(name))
       .sort()) {
@@ -124,9 +124,9 @@ export async function watchManifests(state: ServerState): Promise<void> {
       await deploy(state, path, file.split('.')[0] ?? '').then(
         () => seen.set(path, mtimeMs),
         (error: unknown) =>
-          world.log('error', `Failed to process config: failed to process ${path}: ${String(error)}`),
+          context.log('error', `Failed to process config: failed to process ${path}: ${String(error)}`),
       )
     }
-    await pause(world, world.settings.manifestsMs)
+    await pause(context, context.settings.manifestsMs)
   }
 }

@@ -1,20 +1,20 @@
-import { isJson, type KubeObject, part, partList, word } from '../api/kube-object.ts'
-import { isReady, nameOf } from '../kubelet/node-object.ts'
+import { isJson, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import { isNodeReady, nodeNameOf } from '../kubelet/node-object.ts'
 import { pause } from '../world.ts'
-import { place, type ServerState } from './state.ts'
+import { apiTarget, type ServerState } from './state.ts'
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable'
-const PASSING: ReadonlySet<unknown> = new Set([
+const TRANSIENT_TAINTS: ReadonlySet<unknown> = new Set([
   'node.kubernetes.io/not-ready',
   'node.cloudprovider.kubernetes.io/uninitialized',
   UNREACHABLE,
 ])
 
 const taintsOf = (node: KubeObject): readonly Readonly<Record<string, unknown>>[] =>
-  partList(node, 'spec', 'taints')
+  objectListAt(node, 'spec', 'taints')
 
 function freeCidr(nodes: readonly KubeObject[]): string {
-  const used = new Set(nodes.map((node) => word(part(node, 'spec')['podCIDR'])))
+  const used = new Set(nodes.map((node) => stringOr(objectAt(node, 'spec')['podCIDR'])))
   for (let number = 0; number < 256; number += 1)
     if (!used.has(`10.42.${number}.0/24`)) return `10.42.${number}.0/24`
   return '10.42.255.0/24'
@@ -24,9 +24,11 @@ function freeCidr(nodes: readonly KubeObject[]): string {
  * Returns the Node with a pod CIDR, and without transient taints once it is Ready. Returns undefined if
  * nothing changes.
  */
-function settled(node: KubeObject, all: readonly KubeObject[]): KubeObject | undefined {
-  const spec = part(node, 'spec')
-  const lifted = isReady(node) ? taintsOf(node).filter((taint) => !PASSING.has(taint['key'])) : taintsOf(node)
+function initializedNode(node: KubeObject, all: readonly KubeObject[]): KubeObject | undefined {
+  const spec = objectAt(node, 'spec')
+  const lifted = isNodeReady(node)
+    ? taintsOf(node).filter((taint) => !TRANSIENT_TAINTS.has(taint['key']))
+    : taintsOf(node)
   if (spec['podCIDR'] !== undefined && lifted.length === taintsOf(node).length) return undefined
   const cidr = spec['podCIDR'] ?? freeCidr(all)
   const { taints: _, ...rest } = spec
@@ -37,49 +39,57 @@ function settled(node: KubeObject, all: readonly KubeObject[]): KubeObject | und
 }
 
 /** Assigns pod CIDRs to new Nodes and removes the transient taints from Ready ones. */
-async function settleNodes(state: ServerState, nodes: readonly KubeObject[]): Promise<void> {
-  for (const node of nodes.filter((one) => settled(one, nodes) !== undefined)) {
-    const all = await state.objects.list(place('nodes', ''))
-    await state.objects.change(place('nodes', nameOf(node)), (now) =>
-      now === undefined ? undefined : settled(now, all),
+async function initializeNodes(state: ServerState, nodes: readonly KubeObject[]): Promise<void> {
+  for (const node of nodes.filter((one) => initializedNode(one, nodes) !== undefined)) {
+    const all = await state.objects.list(apiTarget('nodes', ''))
+    await state.objects.change(apiTarget('nodes', nodeNameOf(node)), (now) =>
+      now === undefined ? undefined : initializedNode(now, all),
     )
   }
 }
 
-function lost(node: KubeObject): KubeObject {
+function markUnreachable(node: KubeObject): KubeObject {
   const at = `${new Date().toISOString().slice(0, 19)}Z`
-  const words = {
+  const unknownStatus = {
     status: 'Unknown',
     reason: 'NodeStatusUnknown',
     message: 'Kubelet stopped posting node status.',
     lastTransitionTime: at,
   }
-  const conditions = partList(node, 'status', 'conditions').map((one) =>
-    one['type'] === 'EtcdIsVoter' ? one : { ...one, ...words },
+  const conditions = objectListAt(node, 'status', 'conditions').map((one) =>
+    one['type'] === 'EtcdIsVoter' ? one : { ...one, ...unknownStatus },
   )
   const taints = [
     ...taintsOf(node).filter((taint) => taint['key'] !== UNREACHABLE),
     { effect: 'NoSchedule', key: UNREACHABLE, timeAdded: at },
     { effect: 'NoExecute', key: UNREACHABLE, timeAdded: at },
   ]
-  return { ...node, spec: { ...part(node, 'spec'), taints }, status: { ...part(node, 'status'), conditions } }
+  return {
+    ...node,
+    spec: { ...objectAt(node, 'spec'), taints },
+    status: { ...objectAt(node, 'status'), conditions },
+  }
 }
 
 const readyKnown = (node: KubeObject): boolean =>
-  partList(node, 'status', 'conditions').some(
+  objectListAt(node, 'status', 'conditions').some(
     (one) => isJson(one) && one['type'] === 'Ready' && one['status'] !== 'Unknown',
   )
 
 /** Each Node's last observed lease renewal, and when this process saw it. */
-type Seen = Map<string, { readonly renew: string; readonly at: number }>
+type LeaseObservations = Map<string, { readonly renew: string; readonly at: number }>
 
-async function watchLeases(state: ServerState, nodes: readonly KubeObject[], seen: Seen): Promise<void> {
-  const { graceMs } = state.world.settings
-  const leases = await state.objects.list(place('leases', '', 'kube-node-lease'))
+async function watchLeases(
+  state: ServerState,
+  nodes: readonly KubeObject[],
+  seen: LeaseObservations,
+): Promise<void> {
+  const { graceMs } = state.context.settings
+  const leases = await state.objects.list(apiTarget('leases', '', 'kube-node-lease'))
   for (const node of nodes) {
-    const name = nameOf(node)
-    const renew = word(
-      part(
+    const name = nodeNameOf(node)
+    const renew = stringOr(
+      objectAt(
         leases.find((lease) => lease.metadata.name === name),
         'spec',
       )['renewTime'],
@@ -87,7 +97,9 @@ async function watchLeases(state: ServerState, nodes: readonly KubeObject[], see
     const before = seen.get(name)
     if (before === undefined || before.renew !== renew) seen.set(name, { renew, at: performance.now() })
     else if (performance.now() - before.at > graceMs && readyKnown(node)) {
-      await state.objects.change(place('nodes', name), (now) => (now === undefined ? undefined : lost(now)))
+      await state.objects.change(apiTarget('nodes', name), (now) =>
+        now === undefined ? undefined : markUnreachable(now),
+      )
     }
   }
 }
@@ -97,18 +109,18 @@ async function watchLeases(state: ServerState, nodes: readonly KubeObject[], see
  * restarts when this process starts or regains leadership.
  */
 export async function watchNodes(state: ServerState): Promise<void> {
-  const seen: Seen = new Map()
-  const { graceMs, settleMs } = state.world.settings
-  while (!state.world.stopping.aborted) {
+  const seen: LeaseObservations = new Map()
+  const { graceMs, settleMs } = state.context.settings
+  while (!state.context.stopping.aborted) {
     try {
       if (await state.leads()) {
-        const nodes = await state.objects.list(place('nodes', ''))
+        const nodes = await state.objects.list(apiTarget('nodes', ''))
         await watchLeases(state, nodes, seen)
-        await settleNodes(state, nodes)
+        await initializeNodes(state, nodes)
       } else seen.clear()
     } catch (error) {
-      state.world.log('error', 'Error syncing nodes', { error: String(error), logger: 'k3s' })
+      state.context.log('error', 'Error syncing nodes', { error: String(error), logger: 'k3s' })
     }
-    await pause(state.world, Math.min(settleMs, graceMs / 5))
+    await pause(state.context, Math.min(settleMs, graceMs / 5))
   }
 }

@@ -1,6 +1,6 @@
 import { randomBytes, scryptSync, timingSafeEqual } from 'node:crypto'
-import { part } from '../api/kube-object.ts'
-import { place, type ServerState } from './state.ts'
+import { objectAt } from '../api/kube-object.ts'
+import { apiTarget, type ServerState } from './state.ts'
 
 /** Hashes a node password with scrypt, in the k3s format `$1:<salt hex>:15:8:1:<base64 of the key>`. */
 export function hashPassword(password: string, salt = randomBytes(8)): string {
@@ -18,13 +18,13 @@ const matches = (hash: string, password: string): boolean => {
  * Verifies a node's password against the Secret `<node>.node-password.k3s`, or stores it if there is no such
  * Secret.
  */
-export async function ensureNodePassword(
+export async function verifyOrStoreNodePassword(
   state: ServerState,
   node: string,
   password: string,
 ): Promise<boolean> {
-  const target = place('secrets', `${node.toLowerCase()}.node-password.k3s`, 'kube-system')
-  const hash = part(await state.objects.read(target), 'data')['hash']
+  const target = apiTarget('secrets', `${node.toLowerCase()}.node-password.k3s`, 'kube-system')
+  const hash = objectAt(await state.objects.read(target), 'data')['hash']
   if (typeof hash === 'string') return matches(Buffer.from(hash, 'base64').toString(), password)
   const secret = {
     metadata: { name: target.name ?? '', namespace: 'kube-system' },

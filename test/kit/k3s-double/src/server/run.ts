@@ -1,48 +1,48 @@
 import { mkdirSync } from 'node:fs'
 import { readLedger } from '../../ledger.ts'
-import { nodePassword } from '../agent/credentials.ts'
-import { makeObjects } from '../api/objects.ts'
+import { ensureNodePassword } from '../agent/credentials.ts'
+import { createObjectStore } from '../api/objects.ts'
 import { caHashOf } from '../config/token.ts'
-import type { Options } from '../config/options.ts'
+import type { K3sOptions } from '../config/options.ts'
 import { saveBootstrap } from '../datastore/bootstrap.ts'
 import { migrateToEtcd } from '../datastore/migrate.ts'
 import type { EtcdServer } from '../etcd/server.ts'
-import { keepPromoting } from '../etcd/promote.ts'
+import { runLearnerPromotion } from '../etcd/promote.ts'
 import { chooseNodeIp } from '../kubelet/addresses.ts'
-import { openSilent } from '../kubelet/ports.ts'
-import { unpack } from '../kubelet/side-effects.ts'
-import { Fatal } from '../log.ts'
+import { openDummyPorts } from '../kubelet/ports.ts'
+import { unpackRelease } from '../kubelet/side-effects.ts'
+import { FatalError } from '../log.ts'
 import { waitForTokenFiles } from '../token-files.ts'
-import { longVersion, pause, type World } from '../world.ts'
-import { answerApi } from './apiserver.ts'
-import { begin, hasDatastore, type Starting } from './begin.ts'
+import { longVersion, pause, type StandInContext } from '../world.ts'
+import { handleApiRequest } from './apiserver.ts'
+import { bootstrapServer, hasDatastore, type BootstrapInput } from './begin.ts'
 import { identify } from './identity.ts'
 import { writeKubeconfig } from './kubeconfig.ts'
-import { listen } from './listener.ts'
+import { listenTls } from './listener.ts'
 import { watchManifests } from './manifests.ts'
-import { ensureNodePassword } from './node-password.ts'
+import { verifyOrStoreNodePassword } from './node-password.ts'
 import { watchNodes } from './node-lifecycle.ts'
 import { joinOwnCluster, runOwnNode } from './own-node.ts'
-import { refuseReset, resetCluster } from './reset.ts'
+import { validateResetFlags, resetCluster } from './reset.ts'
 import { seedObjects } from './seed-objects.ts'
 import { makeServingCertificate } from './serving.ts'
 import type { ServerState } from './state.ts'
-import { answerSupervisor } from './supervisor.ts'
-import { readSecrets, type Secrets, writeList, writeTokens } from './tokens.ts'
+import { handleSupervisorRequest } from './supervisor.ts'
+import { readSecrets, type ServerSecrets, writePasswdFile, writeTokens } from './tokens.ts'
 
-function noteWipe(world: World): void {
-  const last = readLedger(world.paths.ledger).findLast((line) =>
+function recordWipe(context: StandInContext): void {
+  const last = readLedger(context.paths.ledger).findLast((line) =>
     ['initialised', 'member-added', 'wiped'].includes(line.event),
   )
-  if (last !== undefined && last.event !== 'wiped' && !hasDatastore(world))
-    world.note({ event: 'wiped', role: 'server' })
+  if (last !== undefined && last.event !== 'wiped' && !hasDatastore(context))
+    context.note({ event: 'wiped', role: 'server' })
 }
 
-function makeFolders(world: World, secrets: Secrets): void {
+function makeFolders(context: StandInContext, secrets: ServerSecrets): void {
   for (const folder of ['cred', 'etc', 'manifests', 'static/charts', 'tls/temporary-certs'])
-    mkdirSync(`${world.paths.server}/${folder}`, { recursive: true, mode: 0o700 })
-  writeList(world, secrets)
-  world.reached('tls-made')
+    mkdirSync(`${context.paths.server}/${folder}`, { recursive: true, mode: 0o700 })
+  writePasswdFile(context, secrets)
+  context.reached('tls-made')
 }
 
 async function openSupervisor(state: ServerState): Promise<void> {
@@ -52,14 +52,14 @@ async function openSupervisor(state: ServerState): Promise<void> {
     ...state.options.all('node-external-ip'),
     state.options.one('advertise-address') ?? '',
   ]
-  const tls = await makeServingCertificate(state.world, state.pki, names)
-  await listen(6443, { ...tls, clientCa: state.pki.client.certificate }, async (call, subject) => {
+  const tls = await makeServingCertificate(state.context, state.pki, names)
+  await listenTls(6443, { ...tls, clientCa: state.pki.client.certificate }, async (call, subject) => {
     const identity = identify(call, subject, state.secrets)
-    return (await answerSupervisor(state, call, identity)) ?? answerApi(state, call, identity)
+    return (await handleSupervisorRequest(state, call, identity)) ?? handleApiRequest(state, call, identity)
   }).catch((error: unknown) => {
     const used = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE'
     throw used
-      ? new Fatal(
+      ? new FatalError(
           'Error: preparing server: failed to start supervisor listener: listen tcp :6443: bind: address already in use',
         )
       : error
@@ -67,76 +67,76 @@ async function openSupervisor(state: ServerState): Promise<void> {
 }
 
 async function startApi(state: ServerState): Promise<void> {
-  const { world } = state
-  world.log(
+  const { context } = state
+  context.log(
     'info',
     'Polling for API server readiness: GET /readyz failed: the server is currently unable to handle the request',
   )
-  await pause(world, world.settings.apiMs)
+  await pause(context, context.settings.apiMs)
   await seedObjects(state)
-  await openSilent(6444, 10257)
+  await openDummyPorts(6444, 10257)
   state.phase.api = true
   state.phase.core = true
-  await ensureNodePassword(state, world.node, nodePassword(world))
-  world.log('info', 'Kube API server is now running')
+  await verifyOrStoreNodePassword(state, context.node, ensureNodePassword(context))
+  context.log('info', 'Kube API server is now running')
 }
 
 async function save(state: ServerState, fresh: boolean): Promise<void> {
-  const { world, etcd, pki, secrets, store } = state
-  world.reached('before-bootstrap-save')
-  await saveBootstrap(world, store, secrets.server)
+  const { context, etcd, pki, secrets, store } = state
+  context.reached('before-bootstrap-save')
+  await saveBootstrap(context, store, secrets.server)
   if (fresh)
-    world.note({ event: 'initialised', caHash: caHashOf(pki.server.certificate), datastore: store.kind })
+    context.note({ event: 'initialised', caHash: caHashOf(pki.server.certificate), datastore: store.kind })
   if (etcd !== undefined)
-    world.log('info', 'Opening etcd client connection with endpoints [https://127.0.0.1:2379]')
-  world.reached('bootstrap-saved')
+    context.log('info', 'Opening etcd client connection with endpoints [https://127.0.0.1:2379]')
+  context.reached('bootstrap-saved')
 }
 
-function hand(state: ServerState, secrets: Secrets): void {
-  writeTokens(state.world, secrets, { ca: state.pki.server.certificate, ip: state.nodeIp })
-  writeKubeconfig(state.world, state.options, state.nodeIp)
-  state.world.reached('kubeconfig-written')
+function writeCredentials(state: ServerState, secrets: ServerSecrets): void {
+  writeTokens(state.context, secrets, { ca: state.pki.server.certificate, ip: state.nodeIp })
+  writeKubeconfig(state.context, state.options, state.nodeIp)
+  state.context.reached('kubeconfig-written')
 }
 
 /** Starts the etcd member. A learner waits here until it is promoted. */
-async function runEtcd(world: World, etcd: EtcdServer): Promise<void> {
+async function runEtcd(context: StandInContext, etcd: EtcdServer): Promise<void> {
   await etcd.up()
-  const last = readLedger(world.paths.ledger).findLast(
+  const last = readLedger(context.paths.ledger).findLast(
     (line) => line.event === 'member-added' || line.event === 'promoted',
   )
-  if (last?.event === 'member-added') world.note({ event: 'promoted', name: etcd.self.name })
-  world.log('info', 'ETCD server is now running')
+  if (last?.event === 'member-added') context.note({ event: 'promoted', name: etcd.self.name })
+  context.log('info', 'ETCD server is now running')
 }
 
 /**
  * With etcd, the tokens and kubeconfig are written before the datastore is up. With SQLite the datastore
  * comes first.
  */
-async function openDatastore(state: ServerState, secrets: Secrets, fresh: boolean): Promise<void> {
+async function openDatastore(state: ServerState, secrets: ServerSecrets, fresh: boolean): Promise<void> {
   if (state.etcd === undefined) {
     await save(state, fresh)
-    state.world.log('info', 'ETCD server is now running')
-    hand(state, secrets)
+    state.context.log('info', 'ETCD server is now running')
+    writeCredentials(state, secrets)
     return
   }
-  hand(state, secrets)
-  await runEtcd(state.world, state.etcd)
-  if (fresh) await migrateToEtcd(state.world, state.store)
-  state.world.reached('datastore-made')
+  writeCredentials(state, secrets)
+  await runEtcd(state.context, state.etcd)
+  if (fresh) await migrateToEtcd(state.context, state.store)
+  state.context.reached('datastore-made')
   await save(state, fresh)
-  void keepPromoting(state.etcd)
+  void runLearnerPromotion(state.etcd)
 }
 
-async function run(from: Starting, ready: () => void): Promise<void> {
-  const { world, options, nodeIp, secrets } = from
-  const { store, pki, etcd, fresh } = await begin(from)
-  makeFolders(world, secrets)
+async function run(from: BootstrapInput, ready: () => void): Promise<void> {
+  const { context, options, nodeIp, secrets } = from
+  const { store, pki, etcd, fresh } = await bootstrapServer(from)
+  makeFolders(context, secrets)
   const leads = etcd === undefined ? async () => true : etcd.leads
   const state: ServerState = {
-    world,
+    context,
     options,
     store,
-    objects: makeObjects(store),
+    objects: createObjectStore(store),
     pki,
     nodeIp,
     secrets,
@@ -144,40 +144,44 @@ async function run(from: Starting, ready: () => void): Promise<void> {
     leads,
     phase: { api: false, core: false },
   }
-  const whole = async (): Promise<void> => {
+  const startAll = async (): Promise<void> => {
     await openSupervisor(state)
     await joinOwnCluster(state)
     await openDatastore(state, secrets, fresh)
     await startApi(state)
-    world.reached('before-ready')
-    world.log('info', 'k3s is up and running')
+    context.reached('before-ready')
+    context.log('info', 'k3s is up and running')
     ready()
     void watchNodes(state)
     void watchManifests(state)
     await runOwnNode(state)
   }
-  await (etcd === undefined ? whole() : Promise.race([whole().then(() => etcd.broken), etcd.broken]))
+  await (etcd === undefined ? startAll() : Promise.race([startAll().then(() => etcd.broken), etcd.broken]))
 }
 
 /**
  * Runs a server, and calls `ready` when it would signal READY. The Node registers and becomes Ready
  * afterwards.
  */
-export async function runServer(world: World, options: Options, ready: () => void): Promise<void> {
-  refuseReset(options)
+export async function runServer(
+  context: StandInContext,
+  options: K3sOptions,
+  ready: () => void,
+): Promise<void> {
+  validateResetFlags(options)
   if (options.on('cluster-reset'))
     return resetCluster({
-      world,
+      context,
       options,
       nodeIp: chooseNodeIp(options),
-      secrets: readSecrets(world, options),
+      secrets: readSecrets(context, options),
     })
-  noteWipe(world)
-  world.note({ event: 'start', role: 'server', pid: process.pid })
-  if (unpack(world)) await pause(world, world.settings.unpackMs)
-  world.reached('unpacked')
-  await waitForTokenFiles(world, options)
+  recordWipe(context)
+  context.note({ event: 'start', role: 'server', pid: process.pid })
+  if (unpackRelease(context)) await pause(context, context.settings.unpackMs)
+  context.reached('unpacked')
+  await waitForTokenFiles(context, options)
   const nodeIp = chooseNodeIp(options)
-  world.log('info', `Starting k3s ${longVersion(world.version)}`)
-  await run({ world, options, nodeIp, secrets: readSecrets(world, options) }, ready)
+  context.log('info', `Starting k3s ${longVersion(context.version)}`)
+  await run({ context, options, nodeIp, secrets: readSecrets(context, options) }, ready)
 }

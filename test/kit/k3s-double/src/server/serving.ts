@@ -1,8 +1,8 @@
 import { signLeaf } from '../pki/certificates.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
 import { newKey } from '../pki/keys.ts'
-import { writeWhole } from '../files.ts'
-import type { World } from '../world.ts'
+import { writeAtomically } from '../files.ts'
+import type { StandInContext } from '../world.ts'
 
 const FIXED = [
   '10.43.0.1',
@@ -20,12 +20,12 @@ const FIXED = [
  * `tls-san`, and saves it in `dynamic-cert.json`.
  */
 export async function makeServingCertificate(
-  world: World,
+  context: StandInContext,
   pki: ClusterPki,
   names: readonly string[],
 ): Promise<{ key: string; cert: string }> {
   const key = await newKey()
-  const all = [...new Set([...FIXED, world.node, ...names])].filter((name) => name !== '')
+  const all = [...new Set([...FIXED, context.node, ...names])].filter((name) => name !== '')
   const cert = await signLeaf(
     pki.server,
     { commonName: 'k3s', organization: 'k3s', use: 'server', names: all },
@@ -35,15 +35,15 @@ export async function makeServingCertificate(
     'tls.crt': Buffer.from(cert).toString('base64'),
     'tls.key': Buffer.from(key.pem).toString('base64'),
   }
-  writeWhole(
-    `${world.paths.tls}/dynamic-cert.json`,
+  writeAtomically(
+    `${context.paths.tls}/dynamic-cert.json`,
     JSON.stringify({
       metadata: { name: 'k3s-serving', namespace: 'kube-system' },
       data,
       type: 'kubernetes.io/tls',
     }),
   )
-  world.log('info', `certificate CN=k3s,O=k3s signed by ${pki.server.subject}`)
-  world.log('info', `Active TLS secret / (ver=) (count ${all.length})`)
+  context.log('info', `certificate CN=k3s,O=k3s signed by ${pki.server.subject}`)
+  context.log('info', `Active TLS secret / (ver=) (count ${all.length})`)
   return { key: key.pem, cert }
 }

@@ -1,17 +1,17 @@
-import type { Objects } from '../api/objects.ts'
-import { RESOURCES, type Target } from '../api/resources.ts'
-import type { Options } from '../config/options.ts'
+import type { ObjectStore } from '../api/objects.ts'
+import { RESOURCES, type ApiTarget } from '../api/resources.ts'
+import type { K3sOptions } from '../config/options.ts'
 import type { Datastore } from '../datastore/datastore.ts'
 import type { EtcdServer } from '../etcd/server.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
-import type { World } from '../world.ts'
+import type { StandInContext } from '../world.ts'
 
 /** The state of a running server, as route handlers use it. */
 export type ServerState = {
-  readonly world: World
-  readonly options: Options
+  readonly context: StandInContext
+  readonly options: K3sOptions
   readonly store: Datastore
-  readonly objects: Objects
+  readonly objects: ObjectStore
   readonly pki: ClusterPki
   readonly nodeIp: string
   /** The secrets of the basic auth users `server` and `node`. */
@@ -25,7 +25,7 @@ export type ServerState = {
 }
 
 /** Builds the API target of a cluster-scoped or namespaced object. */
-export function place(resourceName: string, name: string, namespace?: string): Target {
+export function apiTarget(resourceName: string, name: string, namespace?: string): ApiTarget {
   const resource = RESOURCES.find((known) => known.name === resourceName)
   if (resource === undefined) throw new Error(`no such resource: ${resourceName}`)
   return namespace === undefined ? { resource, name } : { resource, name, namespace }

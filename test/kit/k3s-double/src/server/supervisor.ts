@@ -1,21 +1,31 @@
 import { X509Certificate } from 'node:crypto'
 import { withPort } from '../../../etcd-model/member.ts'
-import { part, partList, word } from '../api/kube-object.ts'
-import { type Call, json, type Reply, supervisorFailure, text } from '../api/reply.ts'
-import { nodePassword } from '../agent/credentials.ts'
+import { objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import {
+  type RouteRequest,
+  jsonReply,
+  type RouteResponse,
+  supervisorFailure,
+  textReply,
+} from '../api/reply.ts'
+import { ensureNodePassword } from '../agent/credentials.ts'
 import { replaceBootstrap, rotateSecret } from '../datastore/bootstrap.ts'
 import { readText } from '../files.ts'
 import { signShared } from '../pki/cluster-pki.ts'
 import { criticalOptions } from './critical-options.ts'
-import { dbInfo, isOwn, serverBootstrap } from './etcd-routes.ts'
+import { dbInfo, isFromLoopback, serverBootstrap } from './etcd-routes.ts'
 import { type Identity, inGroup } from './identity.ts'
-import { ensureNodePassword } from './node-password.ts'
-import { place, type ServerState } from './state.ts'
-import { writeList, writeTokens } from './tokens.ts'
+import { verifyOrStoreNodePassword } from './node-password.ts'
+import { apiTarget, type ServerState } from './state.ts'
+import { writePasswdFile, writeTokens } from './tokens.ts'
 
-type Route = (state: ServerState, call: Call, identity: Identity) => Reply | Promise<Reply>
+type Route = (
+  state: ServerState,
+  call: RouteRequest,
+  identity: Identity,
+) => RouteResponse | Promise<RouteResponse>
 
-const header = (call: Call, name: string): string => {
+const header = (call: RouteRequest, name: string): string => {
   const value = call.headers[name]
   return typeof value === 'string' ? value : ''
 }
@@ -24,7 +34,11 @@ const header = (call: Call, name: string): string => {
  * Returns the requesting node's name, or an error response: 400 without a name, 401 for a deleted node's
  * certificate, and 403 for a wrong password.
  */
-async function checkNode(state: ServerState, call: Call, identity: Identity): Promise<string | Reply> {
+async function checkNode(
+  state: ServerState,
+  call: RouteRequest,
+  identity: Identity,
+): Promise<string | RouteResponse> {
   const [node, password] = [header(call, 'k3s-node-name').toLowerCase(), header(call, 'k3s-node-password')]
   if (node === '') return supervisorFailure(400, 'node name not set')
   if (password === '') return supervisorFailure(400, 'node password not set')
@@ -35,12 +49,13 @@ async function checkIdentity(
   state: ServerState,
   identity: Identity,
   node: string,
-): Promise<Reply | undefined> {
+): Promise<RouteResponse | undefined> {
   const own = identity.is === 'user' && identity.by === 'certificate'
   if (own && identity.name !== `system:node:${node}`)
     return supervisorFailure(400, 'header node name does not match auth node name')
-  if (!state.phase.core && node !== state.world.node) return supervisorFailure(503, 'runtime core not ready')
-  if (own && (await state.objects.read(place('nodes', node))) === undefined) {
+  if (!state.phase.core && node !== state.context.node)
+    return supervisorFailure(503, 'runtime core not ready')
+  if (own && (await state.objects.read(apiTarget('nodes', node))) === undefined) {
     return supervisorFailure(401, `unable to verify node identity: nodes "${node}" not found`)
   }
   return undefined
@@ -50,10 +65,14 @@ async function checkIdentity(
  * Until the core is up, a server can only verify its own node's password, from the local file. The Secret is
  * created later.
  */
-async function checkPassword(state: ServerState, node: string, password: string): Promise<string | Reply> {
+async function checkPassword(
+  state: ServerState,
+  node: string,
+  password: string,
+): Promise<string | RouteResponse> {
   const right = state.phase.core
-    ? await ensureNodePassword(state, node, password)
-    : password === nodePassword(state.world)
+    ? await verifyOrStoreNodePassword(state, node, password)
+    : password === ensureNodePassword(state.context)
   if (right) return node
   return supervisorFailure(403, `unable to verify hash for node '${node}': hash does not match`)
 }
@@ -70,9 +89,9 @@ const servingKubelet: Route = async (state, call, identity) => {
       .split(',')
       .filter((ip) => ip !== ''),
   ]
-  return text(
+  return textReply(
     200,
-    await signShared(state.world, state.pki.server, {
+    await signShared(state.context, state.pki.server, {
       keyFile: 'serving-kubelet.key',
       leaf: { commonName: node, use: 'server', names },
     }),
@@ -83,21 +102,24 @@ const clientKubelet: Route = async (state, call, identity) => {
   const node = await checkNode(state, call, identity)
   if (typeof node !== 'string') return node
   const leaf = { commonName: `system:node:${node}`, organization: 'system:nodes', use: 'client' } as const
-  return text(200, await signShared(state.world, state.pki.client, { keyFile: 'client-kubelet.key', leaf }))
+  return textReply(
+    200,
+    await signShared(state.context, state.pki.client, { keyFile: 'client-kubelet.key', leaf }),
+  )
 }
 
 const clientFor =
   (keyFile: string, commonName: string): Route =>
   async (state) =>
-    text(
+    textReply(
       200,
-      await signShared(state.world, state.pki.client, { keyFile, leaf: { commonName, use: 'client' } }),
+      await signShared(state.context, state.pki.client, { keyFile, leaf: { commonName, use: 'client' } }),
     )
 
 const file =
   (name: string): Route =>
   (state) =>
-    text(200, readText(`${state.world.paths.tls}/${name}`) ?? '')
+    textReply(200, readText(`${state.context.paths.tls}/${name}`) ?? '')
 
 /** The packaged add-ons that create pods unless they are listed in `disable`. */
 export const PACKAGED_ADD_ONS = [
@@ -109,7 +131,7 @@ export const PACKAGED_ADD_ONS = [
 ] as const
 
 const config: Route = (state) =>
-  json(200, {
+  jsonReply(200, {
     ClusterIPRange: { IP: '10.42.0.0', Mask: '//8AAA==' },
     ServiceIPRange: { IP: '10.43.0.0', Mask: '//8AAA==' },
     ClusterDNS: '10.43.0.10',
@@ -120,21 +142,21 @@ const config: Route = (state) =>
   })
 
 const readyz: Route = (state) =>
-  state.phase.core ? text(200, 'ok') : supervisorFailure(503, 'runtime core not ready')
+  state.phase.core ? textReply(200, 'ok') : supervisorFailure(503, 'runtime core not ready')
 
 /** Lists this server first, then all other control-plane nodes. */
 const apiServers: Route = async (state) => {
   const nodes =
-    state.phase.core && state.etcd !== undefined ? await state.objects.list(place('nodes', '')) : []
+    state.phase.core && state.etcd !== undefined ? await state.objects.list(apiTarget('nodes', '')) : []
   const servers = nodes.filter(
-    (node) => 'node-role.kubernetes.io/control-plane' in part(node, 'metadata', 'labels'),
+    (node) => 'node-role.kubernetes.io/control-plane' in objectAt(node, 'metadata', 'labels'),
   )
   const addresses = servers.flatMap((node) =>
-    partList(node, 'status', 'addresses')
+    objectListAt(node, 'status', 'addresses')
       .filter((one) => one['type'] === 'InternalIP')
-      .map((one) => word(one['address'])),
+      .map((one) => stringOr(one['address'])),
   )
-  return json(
+  return jsonReply(
     200,
     [...new Set([state.nodeIp, ...addresses])].map((address) => withPort(address, 6443)),
   )
@@ -152,19 +174,17 @@ const AGENT_ROUTES: Readonly<Record<string, Route>> = {
   '/v1-k3s/client-k3s-controller.crt': clientFor('client-k3s-controller.key', 'system:k3s-controller'),
 }
 
-/**
- * Re-encrypts the datastore with the new token. This server still accepts the old token until it restarts.
- */
+/** Re-encrypts the datastore with the new token. This server still accepts the old token until it restarts. */
 const rotateToken: Route = async (state, call) => {
   const { newToken }: { newToken?: unknown } = JSON.parse(call.body) as object
   if (typeof newToken !== 'string' || newToken === '') return supervisorFailure(400, 'no token')
-  const { world, secrets } = state
+  const { context, secrets } = state
   await rotateSecret(state.store, secrets.server, newToken)
   const ownAgent = secrets.agent !== secrets.server
   const next = { ...secrets, server: newToken, given: true, ownAgent }
-  writeList(world, next)
-  writeTokens(world, next, { ca: state.pki.server.certificate, ip: state.nodeIp })
-  return text(200, '')
+  writePasswdFile(context, next)
+  writeTokens(context, next, { ca: state.pki.server.certificate, ip: state.nodeIp })
+  return textReply(200, '')
 }
 
 /** Stores new CAs for all servers if the current CAs signed them. This server keeps using the old ones. */
@@ -177,7 +197,7 @@ const replaceAuthorities: Route = async (state, call) => {
   const isVerified = chain.some((one) => next.checkIssued(one) && old.some((known) => one.checkIssued(known)))
   if (!isVerified) return supervisorFailure(500, 'new CA cert cannot be verified using old CA chain')
   await replaceBootstrap(state.store, state.secrets.server, call.body)
-  return text(204, '')
+  return textReply(204, '')
 }
 
 const certificatesIn = (pem: string): readonly X509Certificate[] =>
@@ -192,10 +212,14 @@ const SERVER_ROUTES: Readonly<Record<string, Route>> = {
 }
 
 /** On SQLite these routes fail the same way with or without credentials. */
-async function answerEtcd(state: ServerState, call: Call, identity: Identity): Promise<Reply> {
+async function handleEtcdRequest(
+  state: ServerState,
+  call: RouteRequest,
+  identity: Identity,
+): Promise<RouteResponse> {
   const { etcd } = state
   if (etcd === undefined) return supervisorFailure(400, 'etcd datastore disabled')
-  if (call.path === '/db/info' && identity.is === 'nobody' && isOwn(call)) return dbInfo(etcd)
+  if (call.path === '/db/info' && identity.is === 'nobody' && isFromLoopback(call)) return dbInfo(etcd)
   const route: Route = () =>
     call.path === '/db/info'
       ? dbInfo(etcd)
@@ -207,21 +231,21 @@ const ETCD_ROUTES: ReadonlySet<string> = new Set(['/db/info', '/db/snapshot'])
 
 async function guarded(
   state: ServerState,
-  call: Call,
+  call: RouteRequest,
   from: { identity: Identity; groups: readonly string[]; route: Route },
-): Promise<Reply> {
+): Promise<RouteResponse> {
   const reply = refuse(from.identity, from.groups) ?? (await from.route(state, call, from.identity))
   if (reply.status >= 400)
-    state.world.log(
+    state.context.log(
       'error',
       `Sending HTTP/1.1 ${reply.status} response to ${call.remote}: ${messageOf(reply)}`,
     )
   return reply
 }
 
-const messageOf = (reply: Reply): string => /"message": "([^"]*)"/.exec(reply.body)?.[1] ?? ''
+const messageOf = (reply: RouteResponse): string => /"message": "([^"]*)"/.exec(reply.body)?.[1] ?? ''
 
-function refuse(identity: Identity, groups: readonly string[]): Reply | undefined {
+function refuse(identity: Identity, groups: readonly string[]): RouteResponse | undefined {
   if (identity.is === 'rejected') return supervisorFailure(401, 'not authorized')
   return inGroup(identity, ...groups) ? undefined : supervisorFailure(403, 'forbidden')
 }
@@ -230,14 +254,14 @@ function refuse(identity: Identity, groups: readonly string[]): Reply | undefine
  * Handles the k3s supervisor routes (`/ping`, `/cacerts`, `/v1-k3s/…`, `/db/…`). Returns undefined for API
  * server paths.
  */
-export async function answerSupervisor(
+export async function handleSupervisorRequest(
   state: ServerState,
-  call: Call,
+  call: RouteRequest,
   identity: Identity,
-): Promise<Reply | undefined> {
-  if (call.path === '/ping') return text(200, 'pong')
-  if (call.path === '/cacerts') return text(200, state.pki.server.certificate)
-  if (ETCD_ROUTES.has(call.path)) return answerEtcd(state, call, identity)
+): Promise<RouteResponse | undefined> {
+  if (call.path === '/ping') return textReply(200, 'pong')
+  if (call.path === '/cacerts') return textReply(200, state.pki.server.certificate)
+  if (ETCD_ROUTES.has(call.path)) return handleEtcdRequest(state, call, identity)
   const server = SERVER_ROUTES[call.path]
   if (server !== undefined) return guarded(state, call, { identity, groups: ['k3s:server'], route: server })
   const agent = AGENT_ROUTES[call.path]

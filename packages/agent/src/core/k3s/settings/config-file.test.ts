@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { mergeConfigFiles, parseConfigFile } from './config-file.ts'
+import { mergeK3sConfigFiles, parseK3sConfigFile } from './config-file.ts'
 
 it.each<[string, readonly string[] | null]>([
   ['a: b # comment', ['b']],
@@ -17,11 +17,11 @@ it.each<[string, readonly string[] | null]>([
   ['a: [x', null],
   ['a: "\\x41"', null],
 ])('parses the k3s config entry %j as %j', (text, values) => {
-  expect(parseConfigFile(`---\n${text}\nnext: 1\n`).map((entry) => entry.values)).toEqual([values, ['1']])
+  expect(parseK3sConfigFile(`---\n${text}\nnext: 1\n`).map((entry) => entry.values)).toEqual([values, ['1']])
 })
 
 it("replaces a value with a later file's, or appends when the key ends in +", () => {
-  expect(mergeConfigFiles(['a: 1\nb: 1\nc: *x', 'a: 2\n"b+": [2]\nc+: 2\nd+: 2'])).toEqual({
+  expect(mergeK3sConfigFiles(['a: 1\nb: 1\nc: *x', 'a: 2\n"b+": [2]\nc+: 2\nd+: 2'])).toEqual({
     flags: [
       ['a', '2'],
       ['b', '1'],

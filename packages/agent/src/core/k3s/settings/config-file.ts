@@ -1,5 +1,5 @@
 import { yamlTopKeys } from '../../parse/yaml-keys.ts'
-import type { Flag } from './flags.ts'
+import type { K3sFlag } from './flags.ts'
 
 /** One top-level key of a k3s config file. */
 export type ConfigEntry = {
@@ -60,7 +60,7 @@ const valuesIn = (lines: readonly string[]): readonly string[] | null => {
 }
 
 /** Reads the subset of YAML that k3s config files use, so that the agent needs no YAML library. */
-export const parseConfigFile = (text: string): readonly ConfigEntry[] => {
+export const parseK3sConfigFile = (text: string): readonly ConfigEntry[] => {
   const blocks: { key: string; lines: string[] }[] = []
   for (const line of text.split('\n')) {
     const [key] = yamlTopKeys(line)
@@ -76,12 +76,12 @@ export const parseConfigFile = (text: string): readonly ConfigEntry[] => {
 }
 
 /** The flags set by config files, and the keys whose values couldn't be parsed. */
-export type FileFlags = { readonly flags: readonly Flag[]; readonly unreadable: readonly string[] }
+export type FileFlags = { readonly flags: readonly K3sFlag[]; readonly unreadable: readonly string[] }
 
 /** Merges config files in the order in which k3s reads them: a later key replaces, and `key+` appends. */
-export const mergeConfigFiles = (texts: readonly string[]): FileFlags => {
+export const mergeK3sConfigFiles = (texts: readonly string[]): FileFlags => {
   const merged = new Map<string, readonly string[] | null>()
-  for (const { key, appends, values } of texts.flatMap((text) => parseConfigFile(text))) {
+  for (const { key, appends, values } of texts.flatMap((text) => parseK3sConfigFile(text))) {
     const before = appends ? merged.get(key) : undefined
     merged.set(key, before === null || values === null ? null : [...(before ?? []), ...values])
   }

@@ -1,7 +1,7 @@
-import { type K3sConfig, renderConfig } from '@drover/protocol'
-import { type ConfigEntry, parseConfigFile } from './config-file.ts'
+import { type K3sConfig, renderK3sConfig } from '@drover/protocol'
+import { type ConfigEntry, parseK3sConfigFile } from './config-file.ts'
 import { FLAG_KINDS } from './flag-table.ts'
-import { type Flag, isComponentArg, settingsOf } from './flags.ts'
+import { type K3sFlag, isComponentArg, normalizeK3sFlags } from './flags.ts'
 
 /*
  * Drover 0.1.0 read `--kubelet-arg=--max-pods=77` as two flags. It wrote `kubelet-arg: "true"` and a stray
@@ -10,14 +10,14 @@ import { type Flag, isComponentArg, settingsOf } from './flags.ts'
  */
 
 /** The errors that Drover 0.1.0 left in 60-adopted.yaml. */
-export type Damage = {
+export type AdoptedConfigDamage = {
   /** The correct values for damaged keys. An empty list means that the key must be removed. */
   readonly fixes: Readonly<Record<string, readonly string[]>>
   /** Damaged keys whose correct values can't be recovered from the original files. */
   readonly manual: readonly string[]
 }
 
-const isTorn = ({ key, values }: ConfigEntry): boolean =>
+const isSplitArg = ({ key, values }: ConfigEntry): boolean =>
   isComponentArg(key) && values?.includes('true') === true
 
 const has = (entries: readonly ConfigEntry[], name: string): boolean =>
@@ -32,50 +32,54 @@ const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
   entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
 
 /** Returns true if {@link findAdoptedConfigDamage} needs the original flags to check the file. */
-export const isSuspect = (adopted: string): boolean =>
-  parseConfigFile(adopted).some((entry) => isTorn(entry) || !FLAG_KINDS.has(entry.key))
+export const mayBeDamagedConfig = (adopted: string): boolean =>
+  parseK3sConfigFile(adopted).some((entry) => isSplitArg(entry) || !FLAG_KINDS.has(entry.key))
 
 const argName = (arg: string): string => arg.replace(/^-+/, '').replace(/=.*/s, '')
 
-/**
- * Each `true` replaced an original argument that began with dashes. Entries edited since adoption are kept.
- */
+/** Each `true` replaced an original argument that began with dashes. Entries edited since adoption are kept. */
 const restoredArgs = (values: readonly string[], original: readonly string[]): readonly string[] => {
   const intact = values.filter((value) => value !== 'true')
-  const torn = original.filter((arg) => arg.startsWith('-')).map((arg) => arg.replace(/^--?/, ''))
-  const queue = torn.values()
-  if (torn.length === values.length - intact.length)
+  const split = original.filter((arg) => arg.startsWith('-')).map((arg) => arg.replace(/^--?/, ''))
+  const queue = split.values()
+  if (split.length === values.length - intact.length)
     return values.map((value) => (value === 'true' ? String(queue.next().value) : value))
   const names = new Set(intact.map(argName))
-  return torn.length === 0 ? [] : [...torn.filter((arg) => !names.has(argName(arg))), ...intact]
+  return split.length === 0 ? [] : [...split.filter((arg) => !names.has(argName(arg))), ...intact]
 }
 
 /**
  * A stray key may also be a real k3s flag, such as `bind-address`. It is reset to its original value, or
  * removed if it had none.
  */
-const strayFixes = (entries: readonly ConfigEntry[], original: readonly Flag[]): Damage['fixes'] => {
+const strayFixes = (
+  entries: readonly ConfigEntry[],
+  original: readonly K3sFlag[],
+): AdoptedConfigDamage['fixes'] => {
   const dashed = original.filter(([name, value]) => isComponentArg(name) && value.startsWith('-'))
-  const settings = settingsOf(original)
+  const settings = normalizeK3sFlags(original)
   const isStray = ({ key }: ConfigEntry): boolean =>
     dashed.some(
       ([name, value]) =>
         argName(value) === key &&
-        (!FLAG_KINDS.has(key) || entries.some((one) => one.key === name && isTorn(one))),
+        (!FLAG_KINDS.has(key) || entries.some((one) => one.key === name && isSplitArg(one))),
     )
   const changed = entries.filter((one) => isStray(one) && String(one.values) !== String(settings[one.key]))
   return Object.fromEntries(changed.map(({ key }) => [key, settings[key] ?? []]))
 }
 
-const asConfig = (fixes: Damage['fixes']): K3sConfig =>
+const asConfig = (fixes: AdoptedConfigDamage['fixes']): K3sConfig =>
   Object.fromEntries(
     Object.entries(fixes).flatMap(([key, values]) => (values.length === 0 ? [] : [[key, [...values]]])),
   )
 
 /** Compares 60-adopted.yaml with the flags that k3s had before it was adopted. */
-export const findDamage = (adopted: string, original: readonly Flag[]): Damage => {
-  const entries = parseConfigFile(adopted)
-  const torn = entries.filter(isTorn).map(({ key, values }) => {
+export const findAdoptedConfigDamage = (
+  adopted: string,
+  original: readonly K3sFlag[],
+): AdoptedConfigDamage => {
+  const entries = parseK3sConfigFile(adopted)
+  const split = entries.filter(isSplitArg).map(({ key, values }) => {
     const args = original.flatMap(([name, value]) => (name === key ? [value] : []))
     const restored = restoredArgs([values].flat().map(String), args)
     return { key, restored, isKnown: restored.length > 0 }
@@ -83,25 +87,27 @@ export const findDamage = (adopted: string, original: readonly Flag[]): Damage =
   return {
     fixes: {
       ...strayFixes(entries, original),
-      ...Object.fromEntries(torn.flatMap(({ key, restored, isKnown }) => (isKnown ? [[key, restored]] : []))),
+      ...Object.fromEntries(
+        split.flatMap(({ key, restored, isKnown }) => (isKnown ? [[key, restored]] : [])),
+      ),
       ...(repeatsNodeId(entries) ? { 'with-node-id': [] } : {}),
     },
     manual: [
-      ...torn.flatMap(({ key, isKnown }) => (isKnown ? [] : [key])),
+      ...split.flatMap(({ key, isKnown }) => (isKnown ? [] : [key])),
       ...(lacksSecondAddress(entries) ? ['node-ip'] : []),
     ],
   }
 }
 
 /** Applies fixes to the text of 60-adopted.yaml, preserving other keys and comments. */
-export const applyFixes = (adopted: string, fixes: Damage['fixes']): string => {
-  const entries = parseConfigFile(adopted)
+export const applyAdoptedConfigFixes = (adopted: string, fixes: AdoptedConfigDamage['fixes']): string => {
+  const entries = parseK3sConfigFile(adopted)
   const all = adopted.split('\n')
   const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
   const body = entries.flatMap(({ key, lines }) => {
     const values = fixes[key]
     if (values === undefined) return lines
-    const fixed = renderConfig(asConfig({ [key]: values }), '')
+    const fixed = renderK3sConfig(asConfig({ [key]: values }), '')
       .split('\n')
       .slice(1, -1)
     return [...fixed, ...lines.filter((line) => /^\s*(?:#|$)/.test(line))]

@@ -9,10 +9,10 @@ import {
 } from './flag-table.ts'
 
 /** One occurrence of a k3s flag, by its long name. */
-export type Flag = readonly [name: string, value: string]
+export type K3sFlag = readonly [name: string, value: string]
 
 /** k3s settings by flag name. Only list flags have more than one value. */
-export type Settings = Record<string, string[]>
+export type K3sSettings = Record<string, string[]>
 
 export type Environment = Readonly<Record<string, string>>
 
@@ -26,8 +26,8 @@ const longName = (name: string): string => FLAG_ALIASES.get(name) ?? name
 export const isComponentArg = (name: string): boolean => name.endsWith('-arg')
 
 /** The value of a flag that has no `=`, and how many of the following words it takes. */
-type Value = readonly [value: string, used: number]
-type ValueReader = (name: string, next: string | undefined, afterNext: string | undefined) => Value
+type FlagValue = readonly [value: string, used: number]
+type ValueReader = (name: string, next: string | undefined, afterNext: string | undefined) => FlagValue
 
 /** An unknown flag from a newer k3s is treated as a switch unless a value follows it. */
 const commandValue: ValueReader = (name, next) => {
@@ -44,18 +44,18 @@ const annotatedValue: ValueReader = (name, next, afterNext) => {
   if (next === undefined) return commandValue(name, next, afterNext)
   if (FLAG_KINDS.get(name) === 'switch') return TRUE.test(next) || FALSE.test(next) ? [next, 1] : ['true', 0]
   const [value, used] = commandValue(name, next, afterNext)
-  const wasCut = /^--[^=]*$/.test(value) && afterNext !== undefined && !FLAG.test(afterNext)
-  return wasCut ? [`${value}=${afterNext}`, 2] : [value, used]
+  const wasSplit = /^--[^=]*$/.test(value) && afterNext !== undefined && !FLAG.test(afterNext)
+  return wasSplit ? [`${value}=${afterNext}`, 2] : [value, used]
 }
 
 /**
  * The flags of a k3s command, and the arguments that k3s ignores: everything from the first non-flag argument
  * on.
  */
-export type ParsedCommand = { readonly flags: readonly Flag[]; readonly ignored: readonly string[] }
+export type ParsedCommand = { readonly flags: readonly K3sFlag[]; readonly ignored: readonly string[] }
 
 const parseWith = (words: readonly string[], readValue: ValueReader): ParsedCommand => {
-  const flags: Flag[] = []
+  const flags: K3sFlag[] = []
   let at = 0
   for (; at < words.length; at += 1) {
     const [, written, own] = FLAG.exec(words[at] ?? '') ?? []
@@ -73,20 +73,24 @@ const parseWith = (words: readonly string[], readValue: ValueReader): ParsedComm
 }
 
 /** Parses the arguments of `k3s` as k3s does. */
-export const parseCommand = (words: readonly string[]): ParsedCommand => parseWith(words, commandValue)
+export const parseK3sCommand = (words: readonly string[]): ParsedCommand => parseWith(words, commandValue)
 
 /** Parses the annotation `k3s.io/node-args`: the flags from config files, then those of the command. */
-export const parseAnnotatedArgs = (words: readonly string[]): readonly Flag[] =>
+export const parseAnnotatedArgs = (words: readonly string[]): readonly K3sFlag[] =>
   parseWith(words, annotatedValue).flags
 
 /** Splits arguments the way the `k3s.io/node-args` annotation does, without masking secrets. */
-export const asAnnotated = (words: readonly string[]): readonly string[] =>
+export const toAnnotatedArgs = (words: readonly string[]): readonly string[] =>
   words.flatMap((word) => /^(--[^=]*)=(.*)$/s.exec(word)?.slice(1) ?? [word])
 
 /** Adds the flags that are set only through environment variables. */
-export const withEnvironment = (flags: readonly Flag[], env: Environment, role: Role): readonly Flag[] => {
+export const withEnvironmentFlags = (
+  flags: readonly K3sFlag[],
+  env: Environment,
+  role: Role,
+): readonly K3sFlag[] => {
   const given = new Set(flags.map(([name]) => name))
-  const more = Object.entries(env).flatMap(([variable, value]): readonly Flag[] => {
+  const more = Object.entries(env).flatMap(([variable, value]): readonly K3sFlag[] => {
     const name = FLAG_VARIABLES.get(variable)
     if (name === undefined || given.has(name)) return []
     return role === 'server' || AGENT_VARIABLE_FLAGS.has(name) ? [[name, value]] : []
@@ -94,7 +98,7 @@ export const withEnvironment = (flags: readonly Flag[], env: Environment, role: 
   return [...flags, ...more]
 }
 
-const normalValues = ([name, value]: Flag): readonly string[] => {
+const normalValues = ([name, value]: K3sFlag): readonly string[] => {
   if (value === '') return []
   if (SECRET_FLAGS.has(name)) return ['********']
   if (FLAG_KINDS.get(name) === 'switch') return [String(TRUE.test(value))]
@@ -107,7 +111,7 @@ const normalValues = ([name, value]: Flag): readonly string[] => {
  * or `false`, component arguments lose their leading dashes, and secrets are masked. Empty values and invalid
  * names are dropped.
  */
-export const settingsOf = (flags: readonly Flag[]): Settings => {
+export const normalizeK3sFlags = (flags: readonly K3sFlag[]): K3sSettings => {
   const settings = new Map<string, string[]>()
   for (const flag of flags.filter(([name]) => /^[a-z][a-z0-9-]{0,63}$/.test(name))) {
     const name = longName(flag[0])

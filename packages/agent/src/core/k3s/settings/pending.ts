@@ -1,16 +1,16 @@
 import type { FileFlags } from './config-file.ts'
-import { type Settings, settingsOf } from './flags.ts'
+import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
 
 /**
  * Returns the configured settings that the running k3s doesn't use: those edited since it started, unknown to
  * it, or after a stray argument (`ignored`).
  */
-export const pendingSettings = (
-  running: Settings,
+export const unappliedSettings = (
+  running: K3sSettings,
   { flags, unreadable }: FileFlags,
   ignored: readonly string[],
 ): readonly string[] => {
-  const edited = Object.entries(settingsOf(flags))
+  const edited = Object.entries(normalizeK3sFlags(flags))
     .filter(([name, values]) => !unreadable.includes(name) && running[name]?.join('\n') !== values.join('\n'))
     .map(([name]) => name)
   const misspelled = flags.map(([name]) => name).filter((name) => /[^a-z0-9-]/.test(name))

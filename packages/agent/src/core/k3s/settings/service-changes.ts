@@ -1,28 +1,27 @@
-import { K3S, type Role, unitFileOf } from '@drover/protocol'
-import { withoutSettings } from '../adopted-env.ts'
-import { renderUnit } from '../unit.ts'
+import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { stripK3sFlagVariables } from '../adopted-env.ts'
+import { renderK3sUnit } from '../unit.ts'
 import { FLAG_VARIABLES } from './flag-table.ts'
-import { type FileSource, type PlacedDirective, readService, type Service } from './startup.ts'
+import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
 
-/**
- * Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged.
- */
-export const readAdoptedService = (files: FileSource, role: Role): Promise<Service> => {
-  const unit = unitFileOf(role)
+/** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
+export const readAdoptedService = (files: FileSource, role: Role): Promise<K3sService> => {
+  const unit = k3sUnitFileOf(role)
   const text = async (path: string): Promise<string> => {
-    if (path === unit) return renderUnit(role)
-    return path === `${unit}.env` ? (withoutSettings(await files.text(path)) ?? '') : files.text(path)
+    if (path === unit) return renderK3sUnit(role)
+    return path === `${unit}.env` ? (stripK3sFlagVariables(await files.text(path)) ?? '') : files.text(path)
   }
-  return readService({ ...files, text }, role)
+  return readK3sService({ ...files, text }, role)
 }
 
 /**
  * Returns the service settings that would override or hide Drover's config file, each mapped to the file that
  * sets it.
  */
-export const serviceOverrides = ({ role, command, env, envFiles }: Service): Record<string, string> => {
-  const isPlain = command.file === unitFileOf(role) || command.words.join(' ') === `${K3S.binary} ${role}`
-  const isHidden = ![undefined, '', K3S.configFile].includes(env['K3S_CONFIG_FILE'])
+export const serviceOverrides = ({ role, command, env, envFiles }: K3sService): Record<string, string> => {
+  const isPlain =
+    command.file === k3sUnitFileOf(role) || command.words.join(' ') === `${K3S_LAYOUT.binary} ${role}`
+  const isHidden = ![undefined, '', K3S_LAYOUT.configFile].includes(env['K3S_CONFIG_FILE'])
   return {
     ...(isPlain ? {} : { ExecStart: command.file }),
     ...(isHidden ? { K3S_CONFIG_FILE: envFiles['K3S_CONFIG_FILE'] ?? '' } : {}),
@@ -35,10 +34,10 @@ const UNCOMPARED = /^(?:Description|Documentation|Type|Environment|EnvironmentFi
 /** Older installers add a check for NetworkManager's cloud setup, and load the modules by other paths. */
 const INSTALLER_COMMAND = /nm-cloud-setup|^-?\S*modprobe (?:br_netfilter|overlay)$/
 
-const lostDirectives = (now: Service, next: Service): readonly string[] => {
-  const isKept = ({ key, value }: PlacedDirective): boolean =>
+const lostDirectives = (current: K3sService, next: K3sService): readonly string[] => {
+  const isKept = ({ key, value }: SourcedDirective): boolean =>
     next.directives.some((one) => one.key === key && one.value === value)
-  return now.directives
+  return current.directives
     .filter((one) => !UNCOMPARED.test(one.key) && !INSTALLER_COMMAND.test(one.value) && !isKept(one))
     .map(({ key }) => key)
 }
@@ -47,11 +46,11 @@ const lostDirectives = (now: Service, next: Service): readonly string[] => {
  * Lists what the k3s service would lose under Drover's unit, other than flags: directives, variables
  * (`$NAME`) and a wrapper command. Only names are returned, because values may be secret.
  */
-export const serviceLosses = (now: Service, next: Service): readonly string[] => {
-  const variables = Object.entries(now.env)
+export const lostServiceSettings = (current: K3sService, next: K3sService): readonly string[] => {
+  const variables = Object.entries(current.env)
     .filter(([name, value]) => !FLAG_VARIABLES.has(name) && next.env[name] !== value)
     .map(([name]) => `$${name}`)
-  const [program = K3S.binary] = now.command.words
+  const [program = K3S_LAYOUT.binary] = current.command.words
   const wrapper = program === next.command.words[0] ? [] : ['ExecStart']
-  return [...new Set([...lostDirectives(now, next), ...wrapper, ...variables])].toSorted()
+  return [...new Set([...lostDirectives(current, next), ...wrapper, ...variables])].toSorted()
 }

@@ -1,13 +1,13 @@
-import { K3S, type Role, unitFileOf, unitOf } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import {
-  type Directive,
-  expandCommand,
-  parseEnvironment,
+  type UnitDirective,
+  expandUnitCommand,
+  parseEnvironmentDirective,
   parseEnvironmentFile,
   parseUnitFile,
 } from '../../parse/unit-file.ts'
-import { type FileFlags, mergeConfigFiles } from './config-file.ts'
-import { type Environment, parseCommand, withEnvironment } from './flags.ts'
+import { type FileFlags, mergeK3sConfigFiles } from './config-file.ts'
+import { type Environment, parseK3sCommand, withEnvironmentFlags } from './flags.ts'
 
 /** Read access to a host's current, original or planned files. A missing file or folder reads as empty. */
 export type FileSource = {
@@ -17,12 +17,12 @@ export type FileSource = {
 }
 
 /** A systemd directive and the unit file or drop-in that it comes from. */
-export type PlacedDirective = Directive & { readonly file: string }
+export type SourcedDirective = UnitDirective & { readonly file: string }
 
 /** How systemd starts k3s. */
-export type Service = {
+export type K3sService = {
   readonly role: Role
-  readonly directives: readonly PlacedDirective[]
+  readonly directives: readonly SourcedDirective[]
   readonly env: Environment
   /** The file that sets each variable. */
   readonly envFiles: Readonly<Record<string, string>>
@@ -42,7 +42,10 @@ const dropInsOf = async (files: FileSource, unit: string): Promise<readonly stri
 }
 
 /** An empty assignment resets the list of a directive. */
-const inForce = (directives: readonly PlacedDirective[], key: string): readonly PlacedDirective[] => {
+const effectiveDirectives = (
+  directives: readonly SourcedDirective[],
+  key: string,
+): readonly SourcedDirective[] => {
   const all = directives.filter((one) => one.key === key)
   return all.slice(all.findLastIndex(({ value }) => value === '') + 1)
 }
@@ -53,11 +56,14 @@ type Variables = { readonly file: string; readonly env: Environment }
 const readVariables = async (
   files: FileSource,
   unit: string,
-  directives: readonly PlacedDirective[],
+  directives: readonly SourcedDirective[],
 ): Promise<readonly Variables[]> => [
-  ...inForce(directives, 'Environment').map(({ file, value }) => ({ file, env: parseEnvironment(value) })),
+  ...effectiveDirectives(directives, 'Environment').map(({ file, value }) => ({
+    file,
+    env: parseEnvironmentDirective(value),
+  })),
   ...(await Promise.all(
-    inForce(directives, 'EnvironmentFile').map(async ({ value }) => {
+    effectiveDirectives(directives, 'EnvironmentFile').map(async ({ value }) => {
       const file = value.replace(/^-/, '').replaceAll(/%[Np]/g, unit).replaceAll('%n', `${unit}.service`)
       return { file, env: parseEnvironmentFile(await files.text(file)) }
     }),
@@ -65,10 +71,10 @@ const readVariables = async (
 ]
 
 /** Reads the unit of k3s with its drop-ins and environment files. */
-export const readService = async (files: FileSource, role: Role): Promise<Service> => {
-  const unit = unitOf(role)
-  const paths = [unitFileOf(role), ...(await dropInsOf(files, unit))]
-  const read = async (file: string): Promise<readonly PlacedDirective[]> =>
+export const readK3sService = async (files: FileSource, role: Role): Promise<K3sService> => {
+  const unit = k3sUnitOf(role)
+  const paths = [k3sUnitFileOf(role), ...(await dropInsOf(files, unit))]
+  const read = async (file: string): Promise<readonly SourcedDirective[]> =>
     parseUnitFile(await files.text(file)).map((directive) => ({ ...directive, file }))
   const directives = (await Promise.all(paths.map(read))).flat()
   const variables = await readVariables(files, unit, directives)
@@ -76,8 +82,11 @@ export const readService = async (files: FileSource, role: Role): Promise<Servic
   const envFiles = Object.fromEntries(
     variables.flatMap((one) => Object.keys(one.env).map((name) => [name, one.file])),
   )
-  const { value, file } = inForce(directives, 'ExecStart').at(-1) ?? { value: '', file: unitFileOf(role) }
-  return { role, directives, env, envFiles, command: { words: expandCommand(value, env), file } }
+  const { value, file } = effectiveDirectives(directives, 'ExecStart').at(-1) ?? {
+    value: '',
+    file: k3sUnitFileOf(role),
+  }
+  return { role, directives, env, envFiles, command: { words: expandUnitCommand(value, env), file } }
 }
 
 /** True for the name of a file that k3s reads in a `config.yaml.d`. */
@@ -87,15 +96,15 @@ export const isConfigDropIn = (name: string): boolean => /\.ya?ml$/i.test(name)
  * Returns the arguments passed to k3s. Empty if the service runs a wrapper, whose arguments mean something
  * else.
  */
-export const argumentsOf = ({ command: { words } }: Service): readonly string[] =>
+export const k3sArgumentsOf = ({ command: { words } }: K3sService): readonly string[] =>
   words[0]?.endsWith('/k3s') === true ? words.slice(1) : []
 
 /** The flags that k3s reads when this service starts it: config files, then the command, then variables. */
-export const readStartFlags = async (files: FileSource, service: Service): Promise<FileFlags> => {
-  const { flags } = parseCommand(argumentsOf(service))
+export const readStartFlags = async (files: FileSource, service: K3sService): Promise<FileFlags> => {
+  const { flags } = parseK3sCommand(k3sArgumentsOf(service))
   const named = [service.env['K3S_CONFIG_FILE'], flags.find(([name]) => name === 'config')?.[1]]
-  const main = named.find((path) => path !== undefined && path !== '') ?? K3S.configFile
+  const main = named.find((path) => path !== undefined && path !== '') ?? K3S_LAYOUT.configFile
   const dropIns = (await files.list(`${main}.d`)).filter(isConfigDropIn).map((name) => `${main}.d/${name}`)
-  const merged = mergeConfigFiles(await Promise.all([main, ...dropIns].map((path) => files.text(path))))
-  return { ...merged, flags: withEnvironment([...merged.flags, ...flags], service.env, service.role) }
+  const merged = mergeK3sConfigFiles(await Promise.all([main, ...dropIns].map((path) => files.text(path))))
+  return { ...merged, flags: withEnvironmentFlags([...merged.flags, ...flags], service.env, service.role) }
 }

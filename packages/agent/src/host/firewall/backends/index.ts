@@ -1,5 +1,5 @@
 import type { FirewallBackend } from '../backend.ts'
-import { nftables } from './nftables.ts'
+import { nftablesBackend } from './nftables.ts'
 
 /** All firewall backends, in order of preference. */
-export const BACKENDS: readonly FirewallBackend[] = [nftables]
+export const FIREWALL_BACKENDS: readonly FirewallBackend[] = [nftablesBackend]

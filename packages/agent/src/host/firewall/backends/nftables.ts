@@ -2,25 +2,32 @@ import {
   canonicalMembers,
   canonicalRuleset,
   DroverError,
-  FIREWALL,
-  type Members,
+  FIREWALL_LAYOUT,
+  type FirewallMembers,
   type Ruleset,
   rulesDigest,
 } from '@drover/protocol'
-import { renderBootUnit } from '../../../core/firewall/boot-unit.ts'
-import { arm, changeMembers, dropTable, keep, prepare, whole } from '../../../core/firewall/commands.ts'
-import { generationOf } from '../../../core/firewall/generation.ts'
-import { type NftCommand, transaction } from '../../../core/firewall/nft.ts'
-import { type FirewallState, NO_TABLE, stateOf } from '../../../core/firewall/state.ts'
-import { parseTable } from '../../../core/firewall/table.ts'
-import type { PartsReader, PartsWriter } from '../../parts.ts'
+import { renderFirewallBootUnit } from '../../../core/firewall/boot-unit.ts'
+import {
+  startTrialCommands,
+  updateMembersCommands,
+  dropTableCommands,
+  commitGenerationCommands,
+  prepareGenerationCommands,
+  replaceTableCommands,
+} from '../../../core/firewall/commands.ts'
+import { generationIdOf } from '../../../core/firewall/generation.ts'
+import { type NftCommand, renderNftTransaction } from '../../../core/firewall/nft.ts'
+import { type FirewallState, NO_TABLE, firewallStateOf } from '../../../core/firewall/state.ts'
+import { parseNftTable } from '../../../core/firewall/table.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
 import { absolutePath } from '../../path.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
-import { FIREWALL_AT } from '../at.ts'
-import type { FirewallBackend, Staging } from '../backend.ts'
-import { armTimer, disarm } from '../dead-man.ts'
+import { FIREWALL_PATHS } from '../at.ts'
+import type { FirewallBackend, StageRequest } from '../backend.ts'
+import { armRollbackTimer, disarmRollbackTimer } from '../dead-man.ts'
 
-const LIST = ['-j', 'list', 'table', ...FIREWALL.table.split(' ')] as const
+const LIST = ['-j', 'list', 'table', ...FIREWALL_LAYOUT.table.split(' ')] as const
 
 const COUNTS = /"(?:packets|bytes)": ?\d+/g
 
@@ -28,33 +35,33 @@ const COUNTS = /"(?:packets|bytes)": ?\d+/g
  * The agent polls every few seconds and usually gets the same text. Parsing it again each time would
  * permanently grow its memory use.
  */
-const KNOWN = {
-  kernel: new WeakMap<PartsReader, Parsed>(),
-  kept: new WeakMap<PartsReader, Parsed>(),
+const PARSE_CACHE = {
+  kernel: new WeakMap<BaseHostReader, Parsed>(),
+  kept: new WeakMap<BaseHostReader, Parsed>(),
 } as const
 type Parsed = { readonly text: string; readonly state: FirewallState }
 
-const parsed = (host: PartsReader, from: keyof typeof KNOWN, text: string): FirewallState => {
-  const before = KNOWN[from].get(host)
+const parseCached = (host: BaseHostReader, from: keyof typeof PARSE_CACHE, text: string): FirewallState => {
+  const before = PARSE_CACHE[from].get(host)
   if (before?.text === text) return before.state
-  const state = stateOf(parseTable(text))
-  KNOWN[from].set(host, { text, state })
+  const state = firewallStateOf(parseNftTable(text))
+  PARSE_CACHE[from].set(host, { text, state })
   return state
 }
 
-const read = async (host: PartsReader): Promise<FirewallState> => {
+const read = async (host: BaseHostReader): Promise<FirewallState> => {
   const ran = await host.tools.read('nft', LIST)
-  if (ran.code === 0) return parsed(host, 'kernel', ran.stdout.replaceAll(COUNTS, '"packets":0'))
+  if (ran.code === 0) return parseCached(host, 'kernel', ran.stdout.replaceAll(COUNTS, '"packets":0'))
   if (/No such file or directory/.test(ran.stderr)) return NO_TABLE
   throw new DroverError('step.tool', "nft can't list its table", { evidence: ran.stderr })
 }
 
-const readKept = async (host: PartsReader): Promise<Ruleset | null> => {
-  const text = await host.files.text(FIREWALL_AT.active)
-  return text === null ? null : (parsed(host, 'kept', text).active?.ruleset ?? null)
+const readSaved = async (host: BaseHostReader): Promise<Ruleset | null> => {
+  const text = await host.files.text(FIREWALL_PATHS.active)
+  return text === null ? null : (parseCached(host, 'kept', text).active?.ruleset ?? null)
 }
 
-const load = async (host: PartsWriter, path: string): Promise<void> => {
+const load = async (host: BaseHostWriter, path: string): Promise<void> => {
   const ran = await host.tools.change('nft', ['-j', '-f', path])
   if (ran.code !== 0)
     throw new DroverError('step.tool', 'nft rejects the rules; none of them are in force', {
@@ -63,69 +70,80 @@ const load = async (host: PartsWriter, path: string): Promise<void> => {
 }
 
 /** Loads the commands as one atomic nft transaction. */
-const run = async (host: PartsWriter, commands: readonly NftCommand[]): Promise<void> => {
+const run = async (host: BaseHostWriter, commands: readonly NftCommand[]): Promise<void> => {
   if (commands.length === 0) return
-  await host.files.write(FIREWALL_AT.transaction, transaction(commands), 0o600)
+  await host.files.write(FIREWALL_PATHS.transaction, renderNftTransaction(commands), 0o600)
   try {
-    await load(host, FIREWALL_AT.transaction)
+    await load(host, FIREWALL_PATHS.transaction)
   } finally {
-    await host.files.remove(FIREWALL_AT.transaction)
+    await host.files.remove(FIREWALL_PATHS.transaction)
   }
 }
 
-const stage = async (host: PartsWriter, { ruleset, windowMs }: Staging): Promise<void> => {
+const stage = async (host: BaseHostWriter, { ruleset, windowMs }: StageRequest): Promise<void> => {
   const rules = rulesDigest(ruleset)
   const { active } = await read(host)
-  const goesBackTo = active === null || active.ruleset === null ? null : active.digests.rules
-  await armTimer(host, (await host.files.text(FIREWALL_AT.active)) ?? transaction(dropTable), windowMs)
-  await run(host, [...prepare(ruleset), ...arm(rules, goesBackTo, windowMs)])
+  const rollbackRules = active === null || active.ruleset === null ? null : active.digests.rules
+  await armRollbackTimer(
+    host,
+    (await host.files.text(FIREWALL_PATHS.active)) ?? renderNftTransaction(dropTableCommands),
+    windowMs,
+  )
+  await run(host, [
+    ...prepareGenerationCommands(ruleset),
+    ...startTrialCommands(rules, rollbackRules, windowMs),
+  ])
 }
 
-const persist = (host: PartsWriter, ruleset: Ruleset): Promise<void> =>
-  host.files.write(FIREWALL_AT.active, transaction(whole(ruleset)), 0o600)
+const persist = (host: BaseHostWriter, ruleset: Ruleset): Promise<void> =>
+  host.files.write(FIREWALL_PATHS.active, renderNftTransaction(replaceTableCommands(ruleset)), 0o600)
 
-const nftPath = async (host: PartsReader): Promise<string> => {
+const nftPath = async (host: BaseHostReader): Promise<string> => {
   for (const folder of TOOL_FOLDERS)
     if (await host.files.has(absolutePath(`${folder}/nft`))) return `${folder}/nft`
   return 'nft'
 }
 
-const enableAtBoot = async (host: PartsWriter): Promise<void> => {
-  const text = renderBootUnit(await nftPath(host))
-  if ((await host.files.text(FIREWALL_AT.unitFile)) !== text)
-    await host.files.write(FIREWALL_AT.unitFile, text, 0o644)
+const enableAtBoot = async (host: BaseHostWriter): Promise<void> => {
+  const text = renderFirewallBootUnit(await nftPath(host))
+  if ((await host.files.text(FIREWALL_PATHS.unitFile)) !== text)
+    await host.files.write(FIREWALL_PATHS.unitFile, text, 0o644)
   await host.units.reload()
-  const unit = await host.units.state(FIREWALL.unit)
-  if (!unit.enabled) await host.units.enable(FIREWALL.unit)
+  const unit = await host.units.state(FIREWALL_LAYOUT.unit)
+  if (!unit.enabled) await host.units.enable(FIREWALL_LAYOUT.unit)
 }
 
 /** systemd only propagates restarts of nftables.service to Drover's unit while that unit is active. */
-const beActive = async (host: PartsWriter): Promise<void> => {
-  if ((await host.units.state(FIREWALL.unit)).active !== 'active') await host.units.start(FIREWALL.unit)
+const ensureUnitActive = async (host: BaseHostWriter): Promise<void> => {
+  if ((await host.units.state(FIREWALL_LAYOUT.unit)).active !== 'active')
+    await host.units.start(FIREWALL_LAYOUT.unit)
 }
 
-const commit = async (host: PartsWriter, ruleset: Ruleset): Promise<void> => {
+const commit = async (host: BaseHostWriter, ruleset: Ruleset): Promise<void> => {
   const rules = rulesDigest(ruleset)
-  await disarm(host)
+  await disarmRollbackTimer(host)
   await persist(host, ruleset)
   await enableAtBoot(host)
   const { generations } = await read(host)
-  const id = generationOf(rules)
+  const id = generationIdOf(rules)
   const others = generations.filter((one) => one !== id)
-  await run(host, generations.includes(id) ? keep(rules, others) : whole(ruleset))
-  await beActive(host)
+  await run(
+    host,
+    generations.includes(id) ? commitGenerationCommands(rules, others) : replaceTableCommands(ruleset),
+  )
+  await ensureUnitActive(host)
 }
 
 /** Connections from removed members stay open until their conntrack entries are deleted. */
-const forget = async (host: PartsWriter, gone: readonly string[]): Promise<void> => {
-  if (gone.length === 0 || !(await host.tools.has('conntrack'))) return
-  for (const address of gone)
+const dropConnections = async (host: BaseHostWriter, removed: readonly string[]): Promise<void> => {
+  if (removed.length === 0 || !(await host.tools.has('conntrack'))) return
+  for (const address of removed)
     await host.tools.change('conntrack', ['-D', '-f', address.includes(':') ? 'ipv6' : 'ipv4', '-s', address])
 }
 
-const MOST_TRIES = 3
+const MAX_ATTEMPTS = 3
 
-const setMembers = async (host: PartsWriter, members: Members): Promise<void> => {
+const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promise<void> => {
   const wanted = canonicalMembers(members)
   for (let tries = 1; ; tries += 1) {
     const { active } = await read(host)
@@ -133,50 +151,48 @@ const setMembers = async (host: PartsWriter, members: Members): Promise<void> =>
       throw new DroverError('firewall.other-rules', 'no firewall rules from Drover are in force')
     const ruleset = canonicalRuleset({ ...active.ruleset, ...wanted })
     await persist(host, ruleset)
-    const had = canonicalMembers(active.ruleset)
+    const current = canonicalMembers(active.ruleset)
     try {
-      await run(host, changeMembers(active.digests.rules, had, wanted))
-      return await forget(
+      await run(host, updateMembersCommands(active.digests.rules, current, wanted))
+      return await dropConnections(
         host,
-        had.nodes.filter((one) => !wanted.nodes.includes(one)),
+        current.nodes.filter((one) => !wanted.nodes.includes(one)),
       )
     } catch (error) {
-      if (tries >= MOST_TRIES) throw error // Retry, because the resident agent may have applied the new list in the meantime.
+      if (tries >= MAX_ATTEMPTS) throw error // Retry, because the resident agent may have applied the new list in the meantime.
     }
   }
 }
 
-const restore = async (host: PartsWriter): Promise<void> => {
-  if (await host.files.has(FIREWALL_AT.active)) return load(host, FIREWALL.active)
-  if ((await read(host)) !== NO_TABLE) await run(host, dropTable)
+const restore = async (host: BaseHostWriter): Promise<void> => {
+  if (await host.files.has(FIREWALL_PATHS.active)) return load(host, FIREWALL_LAYOUT.active)
+  if ((await read(host)) !== NO_TABLE) await run(host, dropTableCommands)
 }
 
-const remove = async (host: PartsWriter): Promise<readonly string[]> => {
+const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
   const removed: string[] = []
-  await disarm(host)
-  const unit = await host.units.state(FIREWALL.unit)
-  if (unit.enabled) await host.units.disable(FIREWALL.unit)
-  if (unit.active === 'active') await host.units.stop(FIREWALL.unit)
-  for (const path of [FIREWALL_AT.unitFile, FIREWALL_AT.active]) {
+  await disarmRollbackTimer(host)
+  const unit = await host.units.state(FIREWALL_LAYOUT.unit)
+  if (unit.enabled) await host.units.disable(FIREWALL_LAYOUT.unit)
+  if (unit.active === 'active') await host.units.stop(FIREWALL_LAYOUT.unit)
+  for (const path of [FIREWALL_PATHS.unitFile, FIREWALL_PATHS.active]) {
     if (!(await host.files.has(path))) continue
     await host.files.remove(path)
     removed.push(path)
   }
   await host.units.reload()
-  await host.files.removeEmpty(FIREWALL_AT.folder)
+  await host.files.removeEmpty(FIREWALL_PATHS.folder)
   if ((await read(host)) === NO_TABLE) return removed
-  await run(host, dropTable)
-  return [...removed, `table ${FIREWALL.table}`]
+  await run(host, dropTableCommands)
+  return [...removed, `table ${FIREWALL_LAYOUT.table}`]
 }
 
-/**
- * The firewall backend that manages Drover's own nftables table. It needs nft 1.0 or newer with JSON support.
- */
-export const nftables: FirewallBackend = {
+/** The firewall backend that manages Drover's own nftables table. It needs nft 1.0 or newer with JSON support. */
+export const nftablesBackend: FirewallBackend = {
   name: 'nftables',
-  isThere: (host) => host.tools.has('nft'),
+  isAvailable: (host) => host.tools.has('nft'),
   read,
-  readKept,
+  readSaved,
   stage,
   commit,
   setMembers,

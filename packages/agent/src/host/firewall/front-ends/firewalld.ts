@@ -1,55 +1,58 @@
 import {
   firewalldRulesOf,
-  parsePolicy,
-  POLICIES,
-  type Policy,
+  parseFirewalldPolicy,
+  FIREWALLD_POLICIES,
+  type FirewalldPolicy,
 } from '../../../core/firewall/firewalld-rules.ts'
-import type { PartsReader, PartsWriter } from '../../parts.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
-import { type FrontEnd, without } from '../front-end.ts'
+import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
 
-const NAMES = Object.keys(POLICIES) as readonly Policy[]
+const NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
 /**
  * Runs after zone rules, so that an admin's denials and bans win, but before a zone rejects the remaining
  * traffic.
  */
 const PRIORITY = 100
 
-const fileOf = (policy: Policy, ending = ''): AbsolutePath =>
-  absolutePath(`/etc/firewalld/policies/${policy}.xml${ending}`)
+const fileOf = (policy: FirewalldPolicy, suffix = ''): AbsolutePath =>
+  absolutePath(`/etc/firewalld/policies/${policy}.xml${suffix}`)
 
-const run = (host: PartsWriter, ...args: readonly string[]): Promise<string> =>
+const run = (host: BaseHostWriter, ...args: readonly string[]): Promise<string> =>
   runUnconfined(host.tools, ['firewall-cmd', ...args])
 
-const readOurs = async (host: PartsReader, policy: Policy): Promise<readonly string[]> =>
-  parsePolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
+const readOurs = async (host: BaseHostReader, policy: FirewalldPolicy): Promise<readonly string[]> =>
+  parseFirewalldPolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
 
-/**
- * Using separate policies leaves the zone files untouched. firewalld needs a reload to pick up a new policy.
- */
-const makePolicies = async (host: PartsWriter): Promise<void> => {
+/** Using separate policies leaves the zone files untouched. firewalld needs a reload to pick up a new policy. */
+const createPolicies = async (host: BaseHostWriter): Promise<void> => {
   for (const policy of NAMES) {
     if ((await readOurs(host, policy)).length > 0) continue
     if (!(await host.files.has(fileOf(policy)))) await run(host, '--permanent', `--new-policy=${policy}`)
     const own = ['--permanent', `--policy=${policy}`]
     await run(host, ...own, `--set-priority=${String(PRIORITY)}`)
     await run(host, ...own, '--add-ingress-zone=ANY')
-    await run(host, ...own, `--add-egress-zone=${POLICIES[policy]}`)
+    await run(host, ...own, `--add-egress-zone=${FIREWALLD_POLICIES[policy]}`)
   }
-  if (without(NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0) await run(host, '--reload')
+  if (listDifference(NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0)
+    await run(host, '--reload')
 }
 
 /**
  * Avoids a reload, which would flush k3s's rules. The permanent config is changed last, because it signals
  * completion.
  */
-const change = async (host: PartsWriter, does: 'add' | 'remove', rules: readonly string[]): Promise<void> => {
+const change = async (
+  host: BaseHostWriter,
+  action: 'add' | 'remove',
+  rules: readonly string[],
+): Promise<void> => {
   for (const policy of NAMES) {
     const own = rules.filter((rule) => rule.startsWith(`${policy} `))
     const args = [
       `--policy=${policy}`,
-      ...own.map((rule) => `--${does}-rich-rule=${rule.slice(policy.length + 1)}`),
+      ...own.map((rule) => `--${action}-rich-rule=${rule.slice(policy.length + 1)}`),
     ]
     if (own.length === 0) continue
     await run(host, ...args)
@@ -58,30 +61,30 @@ const change = async (host: PartsWriter, does: 'add' | 'remove', rules: readonly
 }
 
 /** The firewalld front end. It needs policy support, which arrived in firewalld 0.9. */
-export const firewalld: FrontEnd = {
+export const firewalld: FirewallFrontEnd = {
   name: 'firewalld',
-  whyOn: async (host) => {
+  enabledEvidence: async (host) => {
     if ((await host.tools.which('firewall-cmd')) === null) return null
     const { active } = await host.units.state('firewalld')
     return active === 'active' || active === 'activating' || active === 'reloading'
       ? 'its service is active'
       : null
   },
-  mark: /^firewalld|\bINPUT_ZONES\b/,
-  compare: async (host, passes) => {
+  rulePattern: /^firewalld|\bINPUT_ZONES\b/,
+  compare: async (host, allowances) => {
     const ours = (await Promise.all(NAMES.map((policy) => readOurs(host, policy)))).flat()
-    const wanted = passes.flatMap(firewalldRulesOf)
-    return { lacking: without(wanted, ours), surplus: without(ours, wanted) }
+    const wanted = allowances.flatMap(firewalldRulesOf)
+    return { lacking: listDifference(wanted, ours), surplus: listDifference(ours, wanted) }
   },
   add: async (host, rules) => {
-    await makePolicies(host)
+    await createPolicies(host)
     await change(host, 'add', rules)
   },
   remove: (host, rules) => change(host, 'remove', rules),
   // The empty policies in firewalld's memory disappear at its next reload.
-  forget: async (host) => {
+  cleanUp: async (host) => {
     for (const policy of NAMES)
-      for (const ending of ['', '.old']) await host.files.remove(fileOf(policy, ending))
+      for (const suffix of ['', '.old']) await host.files.remove(fileOf(policy, suffix))
   },
   turn: async (host, to) =>
     void (await runUnconfined(host.tools, [

@@ -1,46 +1,50 @@
-import { parseUfwRules, ufwCommand, ufwRulesOf } from '../../../core/firewall/ufw-rules.ts'
-import { ufwIsOn } from '../../../core/firewall/who-is-in-charge.ts'
-import type { PartsReader, PartsWriter } from '../../parts.ts'
+import { parseUfwRules, ufwArguments, ufwRulesOf } from '../../../core/firewall/ufw-rules.ts'
+import { isUfwEnabled } from '../../../core/firewall/who-is-in-charge.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
 import { absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
-import { type FrontEnd, without } from '../front-end.ts'
+import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
 
-const textOf = async (host: PartsReader, path: string): Promise<string> =>
+const textOf = async (host: BaseHostReader, path: string): Promise<string> =>
   (await host.files.text(absolutePath(path))) ?? ''
 
 /** With IPV6=no, ufw neither accepts IPv6 rules nor reads their file. */
-const hasIpv6 = async (host: PartsReader): Promise<boolean> =>
+const hasIpv6 = async (host: BaseHostReader): Promise<boolean> =>
   /^\s*IPV6\s*=\s*["']?yes/im.test(await textOf(host, '/etc/default/ufw'))
 
-const compare: FrontEnd['compare'] = async (host, passes) => {
+const compare: FirewallFrontEnd['compare'] = async (host, allowances) => {
   const isDual = await hasIpv6(host)
   const files = ['/etc/ufw/user.rules', ...(isDual ? ['/etc/ufw/user6.rules'] : [])]
   const { ours, taken } = parseUfwRules(
     (await Promise.all(files.map((path) => textOf(host, path)))).join('\n'),
   )
-  const wanted = passes.filter(({ from }) => isDual || !from.includes(':')).flatMap(ufwRulesOf)
-  return { lacking: without(wanted, [...ours, ...taken]), surplus: without(ours, wanted) }
+  const wanted = allowances.filter(({ from }) => isDual || !from.includes(':')).flatMap(ufwRulesOf)
+  return { lacking: listDifference(wanted, [...ours, ...taken]), surplus: listDifference(ours, wanted) }
 }
 
-const change = async (host: PartsWriter, does: 'add' | 'delete', rules: readonly string[]): Promise<void> => {
-  for (const rule of rules) await runUnconfined(host.tools, ['ufw', ...ufwCommand(does, rule)])
+const change = async (
+  host: BaseHostWriter,
+  action: 'add' | 'delete',
+  rules: readonly string[],
+): Promise<void> => {
+  for (const rule of rules) await runUnconfined(host.tools, ['ufw', ...ufwArguments(action, rule)])
 }
 
 /**
  * The ufw front end. Its config file says whether it is enabled, because its service runs either way.
  * Drover's rules come last, so that an admin's denials win.
  */
-export const ufw: FrontEnd = {
+export const ufw: FirewallFrontEnd = {
   name: 'ufw',
-  whyOn: async (host) =>
-    ufwIsOn(await textOf(host, '/etc/ufw/ufw.conf')) && (await host.tools.which('ufw')) !== null
+  enabledEvidence: async (host) =>
+    isUfwEnabled(await textOf(host, '/etc/ufw/ufw.conf')) && (await host.tools.which('ufw')) !== null
       ? 'ENABLED=yes in /etc/ufw/ufw.conf'
       : null,
-  mark: /\bufw6?-/,
+  rulePattern: /\bufw6?-/,
   compare,
   add: (host, rules) => change(host, 'add', rules),
   remove: (host, rules) => change(host, 'delete', rules),
-  forget: async (host) => {
+  cleanUp: async (host) => {
     if ((await host.tools.which('ufw')) !== null)
       await change(host, 'delete', (await compare(host, [])).surplus)
   },

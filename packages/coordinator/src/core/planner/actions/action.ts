@@ -3,12 +3,12 @@ import {
   canonicalJson,
   type HostId,
   type Json,
-  type Said,
+  type Message,
   type StepClass,
   type StepKind,
   type StepParams,
 } from '@drover/protocol'
-import { stepOf } from './step-of.ts'
+import { stepDefinitionOf } from './step-of.ts'
 
 /** True for the step classes that may run on only one of a cluster's servers at a time. */
 export const isDisruptive = (kind: StepClass): boolean =>
@@ -22,10 +22,10 @@ export const actionKey = (kind: StepKind, host: HostId, params: Json): string =>
 export const makeAction = <K extends StepKind>(
   step: readonly [kind: K, host: HostId],
   params: StepParams<K>,
-  why: Said,
+  why: Message,
 ): ActionOf<K> => {
   const [kind, host] = step
-  const stepClass = stepOf(kind).class(params)
+  const stepClass = stepDefinitionOf(kind).class(params)
   return {
     key: actionKey(kind, host, params as Json),
     kind,

@@ -1,4 +1,4 @@
-import { freeze } from '@drover/test/kit/builders/freeze.ts'
+import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildView } from '@drover/test/kit/builders/plan-input.ts'
@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { applyPatch, effectOf } from './apply-patch.ts'
 
 const ONE = hostIdOf('one')
-const view = freeze(buildView('home', [buildHost({ name: 'one', online: false })]))
+const view = deepFreeze(buildView('home', [buildHost({ name: 'one', online: false })]))
 
 describe('applyPatch', () => {
   it('replaces facts entirely, timestamps them and marks the host online', () => {

@@ -9,13 +9,11 @@ import {
   type View,
   type ViewPatch,
 } from '@drover/protocol'
-import { stepOf } from './step-of.ts'
+import { stepDefinitionOf } from './step-of.ts'
 
 type Hosts = Record<HostId, HostView>
 
-/**
- * Facts from the host itself mark it as online and not cloned. Facts that other hosts report about it don't.
- */
+/** Facts from the host itself mark it as online and not cloned. Facts that other hosts report about it don't. */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
   const { own, heard } = splitFacts(facts)
   if (Object.keys(own).length === 0) return { ...host, heard: { ...host.heard, ...heard } }
@@ -59,7 +57,7 @@ export const applyPatch = (view: View, patch: ViewPatch, now: Time): View => app
 
 /** Returns the effect that a step's definition predicts for an action. */
 export const effectOf = (view: View, action: Action): ViewPatch =>
-  isStepKind(action.kind) ? stepOf(action.kind).effect(view, action.host, action.params) : {}
+  isStepKind(action.kind) ? stepDefinitionOf(action.kind).effect(view, action.host, action.params) : {}
 
 /** Returns the predicted view after all the actions. Each effect sees the earlier ones. */
 export const applyEffects = (view: View, actions: readonly Action[], now: Time): View => {

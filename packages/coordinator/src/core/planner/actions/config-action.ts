@@ -1,5 +1,12 @@
-import type { Action, Held, HostId, K3sConfig, PlanInput, Said } from '@drover/protocol'
-import { heldBy } from '../rotations/held.ts'
+import type {
+  Action,
+  CredentialGenerations,
+  HostId,
+  K3sConfig,
+  PlannerInput,
+  Message,
+} from '@drover/protocol'
+import { credentialGenerationsFor } from '../rotations/held.ts'
 import type { Member } from '../servers/members.ts'
 import { makeAction } from './action.ts'
 import { hostConfig } from './host-config.ts'
@@ -8,18 +15,18 @@ import { hostConfig } from './host-config.ts'
  * `incarnation` and `seed` go into the host's claim, and `why` builds the reason from the config. `held`
  * overrides the cluster's current credential generations.
  */
-type About = {
+type ConfigActionOptions = {
   readonly incarnation: number
   readonly seed: HostId
-  readonly why: (config: K3sConfig) => Said
-  readonly held?: Held | undefined
+  readonly why: (config: K3sConfig) => Message
+  readonly held?: CredentialGenerations | undefined
 }
 
 /** Builds the action that writes a member's k3s config, tokens, systemd unit and claim. */
 export const configAction = (
-  input: PlanInput,
+  input: PlannerInput,
   { id, role }: Pick<Member, 'id' | 'role'>,
-  { incarnation, seed, why, held = heldBy(input, role) }: About,
+  { incarnation, seed, why, held = credentialGenerationsFor(input, role) }: ConfigActionOptions,
 ): Action => {
   const config = hostConfig(input, id)
   const claim = { cluster: input.spec.cluster, incarnation, seed }

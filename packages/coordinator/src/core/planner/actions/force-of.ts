@@ -1,9 +1,11 @@
-import type { PlanInput } from '@drover/protocol'
+import type { PlannerInput } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
 /**
  * Returns `force: true` if the operator chose to delete the host's pods regardless of what blocks their
  * eviction.
  */
-export const forceOf = ({ settled }: PlanInput, { id }: Pick<Member, 'id'>): { readonly force?: true } =>
-  settled.forced?.includes(id) === true ? { force: true } : {}
+export const forceDrainParams = (
+  { settled: resolved }: PlannerInput,
+  { id }: Pick<Member, 'id'>,
+): { readonly force?: true } => (resolved.forced?.includes(id) === true ? { force: true } : {})

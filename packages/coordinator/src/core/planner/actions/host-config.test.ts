@@ -1,7 +1,7 @@
-import { type ClusterSpec, K3sConfigSchema, renderConfig } from '@drover/protocol'
+import { type ClusterSpec, K3sConfigSchema, renderK3sConfig } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { apiUrl } from '../servers/api-url.ts'
@@ -21,7 +21,7 @@ const spec = buildSpec({
   tlsSans: ['203.0.113.7', '10.0.0.11'],
   options: { disable: ['traefik'], 'write-kubeconfig-mode': '600' },
 })
-const { input } = buildInput({ hosts, spec })
+const { input } = buildPlannerInput({ hosts, spec })
 
 describe('hostConfig', () => {
   it("builds a server's config", () => {
@@ -56,7 +56,7 @@ describe('hostConfig', () => {
     for (const name of ['one', 'two']) {
       const config = hostConfig(input, hostIdOf(name))
       expect(K3sConfigSchema.safeParse(config).success).toBe(true)
-      expect(renderConfig(config)).not.toMatch(/cluster-init|etcd/)
+      expect(renderK3sConfig(config)).not.toMatch(/cluster-init|etcd/)
     }
   })
 
@@ -65,7 +65,7 @@ describe('hostConfig', () => {
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
     )
     const configsOf = (names: readonly string[]) => {
-      const { input: large } = buildInput({
+      const { input: large } = buildPlannerInput({
         hosts: three,
         spec: buildSpec({ datastore: 'etcd', servers: { names: [...names] } }),
       })
@@ -95,7 +95,7 @@ describe('hostConfig', () => {
   it("passes the spec's etcd quota to every server", () => {
     const argsFor = (etcd: ClusterSpec['etcd']): unknown => {
       const spec = buildSpec({ datastore: 'etcd', ...(etcd === undefined ? {} : { etcd }) })
-      const { input: one } = buildInput({ hosts: [buildHost({ name: 'one', ip: '10.0.0.11' })], spec })
+      const { input: one } = buildPlannerInput({ hosts: [buildHost({ name: 'one', ip: '10.0.0.11' })], spec })
       return hostConfig(one, hostIdOf('one'))['etcd-arg']
     }
     expect(argsFor({ quotaGb: 4 })).toContain('quota-backend-bytes=4294967296')

@@ -1,53 +1,69 @@
-import { type Action, NameSchema, type PlanInput, say } from '@drover/protocol'
+import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
 import { makeAction } from './action.ts'
-import { forceOf } from './force-of.ts'
+import { forceDrainParams } from './force-of.ts'
 import type { Member } from '../servers/members.ts'
-import { movedFrom } from '../servers/moved.ts'
+import { previousEtcdAddressOf } from '../servers/moved.ts'
 
 /** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
-export type Leave = { readonly input: PlanInput; readonly leaver: Member; readonly by: Member }
+export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Member; readonly by: Member }
 
-const about = ({ input, leaver }: Leave) => ({
+const removalParams = ({ input, leaver: leavingMember }: MemberRemoval) => ({
   cluster: input.spec.cluster,
   incarnation: input.settled.incarnation,
-  member: leaver.id,
-  node: NameSchema.parse(leaver.name),
+  member: leavingMember.id,
+  node: NameSchema.parse(leavingMember.name),
 })
 
 /** The step runs on another server, but counts as a change to the leaving host. */
-const of = (action: Action, { id }: Member): Action => ({ ...action, change: id })
+const asChangeOf = (action: Action, { id }: Member): Action => ({ ...action, change: id })
 
 /** Builds the action that evicts a leaving host's pods, or deletes them if the operator forced the drain. */
-export const drainAction = (leave: Leave): Action => {
-  const { input, leaver, by } = leave
-  const params = { ...about(leave), ...forceOf(input, leaver) }
-  return of(makeAction(['node.drain', by.id], params, say('why.drain', { host: leaver.name })), leaver)
+export const drainAction = (removal: MemberRemoval): Action => {
+  const { input, leaver: leavingMember, by } = removal
+  const params = { ...removalParams(removal), ...forceDrainParams(input, leavingMember) }
+  return asChangeOf(
+    makeAction(['node.drain', by.id], params, createMessage('why.drain', { host: leavingMember.name })),
+    leavingMember,
+  )
 }
 
 /** Builds the action that uninstalls k3s from a leaving host. */
-export const uninstallAction = ({ input, leaver }: Pick<Leave, 'input' | 'leaver'>): Action =>
+export const uninstallAction = ({
+  input,
+  leaver: leavingMember,
+}: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
   makeAction(
-    ['k3s.uninstall', leaver.id],
-    { role: leaver.role, cluster: input.spec.cluster },
-    say('why.leave', { host: leaver.name }),
+    ['k3s.uninstall', leavingMember.id],
+    { role: leavingMember.role, cluster: input.spec.cluster },
+    createMessage('why.leave', { host: leavingMember.name }),
   )
 
 /** Builds the action that deletes a removed host's Node. */
-export const deleteNodeAction = (leave: Leave): Action =>
-  of(
+export const deleteNodeAction = (removal: MemberRemoval): Action =>
+  asChangeOf(
     makeAction(
-      ['node.delete', leave.by.id],
-      { ...about(leave), role: leave.leaver.role },
-      say('why.node.delete', { host: leave.leaver.name }),
+      ['node.delete', removal.by.id],
+      { ...removalParams(removal), role: removal.leaver.role },
+      createMessage('why.node.delete', { host: removal.leaver.name }),
     ),
-    leave.leaver,
+    removal.leaver,
   )
 
 /**
  * Builds the action that removes a server's etcd member. With `only: learner`, a voting member is left in
  * place.
  */
-export const removeMemberAction = (leave: Leave, only: 'learner' | 'any', why: Action['why']): Action => {
-  const ip = movedFrom(leave.input, leave.leaver) ?? leave.input.settled.node[leave.leaver.id]?.ip ?? ''
-  return of(makeAction(['etcd.remove', leave.by.id], { ...about(leave), ip, only }, why), leave.leaver)
+export const removeEtcdMemberAction = (
+  removal: MemberRemoval,
+  only: 'learner' | 'any',
+  why: Action['why'],
+): Action => {
+  const ip =
+    previousEtcdAddressOf(removal.input, removal.leaver) ??
+    removal.input.settled.node[removal.leaver.id]?.ip ??
+    ''
+  return asChangeOf(
+    makeAction(['etcd.remove', removal.by.id], { ...removalParams(removal), ip, only }, why),
+    removal.leaver,
+  )
 }

@@ -1,11 +1,11 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
-import { nodeWordsOf } from './node-words.ts'
+import { planRound } from '../plan-cluster.ts'
+import { desiredLabelsAndTaints } from './node-words.ts'
 
 type Gpus = readonly ('nvidia' | 'amd' | 'intel')[]
 const agent = (name: string, at: number, gpus?: Gpus) =>
@@ -34,36 +34,38 @@ const spec = buildSpec({
 })
 
 describe('desiredLabelsAndTaints', () => {
-  const built = buildInput({ hosts, spec })
-  const words = (name: string): readonly string[] => {
-    const { labels, taints } = nodeWordsOf(built.input, hostIdOf(name))
+  const built = buildPlannerInput({ hosts, spec })
+  const labelsAndTaintsOf = (name: string): readonly string[] => {
+    const { labels, taints } = desiredLabelsAndTaints(built.input, hostIdOf(name))
     return [...labels, ...taints]
   }
 
   it("combines the labels and taints from the role, the host's entry and its hardware", () => {
-    expect(words('one')).toEqual([])
-    expect(words('rtx')).toEqual(['gpu=nvidia', 'tier=web', 'own=gpu:NoSchedule'])
-    expect(words('plain')).toEqual(['tier=web', 'own=web:NoSchedule'])
-    expect(words('jetson')).toEqual(['tier=edge', 'own=web:NoSchedule'])
+    expect(labelsAndTaintsOf('one')).toEqual([])
+    expect(labelsAndTaintsOf('rtx')).toEqual(['gpu=nvidia', 'tier=web', 'own=gpu:NoSchedule'])
+    expect(labelsAndTaintsOf('plain')).toEqual(['tier=web', 'own=web:NoSchedule'])
+    expect(labelsAndTaintsOf('jetson')).toEqual(['tier=edge', 'own=web:NoSchedule'])
   })
 
   it('explains detected GPU labels, and keeps them while the host reports no GPU data', () => {
-    const why = built.settled.why.map(render).filter((line) => line.includes('GPU') || line.includes('gpu'))
+    const why = built.settled.why
+      .map(formatMessage)
+      .filter((line) => line.includes('GPU') || line.includes('gpu'))
     expect(why).toEqual([
       'rtx gets the label gpu=nvidia, by its hardware',
       'plain has no GPU, so it gets no label gpu',
       expect.stringMatching(/^the Drover agent on old hasn't reported whether it has a GPU/),
       'jetson has no GPU, so it gets no label gpu',
     ])
-    const silent = hosts.map((host) => (host.name === 'rtx' ? agent('rtx', 12) : host))
-    expect(buildInput({ hosts: silent, spec, previous: built.settled }).settled.gpus).toEqual({
+    const unreported = hosts.map((host) => (host.name === 'rtx' ? agent('rtx', 12) : host))
+    expect(buildPlannerInput({ hosts: unreported, spec, previous: built.settled }).settled.gpus).toEqual({
       [hostIdOf('rtx')]: 'nvidia',
     })
   })
 
   it("installs the binary for each host's own architecture", () => {
     const { artifacts } = built.settled
-    const installs = planCluster(built.input).actions.flatMap(({ kind, host, params }) =>
+    const installs = planRound(built.input).actions.flatMap(({ kind, host, params }) =>
       kind === 'binary.install' && 'arch' in params ? [[host, params.arch, params.sha256]] : [],
     )
     expect(installs).toContainEqual([hostIdOf('jetson'), 'arm64', artifacts.arm64?.binary])
@@ -73,8 +75,8 @@ describe('desiredLabelsAndTaints', () => {
   it("reports an unknown name under nodes, and missing images for a host's architecture", () => {
     const images = { amd64: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: 'a'.repeat(64) }] }
     const found = (origin: 'release' | 'cache'): readonly string[] =>
-      planCluster({ ...built.input, spec: { ...spec, k3s: { ...spec.k3s, origin, images } } }).findings.map(
-        ({ level, said }) => `${level} ${render(said)}`,
+      planRound({ ...built.input, spec: { ...spec, k3s: { ...spec.k3s, origin, images } } }).findings.map(
+        ({ level, said: message }) => `${level} ${formatMessage(message)}`,
       )
     expect(found('release')).toContain('note nodes names nobody, but the cluster has no such host')
     expect(found('cache')).toContain(

@@ -3,31 +3,31 @@ import {
   type HostId,
   KUBELET_SYSCTLS,
   parseCidr,
-  type PlanInput,
-  render,
-  renderConfig,
-  type SaidCode,
-  say,
-  sysctlsUnlike,
+  type PlannerInput,
+  formatMessage,
+  renderK3sConfig,
+  type MessageCode,
+  createMessage,
+  differingSysctls,
   type SysctlValues,
 } from '@drover/protocol'
-import { optionsFor } from '../../spec/options.ts'
+import { k3sOptionsFor } from '../../spec/options.ts'
 import { startedServers } from '../servers/in-turn.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
-import { isGuarded } from '../firewall/state.ts'
-import { wantedManifests } from '../addons/index.ts'
-import { hasHeld } from '../rotations/held.ts'
+import { isFirewallReady } from '../firewall/state.ts'
+import { desiredManifests } from '../addons/index.ts'
+import { hasCurrentCredentials } from '../rotations/held.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import { isLeaving, type Member } from '../servers/members.ts'
-import { registrarOf, sharedDoorOf } from '../servers/registrar.ts'
+import { joinServerOf, joinVipOf } from '../servers/registrar.ts'
 import { vipHolders } from './wanted-vip.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
-export const artifactsOf = (input: PlanInput, member: Member): Artifacts | undefined =>
+export const artifactsOf = (input: PlannerInput, member: Member): Artifacts | undefined =>
   input.settled.artifacts[member.arch]
 
 /** True if the host has the binary and images of the resolved config. */
-export const hasBinary = (input: PlanInput, member: Member): boolean => {
+export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
   const wanted = artifactsOf(input, member)
   const { binary, images } = member.own
   return (
@@ -41,34 +41,36 @@ export const hasBinary = (input: PlanInput, member: Member): boolean => {
  * True if the host's claim names this cluster and incarnation and, on a server, the resolved first server.
  * Agents never initialize a cluster, so the first server doesn't matter for them.
  */
-export const hasClaim = (input: PlanInput, { role, own: { claim } }: Member): boolean =>
+export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: Member): boolean =>
   claim !== null &&
   claim.cluster === input.spec.cluster &&
   claim.incarnation === input.settled.incarnation &&
   (role === 'agent' || claim.seed === input.settled.seed)
 
 /** True if the host's config, tokens, keys and claim all match what the cluster should give it. */
-export const hasConfig = (input: PlanInput, member: Member): boolean =>
+export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>
   member.own.config !== null &&
-  hasClaim(input, member) &&
-  hasHeld(input, member) &&
-  member.own.config.text === renderConfig(hostConfig(input, member.id))
+  hasCurrentClaim(input, member) &&
+  hasCurrentCredentials(input, member) &&
+  member.own.config.text === renderK3sConfig(hostConfig(input, member.id))
 
 /**
  * False if k3s has joined but would send its token to a server with any CA at its next start. Joining pins
  * the token, but older hosts and CA rotations leave it unpinned.
  */
-export const isPinned = (input: PlanInput, { id, own: { k3s }, heard: { pinned } }: Member): boolean =>
-  pinned !== false || k3s?.wasActive !== true || joinUrl(input, id) === null
+export const isTokenPinnedToCa = (
+  input: PlannerInput,
+  { id, own: { k3s }, heard: { pinned } }: Member,
+): boolean => pinned !== false || k3s?.wasActive !== true || joinUrl(input, id) === null
 
 /**
  * The servers whose firewalls must allow a member before it starts. An agent contacts one server, and an etcd
  * member contacts all the others.
  */
-const doorsOf = (input: PlanInput, { id, role }: Member): readonly HostId[] => {
+const contactedServers = (input: PlannerInput, { id, role }: Member): readonly HostId[] => {
   if (role === 'agent') {
-    const holders = sharedDoorOf(input, id) === null ? [] : vipHolders(input)
-    return [holders[0]?.id ?? registrarOf(input, id) ?? input.settled.seed]
+    const holders = joinVipOf(input, id) === null ? [] : vipHolders(input)
+    return [holders[0]?.id ?? joinServerOf(input, id) ?? input.settled.seed]
   }
   return startedServers(input)
     .map((server) => server.id)
@@ -76,53 +78,53 @@ const doorsOf = (input: PlanInput, { id, role }: Member): readonly HostId[] => {
 }
 
 /** True if each server that the member contacts has no firewall, or one that lists all members' addresses. */
-const isLetIn = (input: PlanInput, member: Member): boolean =>
-  doorsOf(input, member).every((door) => {
-    const wanted = desiredFirewall(input, door)
-    return wanted === null || input.view.hosts[door]?.own.firewall.active?.members === wanted.members
+const isAllowedByServerFirewalls = (input: PlannerInput, member: Member): boolean =>
+  contactedServers(input, member).every((server) => {
+    const wanted = desiredFirewall(input, server)
+    return wanted === null || input.view.hosts[server]?.own.firewall.active?.members === wanted.members
   })
 
 /**
  * Returns the sysctls that the kubelet requires. Empty unless the spec enables protect-kernel-defaults for
  * the role.
  */
-export const wantedSysctls = (input: PlanInput, { role }: Pick<Member, 'role'>): SysctlValues =>
-  optionsFor(input.spec, role)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
+export const desiredSysctls = (input: PlannerInput, { role }: Pick<Member, 'role'>): SysctlValues =>
+  k3sOptionsFor(input.spec, role)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
 
 /** True if the sysctls that the kubelet requires are set now and will persist across a reboot. */
-export const hasSysctls = (input: PlanInput, member: Member): boolean => {
-  const wanted = wantedSysctls(input, member)
+export const hasSysctls = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredSysctls(input, member)
   const { now, kept } = member.own.sysctls
-  return sysctlsUnlike(wanted, now).length === 0 && sysctlsUnlike(wanted, kept).length === 0
+  return differingSysctls(wanted, now).length === 0 && differingSysctls(wanted, kept).length === 0
 }
 
 /** True if the host has an IPv4 default route (its own or Drover's), or the cluster has no IPv4 services. */
-export const hasRoute = (input: PlanInput, { own }: Member): boolean =>
+export const hasDefaultRoute = (input: PlannerInput, { own }: Member): boolean =>
   own.route !== 'none' || parseCidr(input.spec.network.services)?.family !== 4
 
 /** True if a server has the manifests that k3s needs at its very first start. */
-const hasEarlyManifests = (input: PlanInput, { role, own: { k3s, manifests } }: Member): boolean =>
+const hasEarlyManifests = (input: PlannerInput, { role, own: { k3s, manifests } }: Member): boolean =>
   role === 'agent' ||
   k3s?.wasActive === true ||
-  wantedManifests(input).every(({ name, sha256, isEarly }) => !isEarly || manifests[name]?.sha256 === sha256)
+  desiredManifests(input).every(({ name, sha256, isEarly }) => !isEarly || manifests[name]?.sha256 === sha256)
 
 /** The prerequisites for starting k3s on a host, each with the message for when it is missing. */
-const NEEDS: readonly (readonly [SaidCode, (input: PlanInput, member: Member) => boolean])[] = [
-  ['missing.binary', hasBinary],
+const PREREQUISITES: readonly (readonly [MessageCode, (input: PlannerInput, member: Member) => boolean])[] = [
+  ['missing.binary', hasDesiredBinary],
   ['missing.sysctls', hasSysctls],
-  ['missing.config', hasConfig],
+  ['missing.config', hasDesiredConfig],
   ['missing.manifests', hasEarlyManifests],
-  ['missing.route', hasRoute],
-  ['missing.firewall', isGuarded],
-  ['missing.admission', isLetIn],
+  ['missing.route', hasDefaultRoute],
+  ['missing.firewall', isFirewallReady],
+  ['missing.admission', isAllowedByServerFirewalls],
 ]
 
 /** Returns a readable list of what a host still needs before k3s can start, or null if it is ready. */
-export const lacks = (input: PlanInput, member: Member): string | null => {
-  const missing = NEEDS.filter(([, isThere]) => !isThere(input, member))
-  return missing.length === 0 ? null : missing.map(([code]) => render(say(code))).join(', ')
+export const missingPrerequisites = (input: PlannerInput, member: Member): string | null => {
+  const missing = PREREQUISITES.filter(([, isMet]) => !isMet(input, member))
+  return missing.length === 0 ? null : missing.map(([code]) => formatMessage(createMessage(code))).join(', ')
 }
 
 /** True if the k3s unit is running and was started with the files now on disk. */
-export const isRunning = ({ own: { k3s } }: Member): boolean =>
+export const isRunningCurrentConfig = ({ own: { k3s } }: Member): boolean =>
   k3s !== null && k3s.current && (k3s.state === 'active' || k3s.state === 'starting')

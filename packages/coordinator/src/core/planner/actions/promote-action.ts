@@ -1,4 +1,4 @@
-import { type Action, NameSchema, type PlanInput, say } from '@drover/protocol'
+import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import type { Member } from '../servers/members.ts'
 
@@ -6,17 +6,17 @@ import type { Member } from '../servers/members.ts'
  * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
  * change as the joiner's start.
  */
-export const promoteAction = (input: PlanInput, promoter: Member, joiner: Member): Action => {
-  const { spec, settled } = input
+export const promoteAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
+  const { spec, settled: resolved } = input
   const params = {
     cluster: spec.cluster,
-    incarnation: settled.incarnation,
+    incarnation: resolved.incarnation,
     member: joiner.id,
     node: NameSchema.parse(joiner.name),
-    ip: settled.node[joiner.id]?.ip ?? '',
+    ip: resolved.node[joiner.id]?.ip ?? '',
   }
   return {
-    ...makeAction(['etcd.promote', promoter.id], params, say('why.promote', { host: joiner.name })),
+    ...makeAction(['etcd.promote', promoter.id], params, createMessage('why.promote', { host: joiner.name })),
     change: joiner.id,
   }
 }

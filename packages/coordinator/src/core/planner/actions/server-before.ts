@@ -1,8 +1,8 @@
-import { compareVersions, type PlanInput } from '@drover/protocol'
-import { certificates } from '../rotations/certificates.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
-import { hasConfig } from './prepared.ts'
-import { isBehindServers, needsRestart } from './start-action.ts'
+import { compareVersions, type PlannerInput } from '@drover/protocol'
+import { certificateRotation } from '../rotations/certificates.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
+import { hasDesiredConfig } from './prepared.ts'
+import { hasOutdatedSharedSettings, needsRestart } from './start-action.ts'
 
 /** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
@@ -11,29 +11,27 @@ const isOlder = (server: Member, agent: Member): boolean => {
 }
 
 /** True if a server isn't yet running with the settings that agents inherit from it. */
-const isLagging = (input: PlanInput, server: Member): boolean =>
-  input.settled.shared !== undefined && (!hasConfig(input, server) || needsRestart(input, server))
+const isLagging = (input: PlannerInput, server: Member): boolean =>
+  input.settled.shared !== undefined && (!hasDesiredConfig(input, server) || needsRestart(input, server))
 
-/**
- * Returns a server that must renew its certificates before the agent does, even if its k3s is still starting.
- */
-const renewsBefore = (input: PlanInput, agent: Member): Member | undefined =>
-  certificates.isBehind(input, agent)
-    ? stayersOf(input, 'server').find((server) => certificates.isBehind(input, server))
+/** Returns a server that must renew its certificates before the agent does, even if its k3s is still starting. */
+const serverToRenewFirst = (input: PlannerInput, agent: Member): Member | undefined =>
+  certificateRotation.isBehind(input, agent)
+    ? remainingMembersOf(input, 'server').find((server) => certificateRotation.isBehind(input, server))
     : undefined
 
 /**
  * Returns the server that must restart before an agent starts. A kubelet may not be newer than its API
  * servers, and settings that agents inherit must be active on the servers first.
  */
-export const serverBefore = (input: PlanInput, agent: Member): Member | undefined =>
-  renewsBefore(input, agent) ?? changesBefore(input, agent)
+export const serverToRestartFirst = (input: PlannerInput, agent: Member): Member | undefined =>
+  serverToRenewFirst(input, agent) ?? serverToUpdateFirst(input, agent)
 
-const changesBefore = (input: PlanInput, agent: Member): Member | undefined => {
+const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undefined => {
   const { k3s, binary } = agent.own
   const isSame = (k3s?.runs ?? binary?.version) === binary?.version
-  if (k3s?.wasActive === true && isSame && !isBehindServers(input, agent)) return undefined
-  return stayersOf(input, 'server')
+  if (k3s?.wasActive === true && isSame && !hasOutdatedSharedSettings(input, agent)) return undefined
+  return remainingMembersOf(input, 'server')
     .filter(({ own }) => own.k3s?.wasActive === true)
     .find((server) => isOlder(server, agent) || isLagging(input, server))
 }

@@ -1,51 +1,54 @@
-import { type Action, type PlanInput, type Said, say } from '@drover/protocol'
+import { type Action, type PlannerInput, type Message, createMessage } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import { isAway } from '../servers/away.ts'
-import { certificates, wantedCertificates } from '../rotations/certificates.ts'
+import { isSkippableOfflineAgent } from '../servers/away.ts'
+import { certificateRotation, desiredCertificateGeneration } from '../rotations/certificates.ts'
 import { startedServers } from '../servers/in-turn.ts'
 import { joinUrl } from './host-config.ts'
 import type { Member } from '../servers/members.ts'
 
-const whyStart = (input: PlanInput, { id, role, name, own }: Member): Said => {
+const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {
   const { seed } = input.settled
   const url = joinUrl(input, id) ?? ''
-  if (role === 'agent') return say('why.start.agent', { url })
+  if (role === 'agent') return createMessage('why.start.agent', { url })
   if (id !== seed)
     return own.k3s?.wasActive === true
-      ? say('why.start.member', { host: name })
-      : say('why.start.join', { host: name, url })
-  return say(own.k3s?.wasActive === true ? 'why.start.stopped' : 'why.start.first', { host: name })
+      ? createMessage('why.start.member', { host: name })
+      : createMessage('why.start.join', { host: name, url })
+  return createMessage(own.k3s?.wasActive === true ? 'why.start.stopped' : 'why.start.first', { host: name })
 }
 
 /** True if an agent was started before a change to the settings that it inherits from the servers. */
-export const isBehindServers = ({ settled }: PlanInput, { role, own: { k3s } }: Member): boolean =>
-  role === 'agent' && k3s?.shared !== undefined && k3s.shared < (settled.shared ?? 0)
+export const hasOutdatedSharedSettings = (
+  { settled: resolved }: PlannerInput,
+  { role, own: { k3s } }: Member,
+): boolean => role === 'agent' && k3s?.shared !== undefined && k3s.shared < (resolved.shared ?? 0)
 
 type WhyRestart = 'why.restart' | 'why.restart.shared' | 'why.restart.member' | 'why.restart.server'
 type WhyRenew = 'why.renew' | 'why.renew.member' | 'why.renew.server'
 
-const isAlone = (input: PlanInput): boolean => startedServers(input).length < 2
+const isSingleServer = (input: PlannerInput): boolean => startedServers(input).length < 2
 
-const whyRenew = (input: PlanInput, { role }: Member): WhyRenew => {
+const whyRenew = (input: PlannerInput, { role }: Member): WhyRenew => {
   if (role === 'agent') return 'why.renew'
-  return isAlone(input) ? 'why.renew.server' : 'why.renew.member'
+  return isSingleServer(input) ? 'why.renew.server' : 'why.renew.member'
 }
 
-const whyRestart = (input: PlanInput, member: Member): WhyRestart | WhyRenew => {
-  if (certificates.isBehind(input, member) && member.own.k3s?.current === true) return whyRenew(input, member)
+const whyRestart = (input: PlannerInput, member: Member): WhyRestart | WhyRenew => {
+  if (certificateRotation.isBehind(input, member) && member.own.k3s?.current === true)
+    return whyRenew(input, member)
   if (member.role === 'agent') return member.own.k3s?.current === true ? 'why.restart.shared' : 'why.restart'
-  return isAlone(input) ? 'why.restart.server' : 'why.restart.member'
+  return isSingleServer(input) ? 'why.restart.server' : 'why.restart.member'
 }
 
 /**
  * Builds the action that starts or restarts k3s on a host. The params are the same each time, so a retry is
  * the same action.
  */
-export const startAction = (input: PlanInput, member: Member, restart: boolean): Action => {
+export const startAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
   const { incarnation, seed } = input.settled
   const initialises = member.role === 'server' && member.id === seed
-  const again = say(whyRestart(input, member), { host: member.name })
+  const restartReason = createMessage(whyRestart(input, member), { host: member.name })
   const params = {
     role: member.role,
     cluster: input.spec.cluster,
@@ -55,22 +58,26 @@ export const startAction = (input: PlanInput, member: Member, restart: boolean):
     ...(member.role === 'server' || input.settled.shared === undefined
       ? {}
       : { shared: input.settled.shared }),
-    ...(wantedCertificates(input) === 0 ? {} : { certificates: wantedCertificates(input) }),
+    ...(desiredCertificateGeneration(input) === 0
+      ? {}
+      : { certificates: desiredCertificateGeneration(input) }),
   }
-  return makeAction(['k3s.start', member.id], params, restart ? again : whyStart(input, member))
+  return makeAction(['k3s.start', member.id], params, restart ? restartReason : whyStart(input, member))
 }
 
 /**
  * True if k3s has run in this incarnation and its settings or certificates are outdated. A k3s that is
  * starting isn't restarted, but an agent that went offline while starting still counts as due.
  */
-export const needsRestart = (input: PlanInput, member: Member): boolean => {
+export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
   return (
     k3s !== null &&
     k3s.wasActive &&
     k3s.incarnation === input.settled.incarnation &&
-    (!k3s.current || isBehindServers(input, member) || certificates.isBehind(input, member)) &&
-    (k3s.state !== 'starting' || isAway(input, member))
+    (!k3s.current ||
+      hasOutdatedSharedSettings(input, member) ||
+      certificateRotation.isBehind(input, member)) &&
+    (k3s.state !== 'starting' || isSkippableOfflineAgent(input, member))
   )
 }

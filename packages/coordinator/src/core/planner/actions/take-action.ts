@@ -1,16 +1,16 @@
-import { type Action, type PlanInput, type RequestId, type Said } from '@drover/protocol'
+import { type Action, type PlannerInput, type RequestId, type Message } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 
 /** A snapshot's name and reason, and the user's request if there is one. */
-export type Taking = { readonly name: string; readonly why: Said; readonly request?: RequestId }
+export type SnapshotOptions = { readonly name: string; readonly why: Message; readonly request?: RequestId }
 
 /**
  * Returns the connected server that already has an order for this snapshot. The order stays with it: a second
  * server would store different data under the same name, and a restore could pick either.
  */
-export const takerOf = (input: PlanInput, name: string): Member | undefined => {
+export const serverTakingSnapshot = (input: PlannerInput, name: string): Member | undefined => {
   const hosts = input.open
     .filter(({ key }) => key.startsWith('snapshot.take@') && key.includes(`"name":${JSON.stringify(name)}`))
     .map(({ host }) => host)
@@ -18,7 +18,11 @@ export const takerOf = (input: PlanInput, name: string): Member | undefined => {
 }
 
 /** Builds the action that takes a snapshot of the datastore on a server. */
-export const takeAction = (input: PlanInput, server: Member, { name, why, request }: Taking): Action => {
+export const takeSnapshotAction = (
+  input: PlannerInput,
+  server: Member,
+  { name, why, request }: SnapshotOptions,
+): Action => {
   const params = {
     name,
     cluster: input.spec.cluster,
@@ -26,5 +30,5 @@ export const takeAction = (input: PlanInput, server: Member, { name, why, reques
     datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
     ...(request === undefined ? {} : { request }),
   }
-  return makeAction(['snapshot.take', (takerOf(input, name) ?? server).id], params, why)
+  return makeAction(['snapshot.take', (serverTakingSnapshot(input, name) ?? server).id], params, why)
 }

@@ -7,16 +7,16 @@ const JITTER_S = 300
  * Staggers the snapshots of etcd servers by their index: in six slots ten minutes apart, or twenty seconds
  * apart for schedules more frequent than hourly.
  */
-const offsetS = (isHourly: boolean, place: number): number =>
-  isHourly ? (place % 6) * 600 : (place % 3) * 20
+const offsetS = (isHourly: boolean, serverIndex: number): number =>
+  isHourly ? (serverIndex % 6) * 600 : (serverIndex % 3) * 20
 
 /**
  * Returns the snapshot schedules for the server with this zero-based index. Empty if the spec disables
  * snapshots.
  */
-export const wantedSchedules = (
+export const desiredSchedules = (
   spec: Pick<ClusterSpec, 'snapshots' | 'datastore' | 'servers'>,
-  place: number,
+  serverIndex: number,
 ): Schedule[] => {
   const { snapshots } = spec
   if (snapshots === false) return []
@@ -24,13 +24,13 @@ export const wantedSchedules = (
   // A schedule that fires several times an hour must not be delayed past its next run.
   const isHourly = /^\d+ /.test(cron)
   const datastore = datastoreOf(spec)
-  const later = datastore === 'etcd' ? offsetS(isHourly, place) : 0
+  const offset = datastore === 'etcd' ? offsetS(isHourly, serverIndex) : 0
   return [
     {
       name: 'snapshot',
       cron,
       timeZone,
-      ...(later === 0 ? {} : { offsetS: later }),
+      ...(offset === 0 ? {} : { offsetS: offset }),
       jitterS: isHourly ? JITTER_S : 0,
       kind: 'snapshot.take',
       params: { datastore },

@@ -1,16 +1,17 @@
-import { type AddonSpec, readManifest } from '@drover/protocol'
+import { type AddonSpec, parseManifestHeader } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { optionsFor } from '../../spec/options.ts'
+import { k3sOptionsFor } from '../../spec/options.ts'
 import { clusterPorts } from '../firewall/cluster-ports.ts'
-import { type Manifest, wantedManifests } from './index.ts'
+import { type AddonManifest, desiredManifests } from './index.ts'
 
-const made = (...addons: readonly AddonSpec[]): readonly Manifest[] =>
-  wantedManifests(
-    buildInput({ hosts: [buildHost({ name: 'one' })], spec: buildSpec({ addons: [...addons] }) }).input,
+const manifestsFor = (...addons: readonly AddonSpec[]): readonly AddonManifest[] =>
+  desiredManifests(
+    buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec: buildSpec({ addons: [...addons] }) })
+      .input,
   )
 
 const object = (kind: string, name: string, more = ''): string =>
@@ -24,8 +25,8 @@ it("lists the pods and charts to watch in a manifest's header", () => {
     object('HelmChart', 'shop'),
     object('ConfigMap', 'web'),
   ].join('---\n')
-  const [apps, ...more] = made({ name: 'apps', manifest })
-  expect(readManifest(apps?.text ?? '')).toEqual({
+  const [apps, ...more] = manifestsFor({ name: 'apps', manifest })
+  expect(parseManifestHeader(apps?.text ?? '')).toEqual({
     charts: ['default/shop'],
     pods: ['default/web-', 'default/alone'],
   })
@@ -34,7 +35,7 @@ it("lists the pods and charts to watch in a manifest's header", () => {
 
 it('puts CRDs in their own file, before the objects that use them', () => {
   const crd = object('CustomResourceDefinition', 'things.example.com')
-  const files = made(
+  const files = manifestsFor(
     { name: 'apps', manifest: `${object('Thing', 'a')}---\n${crd}` },
     { name: 'x', manifest: crd },
   )
@@ -44,22 +45,22 @@ it('puts CRDs in their own file, before the objects that use them', () => {
 
 it('renders identical files for identical specs', () => {
   const addon = { name: 'apps', manifest: object('Pod', 'web') }
-  expect(made(addon)).toEqual(made({ ...addon }))
-  expect(made()).toEqual([])
+  expect(manifestsFor(addon)).toEqual(manifestsFor({ ...addon }))
+  expect(manifestsFor()).toEqual([])
 })
 
 type Chart = { readonly spec: Readonly<Record<string, unknown>> }
 
 const chartOf = (...addons: readonly AddonSpec[]): Chart & { readonly values: unknown } => {
-  const chart = parse(made(...addons)[0]?.text ?? '') as Chart
+  const chart = parse(manifestsFor(...addons)[0]?.text ?? '') as Chart
   return { ...chart, values: parse(String(chart.spec['valuesContent'])) }
 }
 
 it.each(['metallb', 'longhorn', 'cert-manager', 'traefik', 'monitoring'])(
   'has k3s install the %s chart without uninstalling it when an upgrade fails',
   (name) => {
-    const [chart] = made({ name })
-    expect(readManifest(chart?.text ?? '')?.charts).toEqual([`kube-system/drover-${name}`])
+    const [chart] = manifestsFor({ name })
+    expect(parseManifestHeader(chart?.text ?? '')?.charts).toEqual([`kube-system/drover-${name}`])
     expect(chartOf({ name }).spec).toMatchObject({
       version: expect.stringMatching(/^v?\d+\.\d+\.\d+$/) as string,
       failurePolicy: 'abort',
@@ -84,7 +85,7 @@ it('lets the spec override default values and the chart source', () => {
 })
 
 it('puts objects that depend on a chart in separate files after it', () => {
-  const files = made(
+  const files = manifestsFor(
     { name: 'metallb', pool: ['10.0.0.100-10.0.0.150'] },
     { name: 'cert-manager', email: 'a@example.com' },
   )
@@ -109,7 +110,7 @@ it('puts objects that depend on a chart in separate files after it', () => {
 it('runs Traefik on host ports when no load balancer assigns Service addresses', () => {
   const valuesWith = (disable: string[], ...more: readonly AddonSpec[]): unknown => {
     const spec = buildSpec({ addons: [{ name: 'traefik' }, ...more], options: { disable } })
-    const [file] = wantedManifests(buildInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
+    const [file] = desiredManifests(buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
     return parse(String((parse(file?.text ?? '') as Chart).spec['valuesContent']))
   }
   const onHosts = {
@@ -123,9 +124,11 @@ it('runs Traefik on host ports when no load balancer assigns Service addresses',
 
 it('disables the k3s components that an add-on replaces, and opens its ports between nodes', () => {
   const spec = buildSpec({ addons: [{ name: 'metallb' }], options: { disable: ['traefik', 'servicelb'] } })
-  expect(optionsFor(spec, 'server')['disable']).toEqual(['traefik', 'servicelb'])
-  expect(optionsFor(buildSpec({ addons: [{ name: 'traefik' }] }), 'server')['disable']).toEqual(['traefik'])
-  expect(optionsFor(spec, 'agent')['disable']).toBeUndefined()
+  expect(k3sOptionsFor(spec, 'server')['disable']).toEqual(['traefik', 'servicelb'])
+  expect(k3sOptionsFor(buildSpec({ addons: [{ name: 'traefik' }] }), 'server')['disable']).toEqual([
+    'traefik',
+  ])
+  expect(k3sOptionsFor(spec, 'agent')['disable']).toBeUndefined()
   const forAddons = clusterPorts(spec, 'agent').filter(({ why }) => why.code === 'port.addon')
   expect(forAddons.map(({ from, proto, ports }) => ({ from, proto, ports }))).toEqual([
     { from: 'nodes', proto: 'tcp', ports: [7946] },
@@ -142,20 +145,20 @@ it.each([
     addons: [{ name: 'traefik' }],
     firewall: { admins: ['10.0.0.0/24'], expose: [{ ports: ['ingress'], to: 'anyone', on }] },
   })
-  const [file] = wantedManifests(buildInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
+  const [file] = desiredManifests(buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
   expect(/control-plane\s+operator: (\w+)/.exec(file?.text ?? '')?.[1]).toBe(operator)
 })
 
 it('serves a cached chart from the servers under a name that includes its hash', () => {
   const addon = { name: 'metallb', chart: `sha256:${'ab'.repeat(32)}` }
-  expect(made(addon)[0]?.chart).toBe('ab'.repeat(32))
+  expect(manifestsFor(addon)[0]?.chart).toBe('ab'.repeat(32))
   expect(chartOf(addon).spec['chart']).toBe(
     'https://%{KUBERNETES_API}%/static/charts/drover-metallb.abababababababab.tgz',
   )
 })
 
 it("adds Drover's alerts and dashboard to monitoring, with their discovery labels", () => {
-  const [, board] = made({ name: 'monitoring' })
+  const [, board] = manifestsFor({ name: 'monitoring' })
   expect(board?.text.split('---\n').map((text): unknown => parse(text))).toMatchObject([
     {
       kind: 'PrometheusRule',

@@ -1,6 +1,6 @@
-import { CHARTS } from '@drover/protocol'
-import { chartPart, usersPart } from './chart.ts'
-import type { Render } from './part.ts'
+import { ADDON_CHARTS } from '@drover/protocol'
+import { helmChartFile, dependentObjectsFile } from './chart.ts'
+import type { AddonRenderer } from './part.ts'
 
 const issuer = (name: string, server: string, email: string): object => ({
   apiVersion: 'cert-manager.io/v1',
@@ -20,12 +20,12 @@ const issuer = (name: string, server: string, email: string): object => ({
  * Renders cert-manager. The staging issuer comes first, because the production issuer allows only a few
  * certificates per name and week.
  */
-export const renderCertManager: Render = (addon) => [
-  chartPart(addon, CHARTS['cert-manager']),
+export const renderCertManager: AddonRenderer = (addon) => [
+  helmChartFile(addon, ADDON_CHARTS['cert-manager']),
   ...(addon.email === undefined
     ? []
     : [
-        usersPart(
+        dependentObjectsFile(
           addon,
           'issuers',
           issuer('letsencrypt-staging', 'acme-staging-v02', addon.email),

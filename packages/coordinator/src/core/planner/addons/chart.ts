@@ -1,53 +1,51 @@
 import {
   type AddonSpec,
-  addonName,
-  cachedChart,
+  k3sAddonName,
+  cachedChartHash,
   canonicalJson,
   type Chart,
-  chartFile,
+  chartFileName,
   type ChartValues as Values,
   type Json,
 } from '@drover/protocol'
 import { stringify } from 'yaml'
 import { createTextCache, type TextCache } from '../../spec/text-cache.ts'
-import type { Part } from './part.ts'
+import type { AddonFile } from './part.ts'
 
 const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Deep-merges the spec's chart values over Drover's defaults. */
-const merged = (own: Values, asked: Values): Values => {
-  const entries = Object.entries(asked).map(([key, value]) => {
-    const before = own[key]
-    return [key, isValues(before) && isValues(value) ? merged(before, value) : value] as const
+const mergeValues = (defaults: Values, overrides: Values): Values => {
+  const entries = Object.entries(overrides).map(([key, value]) => {
+    const before = defaults[key]
+    return [key, isValues(before) && isValues(value) ? mergeValues(before, value) : value] as const
   })
-  return { ...own, ...Object.fromEntries(entries) }
+  return { ...defaults, ...Object.fromEntries(entries) }
 }
 
 /** A stored plan has sorted keys, and the file must be the same before and after it is stored. */
 const sorted = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
 
-const sourceOf = (addon: AddonSpec, { repo, chart, version: usual }: Chart): Values => {
-  const { version = usual } = addon
-  const cached = cachedChart(addon)
+const sourceOf = (addon: AddonSpec, { repo, chart, version: defaultVersion }: Chart): Values => {
+  const { version = defaultVersion } = addon
+  const cached = cachedChartHash(addon)
   if (cached !== undefined)
-    return { chart: `https://%{KUBERNETES_API}%/static/charts/${chartFile(addon.name, cached)}` }
+    return { chart: `https://%{KUBERNETES_API}%/static/charts/${chartFileName(addon.name, cached)}` }
   if (addon.chart === undefined) return { repo, chart, version }
   return addon.chart.startsWith('oci:') ? { chart: addon.chart, version } : { chart: addon.chart }
 }
 
 /** Serializes objects as a multi-document YAML file. */
-export const textOf = (...objects: readonly object[]): string =>
+export const toYamlDocuments = (...objects: readonly object[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
 
-/**
- * Caches each HelmChart's YAML by the JSON of its inputs, because serializing thousands of values is slow.
- */
-export const chartBodies: TextCache<string> = createTextCache(2_097_152)
+/** Caches each HelmChart's YAML by the JSON of its inputs, because serializing thousands of values is slow. */
+export const helmChartYamlCache: TextCache<string> = createTextCache(2_097_152)
 
 const helmChart = (name: string, spec: Values, values: Values): string =>
-  chartBodies.get(JSON.stringify([name, spec, values]), () =>
-    textOf({
+  helmChartYamlCache.get(JSON.stringify([name, spec, values]), () =>
+    toYamlDocuments({
       apiVersion: 'helm.cattle.io/v1',
       kind: 'HelmChart',
       metadata: { name, namespace: 'kube-system' },
@@ -60,28 +58,30 @@ const helmChart = (name: string, spec: Values, values: Values): string =>
  * all its data, and retries a thousand times. This one stops after five tries and leaves the release in
  * place.
  */
-export const chartPart = (addon: AddonSpec, about: Chart, values: Values = {}): Part => ({
+export const helmChartFile = (addon: AddonSpec, chart: Chart, values: Values = {}): AddonFile => ({
   name: addon.name,
-  chart: cachedChart(addon),
+  chart: cachedChartHash(addon),
   body: helmChart(
-    addonName(addon.name),
+    k3sAddonName(addon.name),
     {
-      ...sourceOf(addon, about),
-      targetNamespace: about.space,
+      ...sourceOf(addon, chart),
+      targetNamespace: chart.space,
       createNamespace: true,
       failurePolicy: 'abort',
       backOffLimit: 5,
     },
-    merged(merged(about.values, values), sorted(addon.values ?? {})),
+    mergeValues(mergeValues(chart.values, values), sorted(addon.values ?? {})),
   ),
-  watch: { charts: [`kube-system/${addonName(addon.name)}`], pods: [`${about.space}/`] },
+  watch: { charts: [`kube-system/${k3sAddonName(addon.name)}`], pods: [`${chart.space}/`] },
 })
 
-/**
- * Builds a file of objects that depend on an add-on's chart. It is applied once the chart's pods are ready.
- */
-export const usersPart = (addon: AddonSpec, what: string, ...objects: readonly object[]): Part => ({
-  name: `${addon.name}-${what}`,
-  body: textOf(...objects),
+/** Builds a file of objects that depend on an add-on's chart. It is applied once the chart's pods are ready. */
+export const dependentObjectsFile = (
+  addon: AddonSpec,
+  suffix: string,
+  ...objects: readonly object[]
+): AddonFile => ({
+  name: `${addon.name}-${suffix}`,
+  body: toYamlDocuments(...objects),
   watch: { charts: [], pods: [] },
 })

@@ -43,7 +43,7 @@ const ALERTS = [
 ] as const
 
 /** Returns a cluster's alerts in the format of a Prometheus rule file. */
-export const rulesOf = (cluster: string): object => {
+export const prometheusRulesOf = (cluster: string): object => {
   const rules = ALERTS.map(({ alert, expr, lasts, severity, summary, next }) => ({
     alert,
     expr,
@@ -77,7 +77,7 @@ const PANELS = [
 ]
 
 /** Returns a cluster's Grafana dashboard, which uses the default data source. */
-export const boardOf = (cluster: string): object => ({
+export const grafanaDashboardOf = (cluster: string): object => ({
   uid: 'drover-cluster',
   title: `Drover: ${cluster}`,
   schemaVersion: 39,

@@ -1,29 +1,29 @@
-import { readManifest } from '@drover/protocol'
+import { parseManifestHeader } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { type Manifest, wantedManifests } from './index.ts'
+import { type AddonManifest, desiredManifests } from './index.ts'
 
 const hosts = ['one', 'two', 'three'].map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at + 1)}` }))
-const made = (by: 'kube-vip' | 'keepalived', electionMs?: number): readonly Manifest[] => {
+const manifestsFor = (by: 'kube-vip' | 'keepalived', electionMs?: number): readonly AddonManifest[] => {
   const spec = buildSpec({
     servers: { names: ['one', 'two', 'three'] },
     vip: { address: '10.0.0.50', by },
   })
-  const { settled } = buildInput({ hosts, spec }).input
+  const { settled: resolved } = buildPlannerInput({ hosts, spec }).input
   const etcd = electionMs === undefined ? {} : { etcd: { heartbeatMs: electionMs / 10, electionMs } }
-  return wantedManifests({ spec, settled: { ...settled, ...etcd } })
+  return desiredManifests({ spec, settled: { ...resolved, ...etcd } })
 }
 const valueOf = (text: string, name: string): string | undefined =>
   new RegExp(`name: ${name}, value: "(.*)" }`).exec(text)?.[1]
 
 it('runs a kube-vip pod on each server against the local API, from the first start', () => {
-  const [file, ...more] = made('kube-vip')
+  const [file, ...more] = manifestsFor('kube-vip')
   const text = file?.text ?? ''
   expect([file?.name, file?.isEarly, more]).toEqual(['kube-vip', true, []])
-  expect(readManifest(text)?.pods).toEqual(['kube-system/kube-vip-'])
+  expect(parseManifestHeader(text)?.pods).toEqual(['kube-system/kube-vip-'])
   const documents = parseAllDocuments(text)
   expect(Array.isArray(documents) && documents.flatMap(({ errors }) => errors)).toEqual([])
   expect(['address', 'vip_interface', 'KUBERNETES_SERVICE_HOST'].map((name) => valueOf(text, name))).toEqual([
@@ -31,13 +31,13 @@ it('runs a kube-vip pod on each server against the local API, from the first sta
     'eth0',
     '127.0.0.1',
   ])
-  expect(made('keepalived')).toEqual([])
+  expect(manifestsFor('keepalived')).toEqual([])
 })
 
 it('makes the kube-vip lease outlast an etcd election', () => {
   const timesOf = (electionMs: number): readonly (string | undefined)[] =>
     ['vip_leaseduration', 'vip_renewdeadline', 'vip_retryperiod'].map((name) =>
-      valueOf(made('kube-vip', electionMs)[0]?.text ?? '', name),
+      valueOf(manifestsFor('kube-vip', electionMs)[0]?.text ?? '', name),
     )
   expect([timesOf(1_000), timesOf(1_500), timesOf(5_000)]).toEqual([
     ['3', '2', '1'],

@@ -1,27 +1,27 @@
-import { CHARTS } from '@drover/protocol'
-import { disabledIn } from '../../spec/options.ts'
-import { chartPart } from './chart.ts'
-import type { Render } from './part.ts'
+import { ADDON_CHARTS } from '@drover/protocol'
+import { disabledComponentsOf } from '../../spec/options.ts'
+import { helmChartFile } from './chart.ts'
+import type { AddonRenderer } from './part.ts'
 
 /**
  * The replica count never exceeds the number of schedulable hosts, and more than three are rarely worth the
  * disk space.
  */
-const MOST_COPIES = 3
+const MAX_REPLICAS = 3
 
 /**
  * Renders Longhorn. Two default storage classes would conflict, so k3s's local-storage stays the default
  * unless it is disabled.
  */
-export const renderLonghorn: Render = (addon, { spec, settled }) => {
-  const isKeptOff = (spec.servers.taints ?? []).some(({ effect }) => effect !== 'PreferNoSchedule')
-  const hosts = Object.values(settled.roles).filter((role) => role === 'agent' || !isKeptOff)
-  const copies = Math.min(MOST_COPIES, Math.max(1, hosts.length))
-  const off = disabledIn(spec)
+export const renderLonghorn: AddonRenderer = (addon, { spec, settled: resolved }) => {
+  const areServersTainted = (spec.servers.taints ?? []).some(({ effect }) => effect !== 'PreferNoSchedule')
+  const hosts = Object.values(resolved.roles).filter((role) => role === 'agent' || !areServersTainted)
+  const replicas = Math.min(MAX_REPLICAS, Math.max(1, hosts.length))
+  const disabled = disabledComponentsOf(spec)
   return [
-    chartPart(addon, CHARTS.longhorn, {
-      persistence: { defaultClass: off.includes('local-storage'), defaultClassReplicaCount: copies },
-      defaultSettings: { defaultReplicaCount: copies },
+    helmChartFile(addon, ADDON_CHARTS.longhorn, {
+      persistence: { defaultClass: disabled.includes('local-storage'), defaultClassReplicaCount: replicas },
+      defaultSettings: { defaultReplicaCount: replicas },
     }),
   ]
 }

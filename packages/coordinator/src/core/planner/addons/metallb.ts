@@ -1,33 +1,33 @@
-import { CHARTS } from '@drover/protocol'
-import { chartPart, usersPart } from './chart.ts'
-import type { Render } from './part.ts'
+import { ADDON_CHARTS } from '@drover/protocol'
+import { helmChartFile, dependentObjectsFile } from './chart.ts'
+import type { AddonRenderer } from './part.ts'
 
-const SPACE = CHARTS.metallb.space
+const NAMESPACE = ADDON_CHARTS.metallb.space
 
 /** Limits announcements to the node interfaces. By default MetalLB answers on all of a host's interfaces. */
 const interfacesOf = (nodes: readonly { readonly iface: string }[]): string[] =>
   [...new Set(nodes.map(({ iface }) => iface))].toSorted()
 
 /** Renders MetalLB, which gives Services addresses on the LAN. */
-export const renderMetallb: Render = (addon, { settled }) => [
-  chartPart(addon, CHARTS.metallb),
+export const renderMetallb: AddonRenderer = (addon, { settled: resolved }) => [
+  helmChartFile(addon, ADDON_CHARTS.metallb),
   ...(addon.pool === undefined
     ? []
     : [
-        usersPart(
+        dependentObjectsFile(
           addon,
           'pool',
           {
             apiVersion: 'metallb.io/v1beta1',
             kind: 'IPAddressPool',
-            metadata: { name: 'drover', namespace: SPACE },
+            metadata: { name: 'drover', namespace: NAMESPACE },
             spec: { addresses: addon.pool },
           },
           {
             apiVersion: 'metallb.io/v1beta1',
             kind: 'L2Advertisement',
-            metadata: { name: 'drover', namespace: SPACE },
-            spec: { ipAddressPools: ['drover'], interfaces: interfacesOf(Object.values(settled.node)) },
+            metadata: { name: 'drover', namespace: NAMESPACE },
+            spec: { ipAddressPools: ['drover'], interfaces: interfacesOf(Object.values(resolved.node)) },
           },
         ),
       ]),

@@ -1,31 +1,35 @@
-import { addonName, CHARTS } from '@drover/protocol'
-import { chartPart, usersPart } from './chart.ts'
-import { boardOf, rulesOf } from './cluster-board.ts'
-import type { Render } from './part.ts'
+import { k3sAddonName, ADDON_CHARTS } from '@drover/protocol'
+import { helmChartFile, dependentObjectsFile } from './chart.ts'
+import { grafanaDashboardOf, prometheusRulesOf } from './cluster-board.ts'
+import type { AddonRenderer } from './part.ts'
 
 const VOLUME = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } } }
 
-const named = (labels: object): object => ({ name: 'drover', namespace: CHARTS.monitoring.space, labels })
+const metadataWith = (labels: object): object => ({
+  name: 'drover',
+  namespace: ADDON_CHARTS.monitoring.space,
+  labels,
+})
 
 /** Renders Prometheus and Grafana, with k3s-specific alerts and a dashboard that they discover by label. */
-export const renderMonitoring: Render = (addon, { spec: { cluster } }) => [
-  chartPart(addon, CHARTS.monitoring, {
+export const renderMonitoring: AddonRenderer = (addon, { spec: { cluster } }) => [
+  helmChartFile(addon, ADDON_CHARTS.monitoring, {
     prometheus: { prometheusSpec: { storageSpec: { volumeClaimTemplate: VOLUME } } },
   }),
-  usersPart(
+  dependentObjectsFile(
     addon,
     'board',
     {
       apiVersion: 'monitoring.coreos.com/v1',
       kind: 'PrometheusRule',
-      metadata: named({ release: addonName(addon.name) }),
-      spec: rulesOf(cluster),
+      metadata: metadataWith({ release: k3sAddonName(addon.name) }),
+      spec: prometheusRulesOf(cluster),
     },
     {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: named({ grafana_dashboard: '1' }),
-      data: { 'drover.json': JSON.stringify(boardOf(cluster)) },
+      metadata: metadataWith({ grafana_dashboard: '1' }),
+      data: { 'drover.json': JSON.stringify(grafanaDashboardOf(cluster)) },
     },
   ),
 ]

@@ -1,10 +1,10 @@
-import type { AddonSpec, ClusterSpec, ManifestWatch, Settled } from '@drover/protocol'
+import type { AddonSpec, ClusterSpec, ManifestWatch, ResolvedConfig } from '@drover/protocol'
 
 /**
  * One file of an add-on. A file that depends on another is named `<other>-<suffix>`, except that `-crds`
  * files come first. `isEarly` files are written before k3s first starts.
  */
-export type Part = {
+export type AddonFile = {
   readonly name: string
   readonly body: string
   readonly watch: ManifestWatch
@@ -14,7 +14,7 @@ export type Part = {
 }
 
 /** The approved spec and resolved config that an add-on is rendered from. */
-export type Approved = { readonly spec: ClusterSpec; readonly settled: Settled }
+export type ApprovedConfig = { readonly spec: ClusterSpec; readonly settled: ResolvedConfig }
 
 /** Renders an add-on's files, in the order they are applied. */
-export type Render = (addon: AddonSpec, approved: Approved) => readonly Part[]
+export type AddonRenderer = (addon: AddonSpec, approved: ApprovedConfig) => readonly AddonFile[]

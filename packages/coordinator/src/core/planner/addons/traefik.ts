@@ -1,32 +1,32 @@
-import { CHARTS, type ChartValues, type ClusterSpec, type Role, withoutPorts } from '@drover/protocol'
-import { disabledIn } from '../../spec/options.ts'
-import { openingsOf } from '../firewall/openings.ts'
-import { chartPart } from './chart.ts'
-import type { Render } from './part.ts'
+import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
+import { disabledComponentsOf } from '../../spec/options.ts'
+import { portOpeningsOf } from '../firewall/openings.ts'
+import { helmChartFile } from './chart.ts'
+import type { AddonRenderer } from './part.ts'
 
 /** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */
-const hasAddresses = (spec: ClusterSpec): boolean => {
-  const off = disabledIn(spec)
-  return !off.includes('servicelb') || (spec.addons ?? []).some(({ name }) => name === 'metallb')
+const hasLoadBalancer = (spec: ClusterSpec): boolean => {
+  const disabled = disabledComponentsOf(spec)
+  return !disabled.includes('servicelb') || (spec.addons ?? []).some(({ name }) => name === 'metallb')
 }
 
 /** Uses a LoadBalancer Service that preserves client addresses. */
-const BY_SERVICE = { service: { spec: { externalTrafficPolicy: 'Local' } } }
+const LOAD_BALANCER_VALUES = { service: { spec: { externalTrafficPolicy: 'Local' } } }
 
 /** Uses host ports 80 and 443, so the old pod must stop before the new one starts. */
-const ON_HOSTS: ChartValues = {
+const HOST_PORT_VALUES: ChartValues = {
   ports: { web: { hostPort: 80 }, websecure: { hostPort: 443 } },
   service: { spec: { type: 'ClusterIP' } },
   updateStrategy: { rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
 }
 
 const isOpenOn = (spec: ClusterSpec, role: Role): boolean =>
-  openingsOf(spec, role).some(
-    ({ proto, ports }) => proto === 'tcp' && withoutPorts([80, 443], ports).length < 2,
+  portOpeningsOf(spec, role).some(
+    ({ proto, ports }) => proto === 'tcp' && subtractPorts([80, 443], ports).length < 2,
   )
 
 /** If the firewall opens Traefik's ports for only one role, Traefik runs on the hosts with that role. */
-const placeOf = (spec: ClusterSpec): ChartValues => {
+const affinityOf = (spec: ClusterSpec): ChartValues => {
   const isOnServers = isOpenOn(spec, 'server')
   if (isOnServers === isOpenOn(spec, 'agent')) return {}
   const isServer = {
@@ -40,6 +40,9 @@ const placeOf = (spec: ClusterSpec): ChartValues => {
 }
 
 /** Renders the Traefik ingress, which runs on every schedulable host where its ports are open. */
-export const renderTraefik: Render = (addon, { spec }) => [
-  chartPart(addon, CHARTS.traefik, { ...(hasAddresses(spec) ? BY_SERVICE : ON_HOSTS), ...placeOf(spec) }),
+export const renderTraefik: AddonRenderer = (addon, { spec }) => [
+  helmChartFile(addon, ADDON_CHARTS.traefik, {
+    ...(hasLoadBalancer(spec) ? LOAD_BALANCER_VALUES : HOST_PORT_VALUES),
+    ...affinityOf(spec),
+  }),
 ]

@@ -1,9 +1,9 @@
-import { type ClusterSpec, render } from '@drover/protocol'
+import { type ClusterSpec, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { findAddons } from './addons.ts'
+import { checkAddonRequirements } from './addons.ts'
 
 const MANIFEST = `apiVersion: v1
 kind: PersistentVolumeClaim
@@ -14,28 +14,30 @@ kind: ConfigMap
 metadata: { name: db }
 `
 
-const told = (pool: string, ...ips: readonly string[]): readonly string[] => {
+const findingsFor = (pool: string, ...ips: readonly string[]): readonly string[] => {
   const hosts = ips.map((ip, at) =>
     buildHost({ name: at === 0 ? 'one' : `agent-${String(at)}`, ip, labels: { role: 'worker' } }),
   )
   const network = { node: 'eth0' }
-  const { input } = buildInput({
+  const { input } = buildPlannerInput({
     hosts,
     spec: buildSpec({ network, addons: [{ name: 'metallb', pool: [pool] }] }),
   })
-  return findAddons(input).map(({ level, said }) => `${level}: ${render(said)}`)
+  return checkAddonRequirements(input).map(
+    ({ level, said: message }) => `${level}: ${formatMessage(message)}`,
+  )
 }
 
 it("accepts a pool only if its addresses are unused and in the hosts' network", () => {
-  expect(told('10.0.0.100-10.0.0.150', '10.0.0.11', '10.0.0.12')).toEqual([])
-  expect(told('10.0.0.0/24', '10.0.0.11')).toEqual([
+  expect(findingsFor('10.0.0.100-10.0.0.150', '10.0.0.11', '10.0.0.12')).toEqual([])
+  expect(findingsFor('10.0.0.0/24', '10.0.0.11')).toEqual([
     'fatal: 10.0.0.11 in the pool 10.0.0.0/24 is the address of one',
   ])
-  expect(told('10.0.9.100-10.0.9.150', '10.0.0.11')).toEqual([
+  expect(findingsFor('10.0.9.100-10.0.9.150', '10.0.0.11')).toEqual([
     'fatal: the pool 10.0.9.100-10.0.9.150 is in none of the networks of the hosts: 10.0.0.11/24',
   ])
-  expect(told('fd00::1-fd00::9', '10.0.0.11')).toHaveLength(1)
-  expect(told('10.0.0.100-10.0.0.150', '10.0.0.11', '10.9.0.12')).toEqual([
+  expect(findingsFor('fd00::1-fd00::9', '10.0.0.11')).toHaveLength(1)
+  expect(findingsFor('10.0.0.100-10.0.0.150', '10.0.0.11', '10.9.0.12')).toEqual([
     "asks: the pool 10.0.0.100-10.0.0.150 is outside the network of agent-1, which can't answer for its addresses",
   ])
 })
@@ -43,12 +45,12 @@ it("accepts a pool only if its addresses are unused and in the hosts' network", 
 it('warns which data is deleted when an add-on is removed from the spec', () => {
   const before: ClusterSpec['addons'] = [{ name: 'apps', manifest: MANIFEST }, { name: 'longhorn' }]
   const leaving = (after: ClusterSpec['addons']): readonly string[] =>
-    buildInput({
+    buildPlannerInput({
       hosts: [buildHost({ name: 'one' })],
       spec: buildSpec({ addons: after }),
       approved: buildSpec({ addons: before }),
-    }).findings.flatMap(({ said }) =>
-      said.code.includes('addon') || said.code.includes('longhorn') ? [render(said)] : [],
+    }).findings.flatMap(({ said: message }) =>
+      message.code.includes('addon') || message.code.includes('longhorn') ? [formatMessage(message)] : [],
     )
   expect(leaving(before)).toEqual([])
   expect(leaving([])).toEqual([

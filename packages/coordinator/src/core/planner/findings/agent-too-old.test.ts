@@ -1,25 +1,27 @@
-import { type Action, nextStep, render, say } from '@drover/protocol'
+import { type Action, remedyFor, formatMessage, createMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withCapability, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withCapability, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
-import { findOldAgents } from './agent-too-old.ts'
+import { planRound } from '../plan-cluster.ts'
+import { checkAgentCapabilities } from './agent-too-old.ts'
 
 const ONE = hostIdOf('one')
 const spec = buildSpec({ servers: { names: ['one'] } })
-const input = settledInput(buildInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
+const input = convergedInput(buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
 
 it('reports a fatal finding with update instructions when an agent is too old for a step', () => {
   const cordoned = {
     ...withFacts(input, { [ONE]: { drained: true, node: 'cordoned' } }),
     isIdle: true,
   } as const
-  expect(planCluster(cordoned).findings).toEqual([])
-  const { findings } = planCluster(withCapability(cordoned, ONE, 1))
-  expect(findings.map(({ level, said, on }) => [level, render(said), nextStep(said), on])).toEqual([
+  expect(planRound(cordoned).findings).toEqual([])
+  const { findings } = planRound(withCapability(cordoned, ONE, 1))
+  expect(
+    findings.map(({ level, said: message, on }) => [level, formatMessage(message), remedyFor(message), on]),
+  ).toEqual([
     [
       'fatal',
       'the Drover agent on one is too old for the step node.uncordon',
@@ -36,7 +38,7 @@ it.each([
   ['firewall.stage', { ruleset: { outside: ['eth0'] } }, 1],
   ['k3s.start', { certificates: 1 }, 0],
 ])('%s with %j has %i findings for an agent of capability 1', (kind, params, count) => {
-  const action = { kind, params, host: ONE, why: say('why.label') } as Action
-  expect(findOldAgents(withCapability(input, ONE, 1), [action])).toHaveLength(count)
-  expect(findOldAgents(withCapability(input, ONE, 2), [action])).toEqual([])
+  const action = { kind, params, host: ONE, why: createMessage('why.label') } as Action
+  expect(checkAgentCapabilities(withCapability(input, ONE, 1), [action])).toHaveLength(count)
+  expect(checkAgentCapabilities(withCapability(input, ONE, 2), [action])).toEqual([])
 })

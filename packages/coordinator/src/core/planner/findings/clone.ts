@@ -1,4 +1,4 @@
-import { type Finding, say } from '@drover/protocol'
+import { type Finding, createMessage } from '@drover/protocol'
 import { finding } from './finding.ts'
 import type { Member } from '../servers/members.ts'
 
@@ -6,5 +6,5 @@ import type { Member } from '../servers/members.ts'
  * Reports two machines that share one host key. Until the operator decides which is the real host, its
  * actions are replaced by waits.
  */
-export const findClone = ({ id, name, clone }: Member): readonly Finding[] =>
-  clone === true ? [finding('asks', say('finding.clone', { host: name }), [id])] : []
+export const checkClonedHost = ({ id, name, clone }: Member): readonly Finding[] =>
+  clone === true ? [finding('asks', createMessage('finding.clone', { host: name }), [id])] : []

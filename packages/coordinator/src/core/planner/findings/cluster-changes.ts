@@ -1,7 +1,7 @@
-import { type Finding, type PlanInput, renderConfig, say } from '@drover/protocol'
+import { type Finding, type PlannerInput, renderK3sConfig, createMessage } from '@drover/protocol'
 import { finding } from './finding.ts'
 import { hostConfig } from '../actions/host-config.ts'
-import { seedOf } from '../servers/members.ts'
+import { firstServerOf } from '../servers/members.ts'
 
 /** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */
 const FIRST_START_ONLY: Readonly<Record<string, string>> = {
@@ -30,27 +30,27 @@ const backendOf = (settings: ReadonlyMap<string, string>): string =>
  * Changing the flannel backend creates a new network, and hosts on the old one can't reach hosts on the new
  * one.
  */
-const findBackend = (
+const checkFlannelBackend = (
   was: ReadonlyMap<string, string>,
   wanted: ReadonlyMap<string, string>,
 ): readonly Finding[] => {
   const [before, after] = [backendOf(was), backendOf(wanted)]
   return before === after
     ? []
-    : [finding('note', say('finding.flannel-backend', { was: before, wanted: after }))]
+    : [finding('note', createMessage('finding.flannel-backend', { was: before, wanted: after }))]
 }
 
 /** Reports changes to spec fields that can't change after the first server has started. */
-export const findClusterChanges = (input: PlanInput): readonly Finding[] => {
-  const seed = seedOf(input)
+export const checkImmutableSettings = (input: PlannerInput): readonly Finding[] => {
+  const seed = firstServerOf(input)
   if (seed?.own.k3s?.wasActive !== true || seed.own.config === null) return []
   const was = settingsOf(seed.own.config.text)
-  const wanted = settingsOf(renderConfig(hostConfig(input, seed.id)))
+  const wanted = settingsOf(renderK3sConfig(hostConfig(input, seed.id)))
   const fixed = Object.entries(FIRST_START_ONLY).flatMap(([key, field]) => {
     const before = was.get(key) ?? 'not set'
     return before === (wanted.get(key) ?? 'not set')
       ? []
-      : [finding('fatal', say('finding.immutable', { field, was: before }), [seed.id])]
+      : [finding('fatal', createMessage('finding.immutable', { field, was: before }), [seed.id])]
   })
-  return [...fixed, ...findBackend(was, wanted)]
+  return [...fixed, ...checkFlannelBackend(was, wanted)]
 }

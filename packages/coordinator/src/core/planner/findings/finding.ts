@@ -1,8 +1,8 @@
-import type { Finding, HostId, Said } from '@drover/protocol'
+import type { Finding, HostId, Message } from '@drover/protocol'
 
 /** Builds a finding about the given hosts. */
-export const finding = (level: Finding['level'], said: Said, on: readonly HostId[] = []): Finding => ({
+export const finding = (level: Finding['level'], message: Message, on: readonly HostId[] = []): Finding => ({
   level,
-  said,
+  said: message,
   on,
 })

@@ -1,4 +1,4 @@
-import { Capability, type Finding, type PlanInput, type Said, say } from '@drover/protocol'
+import { Capability, type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
 import { isAdopted } from '../servers/adopted.ts'
 import type { Member } from '../servers/members.ts'
 import { finding } from './finding.ts'
@@ -7,24 +7,26 @@ import { finding } from './finding.ts'
 export const overrideMessages = (
   host: string,
   overrides: Readonly<Record<string, string>> = {},
-): readonly Said[] =>
-  Object.entries(overrides).map(([name, file]) => say('finding.service-override', { host, name, file }))
+): readonly Message[] =>
+  Object.entries(overrides).map(([name, file]) =>
+    createMessage('finding.service-override', { host, name, file }),
+  )
 
 /** Reasons why k3s on a member won't start as the spec says: overrides, and damage from an earlier adoption. */
-export const findHostSettings = (input: PlanInput, member: Member): readonly Finding[] => {
+export const checkHostSettings = (input: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name: host, own } = member
   if (own.config === null) return []
   const { serviceOverrides, repairable, damaged } = own.config
   const { cluster } = input.spec
   const isUnchecked = isAdopted(input, id) && member.capability < Capability.exactAdoption
   return [
-    ...(isUnchecked ? [say('finding.settings-unchecked', { host })] : []),
+    ...(isUnchecked ? [createMessage('finding.settings-unchecked', { host })] : []),
     ...overrideMessages(host, serviceOverrides),
     ...(repairable === undefined
       ? []
-      : [say('finding.settings-repairable', { host, cluster, options: repairable.join(', ') })]),
+      : [createMessage('finding.settings-repairable', { host, cluster, options: repairable.join(', ') })]),
     ...(damaged === undefined
       ? []
-      : [say('finding.settings-damaged', { host, options: damaged.join(', ') })]),
-  ].map((said) => finding('asks', said, [id]))
+      : [createMessage('finding.settings-damaged', { host, options: damaged.join(', ') })]),
+  ].map((message) => finding('asks', message, [id]))
 }

@@ -1,17 +1,25 @@
-import { type Finding, type PlanInput, type RequestOf, say, uninstallOf } from '@drover/protocol'
+import {
+  type Finding,
+  type PlannerInput,
+  type RequestOf,
+  createMessage,
+  uninstallScriptOf,
+} from '@drover/protocol'
 import { finding } from './finding.ts'
 import { membersOf } from '../servers/members.ts'
-import { leftBehind } from '../requests.ts'
+import { hostsSkippedByDeletion } from '../requests.ts'
 
 /** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
-export const findLeftBehind = (
-  input: PlanInput,
+export const checkSkippedHosts = (
+  input: PlannerInput,
   deletion: RequestOf<'delete-cluster'>,
 ): readonly Finding[] => {
-  const away = leftBehind(deletion)
+  const skipped = hostsSkippedByDeletion(deletion)
   return membersOf(input)
-    .filter(({ id }) => away.has(id))
+    .filter(({ id }) => skipped.has(id))
     .map(({ id, role, name }) =>
-      finding('note', say('finding.left-behind', { host: name, script: uninstallOf(role) }), [id]),
+      finding('note', createMessage('finding.left-behind', { host: name, script: uninstallScriptOf(role) }), [
+        id,
+      ]),
     )
 }

@@ -1,16 +1,16 @@
-import { render } from '@drover/protocol'
-import { BARE, buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { formatMessage } from '@drover/protocol'
+import { BARE_HOST_FACTS, buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { findAddons } from './addons.ts'
+import { checkAddonRequirements } from './addons.ts'
 
 const found = (patch: Omit<HostPatch, 'name'>): readonly string[] => {
-  const { input } = buildInput({
+  const { input } = buildPlannerInput({
     hosts: [buildHost({ name: 'one', ...patch })],
     spec: buildSpec({ addons: [{ name: 'longhorn' }] }),
   })
-  return findAddons(input).map(({ said }) => render(said))
+  return checkAddonRequirements(input).map(({ said: message }) => formatMessage(message))
 }
 
 it('reports hosts on which Longhorn volumes would fail', () => {
@@ -28,5 +28,5 @@ it('reports hosts on which Longhorn volumes would fail', () => {
 
 it("doesn't report missing packages that a step installs", () => {
   const measured = { traits: { volumeTools: { iscsid: false, nfs: false, multipathd: false } } }
-  expect(found({ measured, facts: { ...BARE, installable: ['longhorn'] } })).toEqual([])
+  expect(found({ measured, facts: { ...BARE_HOST_FACTS, installable: ['longhorn'] } })).toEqual([])
 })

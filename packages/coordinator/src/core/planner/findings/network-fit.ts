@@ -1,11 +1,11 @@
-import { type Finding, type HostId, parseCidr, type PlanInput, say } from '@drover/protocol'
+import { type Finding, type HostId, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
 import { finding } from './finding.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 
 /** The controller gives each node a /24 of IPv4 pods, a /64 of IPv6 pods. */
 const NODE_PREFIX = { 4: 24, 6: 64 } as const
 
-const findRoom = (input: PlanInput, hosts: number): readonly Finding[] => {
+const checkPodCidrSize = (input: PlannerInput, hosts: number): readonly Finding[] => {
   const pods = parseCidr(input.spec.network.pods)
   if (pods === null) return []
   const room = 2 ** Math.max(0, Math.min(30, NODE_PREFIX[pods.family] - pods.prefix))
@@ -14,12 +14,17 @@ const findRoom = (input: PlanInput, hosts: number): readonly Finding[] => {
     : [
         finding(
           'fatal',
-          say('finding.cidr-small', { field: 'network.pods', cidr: input.spec.network.pods, room, hosts }),
+          createMessage('finding.cidr-small', {
+            field: 'network.pods',
+            cidr: input.spec.network.pods,
+            room,
+            hosts,
+          }),
         ),
       ]
 }
 
-const findSameAddress = (input: PlanInput, members: readonly Member[]): readonly Finding[] => {
+const checkDuplicateAddresses = (input: PlannerInput, members: readonly Member[]): readonly Finding[] => {
   const holder = new Map<string, Member>()
   const findings: Finding[] = []
   for (const member of members) {
@@ -30,14 +35,18 @@ const findSameAddress = (input: PlanInput, members: readonly Member[]): readonly
     if (other === undefined) holder.set(ip, member)
     else
       findings.push(
-        finding('fatal', say('finding.same-address', { host: member.name, other: other.name, ip }), on),
+        finding(
+          'fatal',
+          createMessage('finding.same-address', { host: member.name, other: other.name, ip }),
+          on,
+        ),
       )
   }
   return findings
 }
 
 /** Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. */
-export const findNetworkFit = (input: PlanInput): readonly Finding[] => {
+export const checkNodeNetwork = (input: PlannerInput): readonly Finding[] => {
   const members = membersOf(input)
-  return [...findRoom(input, members.length), ...findSameAddress(input, members)]
+  return [...checkPodCidrSize(input, members.length), ...checkDuplicateAddresses(input, members)]
 }

@@ -1,25 +1,27 @@
-import { type HostFacts, type HostView, NO_SYSCTLS, type PlanInput, render } from '@drover/protocol'
+import { type HostFacts, type HostView, NO_SYSCTLS, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { preflight } from './preflight.ts'
+import { runPreflight } from './preflight.ts'
 
 const ONE = hostIdOf('one')
 const worker = { role: 'worker' }
-const found = (input: PlanInput): readonly string[] =>
-  preflight(input).map(({ level, said }) => `${level} ${render(said)}`)
+const findingsOf = (input: PlannerInput): readonly string[] =>
+  runPreflight(input).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 const server = (
   patch: Partial<HostPatch>,
   options: Readonly<Record<string, boolean | string | string[]>> = {},
 ): readonly string[] =>
-  found(buildInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input)
+  findingsOf(
+    buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input,
+  )
 const agent = (patch: Partial<HostPatch>): readonly string[] =>
-  found(
-    buildInput({
+  findingsOf(
+    buildPlannerInput({
       hosts: [
         buildHost({ name: 'one' }),
         buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),
@@ -84,7 +86,9 @@ describe('host requirements', () => {
         'note one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
       ],
     ],
-  ])('checks a server with %s', (_what, measured, findings) => expect(server({ measured: measured ?? {} })).toEqual(findings))
+  ])('checks a server with %s', (_what, measured, findings) =>
+    expect(server({ measured: measured ?? {} })).toEqual(findings),
+  )
 
   it('requires less memory, fewer ports and no fast disk for an agent', () => {
     expect(agent({ measured: { memoryMb: 600, fsyncP99Us: 90_000, usedPorts: ['tcp/6443 (x)'] } })).toEqual(
@@ -100,16 +104,18 @@ describe('host requirements', () => {
     expect(server({ measured: { cgroup: 'v1' } }, { 'kubelet-arg': ['fail-cgroupv1=false'] })).toEqual([])
     const spec = buildSpec({ k3s: { version: 'v1.34.1+k3s1' } })
     expect(
-      found(buildInput({ hosts: [buildHost({ name: 'one', measured: { cgroup: 'v1' } })], spec }).input),
+      findingsOf(
+        buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { cgroup: 'v1' } })], spec }).input,
+      ),
     ).toEqual([])
   })
 
   it('skips the checks once k3s has started, because k3s itself uses the ports and disk', () => {
     const used = { measured: { usedPorts: ['tcp/6443 (k3s)'], diskFreeMb: 100 } }
-    const input = settledInput(buildInput({ hosts: [buildHost({ name: 'one', ...used })] }).input)
-    expect(found(input)).toEqual([])
+    const input = convergedInput(buildPlannerInput({ hosts: [buildHost({ name: 'one', ...used })] }).input)
+    expect(findingsOf(input)).toEqual([])
     expect(
-      found(
+      findingsOf(
         withFacts(input, {
           [ONE]: {
             k3s: { role: 'server', state: 'starting', wasActive: false, current: true, incarnation: 1 },
@@ -120,12 +126,12 @@ describe('host requirements', () => {
   })
 
   it('skips the checks for a host without an inventory', () => {
-    const { input } = buildInput({
+    const { input } = buildPlannerInput({
       hosts: [buildHost({ name: 'one' })],
       spec: buildSpec({ options: { 'protect-kernel-defaults': true } }),
     })
-    const { measured: _measured, ...blind } = buildHost({ name: 'one' })
-    expect(found({ ...input, view: { ...input.view, hosts: { [ONE]: blind } } })).toEqual([])
+    const { measured: _measured, ...withoutInventory } = buildHost({ name: 'one' })
+    expect(findingsOf({ ...input, view: { ...input.view, hosts: { [ONE]: withoutInventory } } })).toEqual([])
   })
 })
 
@@ -156,10 +162,10 @@ describe('protect-kernel-defaults', () => {
 
   it("doesn't block a running cluster, but warns about the next boot", () => {
     const spec = buildSpec({ options: option })
-    const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
-    const settled = settledInput(input)
-    expect(found(settled)).toEqual([])
-    expect(found(withFacts(settled, { [ONE]: { sysctls } }))).toEqual([
+    const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
+    const resolved = convergedInput(input)
+    expect(findingsOf(resolved)).toEqual([])
+    expect(findingsOf(withFacts(resolved, { [ONE]: { sysctls } }))).toEqual([
       expect.stringMatching(/^note on one, .*99-mine.conf sets kernel.panic = 60/),
     ])
   })
@@ -181,15 +187,15 @@ describe('host ownership', () => {
   ])('checks a host that is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
 
   it('lists the config keys that a later drop-in overrides', () => {
-    const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
-    const config = settledFacts(input, ONE).config
+    const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+    const config = convergedFacts(input, ONE).config
     const facts = {
       config:
         config === null
           ? null
           : { ...config, overridden: { disable: '/etc/rancher/k3s/config.yaml.d/90-mine.yaml' } },
     }
-    expect(found(withFacts(settledInput(input), { [ONE]: facts }))).toEqual([
+    expect(findingsOf(withFacts(convergedInput(input), { [ONE]: facts }))).toEqual([
       'note on one, /etc/rancher/k3s/config.yaml.d/90-mine.yaml overrides disable',
     ])
   })
@@ -201,7 +207,7 @@ describe('networks', () => {
       buildHost({ name: 'one' }),
       buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),
     ]
-    return found(buildInput({ hosts, spec: buildSpec({ network }) }).input)
+    return findingsOf(buildPlannerInput({ hosts, spec: buildSpec({ network }) }).input)
   }
   it("rejects a pod or service CIDR that overlaps a host's network", () => {
     expect(with2({ ip: '10.42.9.9' })).toEqual([
@@ -226,10 +232,10 @@ const noWayBack = (to: string): string =>
   `note home can't go back from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way back is before-${to}-k3s1-1, a snapshot that Drover takes first`
 
 describe('changes to an existing cluster', () => {
-  const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
-  const running = settledInput(input)
+  const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+  const running = convergedInput(input)
   const changed = (patch: Parameters<typeof buildSpec>[0]): readonly string[] =>
-    found({ ...running, spec: buildSpec(patch) })
+    findingsOf({ ...running, spec: buildSpec(patch) })
 
   it.each<[string, Parameters<typeof buildSpec>[0], readonly string[]]>([
     [
@@ -277,7 +283,7 @@ describe('changes to an existing cluster', () => {
   it('allows any change if k3s has never run', () => {
     const fresh = withFacts(running, { [ONE]: { k3s: null } })
     expect(
-      found({
+      findingsOf({
         ...fresh,
         spec: buildSpec({ network: { pods: '10.60.0.0/16' }, k3s: { version: 'v1.35.1+k3s1' } }),
       }),
@@ -286,8 +292,8 @@ describe('changes to an existing cluster', () => {
 
   it('skips the checks for a cluster that is being deleted', () => {
     const requests = [buildRequest('delete-cluster')]
-    expect(found({ ...running, requests, spec: buildSpec({ network: { pods: '10.60.0.0/16' } }) })).toEqual(
-      [],
-    )
+    expect(
+      findingsOf({ ...running, requests, spec: buildSpec({ network: { pods: '10.60.0.0/16' } }) }),
+    ).toEqual([])
   })
 })

@@ -1,9 +1,12 @@
-import { type Finding, type PlanInput, say } from '@drover/protocol'
+import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
 import { finding } from './finding.ts'
 
 /**
  * Warns that a released etcd cluster takes no snapshots until k3s restarts. k3s only snapshots etcd, and
  * reads that setting at startup.
  */
-export const findReleased = ({ settled, spec: { cluster } }: PlanInput): readonly Finding[] =>
-  settled.etcd === undefined ? [] : [finding('note', say('finding.released', { cluster }))]
+export const checkClusterRelease = ({
+  settled: resolved,
+  spec: { cluster },
+}: PlannerInput): readonly Finding[] =>
+  resolved.etcd === undefined ? [] : [finding('note', createMessage('finding.released', { cluster }))]

@@ -1,7 +1,7 @@
-import { type Finding, type PlanInput, type RequestOf, say } from '@drover/protocol'
+import { type Finding, type PlannerInput, type RequestOf, createMessage } from '@drover/protocol'
 import { finding } from './finding.ts'
 import type { Member } from '../servers/members.ts'
-import { type Absent, absentOlder } from '../servers/older-servers.ts'
+import { type UnreachableOldMembers, unreachableOldMembersOf } from '../servers/older-servers.ts'
 
 const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
 
@@ -9,7 +9,7 @@ const argsOf = ({
   away,
   members,
   quorum,
-}: Absent): {
+}: UnreachableOldMembers): {
   readonly hosts: string
   readonly away: number
   readonly members: number
@@ -25,15 +25,16 @@ const argsOf = ({
  * Reports the unreachable servers in an etcd restore: whether they could keep the old cluster running, and
  * what will happen to them.
  */
-export const findRestore = (input: PlanInput, request: RequestOf<'restore'>): readonly Finding[] => {
-  const waited = absentOlder(input, request)
-  const all = absentOlder(input, undefined)
+export const checkRestore = (input: PlannerInput, request: RequestOf<'restore'>): readonly Finding[] => {
+  const waited = unreachableOldMembersOf(input, request)
+  const all = unreachableOldMembersOf(input, undefined)
   const on = all.away.map(({ id }) => id)
   if (all.away.length === 0) return []
-  if (waited.mayGoOn) return [finding('asks', say('finding.restore-absent', argsOf(waited)), on)]
+  if (waited.couldFormQuorum)
+    return [finding('asks', createMessage('finding.restore-absent', argsOf(waited)), on)]
   return [
-    all.mayGoOn
-      ? finding('asks', say('finding.restore-without', argsOf(all)), on)
-      : finding('note', say('finding.restore-late', argsOf(all)), on),
+    all.couldFormQuorum
+      ? finding('asks', createMessage('finding.restore-without', argsOf(all)), on)
+      : finding('note', createMessage('finding.restore-late', argsOf(all)), on),
   ]
 }

@@ -1,71 +1,82 @@
 import {
-  byName,
+  compareNames,
   Capability,
   type Finding,
-  type PlanInput,
-  render,
+  type PlannerInput,
+  formatMessage,
   type Rotation,
-  type SaidCode,
-  say,
+  type MessageCode,
+  createMessage,
 } from '@drover/protocol'
-import { lacks } from '../actions/prepared.ts'
+import { missingPrerequisites } from '../actions/prepared.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import { ROTATION_KINDS } from '../rotations/index.ts'
 import { isReachable } from '../servers/facts.ts'
 import { isLeaving, type Member, membersOf } from '../servers/members.ts'
-import { agentTooOld } from './agent-too-old.ts'
+import { agentTooOldFinding } from './agent-too-old.ts'
 import { finding } from './finding.ts'
 
-type Code = Extract<SaidCode, `finding.rotate-${string}`>
+type Code = Extract<MessageCode, `finding.rotate-${string}`>
 
 /** True for a server that is unreachable or not voting. It would miss a change that needs every server. */
-const isAway = (input: PlanInput, server: Member): boolean =>
+const isUnavailable = (input: PlannerInput, server: Member): boolean =>
   !isReachable(input, server) || server.membership === 'stopped' || server.membership === 'silent'
 
 /** A join, removal, config change or upgrade must finish before a rotation starts. */
-const isUnderWay = (input: PlanInput, member: Member): boolean =>
+const hasPendingChange = (input: PlannerInput, member: Member): boolean =>
   isLeaving(input, member.id) ||
   (member.role === 'server' && (member.membership === 'none' || member.membership === 'joining')) ||
-  (isReachable(input, member) && (lacks(input, member) !== null || needsRestart(input, member)))
+  (isReachable(input, member) &&
+    (missingPrerequisites(input, member) !== null || needsRestart(input, member)))
 
 /**
  * Reports what prevents a rotation from starting. `input` is the state before the rotation is resolved, and
  * hosts that go offline later are waited for. `hostless` lists the server Nodes that belong to no host.
  */
-export const findRotation = (
-  input: PlanInput,
-  what: Rotation,
+export const checkRotation = (
+  input: PlannerInput,
+  kind: Rotation,
   hostless: readonly string[] = [],
 ): readonly Finding[] => {
-  const { name, roles, asksNodes, against } = ROTATION_KINDS[what]
+  const { name, roles, waitsForAllServerNodes: asksNodes, precondition: against } = ROTATION_KINDS[kind]
   const code = against?.(input) ?? null
-  if (code !== null) return [finding('fatal', say(code, { cluster: input.spec.cluster }), [])]
+  if (code !== null) return [finding('fatal', createMessage(code, { cluster: input.spec.cluster }), [])]
   const servers = membersOf(input, 'server')
-  const found = (code: Code, members: readonly Member[]): readonly Finding[] => {
+  const findingsFor = (code: Code, members: readonly Member[]): readonly Finding[] => {
     if (members.length === 0) return []
-    const hosts = members.map((member) => member.name).toSorted(byName)
-    const about = { what: render(say(name)), cluster: input.spec.cluster, hosts: hosts.join(', ') }
+    const hosts = members.map((member) => member.name).toSorted(compareNames)
+    const args = {
+      what: formatMessage(createMessage(name)),
+      cluster: input.spec.cluster,
+      hosts: hosts.join(', '),
+    }
     return [
       finding(
         'fatal',
-        say(code, about),
+        createMessage(code, args),
         members.map(({ id }) => id),
       ),
     ]
   }
-  const away = servers.filter((server) => isAway(input, server))
-  const blocking = { what: render(say(name)), cluster: input.spec.cluster, nodes: hostless.join(' ') }
+  const away = servers.filter((server) => isUnavailable(input, server))
+  const blocking = {
+    what: formatMessage(createMessage(name)),
+    cluster: input.spec.cluster,
+    nodes: hostless.join(' '),
+  }
   return [
     ...(asksNodes === true && hostless.length > 0
-      ? [finding('fatal', say('finding.rotate-hostless', blocking), [])]
+      ? [finding('fatal', createMessage('finding.rotate-hostless', blocking), [])]
       : []),
-    ...found('finding.rotate-away', away),
-    ...found(
+    ...findingsFor('finding.rotate-away', away),
+    ...findingsFor(
       'finding.rotate-changing',
-      membersOf(input).filter((member) => !away.includes(member) && isUnderWay(input, member)),
+      membersOf(input).filter((member) => !away.includes(member) && hasPendingChange(input, member)),
     ),
     ...membersOf(input)
       .filter(({ role, capability }) => roles.includes(role) && capability < Capability.rotation)
-      .map((member) => agentTooOld(member, say('agent-too-old.rotation', { what: blocking.what }))),
+      .map((member) =>
+        agentTooOldFinding(member, createMessage('agent-too-old.rotation', { what: blocking.what })),
+      ),
   ]
 }

@@ -1,18 +1,20 @@
-import { type PlanInput, render } from '@drover/protocol'
+import { type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { expect, it } from 'vitest'
-import { forecast } from '../../loop/forecast.ts'
+import { buildPlan } from '../../loop/forecast.ts'
 
 const ONE = hostIdOf('one')
 const traits = { editedManifests: ['coredns.yaml', 'traefik.yaml'] }
-const cluster = settledInput(buildInput({ hosts: [buildHost({ name: 'one', measured: { traits } })] }).input)
+const cluster = convergedInput(
+  buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { traits } })] }).input,
+)
 
-const found = (input: PlanInput): readonly string[] =>
-  forecast(input)
-    .findings.map(({ said }) => render(said))
+const found = (input: PlannerInput): readonly string[] =>
+  buildPlan(input)
+    .findings.map(({ said: message }) => formatMessage(message))
     .filter((text) => text.includes('manifests'))
 
 it('lists the edited manifests that a server restart will overwrite', () => {

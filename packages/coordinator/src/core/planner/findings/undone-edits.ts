@@ -1,9 +1,16 @@
-import { type Finding, type HostId, K3S, type Phase, type PlanInput, say } from '@drover/protocol'
-import { nameOf } from '../servers/name-of.ts'
+import {
+  type Finding,
+  type HostId,
+  K3S_LAYOUT,
+  type PlanPhase,
+  type PlannerInput,
+  createMessage,
+} from '@drover/protocol'
+import { hostNameOf } from '../servers/name-of.ts'
 import { finding } from './finding.ts'
 
 /** Returns the servers on which a plan starts k3s. */
-const startedIn = (phases: readonly Phase[]): ReadonlySet<HostId> =>
+const serversStartedIn = (phases: readonly PlanPhase[]): ReadonlySet<HostId> =>
   new Set(
     phases.flatMap(({ lines }) =>
       lines.flatMap(({ action }) => {
@@ -18,13 +25,16 @@ const startedIn = (phases: readonly Phase[]): ReadonlySet<HostId> =>
  * k3s overwrites edits to its bundled manifests when it starts, so every plan that restarts it warns about
  * them.
  */
-export const findUndone = (input: PlanInput, phases: readonly Phase[]): readonly Finding[] =>
-  [...startedIn(phases)].flatMap((id) => {
+export const checkOverwrittenManifests = (
+  input: PlannerInput,
+  phases: readonly PlanPhase[],
+): readonly Finding[] =>
+  [...serversStartedIn(phases)].flatMap((id) => {
     const files = input.view.hosts[id]?.measured?.value.traits?.editedManifests ?? []
-    const about = {
-      host: nameOf(input, id),
+    const args = {
+      host: hostNameOf(input, id),
       files: files.join(', '),
-      folder: `${K3S.data}/server/manifests`,
+      folder: `${K3S_LAYOUT.data}/server/manifests`,
     }
-    return files.length === 0 ? [] : [finding('asks', say('finding.manifests-undone', about), [id])]
+    return files.length === 0 ? [] : [finding('asks', createMessage('finding.manifests-undone', args), [id])]
   })

@@ -1,23 +1,23 @@
-import { type Measured, type PlanInput, render } from '@drover/protocol'
+import { type HostMeasurements, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { settledInput } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { findUpgrade } from './upgrade.ts'
+import { checkUpgrade } from './upgrade.ts'
 
-const clusterOf = (traits: Measured['traits'], upgrade?: object): PlanInput => {
+const clusterOf = (traits: HostMeasurements['traits'], upgrade?: object): PlannerInput => {
   const one = buildHost({ name: 'one', measured: traits === undefined ? {} : { traits } })
-  const input = settledInput(buildInput({ hosts: [one] }).input)
+  const input = convergedInput(buildPlannerInput({ hosts: [one] }).input)
   const k3s = { version: 'v1.36.3+k3s1' }
   return { ...input, spec: buildSpec({ k3s, ...(upgrade === undefined ? {} : { upgrade }) }) }
 }
 
 /** Returns the findings without the rollback note, which every upgrade has. */
-const found = (input: PlanInput): readonly string[] =>
-  findUpgrade(input)
+const found = (input: PlannerInput): readonly string[] =>
+  checkUpgrade(input)
     .slice(1)
-    .map(({ level, said }) => `${level} ${render(said)}`)
+    .map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 
 it('reports other upgrade tools, and containerd templates tied to the old k3s', () => {
   const plan = 'plan system-upgrade/server of the system upgrade controller'

@@ -1,37 +1,37 @@
 import {
-  type Admit,
+  type AllowRule,
   type ClusterSpec,
   datastoreOf,
   ETCD_PORTS,
   type Role,
-  type Said,
-  say,
+  type Message,
+  createMessage,
 } from '@drover/protocol'
 import { knownAddon } from '../../spec/known-addons.ts'
-import { optionsFor } from '../../spec/options.ts'
-import { overlayOf } from '../../spec/overlay.ts'
+import { k3sOptionsFor } from '../../spec/options.ts'
+import { podNetworkOf } from '../../spec/overlay.ts'
 
 /** Ports that the firewall allows, with their purpose. */
-export type Opening = Admit & { readonly why: Said }
+export type PortOpening = AllowRule & { readonly why: Message }
 
-const KUBELET = 10_250
-const API = 6_443
+const KUBELET_PORT = 10_250
+const API_PORT = 6_443
 /** The peer discovery port of k3s's embedded registry mirror. */
-const REGISTRY = 5_001
+const REGISTRY_PORT = 5_001
 
 /** The ports that etcd members use to reach each other. */
 const etcdPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
   role === 'server' && datastoreOf(spec) === 'etcd' ? [ETCD_PORTS.client, ETCD_PORTS.peer] : []
 
-const toNodes = (proto: Admit['proto'], ports: readonly number[], why: Said): readonly Opening[] =>
+const toNodes = (proto: AllowRule['proto'], ports: readonly number[], why: Message): readonly PortOpening[] =>
   ports.length === 0 ? [] : [{ from: 'nodes', proto, ports: [...ports], why }]
 
-const addonPorts = (spec: ClusterSpec): readonly Opening[] =>
+const addonPorts = (spec: ClusterSpec): readonly PortOpening[] =>
   (spec.addons ?? []).flatMap((addon) =>
     (['tcp', 'udp'] as const).flatMap((proto) => {
       const ports = knownAddon(addon)?.ports ?? []
       const mine = ports.flatMap((one) => (one.proto === proto ? [one.port] : []))
-      return toNodes(proto, mine, say('port.addon', { addon: addon.name }))
+      return toNodes(proto, mine, createMessage('port.addon', { addon: addon.name }))
     }),
   )
 
@@ -40,27 +40,34 @@ const addonPorts = (spec: ClusterSpec): readonly Opening[] =>
  * and pod network everywhere, and add-on ports. With the embedded registry, every node also needs 5001 and
  * 6443 on every node.
  */
-export const clusterPorts = (spec: ClusterSpec, role: Role): readonly Opening[] => {
-  const options = optionsFor(spec, 'server')
+export const clusterPorts = (spec: ClusterSpec, role: Role): readonly PortOpening[] => {
+  const options = k3sOptionsFor(spec, 'server')
   const registry = options['embedded-registry'] === true
-  const { backend, ports: overlay } = overlayOf(spec)
+  const { backend, ports: overlay } = podNetworkOf(spec)
   const etcd = etcdPorts(spec, role)
   return [
     ...(etcd.length > 0
-      ? [{ from: 'servers' as const, proto: 'tcp' as const, ports: [...etcd], why: say('port.etcd') }]
+      ? [
+          {
+            from: 'servers' as const,
+            proto: 'tcp' as const,
+            ports: [...etcd],
+            why: createMessage('port.etcd'),
+          },
+        ]
       : []),
-    ...toNodes('tcp', role === 'server' || registry ? [API] : [], say('port.api')),
-    ...toNodes('tcp', [KUBELET], say('port.kubelet')),
-    ...toNodes('udp', overlay, say('port.overlay', { backend })),
-    ...toNodes('tcp', registry ? [REGISTRY] : [], say('port.registry')),
+    ...toNodes('tcp', role === 'server' || registry ? [API_PORT] : [], createMessage('port.api')),
+    ...toNodes('tcp', [KUBELET_PORT], createMessage('port.kubelet')),
+    ...toNodes('udp', overlay, createMessage('port.overlay', { backend })),
+    ...toNodes('tcp', registry ? [REGISTRY_PORT] : [], createMessage('port.registry')),
     ...addonPorts(spec),
   ]
 }
 
 /** Returns the NodePort range that the API server is configured with. */
 export const nodePortRange = (spec: ClusterSpec): string =>
-  String(optionsFor(spec, 'server')['service-node-port-range'] ?? '30000-32767')
+  String(k3sOptionsFor(spec, 'server')['service-node-port-range'] ?? '30000-32767')
 
 /** Returns the cluster's own TCP ports that must stay open on a host with this role. */
-export const ownTcpPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
-  role === 'server' ? [...etcdPorts(spec, role), API, KUBELET] : [KUBELET]
+export const essentialTcpPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
+  role === 'server' ? [...etcdPorts(spec, role), API_PORT, KUBELET_PORT] : [KUBELET_PORT]

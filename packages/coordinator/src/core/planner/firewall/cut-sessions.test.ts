@@ -1,7 +1,7 @@
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { expect, it } from 'vitest'
-import { cutSessions } from './cut-sessions.ts'
+import { blockedSshSessions } from './cut-sessions.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,
@@ -22,16 +22,16 @@ const host = buildHost({
   },
 })
 
-const cut = (
+const blocked = (
   ...sessions: readonly (readonly [peer: string, port: number, local: string])[]
 ): readonly string[] => {
   const ssh = sessions.map(([peer, port, local]) => ({ peer, port, local }))
-  return cutSessions({ ...host, own: { ...host.own, firewall: { ...host.own.firewall, ssh } } }, RULES)
+  return blockedSshSessions({ ...host, own: { ...host.own, firewall: { ...host.own.firewall, ssh } } }, RULES)
 }
 
 it('lists each SSH session that would be blocked once', () => {
   expect(
-    cut(
+    blocked(
       ['203.0.113.9', 22, '10.0.0.11'],
       ['203.0.113.9', 22, '10.0.0.11'],
       ['198.51.100.7', 2222, '10.0.0.11'],
@@ -41,7 +41,7 @@ it('lists each SSH session that would be blocked once', () => {
 
 it('ignores allowed peers, sessions through a tunnel, and loopback', () => {
   expect(
-    cut(
+    blocked(
       ['198.51.100.7', 22, '10.0.0.11'],
       ['2001:db8::9', 22, '2001:db8::1'],
       ['203.0.113.9', 22, 'fd00::1'],
@@ -52,5 +52,5 @@ it('ignores allowed peers, sessions through a tunnel, and loopback', () => {
 })
 
 it("treats a local address that isn't in the inventory as filtered", () => {
-  expect(cut(['203.0.113.9', 22, '192.0.2.1'])).toHaveLength(1)
+  expect(blocked(['203.0.113.9', 22, '192.0.2.1'])).toHaveLength(1)
 })

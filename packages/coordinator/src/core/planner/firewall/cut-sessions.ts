@@ -1,4 +1,4 @@
-import { admits, canonicalAddress, type Ruleset } from '@drover/protocol'
+import { rulesetAllows, canonicalAddress, type Ruleset } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
 const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
@@ -7,18 +7,20 @@ const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1
  * Returns the host's open SSH sessions that the ruleset would block, each as `peer to port`. Sessions on
  * unfiltered interfaces are ignored.
  */
-export const cutSessions = (
+export const blockedSshSessions = (
   { measured, own }: Pick<Member, 'measured' | 'own'>,
   ruleset: Ruleset,
 ): readonly string[] => {
-  const free = new Set(
+  const unfiltered = new Set(
     (measured?.value.addresses ?? [])
       .filter(({ iface }) => !ruleset.guarded.includes(iface))
       .map(({ ip }) => canonicalAddress(ip)),
   )
-  const isGuarded = (local: string): boolean => !isLoopback(local) && !free.has(canonicalAddress(local))
-  const cut = own.firewall.ssh.filter(
-    ({ local, port, peer }) => isGuarded(local) && !admits(ruleset, { from: peer, proto: 'tcp', port }),
+  const isFiltered = (local: string): boolean =>
+    !isLoopback(local) && !unfiltered.has(canonicalAddress(local))
+  const blocked = own.firewall.ssh.filter(
+    ({ local, port, peer }) =>
+      isFiltered(local) && !rulesetAllows(ruleset, { from: peer, proto: 'tcp', port }),
   )
-  return [...new Set(cut.map(({ peer, port }) => `${peer} to port ${String(port)}`))]
+  return [...new Set(blocked.map(({ peer, port }) => `${peer} to port ${String(port)}`))]
 }

@@ -1,5 +1,5 @@
 /** One prober's result: the ports it was asked to connect to, and those it reached. */
-export type Testimony<W> = {
+export type TrialProbeResult<W> = {
   readonly witness: W
   readonly asked: readonly number[]
   readonly reached: readonly number[]
@@ -9,7 +9,7 @@ export type Testimony<W> = {
  * The outcome of a firewall trial. `witnessed`: every port was reached and no prober was blocked. `doubted`:
  * a prober was blocked. `open`: results are still missing.
  */
-export type Verdict<W> =
+export type TrialVerdict<W> =
   | { readonly kind: 'witnessed' | 'open' }
   | { readonly kind: 'doubted'; readonly witness: W; readonly missed: readonly number[] }
 
@@ -17,14 +17,14 @@ export type Verdict<W> =
  * Evaluates a firewall trial from its probe results. Every required port must be reached, and one blocked
  * prober outweighs all that got through.
  */
-export const judgeTrial = <W>(
+export const evaluateTrial = <W>(
   required: readonly number[],
-  testimonies: readonly Testimony<W>[],
-): Verdict<W> => {
-  for (const { witness, asked, reached } of testimonies) {
+  results: readonly TrialProbeResult<W>[],
+): TrialVerdict<W> => {
+  for (const { witness, asked, reached } of results) {
     const missed = asked.filter((port) => !reached.includes(port))
     if (missed.length > 0) return { kind: 'doubted', witness, missed }
   }
-  const reached = new Set(testimonies.flatMap((testimony) => testimony.reached))
+  const reached = new Set(results.flatMap((result) => result.reached))
   return { kind: required.length > 0 && required.every((port) => reached.has(port)) ? 'witnessed' : 'open' }
 }

@@ -1,7 +1,13 @@
-import { admits, type ClusterSpecSchema, type PlanInput, type Ruleset, rulesDigest } from '@drover/protocol'
+import {
+  rulesetAllows,
+  type ClusterSpecSchema,
+  type PlannerInput,
+  type Ruleset,
+  rulesDigest,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import type * as z from 'zod'
@@ -19,8 +25,8 @@ const firewall = {
   admins: ['198.51.100.0/24'],
   expose: [{ ports: [80, 443], to: 'anyone', on: 'agents' }],
 } as const
-const inputWith = (patch: SpecPatch = {}): PlanInput =>
-  buildInput({
+const inputWith = (patch: SpecPatch = {}): PlannerInput =>
+  buildPlannerInput({
     hosts,
     spec: buildSpec({
       firewall: {
@@ -31,14 +37,14 @@ const inputWith = (patch: SpecPatch = {}): PlanInput =>
       ...patch,
     }),
   }).input
-const rulesOf = (input: PlanInput, name: string): Ruleset => {
+const rulesOf = (input: PlannerInput, name: string): Ruleset => {
   const desired = desiredFirewall(input, hostIdOf(name))
   if (desired === null) throw new Error('no rules')
   return desired.ruleset
 }
 const open = (ruleset: Ruleset, from: string, proto: 'tcp' | 'udp' = 'tcp'): readonly number[] =>
   [22, 80, 443, 2379, 5001, 6443, 8443, 8472, 10_250, 30_080, 51_820].filter((port) =>
-    admits(ruleset, { from, proto, port }),
+    rulesetAllows(ruleset, { from, proto, port }),
   )
 
 it('allows VRRP between servers when keepalived manages the virtual IP', () => {
@@ -90,7 +96,7 @@ describe('the firewall of two VPSes', () => {
     expect(rulesOf(input, 'one')).toMatchObject({ guarded: ['eth0'], overlay: ['10.42.0.0/15'] }))
 
   it('returns null when the spec has no firewall', () =>
-    expect(desiredFirewall(buildInput({ hosts }).input, hostIdOf('one'))).toBeNull())
+    expect(desiredFirewall(buildPlannerInput({ hosts }).input, hostIdOf('one'))).toBeNull())
 })
 
 describe('additional open ports', () => {
@@ -134,17 +140,17 @@ describe('additional open ports', () => {
 
   it("keeps the coordinator's port open to nodes and admins on the host that runs it", () => {
     const input = inputWith()
-    const { firewall: settled } = input.settled
+    const { firewall: resolved } = input.settled
     const id = hostIdOf('one')
-    if (settled === undefined) throw new Error('not settled')
+    if (resolved === undefined) throw new Error('not settled')
     const ruleset = rulesOf(
       {
         ...input,
         settled: {
           ...input.settled,
           firewall: {
-            ...settled,
-            hosts: { ...settled.hosts, [id]: { guarded: ['eth0'], coordinator: 8443 } },
+            ...resolved,
+            hosts: { ...resolved.hosts, [id]: { guarded: ['eth0'], coordinator: 8443 } },
           },
         },
       },

@@ -3,20 +3,20 @@ import {
   canonicalRuleset,
   type ClusterSpec,
   type HostId,
-  type Members,
+  type FirewallMembers,
   type MembersRef,
-  type PlanInput,
-  refOf,
+  type PlannerInput,
+  toMembersRef,
   type Role,
   rulesDigest,
   type Ruleset,
-  type Settled,
+  type ResolvedConfig,
 } from '@drover/protocol'
-import { ownTcpPorts } from './cluster-ports.ts'
-import { hostOpenings, openingsOf } from './openings.ts'
+import { essentialTcpPorts } from './cluster-ports.ts'
+import { hostPortOpenings, portOpeningsOf } from './openings.ts'
 
 /** The firewall that a host should have, with the digests of its rules and of its member list. */
-export type Desired = {
+export type DesiredFirewall = {
   readonly ruleset: Ruleset
   readonly rules: string
   readonly members: string
@@ -26,52 +26,52 @@ export type Desired = {
   readonly keep: readonly number[]
 }
 
-type Sources = { readonly list: Members; readonly ref: MembersRef }
-type Known = {
+type MemberAddresses = { readonly list: FirewallMembers; readonly ref: MembersRef }
+type CachedFirewalls = {
   readonly spec: ClusterSpec
-  readonly sources: Sources
-  readonly hosts: Map<HostId, Desired | null>
+  readonly sources: MemberAddresses
+  readonly hosts: Map<HostId, DesiredFirewall | null>
 }
 
 /**
  * A resolved config is one immutable object, so the firewalls derived from it are computed once, even for a
  * thousand hosts.
  */
-const KNOWN = new WeakMap<Settled, Known>()
+const FIREWALL_CACHE = new WeakMap<ResolvedConfig, CachedFirewalls>()
 
-const addressesOf = (settled: Settled, only?: Role): string[] =>
-  (Object.keys(settled.roles) as HostId[])
-    .filter((id) => only === undefined || settled.roles[id] === only)
-    .flatMap((id) => settled.node[id]?.ip ?? [])
+const addressesOf = (resolved: ResolvedConfig, only?: Role): string[] =>
+  (Object.keys(resolved.roles) as HostId[])
+    .filter((id) => only === undefined || resolved.roles[id] === only)
+    .flatMap((id) => resolved.node[id]?.ip ?? [])
 
-const MEMBERS = new WeakMap<Settled, Sources>()
+const MEMBERS_CACHE = new WeakMap<ResolvedConfig, MemberAddresses>()
 
 /** Returns a cluster's member addresses and their digest, cached per resolved config. */
-export const settledMembers = (settled: Settled): Sources => {
-  const known = MEMBERS.get(settled)
-  if (known !== undefined) return known
-  const list = canonicalMembers({ nodes: addressesOf(settled), servers: addressesOf(settled, 'server') })
-  const made = { list, ref: refOf(list) }
-  MEMBERS.set(settled, made)
+export const firewallMembersOf = (resolved: ResolvedConfig): MemberAddresses => {
+  const cached = MEMBERS_CACHE.get(resolved)
+  if (cached !== undefined) return cached
+  const list = canonicalMembers({ nodes: addressesOf(resolved), servers: addressesOf(resolved, 'server') })
+  const made = { list, ref: toMembersRef(list) }
+  MEMBERS_CACHE.set(resolved, made)
   return made
 }
 
-const makeDesired = (
-  input: Pick<PlanInput, 'spec' | 'settled'>,
-  sources: Sources,
+const buildDesiredFirewall = (
+  input: Pick<PlannerInput, 'spec' | 'settled'>,
+  sources: MemberAddresses,
   id: HostId,
-): Desired | null => {
-  const { spec, settled } = input
+): DesiredFirewall | null => {
+  const { spec, settled: resolved } = input
   const { firewall, network } = spec
-  const role = settled.roles[id]
-  const host = settled.firewall?.hosts[id]
+  const role = resolved.roles[id]
+  const host = resolved.firewall?.hosts[id]
   if (firewall === undefined || role === undefined || host === undefined) return null
   const rules = canonicalRuleset({
     guarded: [...host.guarded],
     nodes: [],
     servers: [],
     admins: firewall.admins,
-    admit: [...openingsOf(spec, role), ...hostOpenings(host, '')].map(({ from, proto, ports }) => ({
+    admit: [...portOpeningsOf(spec, role), ...hostPortOpenings(host, '')].map(({ from, proto, ports }) => ({
       from,
       proto,
       ports,
@@ -84,7 +84,7 @@ const makeDesired = (
   const keep = [
     ...new Set([
       ...firewall.ssh,
-      ...ownTcpPorts(spec, role),
+      ...essentialTcpPorts(spec, role),
       ...(host.coordinator === null ? [] : [host.coordinator]),
     ]),
   ].toSorted((a, b) => a - b)
@@ -95,15 +95,18 @@ const makeDesired = (
  * Returns the firewall that the spec and resolved config give a host, or null if the spec has none. The
  * result is deterministic.
  */
-export const desiredFirewall = (input: Pick<PlanInput, 'spec' | 'settled'>, id: HostId): Desired | null => {
-  let known = KNOWN.get(input.settled)
-  if (known?.spec !== input.spec) {
-    known = { spec: input.spec, sources: settledMembers(input.settled), hosts: new Map() }
-    KNOWN.set(input.settled, known)
+export const desiredFirewall = (
+  input: Pick<PlannerInput, 'spec' | 'settled'>,
+  id: HostId,
+): DesiredFirewall | null => {
+  let cached = FIREWALL_CACHE.get(input.settled)
+  if (cached?.spec !== input.spec) {
+    cached = { spec: input.spec, sources: firewallMembersOf(input.settled), hosts: new Map() }
+    FIREWALL_CACHE.set(input.settled, cached)
   }
-  const found = known.hosts.get(id)
+  const found = cached.hosts.get(id)
   if (found !== undefined) return found
-  const made = makeDesired(input, known.sources, id)
-  known.hosts.set(id, made)
+  const made = buildDesiredFirewall(input, cached.sources, id)
+  cached.hosts.set(id, made)
   return made
 }

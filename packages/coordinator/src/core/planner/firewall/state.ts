@@ -1,20 +1,20 @@
-import type { PlanInput } from '@drover/protocol'
+import type { PlannerInput } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
-import { type Desired, desiredFirewall } from './ruleset.ts'
+import { type DesiredFirewall, desiredFirewall } from './ruleset.ts'
 
 /** Returns the firewall that the spec gives a member, or null if there is none. */
-export const wantedOf = (input: PlanInput, member: Member): Desired | null =>
+export const desiredFirewallOf = (input: PlannerInput, member: Member): DesiredFirewall | null =>
   desiredFirewall(input, member.id)
 
 /**
  * True if the host can't read its firewall. The planner then assumes neither that rules exist nor that they
  * don't.
  */
-export const isUnread = ({ own }: Member): boolean => own.firewall.unread !== null
+export const isFirewallUnreadable = ({ own }: Member): boolean => own.firewall.unread !== null
 
 /** True if the desired rules are active and confirmed, or no firewall is desired. */
-export const isConfirmed = (input: PlanInput, member: Member): boolean => {
-  const wanted = wantedOf(input, member)
+export const isFirewallConfirmed = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
   return wanted === null || member.own.firewall.active?.rules === wanted.rules
 }
 
@@ -22,17 +22,21 @@ export const isConfirmed = (input: PlanInput, member: Member): boolean => {
  * True while the desired rules are on trial: they are active, but the host rolls them back unless they are
  * confirmed.
  */
-export const isOnTrial = (input: PlanInput, member: Member): boolean => {
-  const wanted = wantedOf(input, member)
-  return wanted !== null && !isConfirmed(input, member) && member.own.firewall.staged?.rules === wanted.rules
+export const isFirewallOnTrial = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
+  return (
+    wanted !== null &&
+    !isFirewallConfirmed(input, member) &&
+    member.own.firewall.staged?.rules === wanted.rules
+  )
 }
 
 /** True if both the rules and the member list are as desired, or no firewall is desired. */
-export const isGuarded = (input: PlanInput, member: Member): boolean =>
-  isConfirmed(input, member) && isUpToDate(input, member)
+export const isFirewallReady = (input: PlannerInput, member: Member): boolean =>
+  isFirewallConfirmed(input, member) && hasCurrentFirewallMembers(input, member)
 
 /** True if the firewall's node addresses match the cluster's members. */
-export const isUpToDate = (input: PlanInput, member: Member): boolean => {
-  const wanted = wantedOf(input, member)
+export const hasCurrentFirewallMembers = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
   return wanted === null || member.own.firewall.active?.members === wanted.members
 }

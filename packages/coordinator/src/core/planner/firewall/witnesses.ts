@@ -1,16 +1,16 @@
-import type { HostId, PlanInput, Witness } from '@drover/protocol'
+import type { HostId, PlannerInput, Prober } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
 /** How many probers are listed, and asked at a time. */
-export const WITNESSES = 3
+export const MAX_PROBERS = 3
 
-const siteOf = ({ view }: PlanInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
+const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
 /**
  * Returns the members after this one, then those before it, so that a thousand hosts don't all use the same
  * three probers.
  */
-const othersFrom = (input: PlanInput, id: HostId): readonly HostId[] => {
+const othersFrom = (input: PlannerInput, id: HostId): readonly HostId[] => {
   const ids = Object.keys(input.settled.roles) as HostId[]
   const at = ids.indexOf(id)
   return [...ids.slice(at + 1), ...ids.slice(0, Math.max(0, at))].filter(
@@ -19,9 +19,9 @@ const othersFrom = (input: PlanInput, id: HostId): readonly HostId[] => {
 }
 
 /** True if anything could probe a member's firewall from outside. */
-export const hasWitness = ({ settled, view }: PlanInput, { id }: Member): boolean => {
-  if ((settled.firewall?.witnesses.length ?? 0) > 0) return true
-  for (const other in settled.roles)
+export const hasProber = ({ settled: resolved, view }: PlannerInput, { id }: Member): boolean => {
+  if ((resolved.firewall?.witnesses.length ?? 0) > 0) return true
+  for (const other in resolved.roles)
     if (other !== id && view.hosts[other as HostId] !== undefined) return true
   return false
 }
@@ -30,23 +30,23 @@ export const hasWitness = ({ settled, view }: PlanInput, { id }: Member): boolea
  * Returns the possible probers for a host, best first: those allowed to reach its SSH, members at other
  * sites, then the rest. They may be offline.
  */
-export const witnessesFor = (input: PlanInput, { id }: Member): readonly Witness[] => {
+export const probersFor = (input: PlannerInput, { id }: Member): readonly Prober[] => {
   const others = othersFrom(input, id)
   const site = siteOf(input, id)
-  const away = others.filter((other) => siteOf(input, other) !== site)
-  const near = others.filter((other) => siteOf(input, other) === site)
-  return [...(input.settled.firewall?.witnesses ?? []), ...away, ...near]
+  const otherSites = others.filter((other) => siteOf(input, other) !== site)
+  const sameSite = others.filter((other) => siteOf(input, other) === site)
+  return [...(input.settled.firewall?.witnesses ?? []), ...otherSites, ...sameSite]
 }
 
-const nameOf = ({ settled, view }: PlanInput, witness: Witness): string => {
-  if (witness === 'coordinator') return 'the coordinator'
-  return witness === 'operator'
-    ? `the drover command at ${settled.firewall?.operator ?? ''}`
-    : (view.hosts[witness]?.name ?? witness)
+const nameOf = ({ settled: resolved, view }: PlannerInput, prober: Prober): string => {
+  if (prober === 'coordinator') return 'the coordinator'
+  return prober === 'operator'
+    ? `the drover command at ${resolved.firewall?.operator ?? ''}`
+    : (view.hosts[prober]?.name ?? prober)
 }
 
 /** Returns the display names of the probers that would be asked first. */
-export const witnessNames = (input: PlanInput, member: Member): string => {
-  const first = witnessesFor(input, member).slice(0, WITNESSES)
-  return first.map((witness) => nameOf(input, witness)).join(', ') || 'nobody'
+export const proberNames = (input: PlannerInput, member: Member): string => {
+  const first = probersFor(input, member).slice(0, MAX_PROBERS)
+  return first.map((prober) => nameOf(input, prober)).join(', ') || 'nobody'
 }

@@ -1,17 +1,17 @@
-import { type Action, type Finding, type HostId, type PlanInput, say } from '@drover/protocol'
+import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
-import { findEtcdMembers } from './etcd-members.ts'
-import { findFirewallSteps } from './firewall-steps.ts'
-import { findRemovals } from './removals.ts'
-import { findToEtcd } from './to-etcd.ts'
-import { deletionOf, leftBehind, restoreOf } from '../requests.ts'
+import { checkEtcdInvariants } from './etcd-members.ts'
+import { checkFirewallInvariants } from './firewall-steps.ts'
+import { checkRemovalInvariants } from './removals.ts'
+import { checkEtcdMigrationInvariants } from './to-etcd.ts'
+import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../requests.ts'
 import { isReachable } from '../servers/facts.ts'
 import { changedServer, serverBeingChanged } from '../servers/server-being-changed.ts'
-import { nameOf } from '../servers/name-of.ts'
+import { hostNameOf } from '../servers/name-of.ts'
 
 /** At most one server changes at a time, counting orders in flight. A cluster deletion is exempt. */
-const findTwoChanges = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
-  if (deletionOf(input) !== undefined) return []
+const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  if (deletionRequestOf(input) !== undefined) return []
   const now = serverBeingChanged(input)
   const inFlight = now === null ? [] : [now.server]
   const begun = actions.flatMap((action) => changedServer(input, action) ?? [])
@@ -20,24 +20,29 @@ const findTwoChanges = (input: PlanInput, actions: readonly Action[]): readonly 
   // finding.
   if (begun.length === 0 || first === undefined || second === undefined) return []
   return [
-    finding('fatal', say('finding.two-changes', { a: nameOf(input, first), b: nameOf(input, second) }), [
-      first,
-      second,
-    ]),
+    finding(
+      'fatal',
+      createMessage('finding.two-changes', { a: hostNameOf(input, first), b: hostNameOf(input, second) }),
+      [first, second],
+    ),
   ]
 }
 
 /** No action may go to a host that is offline, cloned or has stale facts. */
-const findUnreachable = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
+const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap(({ kind, host: id }) => {
     const host = input.view.hosts[id]
     return host !== undefined && isReachable(input, host)
       ? []
-      : [finding('fatal', say('finding.not-reachable', { host: nameOf(input, id), kind }), [id])]
+      : [
+          finding('fatal', createMessage('finding.not-reachable', { host: hostNameOf(input, id), kind }), [
+            id,
+          ]),
+        ]
   })
 
 /** Returns the starts that would create a cluster: an initializing server on which k3s has never run. */
-const initialisations = ({ view }: PlanInput, actions: readonly Action[]): readonly Action[] =>
+const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): readonly Action[] =>
   actions.filter(
     ({ kind, host, params }) =>
       kind === 'k3s.start' &&
@@ -50,7 +55,7 @@ const initialisations = ({ view }: PlanInput, actions: readonly Action[]): reado
  * An incarnation is initialized only once. A bare first server must not initialize it if another host shows
  * that the cluster has been up.
  */
-const findSecondInit = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
+const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
   const { incarnation } = input.settled
   return initialisations(input, actions).flatMap((action) => {
@@ -64,8 +69,8 @@ const findSecondInit = (input: PlanInput, actions: readonly Action[]): readonly 
       )
     })
     if (other === undefined) return []
-    const args = { host: nameOf(input, action.host), cluster, other: other[1].name, incarnation }
-    return [finding('fatal', say('finding.second-init', args), [action.host])]
+    const args = { host: hostNameOf(input, action.host), cluster, other: other[1].name, incarnation }
+    return [finding('fatal', createMessage('finding.second-init', args), [action.host])]
   })
 }
 
@@ -73,9 +78,9 @@ const findSecondInit = (input: PlanInput, actions: readonly Action[]): readonly 
  * No server may initialize the cluster while another one claims to be the first server. A restore is exempt,
  * because that server may be permanently lost.
  */
-const findTwoSeeds = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
+const checkSingleFirstServer = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
-  if (restoreOf(input) !== undefined) return []
+  if (restoreRequestOf(input) !== undefined) return []
   return initialisations(input, actions).flatMap(({ host }) => {
     const other = Object.entries(input.view.hosts).find(
       ([id, { own }]) =>
@@ -89,7 +94,11 @@ const findTwoSeeds = (input: PlanInput, actions: readonly Action[]): readonly Fi
       : [
           finding(
             'fatal',
-            say('finding.two-seeds', { host: nameOf(input, host), cluster, other: other[1].name }),
+            createMessage('finding.two-seeds', {
+              host: hostNameOf(input, host),
+              cluster,
+              other: other[1].name,
+            }),
             [host],
           ),
         ]
@@ -97,14 +106,16 @@ const findTwoSeeds = (input: PlanInput, actions: readonly Action[]): readonly Fi
 }
 
 /** No agent joins before the API is up. */
-const findEarlyAgents = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
+const checkAgentsJoinAfterApi = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const up = input.view.facts.api?.value === 'up'
   const early = up
     ? []
     : actions.filter(({ kind, params }) => kind === 'k3s.start' && params.role === 'agent')
-  const seed = nameOf(input, input.settled.seed)
+  const seed = hostNameOf(input, input.settled.seed)
   return early.map(({ host }) =>
-    finding('fatal', say('finding.not-first-last', { host: nameOf(input, host), seed }), [host]),
+    finding('fatal', createMessage('finding.not-first-last', { host: hostNameOf(input, host), seed }), [
+      host,
+    ]),
   )
 }
 
@@ -112,41 +123,45 @@ const findEarlyAgents = (input: PlanInput, actions: readonly Action[]): readonly
  * In a cluster deletion, no server is uninstalled while an agent is still a member, unless the deletion skips
  * that agent.
  */
-const findAgentsFirst = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
-  if (deletionOf(input) === undefined) return []
+const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  if (deletionRequestOf(input) === undefined) return []
   const { cluster } = input.spec
   const servers = actions.filter(
     ({ kind, host }) => kind === 'k3s.uninstall' && input.settled.roles[host] === 'server',
   )
-  const away = leftBehind(deletionOf(input))
+  const skipped = hostsSkippedByDeletion(deletionRequestOf(input))
   const [agent] = Object.entries(input.view.hosts).filter(
     ([id, host]) =>
       input.settled.roles[id as HostId] === 'agent' &&
-      !away.has(id as HostId) &&
+      !skipped.has(id as HostId) &&
       host.own.claim?.cluster === cluster,
   )
   if (agent === undefined) return []
   const { name } = agent[1]
   return servers.map(({ host }) =>
-    finding('fatal', say('finding.agents-first', { host: nameOf(input, host), cluster, agent: name }), [
-      host,
-    ]),
+    finding(
+      'fatal',
+      createMessage('finding.agents-first', { host: hostNameOf(input, host), cluster, agent: name }),
+      [host],
+    ),
   )
 }
 
 /** No default route is added to a host that may already have one. */
-const findSecondRoute = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
+const checkSingleDefaultRoute = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions
     .filter(({ kind, host }) => kind === 'route.keep' && input.view.hosts[host]?.own.route !== 'none')
-    .map(({ host }) => finding('fatal', say('finding.has-route', { host: nameOf(input, host) }), [host]))
+    .map(({ host }) =>
+      finding('fatal', createMessage('finding.has-route', { host: hostNameOf(input, host) }), [host]),
+    )
 
 /** A cluster's data is replaced only on the operator's request, and only on the first server. */
-const findUnaskedRestore = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
-  const isAsked = restoreOf(input) !== undefined
+const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const isRequested = restoreRequestOf(input) !== undefined
   return actions
-    .filter(({ kind, host }) => kind === 'k3s.restore' && !(isAsked && host === input.settled.seed))
+    .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.settled.seed))
     .map(({ host }) =>
-      finding('fatal', say('finding.unasked-restore', { host: nameOf(input, host) }), [host]),
+      finding('fatal', createMessage('finding.unasked-restore', { host: hostNameOf(input, host) }), [host]),
     )
 }
 
@@ -154,17 +169,17 @@ const findUnaskedRestore = (input: PlanInput, actions: readonly Action[]): reado
  * Checks a round's actions against the safety invariants, independently of the rules that produced them. It
  * only reports findings, and a `fatal` one blocks the whole round.
  */
-export const checkPlan = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => [
-  ...findTwoChanges(input, actions),
-  ...findUnreachable(input, actions),
-  ...findSecondInit(input, actions),
-  ...findTwoSeeds(input, actions),
-  ...findEarlyAgents(input, actions),
-  ...findAgentsFirst(input, actions),
-  ...findSecondRoute(input, actions),
-  ...findUnaskedRestore(input, actions),
-  ...findFirewallSteps(input, actions),
-  ...findEtcdMembers(input, actions),
-  ...findToEtcd(input, actions),
-  ...findRemovals(input, actions),
+export const checkInvariants = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => [
+  ...checkOneServerChange(input, actions),
+  ...checkHostsReachable(input, actions),
+  ...checkSingleInit(input, actions),
+  ...checkSingleFirstServer(input, actions),
+  ...checkAgentsJoinAfterApi(input, actions),
+  ...checkAgentsRemovedFirst(input, actions),
+  ...checkSingleDefaultRoute(input, actions),
+  ...checkRestoreRequested(input, actions),
+  ...checkFirewallInvariants(input, actions),
+  ...checkEtcdInvariants(input, actions),
+  ...checkEtcdMigrationInvariants(input, actions),
+  ...checkRemovalInvariants(input, actions),
 ]

@@ -3,31 +3,31 @@ import {
   type HostFacts,
   type HostId,
   NameSchema,
-  type PlanInput,
-  render,
+  type PlannerInput,
+  formatMessage,
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
 import { makeAction } from '../actions/action.ts'
-import { checkPlan } from './check-plan.ts'
+import { checkInvariants } from './check-plan.ts'
 
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
-const input = settledInput(
-  buildInput({
+const input = convergedInput(
+  buildPlannerInput({
     hosts: NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names: NAMES } }),
   }).input,
 )
 const why = { code: 'wait.node.ends', args: {} } as const
 const { cluster } = input.spec
-const found = (of: PlanInput, ...actions: readonly Action[]): readonly string[] =>
-  checkPlan(of, actions).map(({ level, said }) => `${level} ${render(said)}`)
+const violationsOf = (of: PlannerInput, ...actions: readonly Action[]): readonly string[] =>
+  checkInvariants(of, actions).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 const start = (host: HostId): Action =>
   makeAction(
     ['k3s.start', host],
@@ -53,7 +53,7 @@ const joining = withFacts(input, { [THREE]: fresh })
 
 describe('etcd membership invariants', () => {
   it('accepts a join while all other members vote', () =>
-    expect(found(joining, start(THREE), promote(ONE))).toEqual([]))
+    expect(violationsOf(joining, start(THREE), promote(ONE))).toEqual([]))
 
   it.each<[string, Partial<HostFacts>]>([
     ['learns', { etcd: 'learner' }],
@@ -61,15 +61,15 @@ describe('etcd membership invariants', () => {
     ['does not answer', { etcd: 'none' }],
   ])('rejects a join while another member %s', (_what, facts) => {
     const two = ["fatal three would join etcd while two isn't voting"]
-    expect(found(withFacts(joining, { [TWO]: facts }), start(THREE))).toEqual(two)
-    expect(found(withFacts(joining, { [TWO]: facts }), promote(ONE))).toEqual(two)
+    expect(violationsOf(withFacts(joining, { [TWO]: facts }), start(THREE))).toEqual(two)
+    expect(violationsOf(withFacts(joining, { [TWO]: facts }), promote(ONE))).toEqual(two)
   })
 
   it("doesn't count the last reported vote of an offline host", () => {
     const host = joining.view.hosts[TWO]
     const away = host === undefined ? {} : { [TWO]: { ...host, online: { value: false, seenAt: 0 } } }
     expect(
-      found(
+      violationsOf(
         { ...joining, view: { ...joining.view, hosts: { ...joining.view.hosts, ...away } } },
         start(THREE),
       ),
@@ -77,43 +77,43 @@ describe('etcd membership invariants', () => {
   })
 
   it('rejects a join while the API is down, and a promotion by a non-voter', () => {
-    expect(found(withFacts(joining, {}, 'down'), start(THREE))).toEqual([
+    expect(violationsOf(withFacts(joining, {}, 'down'), start(THREE))).toEqual([
       "fatal three would join etcd while the API isn't responding",
     ])
-    expect(found(withFacts(joining, { [TWO]: { ...fresh } }), promote(TWO))).toEqual([
+    expect(violationsOf(withFacts(joining, { [TWO]: { ...fresh } }), promote(TWO))).toEqual([
       'fatal two would promote three to voter without being one itself',
     ])
   })
 
   it('accepts starting a stopped member again', () => {
     const down = withFacts(input, { [TWO]: { etcd: 'none' }, [THREE]: { etcd: 'none' } }, 'down')
-    expect(found(down, start(TWO))).toEqual([])
+    expect(violationsOf(down, start(TWO))).toEqual([])
   })
 
   it('rejects a restart or uninstall that would lose quorum, and shows the counts', () => {
-    expect(found(input, start(ONE))).toEqual([])
+    expect(violationsOf(input, start(ONE))).toEqual([])
     const one = withFacts(input, { [TWO]: { etcd: 'none' } })
-    expect(found(one, start(ONE))).toEqual([
+    expect(violationsOf(one, start(ONE))).toEqual([
       'fatal stopping one would leave 1 of 3 etcd voters, and it takes 2',
     ])
-    expect(found({ ...one, settled: { ...one.settled, leaving: [ONE] } }, uninstall(ONE))).toEqual([
+    expect(violationsOf({ ...one, settled: { ...one.settled, leaving: [ONE] } }, uninstall(ONE))).toEqual([
       'fatal stopping one would leave 1 of 3 etcd voters, and it takes 2',
     ])
-    expect(found(one, start(TWO))).toEqual([])
+    expect(violationsOf(one, start(TWO))).toEqual([])
   })
 
   it('lets a deletion uninstall all members', () => {
     const deletion = buildRequest('delete-cluster')
     expect(
-      found({ ...input, requests: [deletion] }, uninstall(ONE), uninstall(TWO), uninstall(THREE)),
+      violationsOf({ ...input, requests: [deletion] }, uninstall(ONE), uninstall(TWO), uninstall(THREE)),
     ).toEqual([])
   })
 
   it('allows restarting the only member, or one of two while the other votes', () => {
     const alone = withFacts(input, { [TWO]: fresh, [THREE]: fresh })
-    expect(found(alone, start(ONE))).toEqual([])
-    expect(found(joining, start(ONE))).toEqual([])
-    expect(found(withFacts(joining, { [TWO]: { etcd: 'unhealthy' } }), start(ONE))).toEqual([
+    expect(violationsOf(alone, start(ONE))).toEqual([])
+    expect(violationsOf(joining, start(ONE))).toEqual([])
+    expect(violationsOf(withFacts(joining, { [TWO]: { etcd: 'unhealthy' } }), start(ONE))).toEqual([
       'fatal stopping one would leave 0 of 2 etcd voters, and it takes 2',
     ])
   })
@@ -125,10 +125,10 @@ describe('etcd membership invariants', () => {
     const { k3s = null } = joining.view.hosts[TWO]?.own ?? {}
     const first = k3s === null ? {} : { k3s: { ...k3s, state: 'starting' as const, wasActive: false } }
     const twoChanges = 'fatal two servers would change at once: two and three'
-    expect(found({ ...withFacts(joining, { [TWO]: first }), open }, start(THREE))).toEqual([])
+    expect(violationsOf({ ...withFacts(joining, { [TWO]: first }), open }, start(THREE))).toEqual([])
     const learns = withFacts(joining, { [TWO]: { ...first, etcd: 'learner' } })
-    expect(found({ ...learns, open }, start(THREE))).toContain(twoChanges)
+    expect(violationsOf({ ...learns, open }, start(THREE))).toContain(twoChanges)
     // A server that was up before keeps voting until it restarts.
-    expect(found({ ...joining, open }, start(THREE))).toEqual([twoChanges])
+    expect(violationsOf({ ...joining, open }, start(THREE))).toEqual([twoChanges])
   })
 })

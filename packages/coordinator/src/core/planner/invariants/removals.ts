@@ -3,17 +3,17 @@ import {
   datastoreOf,
   type Finding,
   type HostId,
-  type PlanInput,
+  type PlannerInput,
   quorumOf,
-  say,
+  createMessage,
 } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
-import { deletionOf, restoreOf } from '../requests.ts'
+import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../servers/members.ts'
-import { nameOf } from '../servers/name-of.ts'
+import { hostNameOf } from '../servers/name-of.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
-const takenBy = ({ kind, host, params }: Action): HostId | null => {
+const removedBy = ({ kind, host, params }: Action): HostId | null => {
   if (kind === 'k3s.uninstall') return host
   if (kind === 'node.drain' && params.returns === true) return null
   return kind === 'node.drain' || kind === 'node.delete' || kind === 'etcd.remove' ? params.member : null
@@ -23,41 +23,49 @@ const isLearnerOnly = ({ kind, params }: Action): boolean =>
   kind === 'etcd.remove' && params.only === 'learner'
 
 /** True for the etcd member of a server that now has another address and no data. */
-const isLeftBehind = ({ settled, view }: PlanInput, { kind, params }: Action): boolean =>
+const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'etcd.remove' &&
-  params.ip !== settled.node[params.member]?.ip &&
+  params.ip !== resolved.node[params.member]?.ip &&
   view.hosts[params.member]?.own.k3s?.wasActive === false
 
 /** The Node of a host without a role, while a restore is open. */
-const isStaleNode = (input: PlanInput, { kind, params }: Action): boolean =>
+const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
-  restoreOf(input) !== undefined &&
+  restoreRequestOf(input) !== undefined &&
   membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
 
 /**
  * Only these may be removed: a host that left the spec, a member that etcd lists as a learner, a member at a
  * host's old address, and a Node that a restore brought back.
  */
-const findUnasked = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
+const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
-    const taken = takenBy(action)
-    if (taken === null || input.settled.leaving?.includes(taken) === true || isLeftBehind(input, action))
+    const removed = removedBy(action)
+    if (
+      removed === null ||
+      input.settled.leaving?.includes(removed) === true ||
+      isMemberAtOldAddress(input, action)
+    )
       return []
     if (isStaleNode(input, action)) return []
-    if (isLearnerOnly(action) && input.view.hosts[taken]?.heard.listed === 'learner') return []
-    return [finding('fatal', say('finding.unasked-removal', { host: nameOf(input, taken) }), [taken])]
+    if (isLearnerOnly(action) && input.view.hosts[removed]?.heard.listed === 'learner') return []
+    return [
+      finding('fatal', createMessage('finding.unasked-removal', { host: hostNameOf(input, removed) }), [
+        removed,
+      ]),
+    ]
   })
 
 /** After a removal, enough of the remaining members must be voting to form a quorum. */
-const findTooFew = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
+const checkQuorumAfterRemoval = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
-    const taken = takenBy(action)
-    const takesMember =
+    const removed = removedBy(action)
+    const removesMember =
       (action.kind === 'etcd.remove' && !isLearnerOnly(action)) ||
-      (action.kind === 'node.delete' && taken !== null && input.settled.roles[taken] === 'server')
-    if (taken === null || !takesMember) return []
+      (action.kind === 'node.delete' && removed !== null && input.settled.roles[removed] === 'server')
+    if (removed === null || !removesMember) return []
     const others = membersOf(input, 'server').filter(
-      ({ id, heard, membership }) => id !== taken && (heard.listed === 'voter' || membership === 'voter'),
+      ({ id, heard, membership }) => id !== removed && (heard.listed === 'voter' || membership === 'voter'),
     )
     const left = others.filter(({ membership }) => membership === 'voter').length
     const quorum = quorumOf(others.length)
@@ -66,22 +74,25 @@ const findTooFew = (input: PlanInput, actions: readonly Action[]): readonly Find
       : [
           finding(
             'fatal',
-            say('finding.removal-quorum', {
-              host: nameOf(input, taken),
+            createMessage('finding.removal-quorum', {
+              host: hostNameOf(input, removed),
               left,
               voters: others.length,
               quorum,
             }),
-            [taken],
+            [removed],
           ),
         ]
   })
 
 /** Checks the invariants for removing hosts and etcd members. A cluster deletion is exempt. */
-export const findRemovals = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
-  if (deletionOf(input) !== undefined) return []
+export const checkRemovalInvariants = (
+  input: PlannerInput,
+  actions: readonly Action[],
+): readonly Finding[] => {
+  if (deletionRequestOf(input) !== undefined) return []
   return [
-    ...findUnasked(input, actions),
-    ...(datastoreOf(input.spec) === 'etcd' ? findTooFew(input, actions) : []),
+    ...checkRemovalsRequested(input, actions),
+    ...(datastoreOf(input.spec) === 'etcd' ? checkQuorumAfterRemoval(input, actions) : []),
   ]
 }

@@ -1,18 +1,16 @@
-import { type Action, type Finding, type HostId, type PlanInput, say } from '@drover/protocol'
+import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
-import { nameOf } from '../servers/name-of.ts'
+import { hostNameOf } from '../servers/name-of.ts'
 
-const dataOn = (input: PlanInput, id: HostId): 'sqlite' | 'etcd' | undefined =>
+const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined =>
   input.view.hosts[id]?.own.k3s?.datastore
 
 /** True if any host already votes in etcd, so the cluster was migrated or never used SQLite. */
-const hasVoter = (input: PlanInput): boolean =>
+const hasVoter = (input: PlannerInput): boolean =>
   (Object.keys(input.settled.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
 
-/**
- * Data is migrated only once: from the first server's SQLite of this incarnation, while no host runs etcd.
- */
-const isRightMove = (input: PlanInput, host: HostId): boolean => {
+/** Data is migrated only once: from the first server's SQLite of this incarnation, while no host runs etcd. */
+const isValidMigration = (input: PlannerInput, host: HostId): boolean => {
   const { seed, incarnation } = input.settled
   return (
     host === seed &&
@@ -22,21 +20,29 @@ const isRightMove = (input: PlanInput, host: HostId): boolean => {
   )
 }
 
-const hasKept = ({ view, spec, settled }: PlanInput, host: HostId): boolean =>
+const hasCurrentSnapshot = ({ view, spec, settled: resolved }: PlannerInput, host: HostId): boolean =>
   Object.values(view.hosts[host]?.own.snapshots ?? {}).some(
     ({ cluster, incarnation, foreign }) =>
-      cluster === spec.cluster && incarnation === settled.incarnation && foreign !== true,
+      cluster === spec.cluster && incarnation === resolved.incarnation && foreign !== true,
   )
 
-const findWrongMove = (input: PlanInput, { kind, host }: Action): readonly Finding[] => {
+const checkMigrationStep = (input: PlannerInput, { kind, host }: Action): readonly Finding[] => {
   if (kind !== 'k3s.to-etcd') return []
   return [
-    ...(isRightMove(input, host)
+    ...(isValidMigration(input, host)
       ? []
-      : [finding('fatal', say('finding.to-etcd-wrong', { kind, host: nameOf(input, host) }), [host])]),
-    ...(hasKept(input, host)
+      : [
+          finding('fatal', createMessage('finding.to-etcd-wrong', { kind, host: hostNameOf(input, host) }), [
+            host,
+          ]),
+        ]),
+    ...(hasCurrentSnapshot(input, host)
       ? []
-      : [finding('fatal', say('finding.to-etcd-no-snapshot', { host: nameOf(input, host) }), [host])]),
+      : [
+          finding('fatal', createMessage('finding.to-etcd-no-snapshot', { host: hostNameOf(input, host) }), [
+            host,
+          ]),
+        ]),
   ]
 }
 
@@ -46,13 +52,23 @@ const isForEtcd = ({ kind, params }: Action): boolean => {
   return kind === 'k3s.start' && params.role === 'server' && params.initialises && params.datastore === 'etcd'
 }
 
-const findUncopied = (input: PlanInput, action: Action): readonly Finding[] => {
+const checkNoImplicitMigration = (input: PlannerInput, action: Action): readonly Finding[] => {
   const { kind, host } = action
   return isForEtcd(action) && dataOn(input, host) === 'sqlite'
-    ? [finding('fatal', say('finding.to-etcd-uncopied', { kind, host: nameOf(input, host) }), [host])]
+    ? [
+        finding('fatal', createMessage('finding.to-etcd-uncopied', { kind, host: hostNameOf(input, host) }), [
+          host,
+        ]),
+      ]
     : []
 }
 
 /** Checks the invariants for migrating a cluster from SQLite to etcd. */
-export const findToEtcd = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
-  actions.flatMap((action) => [...findWrongMove(input, action), ...findUncopied(input, action)])
+export const checkEtcdMigrationInvariants = (
+  input: PlannerInput,
+  actions: readonly Action[],
+): readonly Finding[] =>
+  actions.flatMap((action) => [
+    ...checkMigrationStep(input, action),
+    ...checkNoImplicitMigration(input, action),
+  ])

@@ -1,13 +1,13 @@
 import type { Rotation } from '@drover/protocol'
-import { certificates } from './certificates.ts'
-import { encryptionKeys } from './encryption-keys.ts'
-import { heldRotation } from './held.ts'
+import { certificateRotation } from './certificates.ts'
+import { encryptionKeyRotation } from './encryption-keys.ts'
+import { credentialRotation } from './held.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
 export const ROTATION_KINDS: { readonly [K in Rotation]: RotationKind } = {
-  certificates,
-  ca: heldRotation('ca'),
-  'server-token': heldRotation('server-token'),
-  'agent-token': heldRotation('agent-token'),
-  'encryption-keys': encryptionKeys,
+  certificates: certificateRotation,
+  ca: credentialRotation('ca'),
+  'server-token': credentialRotation('server-token'),
+  'agent-token': credentialRotation('agent-token'),
+  'encryption-keys': encryptionKeyRotation,
 }

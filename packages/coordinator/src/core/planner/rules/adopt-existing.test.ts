@@ -1,16 +1,16 @@
-import type { OpenOrder, PlanInput } from '@drover/protocol'
+import type { OpenOrder, PlannerInput } from '@drover/protocol'
 import { existingAgent, existingServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 
 /** Builds an input in which the server's facts already show it as adopted, with the given open order. */
-const input = (order: Partial<OpenOrder> | null): PlanInput => {
+const input = (order: Partial<OpenOrder> | null): PlannerInput => {
   const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
   const hosts = [
     buildHost({
@@ -20,7 +20,7 @@ const input = (order: Partial<OpenOrder> | null): PlanInput => {
     }),
     buildHost({ name: 'two', ip: '10.0.0.12', measured: { existing: existingAgent } }),
   ]
-  const built = buildInput({ hosts, spec }).input
+  const built = buildPlannerInput({ hosts, spec }).input
   const open = {
     key: `k3s.adopt@${ONE}#{}`,
     host: ONE,
@@ -37,9 +37,9 @@ const input = (order: Partial<OpenOrder> | null): PlanInput => {
 }
 
 it("adopts an agent only after the first server's tokens are stored", () => {
-  const before = planCluster(input({}))
+  const before = planRound(input({}))
   expect(before.actions).toEqual([])
   expect(before.waits.map(({ key }) => key)).toEqual([`order@k3s.adopt@${ONE}#{}`])
-  const after = planCluster(input(null))
+  const after = planRound(input(null))
   expect(after.actions.map(({ kind, host }) => [kind, host])).toEqual([['k3s.adopt', TWO]])
 })

@@ -1,45 +1,47 @@
-import { type Action, type ExistingK3s, type PlanInput, type Rule, say } from '@drover/protocol'
-import { compareSettings, type Differences } from '../../adoption/running-settings.ts'
+import { type Action, type ExistingK3s, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { compareSettings, type SettingsDiff } from '../../adoption/running-settings.ts'
 import { makeAction } from '../actions/action.ts'
 import { hostConfig } from '../actions/host-config.ts'
-import { existingOn, toAdopt } from '../servers/adopted.ts'
+import { existingK3sOn, membersToAdopt } from '../servers/adopted.ts'
 import { apiUrl } from '../servers/api-url.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
-import { waitCa } from '../waits/wait.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
+import { waitAgreedCa } from '../waits/wait.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 import { ruleResult } from './rule-result.ts'
 
 /** Compares the k3s settings running on a host with those that the spec gives it. */
-export const differencesOn = (
-  input: PlanInput,
+export const settingsDiffOn = (
+  input: PlannerInput,
   { id, measured }: Member,
   existing: ExistingK3s,
-): Differences =>
+): SettingsDiff =>
   compareSettings({
     existing,
     wanted: hostConfig(input, id),
     defaultInterface: measured?.value.defaultInterface ?? null,
-    serverUrls: stayersOf(input, 'server').map((server) => apiUrl(input.settled.node[server.id]?.ip ?? '')),
+    serverUrls: remainingMembersOf(input, 'server').map((server) =>
+      apiUrl(input.settled.node[server.id]?.ip ?? ''),
+    ),
   })
 
-const adopt = (input: PlanInput, member: Member, existing: ExistingK3s): Action => {
+const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Action => {
   const { incarnation, seed, etcd } = input.settled
   const params = {
     role: member.role,
     claim: { cluster: input.spec.cluster, incarnation, seed },
     config: hostConfig(input, member.id),
-    kept: differencesOn(input, member, existing).kept,
+    kept: settingsDiffOn(input, member, existing).kept,
     running: existing.flags,
     version: existing.version,
     sha256: existing.sha256,
     datastore: etcd === undefined ? ('sqlite' as const) : ('etcd' as const),
     tells: member.id === seed,
   }
-  return makeAction(['k3s.adopt', member.id], params, say('why.adopt', { host: member.name }))
+  return makeAction(['k3s.adopt', member.id], params, createMessage('why.adopt', { host: member.name }))
 }
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  const existing = existingOn(member)
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const existing = existingK3sOn(member)
   // If no k3s is running, the preflight reports that and nothing is sent.
   return existing === undefined ? null : { action: adopt(input, member, existing) }
 }
@@ -52,10 +54,10 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 export const adoptExisting: Rule = {
   independent: false,
   decide: (input) => {
-    const all = toAdopt(input)
+    const all = membersToAdopt(input)
     const first = all.filter(({ id }) => id === input.settled.seed)
-    const unclear = first.length > 0 ? null : waitCa(input)
-    if (unclear !== null) return ruleResult([], [unclear])
+    const caWait = first.length > 0 ? null : waitAgreedCa(input)
+    if (caWait !== null) return ruleResult([], [caWait])
     return perMember(input, first.length > 0 ? first : all, (member) => decideHost(input, member))
   },
 }

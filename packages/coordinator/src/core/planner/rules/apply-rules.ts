@@ -1,66 +1,71 @@
-import type { Action, HostId, Plan, PlanInput, Rule, Wait } from '@drover/protocol'
+import type { Action, HostId, Round, PlannerInput, Rule, Wait } from '@drover/protocol'
 import { isDisruptive } from '../actions/action.ts'
-import { deletionOf } from '../requests.ts'
-import { type BeingChanged, changedServer, serverBeingChanged } from '../servers/server-being-changed.ts'
-import { isForAway, withAway } from '../waits/wait-away.ts'
+import { deletionRequestOf } from '../requests.ts'
+import {
+  type ServerChangeInFlight,
+  changedServer,
+  serverBeingChanged,
+} from '../servers/server-being-changed.ts'
+import { isSkippedAgentWait, withSkippedAgents } from '../waits/wait-away.ts'
 import { waitOrder } from '../waits/wait.ts'
 
 /**
  * `isBlocked`: a rule that others depend on isn't done. `now`: the server that an order in flight changes.
  * `next`: the server that this round changes.
  */
-type Draft = {
+type DraftRound = {
   readonly actions: Map<string, Action>
   readonly waits: Map<string, Wait>
-  readonly now: BeingChanged | null
+  readonly now: ServerChangeInFlight | null
   next: HostId | null
-  held: boolean
+  isBlocked: boolean
 }
 
 /**
  * Servers change one at a time. An order in flight has priority, then the first rule that changes a server. A
  * cluster deletion may change them all.
  */
-const mayChange = (input: PlanInput, draft: Draft, action: Action): boolean => {
+const mayChange = (input: PlannerInput, draft: DraftRound, action: Action): boolean => {
   const server = changedServer(input, action)
   if (server === null) return true
   const { now, next } = draft
   const isItsTurn = now === null || (now.server === server && now.isJoining && action.class === 'membership')
-  const isFirst = next === null || next === server || deletionOf(input) !== undefined
+  const isFirst = next === null || next === server || deletionRequestOf(input) !== undefined
   return isItsTurn && isFirst
 }
 
 /** Disruptive actions wait while an earlier rule that others depend on is not done. */
 const isAllowed = (
-  input: PlanInput,
-  draft: Draft,
+  input: PlannerInput,
+  draft: DraftRound,
   of: { readonly rule: Rule; readonly action: Action },
 ): boolean =>
-  (of.rule.independent || !draft.held || !isDisruptive(of.action.class)) && mayChange(input, draft, of.action)
+  (of.rule.independent || !draft.isBlocked || !isDisruptive(of.action.class)) &&
+  mayChange(input, draft, of.action)
 
-const addRule = (input: PlanInput, draft: Draft, rule: Rule): void => {
+const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
   const result = rule.decide(input)
   if (result.kind === 'done') return
-  const waits = withAway(input, result.waits)
+  const waits = withSkippedAgents(input, result.waits)
   for (const wait of waits) draft.waits.set(wait.key, wait)
   for (const action of result.kind === 'act' ? result.actions : []) {
     if (!isAllowed(input, draft, { rule, action })) continue
     draft.actions.set(action.key, action)
     draft.next ??= changedServer(input, action)
   }
-  draft.held ||= !rule.independent && (result.kind === 'act' || !waits.every(isForAway))
+  draft.isBlocked ||= !rule.independent && (result.kind === 'act' || !waits.every(isSkippedAgentWait))
 }
 
 /**
  * Runs the rules in order and collects their actions and waits. Disruptive actions are dropped while an
  * earlier blocking rule isn't done, and so are actions already in flight.
  */
-export const applyRules = (input: PlanInput, rules: readonly Rule[]): Omit<Plan, 'findings'> => {
+export const applyRules = (input: PlannerInput, rules: readonly Rule[]): Omit<Round, 'findings'> => {
   const now = serverBeingChanged(input)
-  const draft: Draft = { actions: new Map(), waits: new Map(), now, next: null, held: false }
+  const draft: DraftRound = { actions: new Map(), waits: new Map(), now, next: null, isBlocked: false }
   for (const rule of rules) addRule(input, draft, rule)
   const orders = input.open.map((order) => waitOrder(order, input.view.hosts[order.host]))
-  for (const wait of withAway(input, orders)) draft.waits.set(wait.key, wait)
+  for (const wait of withSkippedAgents(input, orders)) draft.waits.set(wait.key, wait)
   const inFlight = new Set(input.open.map(({ key }) => key))
   return {
     actions: [...draft.actions.values()].filter(({ key }) => !inFlight.has(key)),

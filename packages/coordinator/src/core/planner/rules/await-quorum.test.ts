@@ -1,33 +1,33 @@
 import type { HostId } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { waits } from '@drover/test/kit/builders/plan-lines.ts'
+import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { plannedWaits } from '@drover/test/kit/builders/plan-lines.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { forecast } from '../../loop/forecast.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { buildPlan } from '../../loop/forecast.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const names = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = names.map(hostIdOf) as [HostId, HostId, HostId]
 const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
-const whole = settledInput(buildInput({ hosts, spec: buildSpec({ servers: { names } }) }).input)
+const converged = convergedInput(buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) }).input)
 
 it.each<[string, readonly HostId[], readonly string[]]>([
   ['nobody', [], []],
   ['one of three', [TWO], []],
   ['two of three', [TWO, THREE], ['lost-quorum two,three']],
   ['all', [ONE, TWO, THREE], ['lost-quorum one,two,three']],
-])('with %s offline, lists the hosts that etcd needs for quorum', (_who, silent, wanted) => {
-  const input = withOffline(whole, ...silent)
-  expect(waits(input).filter((wait) => wait.startsWith('lost-quorum'))).toEqual(wanted)
-  expect(forecast(input).findings.filter(({ level }) => level === 'fatal')).toEqual([])
+])('with %s offline, lists the hosts that etcd needs for quorum', (_who, offline, wanted) => {
+  const input = withOffline(converged, ...offline)
+  expect(plannedWaits(input).filter((wait) => wait.startsWith('lost-quorum'))).toEqual(wanted)
+  expect(buildPlan(input).findings.filter(({ level }) => level === 'fatal')).toEqual([])
 })
 
 it("times out the lost-quorum wait before the wait for the remaining server's vote", () => {
   const limits = new Map(
-    planCluster(withFacts(withOffline(whole, TWO, THREE), { [ONE]: { etcd: 'unhealthy' } })).waits.map(
+    planRound(withFacts(withOffline(converged, TWO, THREE), { [ONE]: { etcd: 'unhealthy' } })).waits.map(
       (wait) => [wait.key, wait.limit],
     ),
   )

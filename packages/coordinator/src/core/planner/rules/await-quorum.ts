@@ -1,25 +1,27 @@
-import { type PlanInput, quorumOf, type Rule, say, type Wait } from '@drover/protocol'
+import { type PlannerInput, quorumOf, type Rule, createMessage, type Wait } from '@drover/protocol'
 import { isOnEtcd } from '../servers/datastore.ts'
 import { isReachable } from '../servers/facts.ts'
-import { holdersOf } from '../servers/tolerance.ts'
-import { LIMITS } from '../waits/wait.ts'
+import { quorumMembersOf } from '../servers/tolerance.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
 /** Returns a wait if too few members vote and unreachable hosts have the missing votes, otherwise null. */
-const lostQuorum = (input: PlanInput): Wait | null => {
-  const holders = holdersOf(input)
-  const away = holders.filter((server) => !isReachable(input, server))
+const lostQuorumWait = (input: PlannerInput): Wait | null => {
+  const holders = quorumMembersOf(input)
+  const unreachable = holders.filter((server) => !isReachable(input, server))
   const [voters, quorum] = [holders.length, quorumOf(holders.length)]
   const voting = holders.filter(({ membership }) => membership === 'voter').length
-  if (away.length === 0 || voting >= quorum) return null
+  if (unreachable.length === 0 || voting >= quorum) return null
   const { cluster } = input.spec
   return {
     key: `lost-quorum@${cluster}`,
-    reason: say('wait.lost-quorum', { voting, voters, quorum }),
-    on: away.map(({ id }) => id),
-    endsWhen: say('wait.lost-quorum.ends', { cluster }),
-    limit: LIMITS.lostQuorum,
-    assume: { hosts: Object.fromEntries(away.map(({ id, own, heard }) => [id, { ...own, ...heard }])) },
+    reason: createMessage('wait.lost-quorum', { voting, voters, quorum }),
+    on: unreachable.map(({ id }) => id),
+    endsWhen: createMessage('wait.lost-quorum.ends', { cluster }),
+    limit: WAIT_LIMITS_MS.lostQuorum,
+    assume: {
+      hosts: Object.fromEntries(unreachable.map(({ id, own, heard }) => [id, { ...own, ...heard }])),
+    },
   }
 }
 
@@ -27,7 +29,7 @@ const lostQuorum = (input: PlanInput): Wait | null => {
 export const awaitQuorum: Rule = {
   independent: true,
   decide: (input) => {
-    const lost = isOnEtcd(input) ? lostQuorum(input) : null
+    const lost = isOnEtcd(input) ? lostQuorumWait(input) : null
     return lost === null ? { kind: 'done' } : ruleResult([], [lost])
   },
 }

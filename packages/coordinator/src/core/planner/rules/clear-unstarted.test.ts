@@ -1,23 +1,23 @@
-import type { HostId, PlanInput } from '@drover/protocol'
+import type { HostId, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { clearUnstarted } from './clear-unstarted.ts'
+import { removeUnstartedHosts } from './clear-unstarted.ts'
 
 const names = ['one', 'two', 'three']
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')] as [HostId, HostId]
-const ran = settledInput(
-  buildInput({
+const ran = convergedInput(
+  buildPlannerInput({
     hosts: names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names } }),
   }).input,
 )
-const leaving: PlanInput = { ...ran, settled: { ...ran.settled, leaving: [TWO] } }
-const does = (input: PlanInput): readonly string[] => {
-  const result = clearUnstarted.decide(input)
+const leaving: PlannerInput = { ...ran, settled: { ...ran.settled, leaving: [TWO] } }
+const does = (input: PlannerInput): readonly string[] => {
+  const result = removeUnstartedHosts.decide(input)
   return result.kind === 'act'
     ? result.actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? ''}`)
     : [result.kind]

@@ -1,8 +1,8 @@
-import { type PlanInput, type RequestOf, type Rule, say } from '@drover/protocol'
+import { type PlannerInput, type RequestOf, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 import { perMember, type HostDecision } from './per-member.ts'
-import { hasSnapshot, isOfKind } from '../requests.ts'
+import { hasSnapshot, isRequestOfKind } from '../requests.ts'
 
 type Deletion = RequestOf<'delete-snapshot'>
 
@@ -10,28 +10,26 @@ type Deletion = RequestOf<'delete-snapshot'>
  * Without a named host, the snapshot is deleted from every server that has it. A named host gets the order
  * regardless of its facts.
  */
-const isOn = (input: PlanInput, member: Member, { params: { snapshot, host } }: Deletion): boolean =>
+const appliesTo = (input: PlannerInput, member: Member, { params: { snapshot, host } }: Deletion): boolean =>
   host === undefined ? hasSnapshot(input, member, snapshot) : host === member.id
 
-const isGone = (input: PlanInput, { params: { snapshot, host } }: Deletion): boolean =>
+const isDeleted = (input: PlannerInput, { params: { snapshot, host } }: Deletion): boolean =>
   membersOf(input).every(
     (member) => (host ?? member.id) !== member.id || !hasSnapshot(input, member, snapshot),
   )
 
-/**
- * Deletes one snapshot per host at a time, because each deletion must check whether it is the last good one.
- */
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
+/** Deletes one snapshot per host at a time, because each deletion must check whether it is the last good one. */
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const request = input.requests
-    .filter(isOfKind('delete-snapshot'))
-    .find((one) => one.state === 'open' && !isGone(input, one) && isOn(input, member, one))
+    .filter(isRequestOfKind('delete-snapshot'))
+    .find((one) => one.state === 'open' && !isDeleted(input, one) && appliesTo(input, member, one))
   if (request === undefined) return null
   const params = { name: request.params.snapshot, cluster: input.spec.cluster }
   return {
     action: makeAction(
       ['snapshot.delete', member.id],
       params,
-      say('why.snapshot.delete', { who: request.askedBy }),
+      createMessage('why.snapshot.delete', { who: request.askedBy }),
     ),
   }
 }

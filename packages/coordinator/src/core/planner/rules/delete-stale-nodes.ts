@@ -1,8 +1,8 @@
-import { NameSchema, type Rule, say } from '@drover/protocol'
+import { NameSchema, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../servers/api-up.ts'
 import { isReachable } from '../servers/facts.ts'
-import { seedOf } from '../servers/members.ts'
+import { firstServerOf } from '../servers/members.ts'
 import { waitApi } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
@@ -13,20 +13,20 @@ import { ruleResult } from './rule-result.ts'
 export const deleteStaleNodes: Rule = {
   independent: false,
   decide: (input) => {
-    const { staleNodes = [], spec, settled } = input
-    const seed = seedOf(input)
+    const { staleNodes = [], spec, settled: resolved } = input
+    const seed = firstServerOf(input)
     if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
     if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitApi(seed)])
     const actions = staleNodes.map(({ host, node, role }) => {
       const params = {
         cluster: spec.cluster,
-        incarnation: settled.incarnation,
+        incarnation: resolved.incarnation,
         member: host,
         node: NameSchema.parse(node),
         role,
       }
       return {
-        ...makeAction(['node.delete', seed.id], params, say('why.node.stale', { host: node })),
+        ...makeAction(['node.delete', seed.id], params, createMessage('why.node.stale', { host: node })),
         change: host,
       }
     })

@@ -1,46 +1,52 @@
-import { type PlanInput, type Rule, type RuleResult, say } from '@drover/protocol'
+import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../servers/api-up.ts'
-import { isToGrow } from '../servers/datastore.ts'
-import { movedConfig } from '../actions/host-config.ts'
-import { type Member, seedOf } from '../servers/members.ts'
+import { needsEtcdMigration } from '../servers/datastore.ts'
+import { configAfterEtcdMigration } from '../actions/host-config.ts'
+import { type Member, firstServerOf } from '../servers/members.ts'
 import { perMember, type HostDecision } from './per-member.ts'
-import { lacks } from '../actions/prepared.ts'
-import { freeName, hasSnapshot } from '../requests.ts'
+import { missingPrerequisites } from '../actions/prepared.ts'
+import { unusedSnapshotName, hasSnapshot } from '../requests.ts'
 import { needsRestart } from '../actions/start-action.ts'
-import { takeAction } from '../actions/take-action.ts'
+import { takeSnapshotAction } from '../actions/take-action.ts'
 import { waitApi, waitPrepared } from '../waits/wait.ts'
 
 /** The name of the snapshot taken before the migration to etcd. */
-export const beforeMove = (incarnation: number): string => `before-etcd-${String(incarnation)}`
+export const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-${String(incarnation)}`
 
-const decideHost = (input: PlanInput, seed: Member): HostDecision => {
-  const missing = lacks(input, seed)
-  if (missing !== null) return { wait: waitPrepared(input, seed, missing) }
-  if (!isApiUp(input)) return { wait: waitApi(seed) }
+const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
+  const missing = missingPrerequisites(input, firstServer)
+  if (missing !== null) return { wait: waitPrepared(input, firstServer, missing) }
+  if (!isApiUp(input)) return { wait: waitApi(firstServer) }
   const { incarnation } = input.settled
-  const name = freeName(input, beforeMove(incarnation))
-  if (!hasSnapshot(input, seed, name))
-    return { action: takeAction(input, seed, { name, why: say('why.snapshot.to-etcd') }) }
-  const params = { cluster: input.spec.cluster, incarnation, config: movedConfig(input) }
+  const name = unusedSnapshotName(input, preMigrationSnapshotName(incarnation))
+  if (!hasSnapshot(input, firstServer, name))
+    return {
+      action: takeSnapshotAction(input, firstServer, { name, why: createMessage('why.snapshot.to-etcd') }),
+    }
+  const params = { cluster: input.spec.cluster, incarnation, config: configAfterEtcdMigration(input) }
   return {
-    action: makeAction(['k3s.to-etcd', seed.id], params, say('why.to-etcd', { host: seed.name })),
+    action: makeAction(
+      ['k3s.to-etcd', firstServer.id],
+      params,
+      createMessage('why.to-etcd', { host: firstServer.name }),
+    ),
   }
 }
 
-const decide = (input: PlanInput, seed: Member): RuleResult =>
-  perMember(input, [seed], () => decideHost(input, seed))
+const decide = (input: PlannerInput, firstServer: Member): RuleResult =>
+  perMember(input, [firstServer], () => decideHost(input, firstServer))
 
 /**
  * Migrates the first server from SQLite to etcd when the spec asks for it, after taking a snapshot. Any
  * pending restart happens first.
  */
-export const growToEtcd: Rule = {
+export const migrateToEtcd: Rule = {
   independent: false,
   decide: (input) => {
-    const seed = seedOf(input)
-    return seed === undefined || !isToGrow(input) || needsRestart(input, seed)
+    const firstServer = firstServerOf(input)
+    return firstServer === undefined || !needsEtcdMigration(input) || needsRestart(input, firstServer)
       ? { kind: 'done' }
-      : decide(input, seed)
+      : decide(input, firstServer)
   },
 }

@@ -1,31 +1,38 @@
-import { type PackageSet, type PlanInput, type Rule, say } from '@drover/protocol'
+import { type PackageSet, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { hasBinary } from '../actions/prepared.ts'
-import type { Manifest } from '../addons/index.ts'
-import { isAway } from '../servers/away.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
+import { hasDesiredBinary } from '../actions/prepared.ts'
+import type { AddonManifest } from '../addons/index.ts'
+import { isSkippableOfflineAgent } from '../servers/away.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 
-const lackedBy = ({ spec: { addons = [] } }: PlanInput, { own }: Member): readonly PackageSet[] =>
-  own.installable.filter((set) => addons.some(({ name }) => name === set))
+const missingPackageSets = (
+  { spec: { addons = [] } }: PlannerInput,
+  { own }: Member,
+): readonly PackageSet[] => own.installable.filter((set) => addons.some(({ name }) => name === set))
 
 /**
  * Returns the manifests before the first add-on whose packages some host still needs. Offline agents get
  * their packages later.
  */
-export const withPackages = (input: PlanInput, wanted: readonly Manifest[]): readonly Manifest[] => {
+export const manifestsWithPackagesReady = (
+  input: PlannerInput,
+  wanted: readonly AddonManifest[],
+): readonly AddonManifest[] => {
   if (wanted.length === 0) return wanted
-  const lacked = new Set<string>(
-    stayersOf(input).flatMap((member) => (isAway(input, member) ? [] : lackedBy(input, member))),
+  const missing = new Set<string>(
+    remainingMembersOf(input).flatMap((member) =>
+      isSkippableOfflineAgent(input, member) ? [] : missingPackageSets(input, member),
+    ),
   )
-  const first = wanted.findIndex(({ addon }) => lacked.has(addon))
+  const first = wanted.findIndex(({ addon }) => missing.has(addon))
   return first === -1 ? wanted : wanted.slice(0, first)
 }
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  const [addon] = lackedBy(input, member)
-  if (addon === undefined || !hasBinary(input, member)) return null
-  const why = say('why.packages', { name: addon, host: member.name })
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const [addon] = missingPackageSets(input, member)
+  if (addon === undefined || !hasDesiredBinary(input, member)) return null
+  const why = createMessage('why.packages', { name: addon, host: member.name })
   return { action: makeAction(['packages.install', member.id], { addon }, why) }
 }
 
@@ -35,5 +42,5 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
  */
 export const installPackages: Rule = {
   independent: true,
-  decide: (input) => perMember(input, stayersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

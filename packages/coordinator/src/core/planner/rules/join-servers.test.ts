@@ -1,25 +1,33 @@
-import { type HostFacts, type HostId, type OpenOrder, type PlanInput, render } from '@drover/protocol'
+import {
+  type HostFacts,
+  type HostId,
+  type OpenOrder,
+  type PlannerInput,
+  formatMessage,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import {
   preparedFacts,
-  settledFacts,
-  settledInput,
+  convergedFacts,
+  convergedInput,
   withFacts,
   withOffline,
 } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { does, fatal, waits } from '@drover/test/kit/builders/plan-lines.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { plannedActions, fatalFindings, plannedWaits } from '@drover/test/kit/builders/plan-lines.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { desiredFirewall } from '../firewall/ruleset.ts'
-import { planCluster } from '../plan-cluster.ts'
-import { toleranceOf } from '../servers/tolerance.ts'
+import { planRound } from '../plan-cluster.ts'
+import { faultToleranceOf } from '../servers/tolerance.ts'
 
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
-const settled = settledInput(buildInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input)
+const resolved = convergedInput(
+  buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input,
+)
 
 const stopped = {
   role: 'server',
@@ -29,13 +37,13 @@ const stopped = {
   incarnation: 1,
 } as const
 const CHANGED = { ...stopped, state: 'active', wasActive: true } as const
-const prepared = (id: HostId): HostFacts => preparedFacts(settled, id)
+const prepared = (id: HostId): HostFacts => preparedFacts(resolved, id)
 const starting = (id: HostId): Partial<HostFacts> => ({
   ...prepared(id),
   k3s: { ...stopped, state: 'starting', current: true },
   listed: 'learner',
 })
-const first = withFacts(settled, {
+const first = withFacts(resolved, {
   [ONE]: { node: 'notReady' },
   [TWO]: prepared(TWO),
   [THREE]: prepared(THREE),
@@ -43,9 +51,9 @@ const first = withFacts(settled, {
 
 describe('joining servers', () => {
   it("starts and promotes a server as one change, even before the first server's Node is Ready", () => {
-    expect(does(first)).toEqual(['k3s.start two', 'etcd.promote one for two'])
-    expect(waits(first)).toEqual(['node one'])
-    expect(planCluster(first).actions.map(({ class: stepClass, change }) => [stepClass, change])).toEqual([
+    expect(plannedActions(first)).toEqual(['k3s.start two', 'etcd.promote one for two'])
+    expect(plannedWaits(first)).toEqual(['node one'])
+    expect(planRound(first).actions.map(({ class: stepClass, change }) => [stepClass, change])).toEqual([
       ['membership', TWO],
       ['membership', TWO],
     ])
@@ -54,70 +62,80 @@ describe('joining servers', () => {
   it('delays a join while another server is offline, even one with a pending config change', () => {
     const away = withOffline(
       withFacts(first, {
-        [TWO]: { ...settledFacts(settled, TWO), config: null, k3s: CHANGED, etcd: 'none' },
+        [TWO]: { ...convergedFacts(resolved, TWO), config: null, k3s: CHANGED, etcd: 'none' },
       }),
       TWO,
     )
-    expect(does(away)).not.toContain('k3s.start three')
-    expect(fatal(away)).toEqual([])
+    expect(plannedActions(away)).not.toContain('k3s.start three')
+    expect(fatalFindings(away)).toEqual([])
   })
 
   it("waits for the previous joiner's vote, not for its Node", () => {
     const learning = withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } })
-    expect([does(learning), waits(learning)]).toEqual([
+    expect([plannedActions(learning), plannedWaits(learning)]).toEqual([
       ['etcd.promote one for two'],
       ['member two', 'node one'],
     ])
     const voting = withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'voter' } })
-    expect([does(voting), waits(voting)]).toEqual([
+    expect([plannedActions(voting), plannedWaits(voting)]).toEqual([
       ['k3s.start three', 'etcd.promote one for three'],
       ['node one', 'node two'],
     ])
   })
 
   it('waits for k3s after a reboot, even though etcd votes and the Node still shows Ready', () => {
-    const up = settled.view.hosts[THREE]?.own.k3s ?? null
-    const booted = withFacts(settled, {
+    const up = resolved.view.hosts[THREE]?.own.k3s ?? null
+    const booted = withFacts(resolved, {
       [THREE]: { k3s: up === null ? null : { ...up, state: 'starting' }, etcd: 'voter', node: 'ready' },
     })
-    expect([does(settled), waits(settled)]).toEqual([[], []])
-    expect([does(booted), waits(booted)]).toEqual([[], ['node three']])
+    expect([plannedActions(resolved), plannedWaits(resolved)]).toEqual([[], []])
+    expect([plannedActions(booted), plannedWaits(booted)]).toEqual([[], ['node three']])
   })
 
   it("accepts another member's report of a first vote only while the joiner's own etcd reports nothing", () => {
-    const silent = { ...starting(TWO), etcd: 'none', listed: 'voter' } as const
-    const begun = withFacts(first, { [TWO]: silent })
-    expect([does(begun), fatal(begun)]).toEqual([['k3s.start three', 'etcd.promote one for three'], []])
-    expect(does(withFacts(first, { [TWO]: { ...silent, listed: 'learner' } }))).toEqual([
+    const unreported = { ...starting(TWO), etcd: 'none', listed: 'voter' } as const
+    const begun = withFacts(first, { [TWO]: unreported })
+    expect([plannedActions(begun), fatalFindings(begun)]).toEqual([
+      ['k3s.start three', 'etcd.promote one for three'],
+      [],
+    ])
+    expect(plannedActions(withFacts(first, { [TWO]: { ...unreported, listed: 'learner' } }))).toEqual([
       'etcd.promote one for two',
     ])
-    expect(does(withFacts(first, { [TWO]: { ...silent, etcd: 'unhealthy' } }))).toEqual([])
+    expect(plannedActions(withFacts(first, { [TWO]: { ...unreported, etcd: 'unhealthy' } }))).toEqual([])
     expect(
-      does(withFacts(first, { [TWO]: { ...silent, k3s: { ...stopped, state: 'failed', current: true } } })),
+      plannedActions(
+        withFacts(first, { [TWO]: { ...unreported, k3s: { ...stopped, state: 'failed', current: true } } }),
+      ),
     ).not.toContain('k3s.start three')
     expect(
-      does(
+      plannedActions(
         withFacts(first, {
-          [TWO]: { ...silent, k3s: { ...stopped, wasActive: true, state: 'starting', current: true } },
+          [TWO]: { ...unreported, k3s: { ...stopped, wasActive: true, state: 'starting', current: true } },
         }),
       ),
     ).toEqual([])
   })
 
   it('joins the next server once the previous one votes, even if its start order is still open', () => {
-    const [start, promote] = planCluster(first).actions
+    const [start, promote] = planRound(first).actions
     const open = [start, promote].flatMap((action): OpenOrder[] =>
       action === undefined
         ? []
         : [{ key: action.key, host: action.host, class: action.class, change: action.change, endedAt: null }],
     )
-    expect(does({ ...withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } }), open })).toEqual([])
+    expect(
+      plannedActions({ ...withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } }), open }),
+    ).toEqual([])
     const next = { ...withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'voter' } }), open }
-    expect([does(next), fatal(next)]).toEqual([['k3s.start three', 'etcd.promote one for three'], []])
+    expect([plannedActions(next), fatalFindings(next)]).toEqual([
+      ['k3s.start three', 'etcd.promote one for three'],
+      [],
+    ])
   })
 
   it('resends the start while the promotion is still open', () => {
-    const promote = planCluster(first).actions.find(({ kind }) => kind === 'etcd.promote')
+    const promote = planRound(first).actions.find(({ kind }) => kind === 'etcd.promote')
     const open =
       promote === undefined
         ? []
@@ -130,10 +148,10 @@ describe('joining servers', () => {
               endedAt: null,
             },
           ]
-    expect(does({ ...first, open })).toEqual(['k3s.start two'])
+    expect(plannedActions({ ...first, open })).toEqual(['k3s.start two'])
   })
 
-  it.each<[string, PlanInput, readonly string[]]>([
+  it.each<[string, PlannerInput, readonly string[]]>([
     ['the API is down', withFacts(first, {}, 'down'), ['api one']],
     ['etcd takes no new data', withFacts(first, { [ONE]: { etcd: 'full' } }), ['member one']],
     ['the seed does not vote yet', withFacts(first, { [ONE]: { etcd: 'unhealthy' } }), ['member one']],
@@ -143,83 +161,88 @@ describe('joining servers', () => {
       ['prepared two', 'node one'],
     ],
   ])('joins no server while %s', (_what, input, expected) => {
-    expect(does(input).filter((line) => line.startsWith('k3s.start') || line.startsWith('etcd'))).toEqual([])
-    expect(waits(input)).toEqual(expected)
+    expect(
+      plannedActions(input).filter((line) => line.startsWith('k3s.start') || line.startsWith('etcd')),
+    ).toEqual([])
+    expect(plannedWaits(input)).toEqual(expected)
   })
 
   it('promotes a learner only while all other members vote', () => {
-    const three = withFacts(settled, { [THREE]: { ...starting(THREE), etcd: 'learner' } })
-    expect(does(three)).toEqual(['etcd.promote one for three'])
-    expect(does(withFacts(three, { [ONE]: { etcd: 'unhealthy' } }))).toEqual([])
+    const three = withFacts(resolved, { [THREE]: { ...starting(THREE), etcd: 'learner' } })
+    expect(plannedActions(three)).toEqual(['etcd.promote one for three'])
+    expect(plannedActions(withFacts(three, { [ONE]: { etcd: 'unhealthy' } }))).toEqual([])
   })
 
   it('restarts a stopped server as an existing member', () => {
-    const down = withFacts(settled, {
+    const down = withFacts(resolved, {
       [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true, current: true }, etcd: 'none' },
     })
-    expect(does(down)).toEqual(['k3s.start two'])
-    expect(planCluster(down).actions.map(({ why }) => render(why))).toEqual([
+    expect(plannedActions(down)).toEqual(['k3s.start two'])
+    expect(planRound(down).actions.map(({ why }) => formatMessage(why))).toEqual([
       'two is already an etcd member and carries on as one',
     ])
   })
 
   it('plans nothing when all servers vote and every Node is Ready', () =>
-    expect(planCluster(settled)).toEqual({ actions: [], waits: [], findings: [] }))
+    expect(planRound(resolved)).toEqual({ actions: [], waits: [], findings: [] }))
 })
 
 describe('restarts on etcd', () => {
   const older = (id: HostId): Partial<HostFacts> => ({
     k3s: { ...stopped, state: 'active', wasActive: true },
-    etcd: settledFacts(settled, id).etcd,
+    etcd: convergedFacts(resolved, id).etcd,
   })
 
   it('restarts servers one at a time, only while all others vote', () => {
-    const changed = withFacts(settled, { [ONE]: older(ONE), [TWO]: older(TWO), [THREE]: older(THREE) })
-    expect(does(changed)).toEqual(['k3s.start one'])
+    const changed = withFacts(resolved, { [ONE]: older(ONE), [TWO]: older(TWO), [THREE]: older(THREE) })
+    expect(plannedActions(changed)).toEqual(['k3s.start one'])
     const away = withFacts(changed, {
       [THREE]: { k3s: { ...stopped, state: 'active', wasActive: true, current: true }, etcd: 'unhealthy' },
     })
-    expect(does(away)).toEqual([])
-    expect(planCluster(away).waits.map(({ reason }) => render(reason))).toContain(
+    expect(plannedActions(away)).toEqual([])
+    expect(planRound(away).waits.map(({ reason }) => formatMessage(reason))).toContain(
       "its etcd member isn't voting yet",
     )
   })
 
   it("restarts a server that isn't voting first", () => {
     const broken = withFacts(
-      settled,
+      resolved,
       { [ONE]: older(ONE), [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true }, etcd: 'none' } },
       'down',
     )
-    expect([does(broken), fatal(broken)]).toEqual([['k3s.start two'], []])
+    expect([plannedActions(broken), fatalFindings(broken)]).toEqual([['k3s.start two'], []])
   })
 })
 
 describe('the firewall of servers on etcd', () => {
-  const guarded = settledInput(
-    buildInput({
+  const withFirewall = convergedInput(
+    buildPlannerInput({
       hosts,
       spec: buildSpec({ servers: { names: NAMES }, firewall: { admins: ['198.51.100.0/24'] } }),
     }).input,
   )
   const active = (id: HostId, members?: string): HostFacts['firewall'] => {
-    const wanted = desiredFirewall(guarded, id)
+    const wanted = desiredFirewall(withFirewall, id)
     return {
-      ...settledFacts(guarded, id).firewall,
+      ...convergedFacts(withFirewall, id).firewall,
       active: { rules: wanted?.rules ?? '', members: members ?? wanted?.members ?? '' },
     }
   }
-  const facts = (id: HostId): Partial<HostFacts> => ({ ...settledFacts(guarded, id), firewall: active(id) })
+  const facts = (id: HostId): Partial<HostFacts> => ({
+    ...convergedFacts(withFirewall, id),
+    firewall: active(id),
+  })
 
   it('opens the etcd ports to servers only, and requires probing them', () => {
-    const wanted = desiredFirewall(guarded, ONE)
+    const wanted = desiredFirewall(withFirewall, ONE)
     expect(wanted?.ruleset.admit).toContainEqual({ from: 'servers', proto: 'tcp', ports: ['2379-2380'] })
     expect(wanted?.keep).toEqual([22, 2379, 2380, 6443, 10_250])
   })
 
   it("adds a new server to every member's firewall before it joins", () => {
     const joining = withFacts(
-      guarded,
+      withFirewall,
       {
         [ONE]: facts(ONE),
         [TWO]: { ...facts(TWO), firewall: active(TWO, 'f'.repeat(64)) },
@@ -227,11 +250,11 @@ describe('the firewall of servers on etcd', () => {
       },
       'up',
     )
-    expect(does(joining)).toEqual(['firewall.members two'])
-    expect(planCluster(joining).waits.map(({ reason }) => render(reason))).toContain(
+    expect(plannedActions(joining)).toEqual(['firewall.members two'])
+    expect(planRound(joining).waits.map(({ reason }) => formatMessage(reason))).toContain(
       "still missing: its address in the servers' firewall",
     )
-    expect(does(withFacts(joining, { [TWO]: facts(TWO) }))).toEqual([
+    expect(plannedActions(withFacts(joining, { [TWO]: facts(TWO) }))).toEqual([
       'k3s.start three',
       'etcd.promote one for three',
     ])
@@ -239,14 +262,14 @@ describe('the firewall of servers on etcd', () => {
 })
 
 describe('fault tolerance', () => {
-  const lost = (input: PlanInput): readonly number[] => Object.values(toleranceOf(input))
+  const lost = (input: PlannerInput): readonly number[] => Object.values(faultToleranceOf(input))
 
   it('counts the voters beyond the quorum of all members, including those that are down', () => {
-    expect(lost(settled)).toEqual([3, 3, 1])
+    expect(lost(resolved)).toEqual([3, 3, 1])
     expect(lost(first)).toEqual([1, 1, 0])
-    expect(lost(withFacts(first, { [TWO]: { ...settledFacts(settled, TWO) } }))).toEqual([2, 2, 0])
+    expect(lost(withFacts(first, { [TWO]: { ...convergedFacts(resolved, TWO) } }))).toEqual([2, 2, 0])
     expect(
-      lost(withFacts(settled, { [TWO]: { etcd: 'none', k3s: { ...stopped, wasActive: true } } })),
+      lost(withFacts(resolved, { [TWO]: { etcd: 'none', k3s: { ...stopped, wasActive: true } } })),
     ).toEqual([2, 2, 0])
   })
 })

@@ -1,76 +1,76 @@
 import {
   type Action,
-  type PlanInput,
+  type PlannerInput,
   type Rule,
   type RuleResult,
-  say,
-  votes,
+  createMessage,
+  isVotingMember,
   type Wait,
 } from '@drover/protocol'
-import { removeMemberAction } from '../actions/leave-actions.ts'
+import { removeEtcdMemberAction } from '../actions/leave-actions.ts'
 import { promoteAction } from '../actions/promote-action.ts'
 import { needsRestart, startAction } from '../actions/start-action.ts'
-import { restoreOf } from '../requests.ts'
-import { isApiUp, speakerOf } from '../servers/api-up.ts'
+import { restoreRequestOf } from '../requests.ts'
+import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import { promoterOf, serversInTurn, startedServers, votelessBeside } from '../servers/in-turn.ts'
-import { isLeaving, type Member, seedOf } from '../servers/members.ts'
-import { leftOut } from '../servers/older-servers.ts'
-import { lacks } from '../actions/prepared.ts'
-import { canGoBack } from '../upgrade/way-back.ts'
-import { heldByWindow } from '../upgrade/window.ts'
-import { waitApi, waitCa, waitMember, waitNode, waitPrepared } from '../waits/wait.ts'
+import { promoterOf, serversInJoinOrder, startedServers, otherNonVoters } from '../servers/in-turn.ts'
+import { isLeaving, type Member, firstServerOf } from '../servers/members.ts'
+import { hostsSkippedByRestore } from '../servers/older-servers.ts'
+import { missingPrerequisites } from '../actions/prepared.ts'
+import { canDowngradeInPlace } from '../upgrade/way-back.ts'
+import { membersWaitingForWindow } from '../upgrade/window.ts'
+import { waitApi, waitAgreedCa, waitEtcdVote, waitNodeReady, waitPrepared } from '../waits/wait.ts'
 import { perMember, type HostDecision } from './per-member.ts'
 import { ruleResult } from './rule-result.ts'
 import { isReachable } from '../servers/facts.ts'
 
-const stayers = (input: PlanInput): readonly Member[] =>
-  serversInTurn(input).filter(({ id }) => !isLeaving(input, id))
+const remainingServers = (input: PlannerInput): readonly Member[] =>
+  serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
 
 /** Has a voting server remove a stuck etcd learner that will never be promoted. */
-const removeLost = (input: PlanInput, learner: Member): readonly Action[] => {
+const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {
   const by = promoterOf(input, learner.id)
   if (by === undefined || !isReachable(input, by)) return []
-  const why = say('why.etcd.remove.learner', { host: learner.name })
-  return [removeMemberAction({ input, leaver: learner, by }, 'learner', why)]
+  const why = createMessage('why.etcd.remove.learner', { host: learner.name })
+  return [removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)]
 }
 
-const start = (input: PlanInput, server: Member): HostDecision => {
-  const missing = lacks(input, server)
+const start = (input: PlannerInput, server: Member): HostDecision => {
+  const missing = missingPrerequisites(input, server)
   return missing === null
     ? { action: startAction(input, server, false) }
     : { wait: waitPrepared(input, server, missing) }
 }
 
 /** Promotes a learner once all other members vote. */
-const promote = (input: PlanInput, learner: Member): readonly Action[] => {
+const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
   const by = promoterOf(input, learner.id)
-  return by === undefined || !isApiUp(input) || votelessBeside(input, learner.id).length > 0
+  return by === undefined || !isApiUp(input) || otherNonVoters(input, learner.id).length > 0
     ? []
     : [promoteAction(input, by, learner)]
 }
 
 /** A joining server is started and promoted together, as one change. */
-const join = (input: PlanInput, joiner: Member): RuleResult => {
-  const unclear = waitCa(input)
-  if (unclear !== null) return ruleResult([], [unclear])
+const join = (input: PlannerInput, joiner: Member): RuleResult => {
+  const caWait = waitAgreedCa(input)
+  if (caWait !== null) return ruleResult([], [caWait])
   const started = perMember(input, [joiner], () => start(input, joiner))
   return started.kind === 'act'
     ? { ...started, actions: [...started.actions, ...promote(input, joiner)] }
     : started
 }
 
-const isBegun = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
+const hasStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
 
 /**
  * Picks the next server to join. One whose start was interrupted comes first, because its learner may already
  * exist. Reachable servers come before offline ones, and permanently lost ones are skipped.
  */
-const nextJoiner = (input: PlanInput): Member | undefined => {
-  const newcomers = stayers(input).filter(
-    (server) => server.membership === 'none' || (server.membership === 'joining' && !isBegun(server)),
+const nextJoiner = (input: PlannerInput): Member | undefined => {
+  const newcomers = remainingServers(input).filter(
+    (server) => server.membership === 'none' || (server.membership === 'joining' && !hasStarted(server)),
   )
-  const left = leftOut(restoreOf(input))
+  const left = hostsSkippedByRestore(restoreRequestOf(input))
   return (
     newcomers.find(({ membership }) => membership === 'joining') ??
     newcomers.find((server) => isReachable(input, server)) ??
@@ -82,19 +82,19 @@ const nextJoiner = (input: PlanInput): Member | undefined => {
  * Returns the servers whose vote must be awaited. Before a join that is all of them, and none may have a full
  * etcd. Otherwise offline servers aren't awaited, because they would block unrelated work.
  */
-const awaited = (input: PlanInput, joiner: Member | undefined): readonly Member[] =>
+const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): readonly Member[] =>
   startedServers(input).filter((server) => {
     if (server.membership === 'stopped' || server.id === joiner?.id) return false
     // A pending restart comes first if it is possible. A server that can't restart because it is offline
     // isn't voting either.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
-      ? !isLeaving(input, server.id) && !votes(server.own.etcd)
+      ? !isLeaving(input, server.id) && !isVotingMember(server.own.etcd)
       : server.membership !== 'voter' || server.own.etcd === 'full'
   })
 
-const awaitVotes = (input: PlanInput, servers: readonly Member[]): RuleResult => {
-  const result = perMember(input, servers, (server) => ({ wait: waitMember(server) }))
+const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult => {
+  const result = perMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
   const learners = servers.filter(
     ({ membership, own, heard }) =>
       membership === 'joining' && (own.etcd === 'learner' || heard.listed === 'learner'),
@@ -106,24 +106,24 @@ const awaitVotes = (input: PlanInput, servers: readonly Member[]): RuleResult =>
 }
 
 /** Takes the first step that applies: remove a stuck learner, start a stopped server, promote, or join. */
-const next = (input: PlanInput, seed: Member): RuleResult => {
-  const lost = stayers(input).find(({ membership }) => membership === 'lost')
-  const removal = lost === undefined || !isApiUp(input) ? [] : removeLost(input, lost)
+const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
+  const lost = remainingServers(input).find(({ membership }) => membership === 'lost')
+  const removal = lost === undefined || !isApiUp(input) ? [] : removeStuckLearner(input, lost)
   if (removal.length > 0) return ruleResult(removal, [])
-  const stopped = stayers(input).find(
+  const stopped = remainingServers(input).find(
     (server) => server.membership === 'stopped' && !needsRestart(input, server),
   )
   if (stopped !== undefined) return perMember(input, [stopped], () => start(input, stopped))
   const joiner = nextJoiner(input)
-  const voteless = awaited(input, joiner)
-  if (voteless.length > 0) return awaitVotes(input, voteless)
+  const nonVoters = serversAwaitingVote(input, joiner)
+  if (nonVoters.length > 0) return awaitVotes(input, nonVoters)
   if (joiner === undefined) return { kind: 'done' }
-  return isApiUp(input) ? join(input, joiner) : ruleResult([], [waitApi(speakerOf(input, seed))])
+  return isApiUp(input)
+    ? join(input, joiner)
+    : ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
 }
 
-/**
- * Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while.
- */
+/** Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while. */
 const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
   k3s?.state !== 'starting' && (node === 'ready' || node === 'cordoned')
 
@@ -131,13 +131,13 @@ const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
  * Returns the waits that don't block the next join: the API, and each online server's Node. An offline
  * server's Node is NotReady anyway.
  */
-const waitUp = (input: PlanInput, seed: Member): readonly Wait[] => {
-  if (!isApiUp(input)) return [waitApi(speakerOf(input, seed))]
-  const late = stayers(input).filter(
+const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
+  if (!isApiUp(input)) return [waitApi(preferredServerOf(input, firstServer))]
+  const late = remainingServers(input).filter(
     (server) =>
       server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
   )
-  const result = perMember(input, late, (server) => ({ wait: waitNode(server) }))
+  const result = perMember(input, late, (server) => ({ wait: waitNodeReady(server) }))
   return result.kind === 'done' ? [] : result.waits
 }
 
@@ -145,31 +145,35 @@ const waitUp = (input: PlanInput, seed: Member): readonly Wait[] => {
  * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
  * can join it.
  */
-const takesInNewer = (input: PlanInput, server: Member): boolean => {
+const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}
-  const isNear = runs !== undefined && canGoBack({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
-  return isNear && heldByWindow(input, [server]).length > 0
+  const isCompatible =
+    runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
+  return isCompatible && membersWaitingForWindow(input, [server]).length > 0
 }
 
 /**
  * True if a restart must come first: of a member that its settings keep down, or of voters before another
  * server joins. A separate rule does the restarts.
  */
-const restartsFirst = (input: PlanInput): boolean => {
-  const changed = stayers(input).filter(
-    (server) => needsRestart(input, server) && lacks(input, server) === null && !takesInNewer(input, server),
+const restartsFirst = (input: PlannerInput): boolean => {
+  const changed = remainingServers(input).filter(
+    (server) =>
+      needsRestart(input, server) &&
+      missingPrerequisites(input, server) === null &&
+      !acceptsNewerJoiner(input, server),
   )
   if (changed.some(({ membership }) => membership !== 'voter')) return true
   return (
     changed.length > 0 &&
-    stayers(input).every(({ membership }) => membership === 'voter' || membership === 'none')
+    remainingServers(input).every(({ membership }) => membership === 'voter' || membership === 'none')
   )
 }
 
-const decide = (input: PlanInput, seed: Member): RuleResult => {
+const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
   if (restartsFirst(input)) return { kind: 'done' }
-  const result = next(input, seed)
-  const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, seed)]
+  const result = nextStep(input, firstServer)
+  const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, firstServer)]
   return ruleResult(result.kind === 'act' ? result.actions : [], waits)
 }
 
@@ -180,9 +184,9 @@ const decide = (input: PlanInput, seed: Member): RuleResult => {
 export const joinServers: Rule = {
   independent: false,
   decide: (input) => {
-    const seed = seedOf(input)
-    return seed === undefined || !isOnEtcd(input) || seed.membership === 'none'
+    const firstServer = firstServerOf(input)
+    return firstServer === undefined || !isOnEtcd(input) || firstServer.membership === 'none'
       ? { kind: 'done' }
-      : decide(input, seed)
+      : decide(input, firstServer)
   },
 }

@@ -1,13 +1,13 @@
-import { type HostFacts, type PlanInput, render } from '@drover/protocol'
+import { type HostFacts, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { chooseAddress } from '../settle/address.ts'
 import { hostConfig } from '../actions/host-config.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const ONE = hostIdOf('one')
 const spec = buildSpec({ agents: undefined, network: { node: '10.0.0.0/24' } })
@@ -15,28 +15,28 @@ const measured = {
   defaultInterface: null,
   addresses: [{ iface: 'lan0', ip: '10.0.0.11', prefix: 24, dynamic: false }],
 }
-const { input } = buildInput({
+const { input } = buildPlannerInput({
   hosts: [buildHost({ name: 'one', measured, facts: { route: 'none' } })],
   spec,
 })
 const stopped: Partial<HostFacts> = {
-  ...settledFacts(input, ONE),
+  ...convergedFacts(input, ONE),
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   node: 'absent',
 }
-const kinds = (of: PlanInput, facts: Partial<HostFacts>): readonly string[] =>
-  planCluster(withFacts(of, { [ONE]: facts })).actions.map(({ kind }) => kind)
+const kinds = (of: PlannerInput, facts: Partial<HostFacts>): readonly string[] =>
+  planRound(withFacts(of, { [ONE]: facts })).actions.map(({ kind }) => kind)
 
 describe('ensureDefaultRoute', () => {
   it('adds a missing default route after the binary install and before k3s starts', () => {
     expect(kinds(input, {})).toEqual(['binary.install'])
     expect(kinds(input, { binary: stopped.binary ?? null })).toEqual(['k3s.config', 'route.keep'])
     const lacking = withFacts(input, { [ONE]: { ...stopped, route: 'none' } })
-    const plan = planCluster(lacking)
+    const plan = planRound(lacking)
     expect(plan.actions.map(({ kind, params }) => ({ kind, params }))).toEqual([
       { kind: 'route.keep', params: { services: '10.43.0.0/16', iface: 'lan0' } },
     ])
-    expect(plan.waits.map(({ reason }) => render(reason))).toEqual(['still missing: a default route'])
+    expect(plan.waits.map(({ reason }) => formatMessage(reason))).toEqual(['still missing: a default route'])
     expect(plan.findings).toEqual([])
   })
 
@@ -61,8 +61,11 @@ describe('ensureDefaultRoute', () => {
   })
 
   it("never uses the address of Drover's own route as a node address", () => {
-    const made = { iface: 'drover-route', ip: '203.0.113.254', prefix: 31, dynamic: false }
-    const host = buildHost({ name: 'one', measured: { defaultInterface: 'drover-route', addresses: [made] } })
+    const dummyAddress = { iface: 'drover-route', ip: '203.0.113.254', prefix: 31, dynamic: false }
+    const host = buildHost({
+      name: 'one',
+      measured: { defaultInterface: 'drover-route', addresses: [dummyAddress] },
+    })
     for (const network of [undefined, 'drover-route', '203.0.113.0/24'])
       expect(chooseAddress(host, { network, family: 4 })).toBeNull()
   })

@@ -1,14 +1,14 @@
-import { type PlanInput, type Rule, say } from '@drover/protocol'
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
-import { hasBinary, hasRoute } from '../actions/prepared.ts'
+import { hasDesiredBinary, hasDefaultRoute } from '../actions/prepared.ts'
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const node = input.settled.node[member.id]
-  if (node === undefined || !hasBinary(input, member) || hasRoute(input, member)) return null
+  if (node === undefined || !hasDesiredBinary(input, member) || hasDefaultRoute(input, member)) return null
   const { services } = input.spec.network
-  const why = say('why.route', { host: member.name, services })
+  const why = createMessage('why.route', { host: member.name, services })
   return { action: makeAction(['route.keep', member.id], { services, iface: node.iface }, why) }
 }
 
@@ -16,7 +16,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
  * Ensures that every member has an IPv4 default route before k3s starts, adding and maintaining one if
  * needed. It runs after the binary install, because a deletion uses the binary to find the cluster's hosts.
  */
-export const keepRoute: Rule = {
+export const ensureDefaultRoute: Rule = {
   independent: true,
-  decide: (input) => perMember(input, stayersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

@@ -1,89 +1,91 @@
 import {
   type Action,
   Capability,
-  MOST_NODE_WORDS,
+  MAX_LABELS_AND_TAINTS,
   NameSchema,
-  type PlanInput,
+  type PlannerInput,
   type Rule,
-  say,
+  createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { nodeWordsOf } from '../actions/node-words.ts'
-import { isApiUp, speakerOf } from '../servers/api-up.ts'
+import { desiredLabelsAndTaints } from '../actions/node-words.ts'
+import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
 import { isReachable } from '../servers/facts.ts'
 import { startedServers } from '../servers/in-turn.ts'
-import { isLeaving, type Member, seedOf, stayersOf } from '../servers/members.ts'
-import { waitApi, waitRegistered } from '../waits/wait.ts'
+import { isLeaving, type Member, firstServerOf, remainingMembersOf } from '../servers/members.ts'
+import { waitApi, waitNodeRegistered } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
-type Words = readonly string[]
+type LabelsAndTaints = readonly string[]
 
 /**
  * Returns the labels and taints in a host's current config, which come from an earlier spec until the config
  * is rewritten.
  */
-const wordsIn = (text: string): Words =>
-  !text.includes('\nnode-label:') && !text.includes('\nnode-taint:') ? [] : readWords(text)
+const labelsInConfig = (text: string): LabelsAndTaints =>
+  !text.includes('\nnode-label:') && !text.includes('\nnode-taint:') ? [] : parseLabels(text)
 
-const readWords = (text: string): Words =>
+const parseLabels = (text: string): LabelsAndTaints =>
   [...text.matchAll(/^node-(?:label|taint):\n((?: {2}- .*\n?)*)/gm)].flatMap(([, list = '']) =>
-    [...list.matchAll(/^ {2}- "([^"\\]*)"$/gm)].flatMap(([, word]) => word ?? []),
+    [...list.matchAll(/^ {2}- "([^"\\]*)"$/gm)].flatMap(([, entry]) => entry ?? []),
   )
 
 /** Returns a label's key, or a taint's key and effect. A Node has at most one of each. */
-const slotOf = (word: string): string => word.replace(/=[^:]*/, '')
+const keyOf = (entry: string): string => entry.replace(/=[^:]*/, '')
 
 /**
  * Returns the labels and taints that a Node should have, and the obsolete ones to remove. Null if the Node is
  * up to date or its state is unknown.
  */
-const marksOf = (
-  input: PlanInput,
+const labelChangesOf = (
+  input: PlannerInput,
   { id, own, heard: { given } }: Member,
-): { readonly wanted: Words; readonly gone: Words } | null => {
-  const { labels, taints } = nodeWordsOf(input, id)
+): { readonly wanted: LabelsAndTaints; readonly gone: LabelsAndTaints } | null => {
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
   const wanted = [...labels, ...taints.toSorted()]
   // If there are more than a Node report can hold, they are left to k3s, which applies them to new Nodes.
-  if (given === undefined || wanted.length > MOST_NODE_WORDS) return null
-  const slots = wanted.map(slotOf)
-  const had = new Set([...given, ...wordsIn(own.config?.text ?? '')])
-  const gone = [...had].filter((word) => !slots.includes(slotOf(word)))
-  const isAsWanted = gone.length === 0 && wanted.every((word) => given.includes(word))
+  if (given === undefined || wanted.length > MAX_LABELS_AND_TAINTS) return null
+  const keys = wanted.map(keyOf)
+  const had = new Set([...given, ...labelsInConfig(own.config?.text ?? '')])
+  const gone = [...had].filter((entry) => !keys.includes(keyOf(entry)))
+  const isAsWanted = gone.length === 0 && wanted.every((entry) => given.includes(entry))
   return isAsWanted ? null : { wanted, gone }
 }
 
-const label = (input: PlanInput, by: Member, member: Member): Action | null => {
-  const marks = marksOf(input, member)
-  if (marks === null) return null
+const labelAction = (input: PlannerInput, by: Member, member: Member): Action | null => {
+  const changes = labelChangesOf(input, member)
+  if (changes === null) return null
   const params = {
     cluster: input.spec.cluster,
     incarnation: input.settled.incarnation,
     member: member.id,
     node: NameSchema.parse(member.name),
-    given: [...marks.wanted],
-    ...(marks.gone.length === 0 ? {} : { gone: [...marks.gone] }),
+    given: [...changes.wanted],
+    ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
   }
-  return makeAction(['node.label', by.id], params, say('why.label'))
+  return makeAction(['node.label', by.id], params, createMessage('why.label'))
 }
 
 /** Picks the server that applies labels: the first server, or another one whose Drover agent supports it. */
-const labellerOf = (input: PlanInput): Member | undefined => {
-  const able = startedServers(input).filter(
+const labellingServerOf = (input: PlannerInput): Member | undefined => {
+  const capable = startedServers(input).filter(
     (server) =>
       server.capability >= Capability.nodeLabels &&
       !isLeaving(input, server.id) &&
       isReachable(input, server) &&
       server.own.k3s?.state === 'active',
   )
-  return able.find(({ id }) => id === input.settled.seed) ?? able[0]
+  return capable.find(({ id }) => id === input.settled.seed) ?? capable[0]
 }
 
 /** True if the kubelet is up and its Node is about to register. */
-const isRegistering = (input: PlanInput, member: Member): boolean =>
+const isRegistering = (input: PlannerInput, member: Member): boolean =>
   member.heard.given === undefined &&
   member.own.k3s?.state === 'active' &&
   isReachable(input, member) &&
-  nodeWordsOf(input, member.id).labels.length + nodeWordsOf(input, member.id).taints.length > 0
+  desiredLabelsAndTaints(input, member.id).labels.length +
+    desiredLabelsAndTaints(input, member.id).taints.length >
+    0
 
 /**
  * Keeps each Node's labels and taints in sync with the spec, and removes those that Drover set for an earlier
@@ -92,11 +94,12 @@ const isRegistering = (input: PlanInput, member: Member): boolean =>
 export const labelNodes: Rule = {
   independent: true,
   decide: (input) => {
-    const [by, seed] = [labellerOf(input), seedOf(input)]
-    if (by === undefined || seed === undefined) return { kind: 'done' }
-    const actions = stayersOf(input).flatMap((member) => label(input, by, member) ?? [])
-    if (actions.length > 0 && !isApiUp(input)) return ruleResult([], [waitApi(speakerOf(input, seed))])
-    const coming = stayersOf(input).filter((member) => isRegistering(input, member))
-    return ruleResult(actions, isApiUp(input) ? coming.map(waitRegistered) : [])
+    const [by, firstServer] = [labellingServerOf(input), firstServerOf(input)]
+    if (by === undefined || firstServer === undefined) return { kind: 'done' }
+    const actions = remainingMembersOf(input).flatMap((member) => labelAction(input, by, member) ?? [])
+    if (actions.length > 0 && !isApiUp(input))
+      return ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+    const registering = remainingMembersOf(input).filter((member) => isRegistering(input, member))
+    return ruleResult(actions, isApiUp(input) ? registering.map(waitNodeRegistered) : [])
   },
 }

@@ -1,7 +1,7 @@
-import type { Action, PlanInput, RuleResult, Wait } from '@drover/protocol'
+import type { Action, PlannerInput, RuleResult, Wait } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 import { ruleResult } from './rule-result.ts'
-import { waitReach } from '../waits/wait.ts'
+import { waitReachable } from '../waits/wait.ts'
 
 /** A rule's decision for one host: an action, a wait or nothing. */
 export type HostDecision = { readonly action: Action } | { readonly wait: Wait } | null
@@ -11,7 +11,7 @@ export type HostDecision = { readonly action: Action } | { readonly wait: Wait }
  * wait instead.
  */
 export const perMember = (
-  input: PlanInput,
+  input: PlannerInput,
   members: readonly Member[],
   decideHost: (member: Member) => HostDecision,
 ): RuleResult => {
@@ -20,8 +20,8 @@ export const perMember = (
   for (const member of members) {
     const decision = decideHost(member)
     if (decision === null) continue
-    const unreached = waitReach(input, member)
-    if (unreached !== null) waits.push(unreached)
+    const reachWait = waitReachable(input, member)
+    if (reachWait !== null) waits.push(reachWait)
     else if ('action' in decision) actions.push(decision.action)
     else waits.push(decision.wait)
   }

@@ -1,41 +1,52 @@
-import { type PlanInput, type Rule, type RuleResult, say } from '@drover/protocol'
+import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { removeMemberAction } from '../actions/leave-actions.ts'
-import { takeAction } from '../actions/take-action.ts'
-import { freeName, isHeld } from '../requests.ts'
-import { promoterOf, votelessBeside } from '../servers/in-turn.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
-import { movedFrom } from '../servers/moved.ts'
-import { waitMember } from '../waits/wait.ts'
+import { removeEtcdMemberAction } from '../actions/leave-actions.ts'
+import { takeSnapshotAction } from '../actions/take-action.ts'
+import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
+import { promoterOf, otherNonVoters } from '../servers/in-turn.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
+import { previousEtcdAddressOf } from '../servers/moved.ts'
+import { waitEtcdVote } from '../waits/wait.ts'
 import { perMember } from './per-member.ts'
 
-const decide = (input: PlanInput, mover: Member, had: string): RuleResult => {
-  const by = promoterOf(input, mover.id)
-  const [silent] = votelessBeside(input, mover.id).filter((server) => movedFrom(input, server) === null)
-  if (by === undefined || silent !== undefined)
-    return perMember(input, [silent ?? mover], (server) => ({ wait: waitMember(server) }))
-  const { spec, settled } = input
-  const why = say('why.moved', { host: mover.name, had, ip: settled.node[mover.id]?.ip ?? '' })
-  const name = freeName(input, `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(settled.incarnation)}`)
-  if (!isHeld(input, name))
-    return perMember(input, [by], () => ({ action: takeAction(input, by, { name, why }) }))
-  if (mover.own.k3s?.datastore !== 'etcd')
+const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResult => {
+  const by = promoterOf(input, movedServer.id)
+  const [nonVoter] = otherNonVoters(input, movedServer.id).filter(
+    (server) => previousEtcdAddressOf(input, server) === null,
+  )
+  if (by === undefined || nonVoter !== undefined)
+    return perMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
+  const { spec, settled: resolved } = input
+  const why = createMessage('why.moved', {
+    host: movedServer.name,
+    had,
+    ip: resolved.node[movedServer.id]?.ip ?? '',
+  })
+  const name = unusedSnapshotName(
+    input,
+    `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`,
+  )
+  if (!anyServerHasSnapshot(input, name))
+    return perMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
+  if (movedServer.own.k3s?.datastore !== 'etcd')
     return perMember(input, [by], () => ({
-      action: removeMemberAction({ input, leaver: mover, by }, 'any', why),
+      action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
     }))
-  const params = { cluster: spec.cluster, incarnation: settled.incarnation, ip: had }
-  return perMember(input, [mover], () => ({ action: makeAction(['etcd.leave', mover.id], params, why) }))
+  const params = { cluster: spec.cluster, incarnation: resolved.incarnation, ip: had }
+  return perMember(input, [movedServer], () => ({
+    action: makeAction(['etcd.leave', movedServer.id], params, why),
+  }))
 }
 
 /**
  * An etcd member can't change its address in place. After a snapshot, the server leaves etcd and another
  * server removes its member. It then joins like a new server.
  */
-export const rejoinMoved: Rule = {
+export const rejoinAfterAddressChange: Rule = {
   independent: false,
   decide: (input) => {
-    const [first] = stayersOf(input, 'server').flatMap((server) => {
-      const had = movedFrom(input, server)
+    const [first] = remainingMembersOf(input, 'server').flatMap((server) => {
+      const had = previousEtcdAddressOf(input, server)
       return had === null ? [] : [decide(input, server, had)]
     })
     return first ?? { kind: 'done' }

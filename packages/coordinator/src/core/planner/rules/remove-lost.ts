@@ -1,35 +1,37 @@
-import { type HostId, type PlanInput, type Rule, say, timeName } from '@drover/protocol'
-import { takeAction } from '../actions/take-action.ts'
-import { freeName, isHeld } from '../requests.ts'
+import { type HostId, type PlannerInput, type Rule, createMessage, formatCompactTime } from '@drover/protocol'
+import { takeSnapshotAction } from '../actions/take-action.ts'
+import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
 import { promoterOf } from '../servers/in-turn.ts'
-import { isLeaving, type Member, membersOf, seedOf } from '../servers/members.ts'
-import { waitMember } from '../waits/wait.ts'
+import { isLeaving, type Member, membersOf, firstServerOf } from '../servers/members.ts'
+import { waitEtcdVote } from '../waits/wait.ts'
 import type { HostDecision } from './per-member.ts'
 import { ruleResult } from './rule-result.ts'
-import { isListed, tidyUp } from './tidy-up.ts'
+import { isListedInEtcd, cleanUpRemovedHost } from './tidy-up.ts'
 
-const isLost = ({ settled: { lost = {} } }: PlanInput, { id, online }: Member): boolean =>
+const isLost = ({ settled: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
   Object.hasOwn(lost, id) && !online.value
 
 /** Takes a snapshot before removing a dead etcd member, because the removal can't be undone. */
-const snapshotOf = (input: PlanInput, by: Member, id: HostId): HostDecision => {
+const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecision => {
   const { at } = input.settled.lost?.[id] ?? { at: 0 }
-  const name = freeName(input, `before-loss-${timeName(at)}`)
-  return isHeld(input, name)
+  const name = unusedSnapshotName(input, `before-loss-${formatCompactTime(at)}`)
+  return anyServerHasSnapshot(input, name)
     ? null
-    : { action: takeAction(input, by, { name, why: say('why.snapshot.loss') }) }
+    : { action: takeSnapshotAction(input, by, { name, why: createMessage('why.snapshot.loss') }) }
 }
 
-const decideHost = (input: PlanInput, leaver: Member): HostDecision => {
-  const seed = seedOf(input)
-  const by = isOnEtcd(input) ? promoterOf(input, leaver.id) : seed
-  if (seed === undefined || by === undefined) return seed === undefined ? null : { wait: waitMember(seed) }
-  const snapshot = isOnEtcd(input) && isListed(leaver) ? snapshotOf(input, by, leaver.id) : null
+const decideHost = (input: PlannerInput, leavingMember: Member): HostDecision => {
+  const firstServer = firstServerOf(input)
+  const by = isOnEtcd(input) ? promoterOf(input, leavingMember.id) : firstServer
+  if (firstServer === undefined || by === undefined)
+    return firstServer === undefined ? null : { wait: waitEtcdVote(firstServer) }
+  const snapshot =
+    isOnEtcd(input) && isListedInEtcd(leavingMember) ? decideSnapshot(input, by, leavingMember.id) : null
   if (snapshot !== null) return snapshot
-  const step = tidyUp({ input, leaver, by })
+  const step = cleanUpRemovedHost({ input, leaver: leavingMember, by })
   return step !== null && 'action' in step
-    ? { action: { ...step.action, why: say('why.lost', { host: leaver.name }) } }
+    ? { action: { ...step.action, why: createMessage('why.lost', { host: leavingMember.name }) } }
     : step
 }
 
@@ -37,7 +39,7 @@ const decideHost = (input: PlanInput, leaver: Member): HostDecision => {
  * Removes permanently lost hosts one at a time, before any join. etcd accepts no new member while one is
  * missing.
  */
-export const removeLost: Rule = {
+export const removeLostHosts: Rule = {
   independent: false,
   decide: (input) => {
     const [first] = membersOf(input).flatMap((member) => {

@@ -1,15 +1,17 @@
-import { type PlanInput, type Rule, say } from '@drover/protocol'
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isConfirmed } from '../firewall/state.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
+import { isFirewallConfirmed } from '../firewall/state.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const { id, name: host, own } = member
   const isReplacing = input.spec.firewall?.existing === 'replace'
   const frontEnd = isReplacing ? own.firewall.frontEnd : own.firewall.replaced
-  if (frontEnd === undefined || !isConfirmed(input, member)) return null
-  const why = isReplacing ? say('why.firewall.replace', { host }) : say('why.firewall.merge')
+  if (frontEnd === undefined || !isFirewallConfirmed(input, member)) return null
+  const why = isReplacing
+    ? createMessage('why.firewall.replace', { host })
+    : createMessage('why.firewall.merge')
   return { action: makeAction(['firewall.replace', id], { frontEnd, turn: isReplacing ? 'off' : 'on' }, why) }
 }
 
@@ -17,10 +19,10 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
  * With `existing: replace`, turns ufw or firewalld off once Drover's rules are confirmed. Otherwise turns it
  * back on.
  */
-export const replaceFrontEnd: Rule = {
+export const replaceFirewallFrontEnd: Rule = {
   independent: true,
   decide: (input) =>
     input.spec.firewall === undefined
       ? { kind: 'done' }
-      : perMember(input, stayersOf(input), (member) => decideHost(input, member)),
+      : perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

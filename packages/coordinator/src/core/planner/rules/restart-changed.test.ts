@@ -1,14 +1,14 @@
-import type { ClusterSpec, HostFacts, HostId, OpenOrder, PlanInput } from '@drover/protocol'
+import type { ClusterSpec, HostFacts, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { does, waits } from '@drover/test/kit/builders/plan-lines.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { plannedActions, plannedWaits } from '@drover/test/kit/builders/plan-lines.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { forecast } from '../../loop/forecast.ts'
-import { nameOf } from '../servers/name-of.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { buildPlan } from '../../loop/forecast.ts'
+import { hostNameOf } from '../servers/name-of.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const [OLD, NEW] = ['v1.36.1+k3s1', 'v1.36.2+k3s1']
 const SERVERS = ['one', 'two', 'three']
@@ -18,7 +18,7 @@ const SATURDAY = Date.parse('2026-12-26T00:00Z')
 
 type Patch = { readonly upgrade?: object; readonly now?: number; readonly servers?: readonly string[] }
 
-const clusterOf = ({ upgrade, now = SATURDAY, servers = SERVERS }: Patch): PlanInput => {
+const clusterOf = ({ upgrade, now = SATURDAY, servers = SERVERS }: Patch): PlannerInput => {
   const spec: ClusterSpec = buildSpec({
     k3s: { version: NEW },
     servers: { names: [...servers] },
@@ -28,16 +28,16 @@ const clusterOf = ({ upgrade, now = SATURDAY, servers = SERVERS }: Patch): PlanI
   const hosts = [...servers, ...AGENTS].map((name, at) =>
     buildHost({ name, now, ip: `10.0.0.${String(11 + at)}` }),
   )
-  return settledInput(buildInput({ hosts, spec, now }).input)
+  return convergedInput(buildPlannerInput({ hosts, spec, now }).input)
 }
 
-const k3sOf = (input: PlanInput, name: string, patch: object): Partial<HostFacts> => {
+const k3sOf = (input: PlannerInput, name: string, patch: object): Partial<HostFacts> => {
   const { k3s } = input.view.hosts[hostIdOf(name)]?.own ?? {}
   return k3s ? { k3s: { ...k3s, ...patch } } : {}
 }
 
 /** Builds a cluster in which every host has the new binary, but only the `upgraded` hosts run it. */
-const upgrading = (patch: Patch, upgraded: readonly string[] = []): PlanInput => {
+const upgrading = (patch: Patch, upgraded: readonly string[] = []): PlannerInput => {
   const input = clusterOf(patch)
   const name = 'before-v1.36.2-k3s1-1'
   const snapshots = { [name]: { cluster: 'home' } } as unknown as HostFacts['snapshots']
@@ -53,7 +53,7 @@ const upgrading = (patch: Patch, upgraded: readonly string[] = []): PlanInput =>
   return withFacts(input, Object.fromEntries(facts) as Record<HostId, Partial<HostFacts>>)
 }
 
-const ledBy = (input: PlanInput, leader: string): PlanInput => ({
+const ledBy = (input: PlannerInput, leader: string): PlannerInput => ({
   ...input,
   view: {
     ...input.view,
@@ -61,16 +61,16 @@ const ledBy = (input: PlanInput, leader: string): PlanInput => ({
   },
 })
 
-const starting = (input: PlanInput, name: string): PlanInput => {
-  const action = planCluster(input).actions.find(({ host }) => host === hostIdOf(name))
+const starting = (input: PlannerInput, name: string): PlannerInput => {
+  const action = planRound(input).actions.find(({ host }) => host === hostIdOf(name))
   if (action === undefined) throw new Error(`${name} is not started`)
   const order: OpenOrder = { ...action, endedAt: null }
   return { ...input, open: [...input.open, order] }
 }
 
-const order = (input: PlanInput): readonly string[] =>
-  forecast(input).phases.flatMap(({ lines }) =>
-    lines.flatMap(({ action: { kind, host } }) => (kind === 'k3s.start' ? [nameOf(input, host)] : [])),
+const order = (input: PlannerInput): readonly string[] =>
+  buildPlan(input).phases.flatMap(({ lines }) =>
+    lines.flatMap(({ action: { kind, host } }) => (kind === 'k3s.start' ? [hostNameOf(input, host)] : [])),
   )
 
 describe('k3s upgrade', () => {
@@ -81,13 +81,13 @@ describe('k3s upgrade', () => {
 
   it('continues only when the previous host is up on the new version and the API responds', () => {
     const input = upgrading({}, ['one'])
-    expect(does(input)).toEqual(['k3s.start two'])
+    expect(plannedActions(input)).toEqual(['k3s.start two'])
     const before = withFacts(input, { [hostIdOf('one')]: { kubelet: OLD } })
-    expect([does(before), waits(before)]).toEqual([[], ['upgraded one']])
+    expect([plannedActions(before), plannedWaits(before)]).toEqual([[], ['upgraded one']])
     const late = withFacts(input, { [hostIdOf('one')]: { node: 'notReady' } })
-    expect([does(late), waits(late)]).toEqual([[], ['upgraded one']])
-    expect(waits(withFacts(input, {}, 'down'))).toEqual(['api one'])
-    expect(does(withFacts(upgrading({}), {}, 'down'))).toEqual(['k3s.start one'])
+    expect([plannedActions(late), plannedWaits(late)]).toEqual([[], ['upgraded one']])
+    expect(plannedWaits(withFacts(input, {}, 'down'))).toEqual(['api one'])
+    expect(plannedActions(withFacts(upgrading({}), {}, 'down'))).toEqual(['k3s.start one'])
   })
 
   it.each([[['shop/web-1 (CrashLoopBackOff)']], [null]])(
@@ -95,43 +95,46 @@ describe('k3s upgrade', () => {
     (latePods) => {
       const late = { [hostIdOf('one')]: { latePods } }
       const input = withFacts(upgrading({}, ['one', 'two']), late)
-      expect([does(input), waits(input)]).toEqual([[], ['pods one']])
+      expect([plannedActions(input), plannedWaits(input)]).toEqual([[], ['pods one']])
       expect(order(input)[0]).toBe('three')
       // Once all hosts are upgraded, unhealthy pods no longer block changes that might fix them.
-      expect(waits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual([])
+      expect(plannedWaits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual([])
     },
   )
 
   it('waits for non-voting servers, but not for servers whose etcd is only full', () => {
-    const beside = (etcd: 'full' | 'unhealthy'): PlanInput =>
+    const beside = (etcd: 'full' | 'unhealthy'): PlannerInput =>
       withFacts(upgrading({}), Object.fromEntries(SERVERS.map((name) => [hostIdOf(name), { etcd }])))
-    expect(does(beside('full'))).toEqual(['k3s.start one'])
+    expect(plannedActions(beside('full'))).toEqual(['k3s.start one'])
     const one = withFacts(beside('full'), {
       [hostIdOf('two')]: { etcd: 'unhealthy', ...k3sOf(upgrading({}), 'two', { current: true }) },
     })
-    expect([does(one), waits(one)]).toEqual([[], ['member two', 'quorum one']])
+    expect([plannedActions(one), plannedWaits(one)]).toEqual([[], ['member two', 'quorum one']])
   })
 
   it('finishes only when the last Node reports the new version', () => {
     const all = upgrading({}, [...SERVERS, ...AGENTS])
-    expect([does(all), waits(all)]).toEqual([[], []])
-    expect(waits(withFacts(all, { [hostIdOf('w10')]: { kubelet: OLD } }))).toEqual(['upgraded w10'])
+    expect([plannedActions(all), plannedWaits(all)]).toEqual([[], []])
+    expect(plannedWaits(withFacts(all, { [hostIdOf('w10')]: { kubelet: OLD } }))).toEqual(['upgraded w10'])
   })
 
   it.each([
     ['server', 'two', ['one']],
     ['agent', 'three', ['one', 'two']],
-  ] as const)('upgrades no other %s while %s is still starting, even if it votes again', (_next, name, before) => {
-    const begun = starting(upgrading({}, before), name)
-    const own = { ...k3sOf(begun, name, { state: 'starting', runs: NEW, current: true }), kubelet: NEW }
-    const input = withFacts(begun, { [hostIdOf(name)]: own })
-    expect(does(input)).toEqual([])
-    expect(waits(input)).toContain(`order ${name}`)
-  })
+  ] as const)(
+    'upgrades no other %s while %s is still starting, even if it votes again',
+    (_next, name, before) => {
+      const begun = starting(upgrading({}, before), name)
+      const own = { ...k3sOf(begun, name, { state: 'starting', runs: NEW, current: true }), kubelet: NEW }
+      const input = withFacts(begun, { [hostIdOf(name)]: own })
+      expect(plannedActions(input)).toEqual([])
+      expect(plannedWaits(input)).toContain(`order ${name}`)
+    },
+  )
 })
 
 describe('certificate rotation', () => {
-  const renewing = (renewed: readonly string[]): PlanInput => {
+  const renewing = (renewed: readonly string[]): PlannerInput => {
     const input = clusterOf({})
     const hosts = [...SERVERS, ...AGENTS].map((host): [HostId, Partial<HostFacts>] => [
       hostIdOf(host),
@@ -146,20 +149,20 @@ describe('certificate rotation', () => {
 
   it('restarts no second server while the first is restarting, even if it still votes', () => {
     const before = renewing([])
-    expect(does(before)).toEqual(['k3s.start one'])
-    expect(does(starting(before, 'one'))).toEqual([])
-    expect(does(renewing(['one']))).toEqual(['k3s.start two'])
+    expect(plannedActions(before)).toEqual(['k3s.start one'])
+    expect(plannedActions(starting(before, 'one'))).toEqual([])
+    expect(plannedActions(renewing(['one']))).toEqual(['k3s.start two'])
     const begun = starting(renewing(['one']), 'two')
-    expect(does(withFacts(begun, { [hostIdOf('two')]: k3sOf(begun, 'two', { certificates: 1 }) }))).toEqual(
-      [],
-    )
+    expect(
+      plannedActions(withFacts(begun, { [hostIdOf('two')]: k3sOf(begun, 'two', { certificates: 1 }) })),
+    ).toEqual([])
   })
 
   it("restarts agents after all servers, even when a server's k3s is starting on its own", () => {
     const input = renewing(['one', 'two'])
     const crashed = k3sOf(input, 'three', { state: 'starting' })
-    expect(does(withFacts(input, { [hostIdOf('three')]: crashed }))).toEqual([])
-    expect(does(renewing(SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
+    expect(plannedActions(withFacts(input, { [hostIdOf('three')]: crashed }))).toEqual([])
+    expect(plannedActions(renewing(SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
   it('keeps the restart pending for an agent that went offline while starting', () => {
@@ -170,27 +173,27 @@ describe('certificate rotation', () => {
     if (host === undefined) throw new Error('w10 is not in the view')
     const online = { value: false, seenAt: now - 61_000 }
     const gone = { ...others, view: { ...view, hosts: { ...view.hosts, [id]: { ...host, online } } } }
-    expect(planCluster(gone).waits.map(({ key }) => key)).toEqual([`away@${id}`])
+    expect(planRound(gone).waits.map(({ key }) => key)).toEqual([`away@${id}`])
   })
 })
 
 describe('agent batches', () => {
   it('restarts a tenth of the agents at a time by default', () => {
-    expect(does(upgrading({}, SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
+    expect(plannedActions(upgrading({}, SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
   it('with a batch size, restarts one agent first, then batches that include those in flight', () => {
     const upgrade = { batch: 3 }
     const first = upgrading({ upgrade }, SERVERS)
-    expect(does(first)).toEqual(['k3s.start w10'])
+    expect(plannedActions(first)).toEqual(['k3s.start w10'])
     const begun = withFacts(starting(first, 'w10'), {
       [hostIdOf('w10')]: k3sOf(first, 'w10', { state: 'starting', runs: NEW, current: true }),
     })
-    expect(does(begun)).toEqual([])
+    expect(plannedActions(begun)).toEqual([])
     const next = upgrading({ upgrade }, [...SERVERS, 'w10'])
-    expect(does(next)).toEqual(['k3s.start w11', 'k3s.start w12', 'k3s.start w13'])
-    expect(does(starting(next, 'w12'))).toEqual(['k3s.start w11', 'k3s.start w13'])
-    expect(does(upgrading({ upgrade: { batch: '50%' } }, [...SERVERS, 'w10']))).toHaveLength(6)
+    expect(plannedActions(next)).toEqual(['k3s.start w11', 'k3s.start w12', 'k3s.start w13'])
+    expect(plannedActions(starting(next, 'w12'))).toEqual(['k3s.start w11', 'k3s.start w13'])
+    expect(plannedActions(upgrading({ upgrade: { batch: '50%' } }, [...SERVERS, 'w10']))).toHaveLength(6)
   })
 })
 
@@ -200,25 +203,25 @@ describe('maintenance window', () => {
 
   it('delays restarts and the preceding snapshot, and shows when the window opens', () => {
     const bare = withFacts(early, { [hostIdOf('one')]: { snapshots: {} } })
-    expect(does(bare)).toEqual([])
-    expect(planCluster(bare).waits).toMatchObject([
+    expect(plannedActions(bare)).toEqual([])
+    expect(planRound(bare).waits).toMatchObject([
       { endsWhen: { args: { opens: '2026-12-26 at 02:00' } }, limit: 2 * 3_600_000 },
     ])
     const open = upgrading({ upgrade, now: SATURDAY + 3 * 3_600_000 })
-    expect([does(open), waits(open)]).toEqual([['k3s.start one'], []])
+    expect([plannedActions(open), plannedWaits(open)]).toEqual([['k3s.start one'], []])
   })
 
   it('predicts the steps that follow the wait for the window', () => {
     expect(order(early)).toHaveLength(15)
-    expect(forecast(early).findings.map(({ said }) => said.code)).toEqual(['finding.way-back'])
+    expect(buildPlan(early).findings.map(({ said: message }) => message.code)).toEqual(['finding.way-back'])
   })
 
   it("doesn't delay starting a failed k3s or applying changed settings", () => {
     const down = withFacts(early, { [hostIdOf('two')]: k3sOf(early, 'two', { state: 'failed' }) })
-    expect(does(down)).toEqual(['k3s.start two'])
+    expect(plannedActions(down)).toEqual(['k3s.start two'])
     const same = upgrading({ upgrade }, [...SERVERS, ...AGENTS])
     const changed = withFacts(same, { [hostIdOf('two')]: k3sOf(same, 'two', { current: false }) })
-    expect(does(changed)).toEqual(['k3s.start two'])
+    expect(plannedActions(changed)).toEqual(['k3s.start two'])
   })
 })
 
@@ -232,8 +235,8 @@ describe('draining during an upgrade', () => {
   })
 
   it('drains, restarts and uncordons each host before the next', () => {
-    const steps = forecast(input).phases.flatMap(({ lines }) =>
-      lines.map(({ action: { kind, host, change } }) => `${kind} ${nameOf(input, change ?? host)}`),
+    const steps = buildPlan(input).phases.flatMap(({ lines }) =>
+      lines.map(({ action: { kind, host, change } }) => `${kind} ${hostNameOf(input, change ?? host)}`),
     )
     expect(steps.slice(0, 6)).toEqual([
       'node.drain one',
@@ -243,34 +246,38 @@ describe('draining during an upgrade', () => {
       'k3s.start w10',
       'node.uncordon one',
     ])
-    expect(forecast(input).findings.filter(({ level }) => level !== 'note')).toEqual([])
+    expect(buildPlan(input).findings.filter(({ level }) => level !== 'note')).toEqual([])
   })
 
   it('skips the drain if a user cordoned the host or no other host can take its pods', () => {
-    expect(does(input)).toEqual(['node.drain one'])
-    expect(does(withFacts(input, { [hostIdOf('one')]: cordoned('person') }))).toEqual(['k3s.start one'])
+    expect(plannedActions(input)).toEqual(['node.drain one'])
+    expect(plannedActions(withFacts(input, { [hostIdOf('one')]: cordoned('person') }))).toEqual([
+      'k3s.start one',
+    ])
     const alone = Object.fromEntries(AGENTS.map((name) => [hostIdOf(name), cordoned('person')]))
-    expect(does(withFacts(input, alone))).toEqual(['k3s.start one'])
+    expect(plannedActions(withFacts(input, alone))).toEqual(['k3s.start one'])
   })
 
   it('restarts a drained host even after the window has closed', () => {
     const late = upgrading({ upgrade: { drain: true, window: 'Sat 02:00-05:00' }, servers })
-    expect(does(late)).toEqual([])
-    expect(does(withFacts(late, { [hostIdOf('one')]: cordoned('drover') }))).toEqual(['k3s.start one'])
+    expect(plannedActions(late)).toEqual([])
+    expect(plannedActions(withFacts(late, { [hostIdOf('one')]: cordoned('drover') }))).toEqual([
+      'k3s.start one',
+    ])
   })
 
   it('uncordons a drained host as soon as no run is active', () => {
     const drained = withFacts(input, { [hostIdOf('one')]: cordoned('drover') })
-    expect(does({ ...drained, isIdle: true })).toContain('node.uncordon one')
+    expect(plannedActions({ ...drained, isIdle: true })).toContain('node.uncordon one')
     const byPerson = withFacts(input, { [hostIdOf('one')]: cordoned('person') })
-    expect(does({ ...byPerson, isIdle: true })).not.toContain('node.uncordon one')
-    expect(waits({ ...withFacts(drained, {}, 'down'), isIdle: true })).toContain('api one')
+    expect(plannedActions({ ...byPerson, isIdle: true })).not.toContain('node.uncordon one')
+    expect(plannedWaits({ ...withFacts(drained, {}, 'down'), isIdle: true })).toContain('api one')
   })
 
   it('drains one host at a time, even when several restart together', () => {
     const two = upgrading({ upgrade: { drain: true, batch: 3 }, servers }, ['one', 'w10'])
-    expect(does(two)).toEqual(['node.drain one for w11'])
+    expect(plannedActions(two)).toEqual(['node.drain one for w11'])
     const next = withFacts(two, { [hostIdOf('w11')]: cordoned('drover') })
-    expect(does(next)).toEqual(['k3s.start w11', 'node.drain one for w12'])
+    expect(plannedActions(next)).toEqual(['k3s.start w11', 'node.drain one for w12'])
   })
 })

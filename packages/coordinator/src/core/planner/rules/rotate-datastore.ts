@@ -1,34 +1,34 @@
-import type { PlanInput, Rule } from '@drover/protocol'
+import type { PlannerInput, Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import {
-  DATASTORE_KINDS,
-  type DatastoreKind,
-  IN_DATASTORE,
-  nextOf,
-  presentOf,
-  wantedOf,
+  DATASTORE_CREDENTIAL_KINDS,
+  type DatastoreCredentialKind,
+  DATASTORE_CREDENTIALS,
+  nextGenerationOf,
+  currentGenerationOf,
+  desiredGenerationOf,
 } from '../rotations/held.ts'
-import { isApiUp, speakerOf } from '../servers/api-up.ts'
+import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import { votelessBeside } from '../servers/in-turn.ts'
-import { type Member, seedOf, stayersOf } from '../servers/members.ts'
+import { otherNonVoters } from '../servers/in-turn.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../servers/members.ts'
 import { waitApi } from '../waits/wait.ts'
 import { waitQuorum } from '../waits/wait-quorum.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 
-const rotate = (input: PlanInput, server: Member, what: DatastoreKind): HostDecision => {
+const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKind): HostDecision => {
   if (!isApiUp(input)) return { wait: waitApi(server) }
-  const silent = isOnEtcd(input) ? votelessBeside(input, server.id) : []
-  if (silent.length > 0) return { wait: waitQuorum(input, server, { silent, code: 'wait.quorum' }) }
-  const { spec, settled } = input
+  const nonVoters = isOnEtcd(input) ? otherNonVoters(input, server.id) : []
+  if (nonVoters.length > 0) return { wait: waitQuorum(input, server, { nonVoters, code: 'wait.quorum' }) }
+  const { spec, settled: resolved } = input
   const params = {
     cluster: spec.cluster,
-    incarnation: settled.incarnation,
+    incarnation: resolved.incarnation,
     what,
-    to: nextOf(input, what),
+    to: nextGenerationOf(input, what),
   }
-  return { action: makeAction(['k3s.rotate', server.id], params, IN_DATASTORE[what].why) }
+  return { action: makeAction(['k3s.rotate', server.id], params, DATASTORE_CREDENTIALS[what].why) }
 }
 
 /**
@@ -38,10 +38,13 @@ const rotate = (input: PlanInput, server: Member, what: DatastoreKind): HostDeci
 export const rotateDatastore: Rule = {
   independent: false,
   decide: (input) => {
-    const seed = seedOf(input)
-    const what = DATASTORE_KINDS.find((kind) => presentOf(input, kind) !== wantedOf(input, kind))
-    if (seed === undefined || what === undefined) return { kind: 'done' }
-    if (stayersOf(input, 'server').some((server) => needsRestart(input, server))) return { kind: 'done' }
-    return perMember(input, [speakerOf(input, seed)], (server) => rotate(input, server, what))
+    const firstServer = firstServerOf(input)
+    const what = DATASTORE_CREDENTIAL_KINDS.find(
+      (kind) => currentGenerationOf(input, kind) !== desiredGenerationOf(input, kind),
+    )
+    if (firstServer === undefined || what === undefined) return { kind: 'done' }
+    if (remainingMembersOf(input, 'server').some((server) => needsRestart(input, server)))
+      return { kind: 'done' }
+    return perMember(input, [preferredServerOf(input, firstServer)], (server) => rotate(input, server, what))
   },
 }

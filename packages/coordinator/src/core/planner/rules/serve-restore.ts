@@ -1,52 +1,55 @@
 import {
   type Action,
-  isHeld,
-  type PlanInput,
+  hasCredentialGenerations,
+  type PlannerInput,
   type RequestOf,
   type Rule,
-  type Said,
-  say,
+  type Message,
+  createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { configAction } from '../actions/config-action.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import { type Member, seedOf } from '../servers/members.ts'
-import { absentOlder } from '../servers/older-servers.ts'
-import { installAction } from './install-binary.ts'
+import { type Member, firstServerOf } from '../servers/members.ts'
+import { unreachableOldMembersOf } from '../servers/older-servers.ts'
+import { installBinaryAction } from './install-binary.ts'
 import { perMember } from './per-member.ts'
-import { hasSnapshot, isSnapshotInPlace, restoreOf } from '../requests.ts'
-import { heldBy, wantedOf } from '../rotations/held.ts'
+import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+import { credentialGenerationsFor, desiredGenerationOf } from '../rotations/held.ts'
 import { ruleResult } from './rule-result.ts'
-import { waitAbsent } from '../waits/wait-absent.ts'
+import { waitOldMembers } from '../waits/wait-absent.ts'
 
 /**
  * Ensures that the first server has the right k3s binary and config for the snapshot. A host new to the
  * cluster, or with a server token that can't decrypt the snapshot, is first configured in the previous
  * incarnation. It claims the new one only with the restored data.
  */
-const prepare = (input: PlanInput, seed: Member): Action | null => {
-  const isMember = seed.own.claim?.cluster === input.spec.cluster
-  const held = heldBy(input, 'server', wantedOf)
-  if (isMember && isHeld(held, seed.own.config?.held)) return installAction(input, seed)
+const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
+  const isMember = firstServer.own.claim?.cluster === input.spec.cluster
+  const held = credentialGenerationsFor(input, 'server', desiredGenerationOf)
+  if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
+    return installBinaryAction(input, firstServer)
   const incarnation = input.settled.incarnation - 1
-  const why = (): Said =>
-    isMember ? say('why.config.snapshot-token', { host: seed.name }) : say('why.config', { host: seed.name })
-  const asServer = { ...seed, role: 'server' as const }
-  const about = { incarnation, seed: seed.id, why, held }
-  return installAction(input, seed) ?? configAction(input, asServer, about)
+  const why = (): Message =>
+    isMember
+      ? createMessage('why.config.snapshot-token', { host: firstServer.name })
+      : createMessage('why.config', { host: firstServer.name })
+  const asServer = { ...firstServer, role: 'server' as const }
+  const options = { incarnation, seed: firstServer.id, why, held }
+  return installBinaryAction(input, firstServer) ?? configAction(input, asServer, options)
 }
 
 /** If the host no longer has the snapshot, it is fetched from the backup first. */
-const restore = (input: PlanInput, seed: Member, request: RequestOf<'restore'>): Action => {
+const restore = (input: PlannerInput, firstServer: Member, request: RequestOf<'restore'>): Action => {
   const { cluster } = input.spec
   const { incarnation } = input.settled
   const { fetch, snapshot, sha256 } = request.params
   const { id } = request
-  if (fetch !== undefined && !hasSnapshot(input, seed, fetch.name)) {
+  if (fetch !== undefined && !hasSnapshot(input, firstServer, fetch.name)) {
     return makeAction(
-      ['snapshot.fetch', seed.id],
+      ['snapshot.fetch', firstServer.id],
       { snapshot: fetch, request: id },
-      say('why.snapshot.fetch', { host: seed.name }),
+      createMessage('why.snapshot.fetch', { host: firstServer.name }),
     )
   }
   const params = {
@@ -54,11 +57,15 @@ const restore = (input: PlanInput, seed: Member, request: RequestOf<'restore'>):
     sha256,
     cluster,
     incarnation,
-    seed: seed.id,
+    seed: firstServer.id,
     datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
     request: id,
   }
-  return makeAction(['k3s.restore', seed.id], params, say('why.restore', { who: request.askedBy }))
+  return makeAction(
+    ['k3s.restore', firstServer.id],
+    params,
+    createMessage('why.restore', { who: request.askedBy }),
+  )
 }
 
 /**
@@ -66,14 +73,17 @@ const restore = (input: PlanInput, seed: Member, request: RequestOf<'restore'>):
  * bring the cluster up afterwards. On etcd the other members keep running meanwhile, so a bad snapshot loses
  * nothing.
  */
-export const serveRestore: Rule = {
+export const restoreSnapshotRule: Rule = {
   independent: false,
   decide: (input) => {
-    const request = restoreOf(input)
-    const seed = seedOf(input)
-    if (request === undefined || seed === undefined || isSnapshotInPlace(input)) return { kind: 'done' }
-    const absent = waitAbsent(absentOlder(input, request))
+    const request = restoreRequestOf(input)
+    const firstServer = firstServerOf(input)
+    if (request === undefined || firstServer === undefined || isSnapshotRestored(input))
+      return { kind: 'done' }
+    const absent = waitOldMembers(unreachableOldMembersOf(input, request))
     if (absent.length > 0) return ruleResult([], absent)
-    return perMember(input, [seed], () => ({ action: prepare(input, seed) ?? restore(input, seed, request) }))
+    return perMember(input, [firstServer], () => ({
+      action: prepare(input, firstServer) ?? restore(input, firstServer, request),
+    }))
   },
 }

@@ -1,35 +1,38 @@
-import { type Action, type PlanInput, type Rule, type RuleResult, say } from '@drover/protocol'
+import { type Action, type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../servers/members.ts'
-import { absentOlder, isGoingOn, olderServers } from '../servers/older-servers.ts'
-import { isSnapshotInPlace, restoreOf } from '../requests.ts'
+import { unreachableOldMembersOf, hasRestoredClusterStarted, oldMembersOf } from '../servers/older-servers.ts'
+import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { ruleResult } from './rule-result.ts'
-import { waitAbsent } from '../waits/wait-absent.ts'
+import { waitOldMembers } from '../waits/wait-absent.ts'
 import { isReachable } from '../servers/facts.ts'
 
-const setAside = (input: PlanInput, { id, name }: Member): Action => {
+const setAside = (input: PlannerInput, { id, name }: Member): Action => {
   const { incarnation, seed } = input.settled
   const action = makeAction(
     ['k3s.set-aside', id],
     { cluster: input.spec.cluster, incarnation, seed },
-    say(isGoingOn(input) ? 'why.set-aside.late' : 'why.set-aside', { host: name, incarnation }),
+    createMessage(hasRestoredClusterStarted(input) ? 'why.set-aside.late' : 'why.set-aside', {
+      host: name,
+      incarnation,
+    }),
   )
   // Until the first server starts, all these actions count as one change, which ends the previous
   // incarnation.
-  return isGoingOn(input) ? action : { ...action, change: seed }
+  return hasRestoredClusterStarted(input) ? action : { ...action, change: seed }
 }
 
-const decide = (input: PlanInput): RuleResult => {
-  const reached = olderServers(input).filter((server) => isReachable(input, server))
-  if (isGoingOn(input))
+const decide = (input: PlannerInput): RuleResult => {
+  const reachable = oldMembersOf(input).filter((server) => isReachable(input, server))
+  if (hasRestoredClusterStarted(input))
     return ruleResult(
-      reached.slice(0, 1).map((server) => setAside(input, server)),
+      reachable.slice(0, 1).map((server) => setAside(input, server)),
       [],
     )
-  const request = restoreOf(input)
+  const request = restoreRequestOf(input)
   return ruleResult(
-    reached.map((server) => setAside(input, server)),
-    request === undefined ? [] : waitAbsent(absentOlder(input, request)),
+    reachable.map((server) => setAside(input, server)),
+    request === undefined ? [] : waitOldMembers(unreachableOldMembersOf(input, request)),
   )
 }
 
@@ -37,7 +40,7 @@ const decide = (input: PlanInput): RuleResult => {
  * Stops the previous incarnation on all reachable servers before the restored first server starts, so that
  * two clusters never run at once. A server that returns later is treated the same way and then joins.
  */
-export const setAsideOlder: Rule = {
+export const setAsideOldMembers: Rule = {
   independent: false,
-  decide: (input) => (isSnapshotInPlace(input) ? decide(input) : { kind: 'done' }),
+  decide: (input) => (isSnapshotRestored(input) ? decide(input) : { kind: 'done' }),
 }

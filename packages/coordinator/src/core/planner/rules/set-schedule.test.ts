@@ -1,58 +1,58 @@
-import { type HostFacts, type PlanInput, render, schedulesText } from '@drover/protocol'
+import { type HostFacts, type PlannerInput, formatMessage, serializeSchedules } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
-import { setSchedule } from './set-schedule.ts'
-import { wantedSchedules } from '../actions/wanted-schedules.ts'
+import { planRound } from '../plan-cluster.ts'
+import { setSnapshotSchedule } from './set-schedule.ts'
+import { desiredSchedules } from '../actions/wanted-schedules.ts'
 
 const ONE = hostIdOf('one')
 const hosts = [
   buildHost({ name: 'one' }),
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
-const inputOf = (snapshots: Parameters<typeof buildSpec>[0] = {}): PlanInput =>
-  settledInput(buildInput({ hosts, spec: buildSpec(snapshots) }).input)
-const without = (input: PlanInput, facts: Partial<HostFacts> = { schedule: null }): PlanInput =>
+const inputOf = (snapshots: Parameters<typeof buildSpec>[0] = {}): PlannerInput =>
+  convergedInput(buildPlannerInput({ hosts, spec: buildSpec(snapshots) }).input)
+const without = (input: PlannerInput, facts: Partial<HostFacts> = { schedule: null }): PlannerInput =>
   withFacts(input, { [ONE]: facts })
-const told = (input: PlanInput): readonly string[] =>
-  planCluster(input).actions.map(
-    ({ kind, host, why }) => `${kind} ${input.view.hosts[host]?.name ?? ''}: ${render(why)}`,
+const actionsOf = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(
+    ({ kind, host, why }) => `${kind} ${input.view.hosts[host]?.name ?? ''}: ${formatMessage(why)}`,
   )
 
 describe('setSnapshotSchedule', () => {
   it("gives a running server the spec's schedule, which is enabled by default", () => {
     const input = inputOf()
-    expect(told(input)).toEqual([])
-    expect(told(without(input))).toEqual(["schedule.set one: the schedules on one don't match the spec"])
-    expect(planCluster(without(input)).actions[0]).toMatchObject({
+    expect(actionsOf(input)).toEqual([])
+    expect(actionsOf(without(input))).toEqual(["schedule.set one: the schedules on one don't match the spec"])
+    expect(planRound(without(input)).actions[0]).toMatchObject({
       class: 'prepare',
       change: null,
-      params: { cluster: 'home', schedules: wantedSchedules(input.spec, 0) },
+      params: { cluster: 'home', schedules: desiredSchedules(input.spec, 0) },
     })
   })
 
   it('changes or removes the schedule when the spec does', () => {
     const input = inputOf({ snapshots: { schedule: '30 2 * * *', timeZone: 'Europe/Berlin', keep: 3 } })
     expect(
-      told(without(input, { schedule: schedulesText(wantedSchedules(inputOf().spec, 0)) })),
+      actionsOf(without(input, { schedule: serializeSchedules(desiredSchedules(inputOf().spec, 0)) })),
     ).toHaveLength(1)
     const none = inputOf({ snapshots: false })
-    expect(told(none)).toEqual([])
-    expect(told(without(none, { schedule: schedulesText(wantedSchedules(inputOf().spec, 0)) }))).toEqual([
-      'schedule.set one: one has a schedule that is no longer in the spec',
-    ])
+    expect(actionsOf(none)).toEqual([])
+    expect(
+      actionsOf(without(none, { schedule: serializeSchedules(desiredSchedules(inputOf().spec, 0)) })),
+    ).toEqual(['schedule.set one: one has a schedule that is no longer in the spec'])
   })
 
   it('sets no schedule until the server is up, and waits for one that went offline while starting', () => {
     const input = without(inputOf())
-    expect(told(withFacts(input, {}, 'down'))).toEqual([])
+    expect(actionsOf(withFacts(input, {}, 'down'))).toEqual([])
     const k3s = input.view.hosts[ONE]?.own.k3s
     const coming = without(input, { k3s: k3s ? { ...k3s, state: 'starting' } : null })
-    expect(told(coming)).not.toContain("schedule.set one: the schedules on one don't match the spec")
+    expect(actionsOf(coming)).not.toContain("schedule.set one: the schedules on one don't match the spec")
     const { hosts: seen } = coming.view
     const away = {
       ...coming,
@@ -67,22 +67,25 @@ describe('setSnapshotSchedule', () => {
         },
       },
     }
-    expect(setSchedule.decide(away)).toMatchObject({ kind: 'wait', waits: [{ key: `offline@${ONE}` }] })
+    expect(setSnapshotSchedule.decide(away)).toMatchObject({
+      kind: 'wait',
+      waits: [{ key: `offline@${ONE}` }],
+    })
     expect(
-      told(
+      actionsOf(
         without(input, {
           k3s: k3s ? { ...k3s, state: 'stopped', wasActive: true, current: true } : null,
         }),
       ),
     ).not.toContain("schedule.set one: the schedules on one don't match the spec")
-    expect(told(without(input, { claim: null }))).not.toContain(
+    expect(actionsOf(without(input, { claim: null }))).not.toContain(
       "schedule.set one: the schedules on one don't match the spec",
     )
   })
 
   it("adds jitter to hourly or rarer schedules, so that clusters don't all write at once", () => {
-    expect(wantedSchedules(inputOf().spec, 0)).toMatchObject([{ name: 'snapshot', jitterS: 300 }])
-    expect(wantedSchedules(inputOf({ snapshots: { schedule: '*/5 * * * *' } }).spec, 0)).toMatchObject([
+    expect(desiredSchedules(inputOf().spec, 0)).toMatchObject([{ name: 'snapshot', jitterS: 300 }])
+    expect(desiredSchedules(inputOf({ snapshots: { schedule: '*/5 * * * *' } }).spec, 0)).toMatchObject([
       { jitterS: 0 },
     ])
   })

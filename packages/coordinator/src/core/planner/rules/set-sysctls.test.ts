@@ -1,12 +1,18 @@
-import { type HostFacts, KUBELET_SYSCTLS, NO_SYSCTLS, type PlanInput, render } from '@drover/protocol'
+import {
+  type HostFacts,
+  KUBELET_SYSCTLS,
+  NO_SYSCTLS,
+  type PlannerInput,
+  formatMessage,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const ONE = hostIdOf('one')
 const TWO = hostIdOf('two')
@@ -15,32 +21,32 @@ const hosts = [
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
 const flag = { 'protect-kernel-defaults': true }
-const bare = buildInput({ hosts, spec: buildSpec({ options: flag }) }).input
-const ready = settledInput(bare)
+const bare = buildPlannerInput({ hosts, spec: buildSpec({ options: flag }) }).input
+const ready = convergedInput(bare)
 const kept = { ...NO_SYSCTLS, now: KUBELET_SYSCTLS, kept: KUBELET_SYSCTLS }
 
-const done = (input: PlanInput): readonly string[] =>
-  planCluster(input).actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? host}`)
-const whyOf = (input: PlanInput): readonly string[] =>
-  planCluster(input).actions.flatMap(({ kind, why }) => (kind === 'sysctl.set' ? [render(why)] : []))
+const actionsOf = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? host}`)
+const whyOf = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.flatMap(({ kind, why }) => (kind === 'sysctl.set' ? [formatMessage(why)] : []))
 const withBinary = (facts: Partial<HostFacts>): Partial<HostFacts> => ({
-  binary: settledFacts(bare, ONE).binary ?? null,
+  binary: convergedFacts(bare, ONE).binary ?? null,
   ...facts,
 })
 
 describe('setSysctls', () => {
   it('sets sysctls after the binary install and before k3s starts', () => {
-    expect(done(bare)).toEqual(['binary.install one', 'binary.install two'])
+    expect(actionsOf(bare)).toEqual(['binary.install one', 'binary.install two'])
     const input = withFacts(bare, { [ONE]: withBinary({}) })
-    expect(done(input)).toEqual(['binary.install two', 'sysctl.set one', 'k3s.config one'])
-    expect(planCluster(input).actions.find(({ kind }) => kind === 'sysctl.set')?.params).toEqual({
+    expect(actionsOf(input)).toEqual(['binary.install two', 'sysctl.set one', 'k3s.config one'])
+    expect(planRound(input).actions.find(({ kind }) => kind === 'sysctl.set')?.params).toEqual({
       values: KUBELET_SYSCTLS,
     })
-    const stopped = { ...settledFacts(bare, ONE), k3s: null, sysctls: NO_SYSCTLS }
-    const waiting = planCluster(withFacts(bare, { [ONE]: stopped }))
+    const stopped = { ...convergedFacts(bare, ONE), k3s: null, sysctls: NO_SYSCTLS }
+    const waiting = planRound(withFacts(bare, { [ONE]: stopped }))
     expect(waiting.actions.map(({ kind }) => kind)).not.toContain('k3s.start')
-    expect(waiting.waits.map(({ reason }) => render(reason))).toContain('still missing: kernel values')
-    expect(done(withFacts(bare, { [ONE]: { ...stopped, sysctls: kept } }))).toContain('k3s.start one')
+    expect(waiting.waits.map(({ reason }) => formatMessage(reason))).toContain('still missing: kernel values')
+    expect(actionsOf(withFacts(bare, { [ONE]: { ...stopped, sysctls: kept } }))).toContain('k3s.start one')
   })
 
   it("includes the host's current values in the reason", () => {
@@ -57,9 +63,9 @@ describe('setSysctls', () => {
   })
 
   it('sets sysctls only for roles with protect-kernel-defaults', () => {
-    const of = (spec: PlanInput['spec']): readonly string[] =>
-      done(
-        withFacts(settledInput({ ...bare, spec }), {
+    const of = (spec: PlannerInput['spec']): readonly string[] =>
+      actionsOf(
+        withFacts(convergedInput({ ...bare, spec }), {
           [ONE]: { sysctls: NO_SYSCTLS },
           [TWO]: { sysctls: NO_SYSCTLS },
         }),
@@ -74,7 +80,7 @@ describe('setSysctls', () => {
 
   it('uninstalls a host that has only sysctls when the cluster is deleted', () => {
     const input = { ...bare, requests: [buildRequest('delete-cluster')] }
-    expect(done(input)).toEqual([])
-    expect(done(withFacts(input, { [TWO]: { sysctls: kept } }))).toEqual(['k3s.uninstall two'])
+    expect(actionsOf(input)).toEqual([])
+    expect(actionsOf(withFacts(input, { [TWO]: { sysctls: kept } }))).toEqual(['k3s.uninstall two'])
   })
 })

@@ -1,19 +1,19 @@
-import { type PlanInput, type Rule, say, sysctlsUnlike } from '@drover/protocol'
+import { type PlannerInput, type Rule, createMessage, differingSysctls } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
-import { hasBinary, hasSysctls, wantedSysctls } from '../actions/prepared.ts'
+import { hasDesiredBinary, hasSysctls, desiredSysctls } from '../actions/prepared.ts'
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  if (!hasBinary(input, member) || hasSysctls(input, member)) return null
-  const values = wantedSysctls(input, member)
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  if (!hasDesiredBinary(input, member) || hasSysctls(input, member)) return null
+  const values = desiredSysctls(input, member)
   const { now } = member.own.sysctls
   const host = member.name
-  const have = sysctlsUnlike(values, now).map((name) => `${name} = ${String(now[name] ?? 'unknown')}`)
+  const have = differingSysctls(values, now).map((name) => `${name} = ${String(now[name] ?? 'unknown')}`)
   const why =
     have.length === 0
-      ? say('why.sysctls-kept', { host })
-      : say('why.sysctls', { host, have: have.join(', ') })
+      ? createMessage('why.sysctls-kept', { host })
+      : createMessage('why.sysctls', { host, have: have.join(', ') })
   return { action: makeAction(['sysctl.set', member.id], { values }, why) }
 }
 
@@ -23,5 +23,5 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
  */
 export const setSysctls: Rule = {
   independent: true,
-  decide: (input) => perMember(input, stayersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

@@ -1,11 +1,17 @@
-import { type HostFacts, type HostId, type PlanInput, render, vipText } from '@drover/protocol'
+import {
+  type HostFacts,
+  type HostId,
+  type PlannerInput,
+  formatMessage,
+  serializeVipConfig,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const [ONE, TWO, THREE, FOUR] = ['one', 'two', 'three', 'four'].map(hostIdOf) as [
   HostId,
@@ -18,16 +24,19 @@ const worker = buildHost({ name: 'four', ip: '10.0.0.14', labels: { role: 'worke
 const vip = { address: '10.0.0.50', by: 'keepalived' } as const
 const servers = { names: ['one', 'two', 'three'] }
 
-const inputOf = (patch: Parameters<typeof buildSpec>[0] = { vip }): PlanInput =>
-  settledInput(buildInput({ hosts: [...hosts, worker], spec: buildSpec({ servers, ...patch }) }).input)
-const actions = (input: PlanInput): readonly string[] =>
-  planCluster(input)
+const inputOf = (patch: Parameters<typeof buildSpec>[0] = { vip }): PlannerInput =>
+  convergedInput(
+    buildPlannerInput({ hosts: [...hosts, worker], spec: buildSpec({ servers, ...patch }) }).input,
+  )
+const actions = (input: PlannerInput): readonly string[] =>
+  planRound(input)
     .actions.filter(({ kind }) => kind === 'vip.set')
-    .map(({ host, why }) => `${input.view.hosts[host]?.name ?? ''}: ${render(why)}`)
-const vipOf = (input: PlanInput, id: HostId, patch: Partial<HostFacts['vip']>): Partial<HostFacts> => ({
+    .map(({ host, why }) => `${input.view.hosts[host]?.name ?? ''}: ${formatMessage(why)}`)
+const vipOf = (input: PlannerInput, id: HostId, patch: Partial<HostFacts['vip']>): Partial<HostFacts> => ({
   vip: { text: null, holds: false, lacks: null, ...input.view.hosts[id]?.own.vip, ...patch },
 })
-const text = (self: string, peers: string[]) => vipText({ address: vip.address, iface: 'eth0', self, peers })
+const text = (self: string, peers: string[]) =>
+  serializeVipConfig({ address: vip.address, iface: 'eth0', self, peers })
 
 it('gives each server its keepalived peers, and agents nothing', () => {
   const input = inputOf()
@@ -41,7 +50,7 @@ it('gives each server its keepalived peers, and agents nothing', () => {
     "two: two doesn't share it yet",
     "three: three doesn't share it yet",
   ])
-  expect(planCluster(none).actions[0]?.params).toEqual({
+  expect(planRound(none).actions[0]?.params).toEqual({
     cluster: 'home',
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12', '10.0.0.13'] },
   })
@@ -70,14 +79,14 @@ it('removes keepalived from all servers when the spec has no virtual IP', () => 
 it('starts new agents only once a server holds the virtual IP, without delaying existing agents', () => {
   const input = inputOf()
   const k3s = input.view.hosts[FOUR]?.own.k3s ?? null
-  const free = (wasActive: boolean): PlanInput =>
+  const free = (wasActive: boolean): PlannerInput =>
     withFacts(input, {
       [ONE]: vipOf(input, ONE, { holds: false }),
       [FOUR]: { k3s: k3s && { ...k3s, state: 'stopped', wasActive } },
     })
-  const plan = (at: PlanInput) => {
-    const { actions: all, waits } = planCluster(at)
-    return [...all.map(({ kind }) => kind), ...waits.map(({ reason }) => render(reason))]
+  const plan = (at: PlannerInput) => {
+    const { actions: all, waits } = planRound(at)
+    return [...all.map(({ kind }) => kind), ...waits.map(({ reason }) => formatMessage(reason))]
   }
   expect(plan(free(false))).toEqual(['no server has 10.0.0.50 yet, the address that kubeconfigs point to'])
   expect(plan(free(true))).toContain('k3s.start')

@@ -1,29 +1,35 @@
-import { type PlanInput, type Rule, say, type VipPart, vipText } from '@drover/protocol'
+import {
+  type PlannerInput,
+  type Rule,
+  createMessage,
+  type VipConfig,
+  serializeVipConfig,
+} from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { hasClaim } from '../actions/prepared.ts'
-import { wantedVip } from '../actions/wanted-vip.ts'
-import { type Member, stayersOf } from '../servers/members.ts'
+import { hasCurrentClaim } from '../actions/prepared.ts'
+import { desiredVip } from '../actions/wanted-vip.ts'
+import { type Member, remainingMembersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 
-const isSet = (input: PlanInput, member: Member): boolean =>
-  member.own.vip.text === vipText(wantedVip(input, member))
+const isSet = (input: PlannerInput, member: Member): boolean =>
+  member.own.vip.text === serializeVipConfig(desiredVip(input, member))
 
 /**
  * A new server must wait until its peers know it. Otherwise it would hear none of them and take the address
  * while another holds it.
  */
-const isUnknown = (input: PlanInput, { own }: Member): boolean =>
+const isUnknownToPeers = (input: PlannerInput, { own }: Member): boolean =>
   own.vip.text === null &&
-  stayersOf(input, 'server').some((other) => other.own.vip.text !== null && !isSet(input, other))
+  remainingMembersOf(input, 'server').some((other) => other.own.vip.text !== null && !isSet(input, other))
 
-const whyVip = ({ name: host, own }: Member, wanted: VipPart | null) => {
-  if (wanted === null) return say('why.vip.none', { host })
-  return say(own.vip.text === null ? 'why.vip' : 'why.vip.peers', { host, address: wanted.address })
+const whyVip = ({ name: host, own }: Member, wanted: VipConfig | null) => {
+  if (wanted === null) return createMessage('why.vip.none', { host })
+  return createMessage(own.vip.text === null ? 'why.vip' : 'why.vip.peers', { host, address: wanted.address })
 }
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  if (!hasClaim(input, member) || isSet(input, member) || isUnknown(input, member)) return null
-  const vip = wantedVip(input, member)
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  if (!hasCurrentClaim(input, member) || isSet(input, member) || isUnknownToPeers(input, member)) return null
+  const vip = desiredVip(input, member)
   const { cluster } = input.spec
   return { action: makeAction(['vip.set', member.id], { cluster, vip }, whyVip(member, vip)) }
 }
@@ -34,5 +40,5 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
  */
 export const setVip: Rule = {
   independent: true,
-  decide: (input) => perMember(input, stayersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

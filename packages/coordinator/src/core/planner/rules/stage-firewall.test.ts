@@ -1,21 +1,21 @@
 import {
   AGENT_CAPABILITY,
-  type Digests,
-  listedMembers,
+  type RulesetDigests,
+  verifiedMemberList,
   type MemberParams,
   NO_FIREWALL,
-  type PlanInput,
+  type PlannerInput,
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { makeAction } from '../actions/action.ts'
 import { describe, expect, it } from 'vitest'
-import { orderParams } from '../../../loop/order-params.ts'
+import { buildOrderParams } from '../../../loop/order-params.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const SERVERS = ['one', 'six', 'ten'] as const
 const AGENTS = ['two', 'wok', 'zen'] as const
@@ -27,48 +27,51 @@ const hosts = [...SERVERS, ...AGENTS].map((name, at) =>
   }),
 )
 const firewall = { admins: ['198.51.100.0/24'] }
-const input = buildInput({ hosts, spec: buildSpec({ servers: { names: [...SERVERS] }, firewall }) }).input
-const digests = (name: string): Digests => {
+const input = buildPlannerInput({
+  hosts,
+  spec: buildSpec({ servers: { names: [...SERVERS] }, firewall }),
+}).input
+const digests = (name: string): RulesetDigests => {
   const desired = desiredFirewall(input, hostIdOf(name))
   if (desired === null) throw new Error('no rules')
   return { rules: desired.rules, members: desired.members }
 }
-type Stand = 'staged' | 'active' | 'other' | 'unread'
-const OTHER: Digests = { rules: 'a'.repeat(64), members: 'a'.repeat(64) }
+type FirewallStatus = 'staged' | 'active' | 'other' | 'unread'
+const OTHER: RulesetDigests = { rules: 'a'.repeat(64), members: 'a'.repeat(64) }
 const FACTS = {
   staged: (name: string) => ({ ...NO_FIREWALL, staged: digests(name) }),
   active: (name: string) => ({ ...NO_FIREWALL, active: digests(name) }),
   unread: () => ({ ...NO_FIREWALL, unread: { why: 'nft is busy', traces: true } }),
   other: () => ({ ...NO_FIREWALL, staged: OTHER }),
 }
-const standing = (of: Readonly<Record<string, Stand | undefined>>): PlanInput =>
+const withStatuses = (of: Readonly<Record<string, FirewallStatus | undefined>>): PlannerInput =>
   withFacts(
     input,
     Object.fromEntries(
-      Object.entries(of).flatMap(([name, stand]) =>
-        stand === undefined ? [] : [[hostIdOf(name), { firewall: FACTS[stand](name) }]],
+      Object.entries(of).flatMap(([name, status]) =>
+        status === undefined ? [] : [[hostIdOf(name), { firewall: FACTS[status](name) }]],
       ),
     ),
   )
-const away = (of: PlanInput, ...names: readonly string[]): PlanInput => {
+const offline = (of: PlannerInput, ...names: readonly string[]): PlannerInput => {
   const cut = Object.entries(of.view.hosts).map(
     ([id, host]) =>
       [id, names.includes(host.name) ? { ...host, online: { value: false, seenAt: 0 } } : host] as const,
   )
   return { ...of, view: { ...of.view, hosts: Object.fromEntries(cut) } }
 }
-const ordered = (of: PlanInput, kind: string, name: string): PlanInput => {
+const ordered = (of: PlannerInput, kind: string, name: string): PlannerInput => {
   const host = hostIdOf(name)
   return { ...of, open: [{ key: `${kind}@${host}#{}`, host, class: 'prepare', change: null, endedAt: null }] }
 }
-const staged = (of: PlanInput): readonly string[] =>
-  planCluster(of)
+const staged = (of: PlannerInput): readonly string[] =>
+  planRound(of)
     .actions.filter(({ kind }) => kind === 'firewall.stage')
     .map(({ host }) => of.view.hosts[host]?.name ?? '')
     .toSorted()
 
 describe('the firewall.stage action', () => {
-  const stageOf = (of: PlanInput) => planCluster(of).actions.find(({ kind }) => kind === 'firewall.stage')
+  const stageOf = (of: PlannerInput) => planRound(of).actions.find(({ kind }) => kind === 'firewall.stage')
 
   it("refers to members by digest, so its size doesn't grow with the cluster", () => {
     const action = stageOf(input)
@@ -81,18 +84,24 @@ describe('the firewall.stage action', () => {
   it('sends the order with the member list that matches the digest, and fails with any other', () => {
     const action = stageOf(input)
     if (action === undefined) throw new Error('nothing to stage')
-    const params = orderParams(action, {
+    const params = buildOrderParams(action, {
       settled: input.settled,
       ca: null,
       capability: AGENT_CAPABILITY,
     }) as MemberParams
-    expect(listedMembers(params).nodes).toHaveLength(6)
+    expect(verifiedMemberList(params).nodes).toHaveLength(6)
     const { [hostIdOf('zen')]: _left, ...node } = input.settled.node
     expect(() =>
-      orderParams(action, { settled: { ...input.settled, node }, ca: null, capability: AGENT_CAPABILITY }),
+      buildOrderParams(action, {
+        settled: { ...input.settled, node },
+        ca: null,
+        capability: AGENT_CAPABILITY,
+      }),
     ).toThrow("members that the cluster doesn't have")
     const commit = makeAction(['firewall.commit', action.host], { rules: 'a'.repeat(64) }, action.why)
-    expect(orderParams(commit, { settled: null, ca: 'b'.repeat(64), capability: AGENT_CAPABILITY })).toEqual({
+    expect(
+      buildOrderParams(commit, { settled: null, ca: 'b'.repeat(64), capability: AGENT_CAPABILITY }),
+    ).toEqual({
       rules: 'a'.repeat(64),
     })
   })
@@ -102,53 +111,57 @@ describe('firewall rollout order', () => {
   it('tries new rules on one agent first', () => expect(staged(input)).toEqual(['two']))
 
   it('starts no other trial while the first one runs', () => {
-    expect(staged(standing({ two: 'staged' }))).toEqual([])
+    expect(staged(withStatuses({ two: 'staged' }))).toEqual([])
     expect(staged(ordered(input, 'firewall.stage', 'two'))).toEqual([])
   })
 
   it('tries the rules on all agents and one server once the first agent confirms them', () =>
-    expect(staged(standing({ two: 'active' }))).toEqual(['one', 'wok', 'zen']))
+    expect(staged(withStatuses({ two: 'active' }))).toEqual(['one', 'wok', 'zen']))
 
   it('moves to the next server after the previous one confirms the rules', () => {
-    expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', one: 'staged' }))).toEqual([])
-    expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', one: 'active' }))).toEqual(['six'])
+    expect(staged(withStatuses({ two: 'active', wok: 'active', zen: 'active', one: 'staged' }))).toEqual([])
+    expect(staged(withStatuses({ two: 'active', wok: 'active', zen: 'active', one: 'active' }))).toEqual([
+      'six',
+    ])
   })
 
   it('moves to the next server only after the commit order has ended', () => {
-    const kept = standing({ two: 'active', wok: 'active', zen: 'active', one: 'active' })
+    const kept = withStatuses({ two: 'active', wok: 'active', zen: 'active', one: 'active' })
     expect(staged(ordered(kept, 'firewall.commit', 'one'))).toEqual([])
   })
 
   it('starts with another agent, or a server, when the first choices are offline', () => {
-    expect(staged(away(input, 'two'))).toEqual(['wok'])
-    expect(staged(away(input, ...AGENTS))).toEqual(['one'])
+    expect(staged(offline(input, 'two'))).toEqual(['wok'])
+    expect(staged(offline(input, ...AGENTS))).toEqual(['one'])
   })
 
   it('starts with a host that has outdated rules on trial', () => {
-    expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', six: 'other' }))).toEqual(['six'])
+    expect(staged(withStatuses({ two: 'active', wok: 'active', zen: 'active', six: 'other' }))).toEqual([
+      'six',
+    ])
   })
 
   it("starts no server trial while another server can't read its firewall", () => {
-    expect(staged(standing({ two: 'active', wok: 'active', zen: 'unread', one: 'unread' }))).toEqual([])
-    expect(planCluster(standing({ zen: 'unread' })).waits.map(({ key }) => key)).toContain(
+    expect(staged(withStatuses({ two: 'active', wok: 'active', zen: 'unread', one: 'unread' }))).toEqual([])
+    expect(planRound(withStatuses({ zen: 'unread' })).waits.map(({ key }) => key)).toContain(
       `unread@${hostIdOf('zen')}`,
     )
   })
 
   it('never violates the firewall invariants', () => {
-    const stands: readonly Stand[] = ['staged', 'active', 'other', 'unread']
+    const statuses: readonly FirewallStatus[] = ['staged', 'active', 'other', 'unread']
     for (let seed = 0; seed < 400; seed += 1) {
       const one = [...SERVERS][seed % 3] ?? 'one'
-      const agents = AGENTS.map((name, at) => [name, stands[(seed + at * 7) % 4]] as const)
+      const agents = AGENTS.map((name, at) => [name, statuses[(seed + at * 7) % 4]] as const)
       const others = SERVERS.filter((name) => name !== one).map(
         (name, at) => [name, (seed >> at) % 2 === 0 ? 'active' : undefined] as const,
       )
-      const of = standing({
-        ...Object.fromEntries<Stand | undefined>([...agents, ...others]),
-        [one]: stands[(seed >> 2) % 4],
+      const of = withStatuses({
+        ...Object.fromEntries<FirewallStatus | undefined>([...agents, ...others]),
+        [one]: statuses[(seed >> 2) % 4],
       })
       for (const open of ['firewall.commit', 'firewall.stage', 'k3s.start']) {
-        const codes = planCluster(ordered(of, open, one)).findings.map(({ said }) => said.code)
+        const codes = planRound(ordered(of, open, one)).findings.map(({ said: message }) => message.code)
         expect(codes).not.toContain('finding.two-firewalls')
         expect(codes).not.toContain('finding.unwitnessed')
       }

@@ -1,39 +1,37 @@
-import type { HostFacts, PlanInput } from '@drover/protocol'
+import type { HostFacts, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { does, waits } from '@drover/test/kit/builders/plan-lines.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { plannedActions, plannedWaits } from '@drover/test/kit/builders/plan-lines.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { forecast } from '../../loop/forecast.ts'
-import { nameOf } from '../servers/name-of.ts'
+import { buildPlan } from '../../loop/forecast.ts'
+import { hostNameOf } from '../servers/name-of.ts'
 
-const starts = (input: PlanInput): readonly string[] =>
-  forecast(input).phases.flatMap(({ lines }) =>
+const starts = (input: PlannerInput): readonly string[] =>
+  buildPlan(input).phases.flatMap(({ lines }) =>
     lines
       .filter(({ action: { kind } }) => kind === 'k3s.start')
-      .map(({ action: { host } }) => nameOf(input, host)),
+      .map(({ action: { host } }) => hostNameOf(input, host)),
   )
 
 const names = ['one', 'w1', 'w2']
 const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['w1', 'w2'] } })
-const whole = settledInput(buildInput({ hosts, spec }).input)
+const converged = convergedInput(buildPlannerInput({ hosts, spec }).input)
 
-/**
- * Builds a cluster in mid-upgrade: the new binary is installed, but existing hosts still run the old version.
- */
-const upgrading = (): PlanInput => {
+/** Builds a cluster in mid-upgrade: the new binary is installed, but existing hosts still run the old version. */
+const upgrading = (): PlannerInput => {
   const older = (name: string): Partial<HostFacts> => {
-    const { k3s } = whole.view.hosts[hostIdOf(name)]?.own ?? {}
+    const { k3s } = converged.view.hosts[hostIdOf(name)]?.own ?? {}
     return k3s ? { k3s: { ...k3s, current: false, runs: 'v1.35.1+k3s1' } } : {}
   }
   const fresh: Partial<HostFacts> = {
     k3s: { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
     node: 'absent',
   }
-  return withFacts(whole, {
+  return withFacts(converged, {
     [hostIdOf('one')]: older('one'),
     [hostIdOf('w1')]: older('w1'),
     [hostIdOf('w2')]: fresh,
@@ -41,17 +39,17 @@ const upgrading = (): PlanInput => {
 }
 
 it('delays a new agent during an upgrade until the servers are upgraded', () => {
-  expect(does(upgrading())).not.toContain('k3s.start w2')
-  expect(waits(upgrading())).toContain('after-servers w2')
+  expect(plannedActions(upgrading())).not.toContain('k3s.start w2')
+  expect(plannedWaits(upgrading())).toContain('after-servers w2')
   expect(starts(upgrading())).toEqual(['one', 'w2', 'w1'])
-  expect(forecast(upgrading()).findings.filter(({ level }) => level !== 'note')).toEqual([])
+  expect(buildPlan(upgrading()).findings.filter(({ level }) => level !== 'note')).toEqual([])
 })
 
 it('restarts agents after the server when inherited settings change, even before the server has them', () => {
-  const { config, k3s } = whole.view.hosts[hostIdOf('one')]?.own ?? {}
-  const changed = { ...whole, settled: { ...whole.settled, shared: 1 } }
+  const { config, k3s } = converged.view.hosts[hostIdOf('one')]?.own ?? {}
+  const changed = { ...converged, settled: { ...converged.settled, shared: 1 } }
   const behind = (name: string): Partial<HostFacts> => {
-    const own = whole.view.hosts[hostIdOf(name)]?.own.k3s
+    const own = converged.view.hosts[hostIdOf(name)]?.own.k3s
     return own ? { k3s: { ...own, shared: 0 } } : {}
   }
   const agents = { [hostIdOf('w1')]: behind('w1'), [hostIdOf('w2')]: behind('w2') }
@@ -65,16 +63,16 @@ it('restarts agents after the server when inherited settings change, even before
 
 it('starts a stopped agent with outdated settings while another host is stuck, but after its servers', () => {
   const outdated = (name: string, more: object = {}): Record<string, Partial<HostFacts>> => {
-    const { k3s } = whole.view.hosts[hostIdOf(name)]?.own ?? {}
+    const { k3s } = converged.view.hosts[hostIdOf(name)]?.own ?? {}
     return k3s ? { [hostIdOf(name)]: { k3s: { ...k3s, current: false, ...more } } } : {}
   }
   const host = hostIdOf('w1')
-  const stuck: PlanInput = {
-    ...whole,
+  const stuck: PlannerInput = {
+    ...converged,
     open: [{ key: `k3s.start@${host}#{}`, host, class: 'disrupt', change: host, endedAt: null }],
   }
   const doesWith = (facts: Record<string, Partial<HostFacts>>): readonly string[] =>
-    does(withFacts(stuck, facts))
+    plannedActions(withFacts(stuck, facts))
   expect(doesWith(outdated('w2', { state: 'stopped' }))).toContain('k3s.start w2')
   expect(doesWith(outdated('w2'))).not.toContain('k3s.start w2')
   expect(doesWith(outdated('w2', { state: 'stopped', runs: 'v1.35.1+k3s1' }))).not.toContain('k3s.start w2')
@@ -85,8 +83,8 @@ it('starts a stopped agent with outdated settings while another host is stuck, b
 
 it('an agent whose new settings were written first does not restart while its server is getting them', () => {
   const [one, w1] = [hostIdOf('one'), hostIdOf('w1')]
-  const { k3s } = whole.view.hosts[w1]?.own ?? {}
-  const written = withFacts(whole, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})
+  const { k3s } = converged.view.hosts[w1]?.own ?? {}
+  const written = withFacts(converged, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})
   const order = {
     key: `k3s.config@${one}#{}`,
     host: one,
@@ -94,6 +92,6 @@ it('an agent whose new settings were written first does not restart while its se
     change: null,
     endedAt: null,
   } as const
-  expect(does(written)).toContain('k3s.start w1')
-  expect(does({ ...written, open: [order] })).not.toContain('k3s.start w1')
+  expect(plannedActions(written)).toContain('k3s.start w1')
+  expect(plannedActions({ ...written, open: [order] })).not.toContain('k3s.start w1')
 })

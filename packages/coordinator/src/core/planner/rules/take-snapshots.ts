@@ -1,80 +1,89 @@
 import {
   type Action,
-  type PlanInput,
+  type PlannerInput,
   type Request,
   type Rule,
-  say,
-  snapshotOfRequest,
+  createMessage,
+  snapshotNameForRequest,
   type Wait,
 } from '@drover/protocol'
 import { isApiUp } from '../servers/api-up.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import { serversInTurn } from '../servers/in-turn.ts'
-import { type Member, seedOf } from '../servers/members.ts'
-import { isRunning } from '../actions/prepared.ts'
-import { firstAfter, hasSnapshot, isHeld, isSnapshotInPlace, restoreOf } from '../requests.ts'
+import { serversInJoinOrder } from '../servers/in-turn.ts'
+import { type Member, firstServerOf } from '../servers/members.ts'
+import { isRunningCurrentConfig } from '../actions/prepared.ts'
+import {
+  postRestoreSnapshotName,
+  hasSnapshot,
+  anyServerHasSnapshot,
+  isSnapshotRestored,
+  restoreRequestOf,
+} from '../requests.ts'
 import { ruleResult } from './rule-result.ts'
 import { snapshotServers } from '../servers/snapshot-servers.ts'
-import { takeAction, type Taking } from '../actions/take-action.ts'
-import { waitApi, waitMember, waitReach } from '../waits/wait.ts'
+import { takeSnapshotAction, type SnapshotOptions } from '../actions/take-action.ts'
+import { waitApi, waitEtcdVote, waitReachable } from '../waits/wait.ts'
 
 /** A snapshot to take and the server to take it on, or null if no server can right now. */
-type Wanted = { readonly taking: Taking; readonly server: Member | null }
+type PendingSnapshot = { readonly snapshot: SnapshotOptions; readonly server: Member | null }
 
-const takingOf = ({ id, askedBy }: Request): Taking => ({
-  name: snapshotOfRequest(id),
-  why: say('why.snapshot', { who: askedBy }),
+const optionsOf = ({ id, askedBy }: Request): SnapshotOptions => ({
+  name: snapshotNameForRequest(id),
+  why: createMessage('why.snapshot', { who: askedBy }),
   request: id,
 })
 
 /** Returns the snapshots that users requested, each on the best server that hasn't failed to take it. */
-const asked = (input: PlanInput): readonly Wanted[] =>
+const requestedSnapshots = (input: PlannerInput): readonly PendingSnapshot[] =>
   input.requests.flatMap((request) => {
     if (request.kind !== 'snapshot' || request.state !== 'open') return []
     const { failed } = request.params
-    const taking = takingOf(request)
-    return isHeld(input, taking.name)
+    const snapshot = optionsOf(request)
+    return anyServerHasSnapshot(input, snapshot.name)
       ? []
-      : [{ taking, server: snapshotServers(input).find(({ id }) => !failed.includes(id)) ?? null }]
+      : [{ snapshot, server: snapshotServers(input).find(({ id }) => !failed.includes(id)) ?? null }]
   })
 
 /**
  * Earlier snapshots are set aside with the old data, so a restored cluster takes a new one, which also counts
  * the restored objects.
  */
-const afterRestore = (input: PlanInput): readonly Wanted[] => {
-  const seed = seedOf(input)
-  if (seed === undefined || restoreOf(input) === undefined || !isSnapshotInPlace(input) || !isRunning(seed))
+const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
+  const firstServer = firstServerOf(input)
+  if (
+    firstServer === undefined ||
+    restoreRequestOf(input) === undefined ||
+    !isSnapshotRestored(input) ||
+    !isRunningCurrentConfig(firstServer)
+  )
     return []
-  const name = firstAfter(input)
-  if (hasSnapshot(input, seed, name)) return []
+  const name = postRestoreSnapshotName(input)
+  if (hasSnapshot(input, firstServer, name)) return []
   return [
     {
-      taking: { name, why: say('why.snapshot.after') },
-      server: snapshotServers(input).find(({ id }) => id === seed.id) ?? null,
+      snapshot: { name, why: createMessage('why.snapshot.after') },
+      server: snapshotServers(input).find(({ id }) => id === firstServer.id) ?? null,
     },
   ]
 }
 
-/**
- * Returns the wait that blocks a snapshot: its server is unreachable, the API is down, or no member votes.
- */
-const waitFor = (input: PlanInput, { server }: Wanted): Wait | null => {
-  const awaited = server ?? serversInTurn(input)[0]
+/** Returns the wait that blocks a snapshot: its server is unreachable, the API is down, or no member votes. */
+const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null => {
+  const awaited = server ?? serversInJoinOrder(input)[0]
   if (awaited === undefined) return null
-  const unreached = waitReach(input, awaited)
-  if (unreached !== null) return unreached
-  if (server === null) return waitMember(awaited)
+  const reachWait = waitReachable(input, awaited)
+  if (reachWait !== null) return reachWait
+  if (server === null) return waitEtcdVote(awaited)
   return isOnEtcd(input) || isApiUp(input) ? null : waitApi(awaited)
 }
 
-const decide = (input: PlanInput, wanted: readonly Wanted[]): ReturnType<Rule['decide']> => {
+const decide = (input: PlannerInput, wanted: readonly PendingSnapshot[]): ReturnType<Rule['decide']> => {
   const actions: Action[] = []
   const waits = new Map<string, Wait>()
   for (const one of wanted) {
     const wait = waitFor(input, one)
     if (wait !== null) waits.set(wait.key, wait)
-    else if (one.server !== null) actions.push(takeAction(input, one.server, one.taking))
+    else if (one.server !== null) actions.push(takeSnapshotAction(input, one.server, one.snapshot))
   }
   return ruleResult(actions, [...waits.values()])
 }
@@ -82,5 +91,5 @@ const decide = (input: PlanInput, wanted: readonly Wanted[]): ReturnType<Rule['d
 /** Takes requested snapshots, and the first snapshot after a restore. On SQLite it waits for the API. */
 export const takeSnapshots: Rule = {
   independent: true,
-  decide: (input) => decide(input, [...asked(input), ...afterRestore(input)]),
+  decide: (input) => decide(input, [...requestedSnapshots(input), ...afterRestore(input)]),
 }

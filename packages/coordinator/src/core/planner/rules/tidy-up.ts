@@ -1,19 +1,19 @@
-import { say, type Wait } from '@drover/protocol'
-import { deleteNodeAction, type Leave, removeMemberAction } from '../actions/leave-actions.ts'
+import { createMessage, type Wait } from '@drover/protocol'
+import { deleteNodeAction, type MemberRemoval, removeEtcdMemberAction } from '../actions/leave-actions.ts'
 import { isApiUp } from '../servers/api-up.ts'
-import { hasFirewall } from '../servers/left-on-host.ts'
+import { hasDroverFirewall } from '../servers/left-on-host.ts'
 import type { Member } from '../servers/members.ts'
-import { waitApi, waitReach } from '../waits/wait.ts'
+import { waitApi, waitReachable } from '../waits/wait.ts'
 import type { HostDecision } from './per-member.ts'
-import { unguard } from './remove-firewall.ts'
+import { decideFirewallRemoval } from './remove-firewall.ts'
 
 /** True while the voting servers list this host as an etcd member. */
-export const isListed = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
+export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
 
 /** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
-export const elsewhere = ({ input, by }: Leave, decision: HostDecision): HostDecision => {
-  const unreached = waitReach(input, by)
-  if (unreached !== null) return { wait: unreached }
+export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
+  const reachWait = waitReachable(input, by)
+  if (reachWait !== null) return { wait: reachWait }
   return isApiUp(input) ? decision : { wait: waitApi(by) }
 }
 
@@ -21,11 +21,14 @@ export const elsewhere = ({ input, by }: Leave, decision: HostDecision): HostDec
  * Waits for the API to show whether a leaving host has a Node. The Node's status is predicted from the host's
  * own k3s state.
  */
-export const waitSeen = ({ by, leaver }: Leave): Wait => {
+export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wait => {
   const wait = waitApi(by)
-  const { state } = leaver.own.k3s ?? {}
+  const { state } = leavingMember.own.k3s ?? {}
   const node = state === 'active' || state === 'starting' ? ('ready' as const) : ('notReady' as const)
-  const hosts = { ...wait.assume.hosts, [leaver.id]: { ...wait.assume.hosts?.[leaver.id], node } }
+  const hosts = {
+    ...wait.assume.hosts,
+    [leavingMember.id]: { ...wait.assume.hosts?.[leavingMember.id], node },
+  }
   return wait.assume.cluster === undefined ? wait : { ...wait, assume: { ...wait.assume, hosts } }
 }
 
@@ -33,16 +36,16 @@ export const waitSeen = ({ by, leaver }: Leave): Wait => {
  * Removes what remains of a host after its k3s is uninstalled: its Node, its etcd member, and finally its
  * firewall.
  */
-export const tidyUp = (leave: Leave): HostDecision => {
-  const { input, leaver } = leave
-  const { name, heard } = leaver
-  if (heard.node === undefined) return elsewhere(leave, { wait: waitSeen(leave) })
-  if (heard.node !== 'absent') return elsewhere(leave, { action: deleteNodeAction(leave) })
-  if (isListed(leaver))
-    return elsewhere(leave, {
-      action: removeMemberAction(leave, 'any', say('why.etcd.remove', { host: name })),
+export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
+  const { input, leaver: leavingMember } = removal
+  const { name, heard } = leavingMember
+  if (heard.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
+  if (heard.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
+  if (isListedInEtcd(leavingMember))
+    return whenServerAvailable(removal, {
+      action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
     })
-  if (!hasFirewall(leaver)) return null
-  const unreached = waitReach(input, leaver)
-  return unreached === null ? unguard(leaver, 'why.firewall.gone') : { wait: unreached }
+  if (!hasDroverFirewall(leavingMember)) return null
+  const reachWait = waitReachable(input, leavingMember)
+  return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }
 }

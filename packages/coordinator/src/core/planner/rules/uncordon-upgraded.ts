@@ -1,18 +1,18 @@
-import type { PlanInput, Rule } from '@drover/protocol'
+import type { PlannerInput, Rule } from '@drover/protocol'
 import { needsRestart } from '../actions/start-action.ts'
-import { isApiUp, speakerOf } from '../servers/api-up.ts'
-import { type Member, seedOf, stayersOf } from '../servers/members.ts'
-import { isUp } from '../upgrade/await-upgraded.ts'
+import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../servers/members.ts'
+import { isUpAndCurrent } from '../upgrade/await-upgraded.ts'
 import { uncordonAction } from '../upgrade/drain.ts'
-import { drainOf, isStarting } from '../servers/under-way.ts'
+import { drainOrderOf, hasStartOrder } from '../servers/under-way.ts'
 import { waitApi } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
 /** True once a drained host is upgraded, or no run is active any more. */
-const isOver = (input: PlanInput, member: Member): boolean => {
-  if (member.heard.drained !== true || drainOf(input, member.id) !== undefined) return false
+const shouldUncordon = (input: PlannerInput, member: Member): boolean => {
+  if (member.heard.drained !== true || drainOrderOf(input, member.id) !== undefined) return false
   if (input.isIdle === true) return true
-  return !isStarting(input, member.id) && !needsRestart(input, member) && isUp(member)
+  return !hasStartOrder(input, member.id) && !needsRestart(input, member) && isUpAndCurrent(member)
 }
 
 /**
@@ -22,10 +22,10 @@ const isOver = (input: PlanInput, member: Member): boolean => {
 export const uncordonUpgraded: Rule = {
   independent: true,
   decide: (input) => {
-    const seed = seedOf(input)
-    const over = stayersOf(input).filter((member) => isOver(input, member))
-    if (over.length === 0 || seed === undefined) return { kind: 'done' }
-    const actions = isApiUp(input) ? over.flatMap((member) => uncordonAction(input, member) ?? []) : []
-    return ruleResult(actions, actions.length > 0 ? [] : [waitApi(speakerOf(input, seed))])
+    const firstServer = firstServerOf(input)
+    const due = remainingMembersOf(input).filter((member) => shouldUncordon(input, member))
+    if (due.length === 0 || firstServer === undefined) return { kind: 'done' }
+    const actions = isApiUp(input) ? due.flatMap((member) => uncordonAction(input, member) ?? []) : []
+    return ruleResult(actions, actions.length > 0 ? [] : [waitApi(preferredServerOf(input, firstServer))])
   },
 }

@@ -1,17 +1,18 @@
-import { type PlanInput, type Rule, say } from '@drover/protocol'
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isConfirmed, isUpToDate, wantedOf } from '../firewall/state.ts'
+import { isFirewallConfirmed, hasCurrentFirewallMembers, desiredFirewallOf } from '../firewall/state.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 
-const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  const wanted = wantedOf(input, member)
-  if (wanted === null || !isConfirmed(input, member) || isUpToDate(input, member)) return null
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const wanted = desiredFirewallOf(input, member)
+  if (wanted === null || !isFirewallConfirmed(input, member) || hasCurrentFirewallMembers(input, member))
+    return null
   return {
     action: makeAction(
       ['firewall.members', member.id],
       { rules: wanted.rules, members: wanted.ref },
-      say('why.firewall.members', { host: member.name }),
+      createMessage('why.firewall.members', { host: member.name }),
     ),
   }
 }

@@ -1,42 +1,42 @@
-import type { HostId, OpenOrder, PlanInput } from '@drover/protocol'
+import type { HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { isAway } from './away.ts'
+import { isSkippableOfflineAgent } from './away.ts'
 import { membersOf } from './members.ts'
 
 const [ONE, W1, W2] = [hostIdOf('one'), hostIdOf('w1'), hostIdOf('w2')]
 const hosts = ['one', 'w1', 'w2'].map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const spec = buildSpec({ agents: { names: ['w1', 'w2'] } })
-const whole = settledInput(buildInput({ hosts, spec }).input)
+const converged = convergedInput(buildPlannerInput({ hosts, spec }).input)
 
 /** Builds the input `seconds` after the given hosts went offline. */
-const after = (seconds: number, ...silent: readonly HostId[]): PlanInput =>
+const after = (seconds: number, ...offline: readonly HostId[]): PlannerInput =>
   withOffline(
-    { ...withFacts({ ...whole, now: seconds * 1000 }, { [ONE]: {}, [W1]: {}, [W2]: {} }) },
-    ...silent,
+    { ...withFacts({ ...converged, now: seconds * 1000 }, { [ONE]: {}, [W1]: {}, [W2]: {} }) },
+    ...offline,
   )
-const away = (input: PlanInput): readonly string[] =>
-  membersOf(input).flatMap((member) => (isAway(input, member) ? [member.name] : []))
+const skippable = (input: PlannerInput): readonly string[] =>
+  membersOf(input).flatMap((member) => (isSkippableOfflineAgent(input, member) ? [member.name] : []))
 
 it('skips an agent once it has been offline for a minute', () => {
-  expect(away(after(59, W1))).toEqual([])
-  expect(away(after(60, W1))).toEqual(['w1'])
+  expect(skippable(after(59, W1))).toEqual([])
+  expect(skippable(after(60, W1))).toEqual(['w1'])
 })
 
 it('never skips a server, or any host while no server is reachable', () => {
-  expect(away(after(60, ONE, W1))).toEqual([])
+  expect(skippable(after(60, ONE, W1))).toEqual([])
 })
 
 it("doesn't skip an agent that never joined, is leaving, or went offline while starting", () => {
   const late = after(60, W1, W2)
   const { k3s } = late.view.hosts[W1]?.own ?? {}
   const fresh = withFacts(late, k3s ? { [W1]: { k3s: { ...k3s, wasActive: false } } } : {})
-  expect(away(withOffline(fresh, W1, W2))).toEqual(['w2'])
-  expect(away({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
+  expect(skippable(withOffline(fresh, W1, W2))).toEqual(['w2'])
+  expect(skippable({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
   const order: OpenOrder = {
     key: `k3s.start@${W1}#{}`,
     host: W1,
@@ -44,5 +44,5 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
     change: null,
     endedAt: null,
   }
-  expect(away({ ...late, open: [order] })).toEqual(['w2'])
+  expect(skippable({ ...late, open: [order] })).toEqual(['w2'])
 })

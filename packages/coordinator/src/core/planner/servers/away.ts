@@ -1,11 +1,11 @@
-import type { PlanInput } from '@drover/protocol'
+import type { PlannerInput } from '@drover/protocol'
 import { isReachable } from './facts.ts'
 import { isLeaving, type Member, membersOf } from './members.ts'
-import { isGivenUp } from './membership.ts'
-import { isStarting } from './under-way.ts'
+import { isOfflinePastGrace } from './membership.ts'
+import { hasStartOrder } from './under-way.ts'
 
 /** If no server is reachable either, the fault may be on the coordinator's side. */
-const isAnyoneHeard = (input: PlanInput): boolean =>
+const isAnyServerReachable = (input: PlannerInput): boolean =>
   membersOf(input, 'server').some((server) => isReachable(input, server))
 
 /**
@@ -13,16 +13,16 @@ const isAnyoneHeard = (input: PlanInput): boolean =>
  * went offline while k3s was starting is waited for, because the start may be the cause and would hit the
  * next host too.
  */
-export const isAway = (input: PlanInput, member: Member): boolean => {
+export const isSkippableOfflineAgent = (input: PlannerInput, member: Member): boolean => {
   const { id, role, clone, own } = member
   const hasJoined = own.k3s?.wasActive === true && own.k3s.incarnation === input.settled.incarnation
   return (
     role === 'agent' &&
     hasJoined &&
     clone !== true &&
-    isGivenUp(input, member) &&
+    isOfflinePastGrace(input, member) &&
     !isLeaving(input, id) &&
-    !isStarting(input, id) &&
-    isAnyoneHeard(input)
+    !hasStartOrder(input, id) &&
+    isAnyServerReachable(input)
   )
 }

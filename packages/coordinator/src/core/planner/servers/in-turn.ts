@@ -1,36 +1,36 @@
-import { byName, type HostId, type PlanInput } from '@drover/protocol'
+import { compareNames, type HostId, type PlannerInput } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
 
 /**
  * Compares servers by join order: as the spec lists them, otherwise by name. The stored resolved config has
  * no order.
  */
-export const byTurn =
-  ({ spec }: Pick<PlanInput, 'spec'>) =>
+export const byJoinOrder =
+  ({ spec }: Pick<PlannerInput, 'spec'>) =>
   (a: Pick<Member, 'name'>, b: Pick<Member, 'name'>): number => {
-    const turn = ({ name }: Pick<Member, 'name'>): number => spec.servers.names?.indexOf(name) ?? 0
-    return turn(a) - turn(b) || byName(a.name, b.name)
+    const position = ({ name }: Pick<Member, 'name'>): number => spec.servers.names?.indexOf(name) ?? 0
+    return position(a) - position(b) || compareNames(a.name, b.name)
   }
 
-export const serversInTurn = (input: PlanInput): readonly Member[] =>
-  membersOf(input, 'server').toSorted(byTurn(input))
+export const serversInJoinOrder = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').toSorted(byJoinOrder(input))
 
 /** Returns the servers that hold cluster data or are joining. */
-export const startedServers = (input: PlanInput): readonly Member[] =>
-  serversInTurn(input).filter(({ membership }) => membership !== 'none')
+export const startedServers = (input: PlannerInput): readonly Member[] =>
+  serversInJoinOrder(input).filter(({ membership }) => membership !== 'none')
 
 /** Returns the started servers, other than this one, that aren't voting. */
-export const votelessBeside = (input: PlanInput, id: HostId): readonly Member[] =>
+export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member[] =>
   startedServers(input).filter((server) => server.id !== id && server.membership !== 'voter')
 
 /**
  * Picks the server that promotes or removes another's etcd member: the first server, or another remaining
  * voter. Its own etcd must be responding, because it makes the change.
  */
-export const promoterOf = (input: PlanInput, joiner: HostId): Member | undefined => {
-  const able = startedServers(input).filter(
+export const promoterOf = (input: PlannerInput, joiner: HostId): Member | undefined => {
+  const candidates = startedServers(input).filter(
     ({ id, membership, own }) =>
       id !== joiner && !isLeaving(input, id) && membership === 'voter' && own.etcd === 'voter',
   )
-  return able.find(({ id }) => id === input.settled.seed) ?? able[0]
+  return candidates.find(({ id }) => id === input.settled.seed) ?? candidates[0]
 }

@@ -1,7 +1,7 @@
 import type { Member } from './members.ts'
 
 /** True if the host still has anything of this cluster, or a k3s binary that Drover installed. */
-export const holdsAnything = ({ own }: Member, cluster: string): boolean =>
+export const hasClusterFiles = ({ own }: Member, cluster: string): boolean =>
   own.claim === null || own.claim.cluster === cluster
     ? [own.k3s, own.config, own.claim, own.binary].some((fact) => fact !== null) ||
       Object.keys(own.sysctls.kept).length > 0
@@ -11,5 +11,5 @@ export const holdsAnything = ({ own }: Member, cluster: string): boolean =>
  * True if the host has Drover's firewall rules, confirmed or on trial, or has their files but can't read the
  * rules.
  */
-export const hasFirewall = ({ own: { firewall } }: Member): boolean =>
+export const hasDroverFirewall = ({ own: { firewall } }: Member): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true

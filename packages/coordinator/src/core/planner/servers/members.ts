@@ -1,4 +1,4 @@
-import type { HostId, HostView, PlanInput, Role } from '@drover/protocol'
+import type { HostId, HostView, PlannerInput, Role } from '@drover/protocol'
 import { type Membership, membershipOf } from './membership.ts'
 
 /** A cluster's host, with its role and etcd membership. */
@@ -10,26 +10,26 @@ export type Member = HostView & {
 }
 
 /** Every rule needs the members, and the input is immutable, so they are built once per input. */
-const KNOWN = new WeakMap<PlanInput, readonly Member[]>()
+const MEMBERS_CACHE = new WeakMap<PlannerInput, readonly Member[]>()
 
 /** Returns the resolved hosts that are in the view, in resolved order, optionally for one role. */
-export const membersOf = (input: PlanInput, only?: Role): readonly Member[] => {
-  const all = KNOWN.get(input) ?? readMembers(input)
-  KNOWN.set(input, all)
+export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] => {
+  const all = MEMBERS_CACHE.get(input) ?? readMembers(input)
+  MEMBERS_CACHE.set(input, all)
   return only === undefined ? all : all.filter(({ role }) => role === only)
 }
 
 /** True for a member that is no longer in the spec and is being removed. */
-export const isLeaving = ({ settled }: Pick<PlanInput, 'settled'>, id: HostId): boolean =>
-  settled.leaving?.includes(id) === true
+export const isLeaving = ({ settled: resolved }: Pick<PlannerInput, 'settled'>, id: HostId): boolean =>
+  resolved.leaving?.includes(id) === true
 
 /** Returns the members that aren't leaving, optionally for one role. */
-export const stayersOf = (input: PlanInput, only?: Role): readonly Member[] =>
+export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
   input.settled.leaving === undefined
     ? membersOf(input, only)
     : membersOf(input, only).filter(({ id }) => !isLeaving(input, id))
 
-const readMembers = (input: PlanInput): readonly Member[] =>
+const readMembers = (input: PlannerInput): readonly Member[] =>
   Object.entries(input.settled.roles).flatMap(([key, role]) => {
     const id = key as HostId
     const host = input.view.hosts[id]
@@ -38,5 +38,5 @@ const readMembers = (input: PlanInput): readonly Member[] =>
   })
 
 /** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */
-export const seedOf = (input: PlanInput): Member | undefined =>
+export const firstServerOf = (input: PlannerInput): Member | undefined =>
   membersOf(input, 'server').find((member) => member.id === input.settled.seed)

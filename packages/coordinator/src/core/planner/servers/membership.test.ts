@@ -1,8 +1,8 @@
-import type { HostFacts, OpenOrder, PlanInput } from '@drover/protocol'
+import type { HostFacts, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { type Membership, membershipOf } from './membership.ts'
@@ -11,15 +11,15 @@ import { serverBeingChanged } from './server-being-changed.ts'
 const NOW = 1_000_000
 const NAMES = ['one', 'two', 'three']
 const TWO = hostIdOf('two')
-const whole = settledInput(
-  buildInput({
+const converged = convergedInput(
+  buildPlannerInput({
     now: NOW,
     hosts: NAMES.map((name, index) => buildHost({ name, now: NOW, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names: NAMES } }),
   }).input,
 )
 
-const up = settledFacts(whole, TWO).k3s
+const up = convergedFacts(converged, TWO).k3s
 if (up === null) throw new Error('two has no k3s')
 const first = { ...up, wasActive: false }
 const starting = { ...first, state: 'starting' } as const
@@ -36,11 +36,15 @@ const order: OpenOrder = {
  * Builds the cluster with other facts for its second server, which has been offline for `offlineMs` (0 means
  * online).
  */
-const seen = (facts: Partial<HostFacts>, awayMs = 0, open: readonly OpenOrder[] = []): PlanInput => {
-  const input = withFacts(whole, { [TWO]: facts })
+const withSecondServer = (
+  facts: Partial<HostFacts>,
+  offlineMs = 0,
+  open: readonly OpenOrder[] = [],
+): PlannerInput => {
+  const input = withFacts(converged, { [TWO]: facts })
   const host = input.view.hosts[TWO]
   if (host === undefined) throw new Error('two is not in the view')
-  const online = { value: awayMs === 0, seenAt: NOW - awayMs }
+  const online = { value: offlineMs === 0, seenAt: NOW - offlineMs }
   return {
     ...input,
     open,
@@ -49,8 +53,8 @@ const seen = (facts: Partial<HostFacts>, awayMs = 0, open: readonly OpenOrder[] 
 }
 
 /** Builds the cluster with other facts for its second server, which is leaving. */
-const leaving = (facts: Partial<HostFacts>): PlanInput => {
-  const input = seen(facts)
+const leaving = (facts: Partial<HostFacts>): PlannerInput => {
+  const input = withSecondServer(facts)
   return { ...input, settled: { ...input.settled, leaving: [TWO] } }
 }
 
@@ -58,46 +62,54 @@ const bare = { k3s: null, etcd: 'none', listed: 'none' } as const
 const learner = { k3s: starting, etcd: 'learner', listed: 'learner' } as const
 
 describe('membershipOf', () => {
-  it.each<[Membership, string, PlanInput]>([
-    ['none', 'has nothing of k3s', seen(bare)],
-    ['none', 'was starting and is in no list', seen({ ...bare, k3s: starting })],
-    ['none', 'lives in an earlier incarnation', seen({ k3s: { ...up, incarnation: 0 }, etcd: 'none' })],
+  it.each<[Membership, string, PlannerInput]>([
+    ['none', 'has nothing of k3s', withSecondServer(bare)],
+    ['none', 'was starting and is in no list', withSecondServer({ ...bare, k3s: starting })],
+    [
+      'none',
+      'lives in an earlier incarnation',
+      withSecondServer({ k3s: { ...up, incarnation: 0 }, etcd: 'none' }),
+    ],
     [
       'none',
       'came back after etcd had let go of it',
       leaving({ k3s: up, etcd: 'unhealthy', listed: 'none' }),
     ],
     ['voter', 'leaves and is still listed', leaving({ listed: 'voter' })],
-    ['joining', 'is being started', seen({ ...bare, k3s: starting }, 0, [order])],
-    ['joining', 'has no vote yet', seen(learner)],
-    ['joining', 'has lost its connection a moment ago', seen(learner, 10_000)],
+    ['joining', 'is being started', withSecondServer({ ...bare, k3s: starting }, 0, [order])],
+    ['joining', 'has no vote yet', withSecondServer(learner)],
+    ['joining', 'has lost its connection a moment ago', withSecondServer(learner, 10_000)],
     [
       'joining',
       'was stopped before its learner had a vote',
-      seen({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }),
+      withSecondServer({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }),
     ],
-    ['lost', 'has been away for a minute without a vote', seen(learner, 70_000)],
+    ['lost', 'has been away for a minute without a vote', withSecondServer(learner, 70_000)],
     [
       'lost',
       'was stopped without a vote and has been away since',
-      seen({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }, 70_000),
+      withSecondServer({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }, 70_000),
     ],
-    ['lost', 'is bare, and its learner is still listed', seen({ ...bare, listed: 'learner' })],
-    ['stopped', 'was up and does not run', seen({ k3s: { ...up, state: 'failed' }, etcd: 'none' })],
-    ['voter', 'votes by its own word', seen({})],
+    ['lost', 'is bare, and its learner is still listed', withSecondServer({ ...bare, listed: 'learner' })],
+    [
+      'stopped',
+      'was up and does not run',
+      withSecondServer({ k3s: { ...up, state: 'failed' }, etcd: 'none' }),
+    ],
+    ['voter', 'votes by its own word', withSecondServer({})],
     [
       'voter',
       'comes up and votes by the word of another',
-      seen({ k3s: starting, etcd: 'none', listed: 'voter' }),
+      withSecondServer({ k3s: starting, etcd: 'none', listed: 'voter' }),
     ],
-    ['silent', 'has lost the others', seen({ etcd: 'unhealthy' })],
-    ['silent', 'is away', seen({}, 1_000)],
+    ['silent', 'has lost the others', withSecondServer({ etcd: 'unhealthy' })],
+    ['silent', 'is away', withSecondServer({}, 1_000)],
   ])('returns %s for a server that %s', (expected, _what, input) => {
     expect(membershipOf(input, TWO)).toBe(expected)
   })
 
   it('requires fresher facts while a run changes members', () => {
-    const later = { ...whole, now: NOW + 10_000 }
+    const later = { ...converged, now: NOW + 10_000 }
     expect([membershipOf(later, TWO), membershipOf({ ...later, isPaced: true }, TWO)]).toEqual([
       'voter',
       'silent',
@@ -106,22 +118,26 @@ describe('membershipOf', () => {
 })
 
 describe('serverBeingChanged', () => {
-  it.each<[string, PlanInput, boolean]>([
-    ['while a server joins', seen(learner, 0, [order]), true],
-    ['until it votes, although its order is still open', seen({ k3s: starting }, 0, [order]), false],
-    ['until its order has ended where it was up before, and votes', seen({}, 0, [order]), true],
-    ['while it is away for a moment', seen({ ...bare, k3s: starting }, 10_000, [order]), true],
+  it.each<[string, PlannerInput, boolean]>([
+    ['while a server joins', withSecondServer(learner, 0, [order]), true],
+    [
+      'until it votes, although its order is still open',
+      withSecondServer({ k3s: starting }, 0, [order]),
+      false,
+    ],
+    ['until its order has ended where it was up before, and votes', withSecondServer({}, 0, [order]), true],
+    ['while it is away for a moment', withSecondServer({ ...bare, k3s: starting }, 10_000, [order]), true],
     [
       'until it has been away for a minute and is no member',
-      seen({ ...bare, k3s: starting }, 70_000, [order]),
+      withSecondServer({ ...bare, k3s: starting }, 70_000, [order]),
       false,
     ],
     [
       'also while one that votes is taken out',
-      seen({}, 0, [{ ...order, key: `etcd.remove@${TWO}#{}` }]),
+      withSecondServer({}, 0, [{ ...order, key: `etcd.remove@${TWO}#{}` }]),
       true,
     ],
-    ['not for an agent', { ...whole, open: [{ ...order, change: hostIdOf('four') }] }, false],
+    ['not for an agent', { ...converged, open: [{ ...order, change: hostIdOf('four') }] }, false],
   ])('decides whether a server counts as being changed: %s', (_what, input, expected) => {
     expect(serverBeingChanged(input)?.server).toBe(expected ? TWO : undefined)
   })

@@ -1,4 +1,10 @@
-import { type HostId, type HostView, type PlanInput, STALE_AFTER, votes } from '@drover/protocol'
+import {
+  type HostId,
+  type HostView,
+  type PlannerInput,
+  STALE_AFTER_MS,
+  isVotingMember,
+} from '@drover/protocol'
 
 /** A server's status in the cluster's datastore. */
 export type Membership =
@@ -16,90 +22,97 @@ export type Membership =
   | 'silent'
 
 /** The part of the planner input that determines a server's membership. */
-export type Sight = Pick<PlanInput, 'now' | 'isPaced' | 'settled' | 'view' | 'open'>
+export type MembershipObservation = Pick<PlannerInput, 'now' | 'isPaced' | 'settled' | 'view' | 'open'>
 
 /** How long a host may be offline before the planner stops waiting. It may only have lost its connection. */
-const PATIENCE_MS = 60_000
+const OFFLINE_GRACE_MS = 60_000
 
 /** True once a host has been offline so long that its work in progress is no longer awaited. */
-export const isGivenUp = ({ now }: Pick<Sight, 'now'>, { online }: HostView): boolean =>
-  !online.value && now - online.seenAt >= PATIENCE_MS
+export const isOfflinePastGrace = (
+  { now }: Pick<MembershipObservation, 'now'>,
+  { online }: HostView,
+): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
 /**
  * An older report proves nothing about a vote. While a run changes members, each one reports four times a
  * second.
  */
-const isYoung = ({ now, isPaced }: Sight, { seenAt }: HostView): boolean =>
-  seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER.etcd : STALE_AFTER.host)
+const isVoteReportFresh = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
+  seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER_MS.etcd : STALE_AFTER_MS.host)
 
 /**
  * False for a server in an earlier incarnation than the first server. If it votes, it votes in another
  * cluster.
  */
-const isOfThisLife = ({ view, settled: { seed, incarnation } }: Sight, { own }: HostView): boolean => {
-  const life = Math.min(incarnation, view.hosts[seed]?.own.claim?.incarnation ?? incarnation)
-  return (own.claim?.incarnation ?? life) >= life
+const isInCurrentIncarnation = (
+  { view, settled: { seed, incarnation } }: MembershipObservation,
+  { own }: HostView,
+): boolean => {
+  const current = Math.min(incarnation, view.hosts[seed]?.own.claim?.incarnation ?? incarnation)
+  return (own.claim?.incarnation ?? current) >= current
 }
 
 const isRunning = ({ own: { k3s } }: HostView): boolean =>
   k3s !== null && (k3s.state === 'starting' || k3s.state === 'active')
 
-/**
- * True if the server's own report shows that it votes. On SQLite, the single server votes whenever k3s is up.
- */
-const saysItVotes = (sight: Sight, host: HostView): boolean => {
+/** True if the server's own report shows that it votes. On SQLite, the single server votes whenever k3s is up. */
+const reportsOwnVote = (observation: MembershipObservation, host: HostView): boolean => {
   const { k3s, etcd } = host.own
-  const datastore = k3s?.datastore ?? (sight.settled.etcd === undefined ? 'sqlite' : 'etcd')
-  const isVoting = datastore === 'sqlite' ? k3s?.state === 'active' : votes(etcd)
-  const isHeard = host.online.value && isYoung(sight, host)
-  return isHeard && isVoting && isRunning(host) && isOfThisLife(sight, host)
+  const datastore = k3s?.datastore ?? (observation.settled.etcd === undefined ? 'sqlite' : 'etcd')
+  const isVoting = datastore === 'sqlite' ? k3s?.state === 'active' : isVotingMember(etcd)
+  const isFresh = host.online.value && isVoteReportFresh(observation, host)
+  return isFresh && isVoting && isRunning(host) && isInCurrentIncarnation(observation, host)
 }
 
 /**
  * True if another member lists a new server as a voter. The new server's own etcd may take a dozen seconds
  * longer to respond.
  */
-const isSaidToVote = ({ online, own: { k3s, etcd }, heard }: HostView): boolean =>
+const isListedAsVoter = ({ online, own: { k3s, etcd }, heard }: HostView): boolean =>
   online.value && k3s?.state === 'starting' && !k3s.wasActive && etcd === 'none' && heard.listed === 'voter'
 
 /** True for a joiner that won't finish: it has been offline too long, or no longer has k3s. */
-const isLost = (sight: Sight, host: HostView): boolean =>
-  host.online.value ? host.own.k3s === null : isGivenUp(sight, host)
+const isStuckLearner = (observation: MembershipObservation, host: HostView): boolean =>
+  host.online.value ? host.own.k3s === null : isOfflinePastGrace(observation, host)
 
 /** A server that the voters don't list isn't a member, unless it is just being started. */
-const isBeingStarted = ({ open }: Sight, id: HostId, host: HostView): boolean =>
+const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostView): boolean =>
   host.heard.listed === undefined ||
   (host.online.value && open.some((order) => order.host === id && order.key.startsWith('k3s.start@')))
 
 /** Returns the membership of a server whose k3s has never been up in this incarnation. */
-const ofNewcomer = (sight: Sight, id: HostId, host: HostView): Membership => {
+const newServerMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {
   const { own, heard } = host
-  if (heard.listed === 'learner' && own.etcd !== 'unhealthy') return isLost(sight, host) ? 'lost' : 'joining'
+  if (heard.listed === 'learner' && own.etcd !== 'unhealthy')
+    return isStuckLearner(observation, host) ? 'lost' : 'joining'
   const isMember = own.etcd === 'unhealthy' || heard.listed === 'voter'
   if (isMember && own.k3s !== null) return isRunning(host) ? 'silent' : 'joining'
-  return isRunning(host) && isBeingStarted(sight, id, host) ? 'joining' : 'none'
+  return isRunning(host) && isBeingStarted(observation, id, host) ? 'joining' : 'none'
 }
 
 /**
  * Returns the membership of a server whose k3s has been up. It is a learner by its own report or, if it has
  * none, by the other members'.
  */
-const ofMember = (host: HostView): Membership => {
+const existingServerMembership = (host: HostView): Membership => {
   const { own, heard } = host
   if (!isRunning(host)) return 'stopped'
   return own.etcd === 'learner' || (own.etcd === 'none' && heard.listed === 'learner') ? 'joining' : 'silent'
 }
 
 /** True for a leaving server that etcd has removed. Its k3s may still run, but its vote isn't awaited. */
-const isOut = ({ settled: { leaving = [] } }: Sight, id: HostId, { heard }: HostView): boolean =>
-  heard.listed === 'none' && leaving.includes(id)
+const isRemovedFromEtcd = (
+  { settled: { leaving = [] } }: MembershipObservation,
+  id: HostId,
+  { heard }: HostView,
+): boolean => heard.listed === 'none' && leaving.includes(id)
 
 /** Determines a server's membership from its own report and those of the other members. */
-export const membershipOf = (sight: Sight, id: HostId): Membership => {
-  const host = sight.view.hosts[id]
-  if (host === undefined || isOut(sight, id, host)) return 'none'
-  if (saysItVotes(sight, host) || isSaidToVote(host)) return 'voter'
+export const membershipOf = (observation: MembershipObservation, id: HostId): Membership => {
+  const host = observation.view.hosts[id]
+  if (host === undefined || isRemovedFromEtcd(observation, id, host)) return 'none'
+  if (reportsOwnVote(observation, host) || isListedAsVoter(host)) return 'voter'
   const { k3s } = host.own
-  if (k3s !== null && k3s.incarnation !== sight.settled.incarnation) return 'none'
-  return k3s?.wasActive === true ? ofMember(host) : ofNewcomer(sight, id, host)
+  if (k3s !== null && k3s.incarnation !== observation.settled.incarnation) return 'none'
+  return k3s?.wasActive === true ? existingServerMembership(host) : newServerMembership(observation, id, host)
 }

@@ -1,12 +1,10 @@
-import { type HostId, type PlanInput, quorumOf, type RequestOf } from '@drover/protocol'
+import { type HostId, type PlannerInput, quorumOf, type RequestOf } from '@drover/protocol'
 import { isOnEtcd } from './datastore.ts'
-import { type Member, membersOf, seedOf } from './members.ts'
+import { type Member, membersOf, firstServerOf } from './members.ts'
 import { isReachable } from './facts.ts'
 
-/**
- * True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation.
- */
-export const isOlder = (input: PlanInput, { id, role, own: { claim } }: Member): boolean =>
+/** True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation. */
+export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
   isOnEtcd(input) &&
   role === 'server' &&
   id !== input.settled.seed &&
@@ -15,42 +13,45 @@ export const isOlder = (input: PlanInput, { id, role, own: { claim } }: Member):
   claim.incarnation < input.settled.incarnation
 
 /** Returns the servers that still belong to an earlier incarnation. */
-export const olderServers = (input: PlanInput): readonly Member[] =>
-  membersOf(input, 'server').filter((server) => isOlder(input, server))
+export const oldMembersOf = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').filter((server) => isOldMember(input, server))
 
 /**
  * True once the first server has started in the new incarnation. Servers that return after that join it one
  * by one.
  */
-export const isGoingOn = (input: PlanInput): boolean => {
-  const seed = seedOf(input)
-  return seed !== undefined && seed.membership !== 'none' && seed.membership !== 'stopped'
+export const hasRestoredClusterStarted = (input: PlannerInput): boolean => {
+  const firstServer = firstServerOf(input)
+  return (
+    firstServer !== undefined && firstServer.membership !== 'none' && firstServer.membership !== 'stopped'
+  )
 }
 
 /** Returns the servers that the operator declared permanently offline in a restore request. */
-export const leftOut = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
+export const hostsSkippedByRestore = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
   new Set(request?.params.without)
 
-/**
- * The unreachable members of the previous incarnation, and whether they could form its quorum on their own.
- */
-export type Absent = {
+/** The unreachable members of the previous incarnation, and whether they could form its quorum on their own. */
+export type UnreachableOldMembers = {
   readonly away: readonly Member[]
   readonly members: number
   readonly quorum: number
-  readonly mayGoOn: boolean
+  readonly couldFormQuorum: boolean
 }
 
 /**
  * Returns the unreachable servers that have data of the previous incarnation, except those declared
  * permanently offline.
  */
-export const absentOlder = (input: PlanInput, request: RequestOf<'restore'> | undefined): Absent => {
-  const left = leftOut(request)
-  const away = olderServers(input).filter((server) => !left.has(server.id) && !isReachable(input, server))
+export const unreachableOldMembersOf = (
+  input: PlannerInput,
+  request: RequestOf<'restore'> | undefined,
+): UnreachableOldMembers => {
+  const skipped = hostsSkippedByRestore(request)
+  const away = oldMembersOf(input).filter((server) => !skipped.has(server.id) && !isReachable(input, server))
   const members = membersOf(input, 'server').filter(
     ({ own: { claim } }) => claim?.cluster === input.spec.cluster,
   ).length
   const quorum = quorumOf(members)
-  return { away, members, quorum, mayGoOn: away.length >= quorum }
+  return { away, members, quorum, couldFormQuorum: away.length >= quorum }
 }

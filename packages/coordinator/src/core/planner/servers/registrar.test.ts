@@ -1,13 +1,19 @@
-import { type HostFacts, type HostId, type PlanInput, render, renderConfig } from '@drover/protocol'
+import {
+  type HostFacts,
+  type HostId,
+  type PlannerInput,
+  formatMessage,
+  renderK3sConfig,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
 import { joinUrl } from '../actions/host-config.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { planRound } from '../plan-cluster.ts'
 
 const SERVERS = ['one', 'two', 'three']
 const [ONE, TWO, THREE, FOUR] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three'), hostIdOf('four')]
@@ -15,8 +21,8 @@ const hosts = [...SERVERS, 'four'].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )
 const spec = buildSpec({ servers: { names: SERVERS }, agents: { names: ['four'] } })
-const bare = buildInput({ hosts, spec }).input
-const settled = settledInput(bare)
+const bare = buildPlannerInput({ hosts, spec }).input
+const resolved = convergedInput(bare)
 const url = (last: number): string => `https://10.0.0.${String(last)}:6443`
 
 /** Builds the facts of a host on which k3s hasn't run yet, with a join URL in its config. */
@@ -24,11 +30,11 @@ const prepared = (id: HostId, server: string): Partial<HostFacts> => ({
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   etcd: 'none',
   listed: 'none',
-  config: { text: renderConfig({ server }), overridden: {} },
-  claim: settledFacts(settled, id).claim,
+  config: { text: renderK3sConfig({ server }), overridden: {} },
+  claim: convergedFacts(resolved, id).claim,
 })
-const does = (input: PlanInput): readonly string[] =>
-  planCluster(input).actions.map(({ kind, why }) => `${kind} ${render(why)}`)
+const does = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(({ kind, why }) => `${kind} ${formatMessage(why)}`)
 
 describe('joinUrl', () => {
   it('points to the first server while no server votes, and is null for the first server', () => {
@@ -36,39 +42,39 @@ describe('joinUrl', () => {
   })
 
   it('gives the first server a join URL once another server votes, without a restart', () => {
-    const alone = withFacts(settled, { [ONE]: { config: { text: renderConfig({}), overridden: {} } } })
+    const alone = withFacts(resolved, { [ONE]: { config: { text: renderK3sConfig({}), overridden: {} } } })
     expect(joinUrl(alone, ONE)).toBe(url(12))
-    const text = settledFacts(settled, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
-    const without = withFacts(settled, { [ONE]: { config: { text, overridden: {} } } })
+    const text = convergedFacts(resolved, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
+    const without = withFacts(resolved, { [ONE]: { config: { text, overridden: {} } } })
     expect(does(without)).toEqual([
       `k3s.config if one ever loses its data, it rejoins through ${url(12)} instead of starting a second cluster; nothing restarts`,
     ])
   })
 
   it("keeps a joined host's URL even when that server is offline", () => {
-    const gone = withOffline(withOffline(settled, ONE), TWO)
+    const gone = withOffline(withOffline(resolved, ONE), TWO)
     expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(gone, id))).toEqual([
       url(12),
       url(11),
       url(11),
       url(11),
     ])
-    expect(planCluster(withOffline(settled, ONE))).toEqual({ actions: [], waits: [], findings: [] })
+    expect(planRound(withOffline(resolved, ONE))).toEqual({ actions: [], waits: [], findings: [] })
   })
 
   it("gives a host that hasn't joined a voting server, even if its config names another", () => {
-    const late = withFacts(withOffline(settled, ONE), {
+    const late = withFacts(withOffline(resolved, ONE), {
       [THREE]: prepared(THREE, url(11)),
       [FOUR]: { ...prepared(FOUR, url(11)), k3s: null },
     })
     expect([joinUrl(late, THREE), joinUrl(late, FOUR)]).toEqual([url(12), url(12)])
-    const back = withFacts(settled, { [FOUR]: prepared(FOUR, url(13)) })
+    const back = withFacts(resolved, { [FOUR]: prepared(FOUR, url(13)) })
     expect(joinUrl(back, FOUR)).toBe(url(13))
   })
 
   it('replaces the URL of a removed server without a restart', () => {
-    const { [ONE]: _one, ...roles } = settled.settled.roles
-    const fewer = { ...settled, settled: { ...settled.settled, roles, seed: TWO } }
+    const { [ONE]: _one, ...roles } = resolved.settled.roles
+    const fewer = { ...resolved, settled: { ...resolved.settled, roles, seed: TWO } }
     expect([joinUrl(fewer, TWO), joinUrl(fewer, THREE), joinUrl(fewer, FOUR)]).toEqual([
       url(13),
       url(12),
@@ -77,7 +83,7 @@ describe('joinUrl', () => {
     const claimed = withFacts(
       fewer,
       Object.fromEntries(
-        [TWO, THREE, FOUR].map((id) => [id, { claim: { ...settledFacts(settled, id).claim, seed: TWO } }]),
+        [TWO, THREE, FOUR].map((id) => [id, { claim: { ...convergedFacts(resolved, id).claim, seed: TWO } }]),
       ) as Record<HostId, Partial<HostFacts>>,
     )
     expect(does(claimed)).toContain(
@@ -86,8 +92,8 @@ describe('joinUrl', () => {
   })
 
   it('points to the only server on SQLite, which has no join URL itself', () => {
-    const sqlite = settledInput(
-      buildInput({
+    const sqlite = convergedInput(
+      buildPlannerInput({
         hosts: hosts.slice(0, 2),
         spec: buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } }),
       }).input,
@@ -97,36 +103,36 @@ describe('joinUrl', () => {
 })
 
 describe('with the first server offline', () => {
-  const gone = withOffline(settled, ONE)
-  const ask = (input: PlanInput, server?: HostId): PlanInput => ({
+  const gone = withOffline(resolved, ONE)
+  const ask = (input: PlannerInput, server?: HostId): PlannerInput => ({
     ...input,
     requests: [buildRequest('kubeconfig', server === undefined ? {} : { server })],
   })
-  const reads = (input: PlanInput): readonly unknown[] =>
-    planCluster(input).actions.map(({ host, params }) => [
+  const reads = (input: PlannerInput): readonly unknown[] =>
+    planRound(input).actions.map(({ host, params }) => [
       host,
       (params as { readonly server?: unknown }).server,
     ])
 
   it('waits for nothing, even when its Node is NotReady', () => {
-    expect(planCluster(withFacts(gone, { [ONE]: { node: 'notReady' } }))).toEqual({
+    expect(planRound(withFacts(gone, { [ONE]: { node: 'notReady' } }))).toEqual({
       actions: [],
       waits: [],
       findings: [],
     })
     expect(
-      planCluster(withFacts(settled, { [ONE]: { node: 'notReady' } })).waits.map(({ key }) => key),
+      planRound(withFacts(resolved, { [ONE]: { node: 'notReady' } })).waits.map(({ key }) => key),
     ).toEqual([`node@${ONE}`])
   })
 
   it('reads a kubeconfig from another server, with the usual API endpoint', () => {
-    expect(reads(ask(settled))).toEqual([[ONE, url(11)]])
+    expect(reads(ask(resolved))).toEqual([[ONE, url(11)]])
     expect(reads(ask(gone))).toEqual([[TWO, url(11)]])
   })
 
   it('reads from a requested server, and points the kubeconfig at it', () => {
     expect(reads(ask(gone, THREE))).toEqual([[THREE, url(13)]])
-    expect([reads(ask(gone, ONE)), planCluster(ask(gone, ONE)).waits.map(({ key }) => key)]).toEqual([
+    expect([reads(ask(gone, ONE)), planRound(ask(gone, ONE)).waits.map(({ key }) => key)]).toEqual([
       [],
       [`offline@${ONE}`],
     ])
@@ -142,12 +148,12 @@ describe('with the first server offline', () => {
     })
     expect(does(late)).toEqual(["k3s.config the settings on four don't match the spec"])
     const down = withFacts(late, {}, 'down')
-    expect(planCluster(down).waits.map(({ key }) => key)).toContain(`api@${TWO}`)
+    expect(planRound(down).waits.map(({ key }) => key)).toContain(`api@${TWO}`)
   })
 })
 
 describe('joining through the virtual IP', () => {
-  const withVip = (input: PlanInput): PlanInput => ({
+  const withVip = (input: PlannerInput): PlannerInput => ({
     ...input,
     spec: { ...spec, vip: { address: '10.0.0.50', by: 'keepalived' } },
   })
@@ -157,10 +163,10 @@ describe('joining through the virtual IP', () => {
   })
 
   it('keeps an agent on the virtual IP while the spec has one, and older agents on their server', () => {
-    const joined = withFacts(settled, {
-      [FOUR]: { config: { text: renderConfig({ server: url(50) }), overridden: {} } },
+    const joined = withFacts(resolved, {
+      [FOUR]: { config: { text: renderK3sConfig({ server: url(50) }), overridden: {} } },
     })
-    expect([withVip(joined), joined, withVip(settled)].map((input) => joinUrl(input, FOUR))).toEqual([
+    expect([withVip(joined), joined, withVip(resolved)].map((input) => joinUrl(input, FOUR))).toEqual([
       url(50),
       url(11),
       url(11),

@@ -1,37 +1,37 @@
-import type { Action, HostId, OpenOrder, PlanInput } from '@drover/protocol'
-import { isGivenUp, membershipOf } from './membership.ts'
+import type { Action, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
+import { isOfflinePastGrace, membershipOf } from './membership.ts'
 
 /** Returns the server that an action or order changes, or null if it changes none. */
 export const changedServer = (
-  { settled }: Pick<PlanInput, 'settled'>,
+  { settled: resolved }: Pick<PlannerInput, 'settled'>,
   { change }: Pick<Action, 'change'>,
-): HostId | null => (change !== null && settled.roles[change] === 'server' ? change : null)
+): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
 
 /** Orders that remove a member. The member's vote doesn't show that they have finished. */
-const TAKES_OUT = /^(?:etcd\.remove|node\.delete)@/
+const REMOVAL_KEYS = /^(?:etcd\.remove|node\.delete)@/
 
 /**
  * A join is over once the new member votes, even with open orders, or once its host has been offline for a
  * while without joining. A restarting server keeps voting until it stops, so only its order shows when it is
  * done.
  */
-const isJoinOver = (input: PlanInput, { key, class: stepClass }: OpenOrder, server: HostId): boolean => {
+const isJoinOver = (input: PlannerInput, { key, class: stepClass }: OpenOrder, server: HostId): boolean => {
   const host = input.view.hosts[server]
   if (stepClass !== 'membership' || host === undefined) return false
   const membership = membershipOf(input, server)
   const isRestart = key.startsWith('k3s.start@') && host.own.k3s?.wasActive === true
-  if (membership === 'voter') return !isRestart && !TAKES_OUT.test(key)
-  return membership === 'none' && host.heard.listed === 'none' && isGivenUp(input, host)
+  if (membership === 'voter') return !isRestart && !REMOVAL_KEYS.test(key)
+  return membership === 'none' && host.heard.listed === 'none' && isOfflinePastGrace(input, host)
 }
 
 /**
  * A server that an order in flight changes. `isJoining` means that its start and promotion count as one
  * change.
  */
-export type BeingChanged = { readonly server: HostId; readonly isJoining: boolean }
+export type ServerChangeInFlight = { readonly server: HostId; readonly isJoining: boolean }
 
 /** Returns the server that is being changed now, or null. No other server may change until it is done. */
-export const serverBeingChanged = (input: PlanInput): BeingChanged | null => {
+export const serverBeingChanged = (input: PlannerInput): ServerChangeInFlight | null => {
   for (const order of input.open) {
     const server = changedServer(input, order)
     if (server !== null && !isJoinOver(input, order, server))

@@ -1,25 +1,27 @@
-import { type HostId, type PlanInput, votes } from '@drover/protocol'
+import { type HostId, type PlannerInput, isVotingMember } from '@drover/protocol'
 import { isOnEtcd } from './datastore.ts'
-import { serversInTurn } from './in-turn.ts'
-import { isLeaving, type Member, seedOf } from './members.ts'
+import { serversInJoinOrder } from './in-turn.ts'
+import { isLeaving, type Member, firstServerOf } from './members.ts'
 
 /**
  * Returns the servers that can take a snapshot now, best first. On SQLite that is the first server, reachable
  * or not. On etcd it is every voter, with the leader last because it is the busiest.
  */
-export const snapshotServers = (input: PlanInput): readonly Member[] => {
-  const seed = seedOf(input)
-  if (!isOnEtcd(input)) return seed === undefined ? [] : [seed]
+export const snapshotServers = (input: PlannerInput): readonly Member[] => {
+  const firstServer = firstServerOf(input)
+  if (!isOnEtcd(input)) return firstServer === undefined ? [] : [firstServer]
   const leader = input.view.facts.leader?.value ?? null
-  const able = serversInTurn(input).filter(({ membership, own }) => membership === 'voter' && votes(own.etcd))
-  return [...able.filter(({ id }) => id !== leader), ...able.filter(({ id }) => id === leader)]
+  const voters = serversInJoinOrder(input).filter(
+    ({ membership, own }) => membership === 'voter' && isVotingMember(own.etcd),
+  )
+  return [...voters.filter(({ id }) => id !== leader), ...voters.filter(({ id }) => id === leader)]
 }
 
 /** Returns a server's zero-based index among the remaining servers, in join order. */
-export const placeOf = (input: PlanInput, id: HostId): number =>
+export const serverIndexOf = (input: PlannerInput, id: HostId): number =>
   Math.max(
     0,
-    serversInTurn(input)
+    serversInJoinOrder(input)
       .filter((server) => !isLeaving(input, server.id))
       .findIndex((server) => server.id === id),
   )

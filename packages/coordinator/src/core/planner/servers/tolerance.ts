@@ -1,23 +1,23 @@
-import { type HostId, type PlanInput, quorumOf } from '@drover/protocol'
+import { type HostId, type PlannerInput, quorumOf } from '@drover/protocol'
 import type { Membership } from './membership.ts'
 import { type Member, membersOf } from './members.ts'
 
 /** How many servers run, how many vote, and how many may fail before the API goes down. */
-export type Tolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
+export type FaultTolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
 
 /** A server that holds data counts towards quorum even while it is down, as long as etcd lists it. */
 const HOLDS_DATA: readonly Membership[] = ['voter', 'silent', 'stopped']
 
 /** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
-export const holdersOf = (input: PlanInput): readonly Member[] =>
+export const quorumMembersOf = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter(
     ({ membership, heard }) => HOLDS_DATA.includes(membership) || heard.listed === 'voter',
   )
 
 /** The cluster tolerates as many failures as it has voters beyond quorum. A single server tolerates none. */
-export const toleranceOf = (input: PlanInput): Tolerance => {
+export const faultToleranceOf = (input: PlannerInput): FaultTolerance => {
   const servers = membersOf(input, 'server')
-  const holders = holdersOf(input).length
+  const holders = quorumMembersOf(input).length
   const voters = servers.filter(({ membership }) => membership === 'voter').length
   return {
     members: servers.filter(({ own }) => own.k3s?.state === 'active').length,
@@ -30,9 +30,9 @@ export const toleranceOf = (input: PlanInput): Tolerance => {
  * Returns the servers that hold data but aren't reported as voting. Empty if the other servers have no quorum
  * without them.
  */
-export const votelessOf = (input: PlanInput): ReadonlySet<HostId> => {
-  const holders = holdersOf(input)
-  const voteless = holders.filter(({ membership }) => membership !== 'voter')
-  const isEnough = holders.length - voteless.length >= quorumOf(holders.length)
-  return new Set(isEnough ? voteless.map(({ id }) => id) : [])
+export const nonVotersOf = (input: PlannerInput): ReadonlySet<HostId> => {
+  const holders = quorumMembersOf(input)
+  const nonVoters = holders.filter(({ membership }) => membership !== 'voter')
+  const hasQuorum = holders.length - nonVoters.length >= quorumOf(holders.length)
+  return new Set(hasQuorum ? nonVoters.map(({ id }) => id) : [])
 }

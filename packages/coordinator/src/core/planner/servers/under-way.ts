@@ -1,11 +1,11 @@
-import type { HostId, OpenOrder, PlanInput } from '@drover/protocol'
+import type { HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 
 /** True while a host has an order that starts k3s, or hasn't reported since that order. */
-export const isStarting = ({ open }: Pick<PlanInput, 'open'>, id: HostId): boolean =>
+export const hasStartOrder = ({ open }: Pick<PlannerInput, 'open'>, id: HostId): boolean =>
   open.some(({ host, key }) => host === id && key.startsWith('k3s.start@'))
 
 /** Returns the in-flight order that drains a host, if the server executing it is online. */
-export const drainOf = ({ open, view }: PlanInput, id: HostId): OpenOrder | undefined =>
+export const drainOrderOf = ({ open, view }: PlannerInput, id: HostId): OpenOrder | undefined =>
   open.find(
     ({ key, host, change, endedAt }) =>
       key.startsWith('node.drain@') &&
@@ -15,6 +15,6 @@ export const drainOf = ({ open, view }: PlanInput, id: HostId): OpenOrder | unde
   )
 
 /** True while a connected host has an order that writes its k3s settings, or hasn't reported since that order. */
-export const isBeingConfigured = ({ open, view }: PlanInput, id: HostId): boolean =>
+export const isBeingConfigured = ({ open, view }: PlannerInput, id: HostId): boolean =>
   view.hosts[id]?.online.value === true &&
   open.some(({ host, key }) => host === id && key.startsWith('k3s.config@'))

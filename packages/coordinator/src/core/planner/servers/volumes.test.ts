@@ -1,7 +1,7 @@
-import type { HostTraits, Lost } from '@drover/protocol'
+import type { HostTraits, LostHost } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { describe, expect, it } from 'vitest'
-import { isSpared, volumesText } from './volumes.ts'
+import { isSparedForVolumes, formatVolumes } from './volumes.ts'
 
 const ONE = { count: 1, names: ['shop/db'] }
 const NONE = { count: 0, names: [] }
@@ -12,15 +12,15 @@ describe('formatVolumes', () => {
     [{ count: 5, names: ['a', 'b', 'c', 'd', 'e'] }, 'a, b, c, d, e'],
     [{ count: 40, names: ['a', 'b', 'c', 'd', 'e', 'f'] }, 'a, b, c, d, e and 35 more'],
     [undefined, "it hasn't said which it has"],
-  ])('formats %j', (volumes, text) => expect(volumesText(volumes)).toBe(text))
+  ])('formats %j', (volumes, text) => expect(formatVolumes(volumes)).toBe(text))
 })
 
 describe('isSparedForVolumes', () => {
   /** The host and its inventory were last seen at time 100. */
-  const isSparedWith = (volumes: HostTraits['volumes'], lost?: Partial<Lost>, online = true): boolean => {
+  const isSparedWith = (volumes: HostTraits['volumes'], lost?: Partial<LostHost>, online = true): boolean => {
     const traits = volumes === undefined ? {} : { volumes }
     const host = buildHost({ name: 'one', now: 100, online, measured: { traits } })
-    return isSpared(host, { role: 'server', at: 50, unasked: true, ...lost })
+    return isSparedForVolumes(host, { role: 'server', at: 50, unasked: true, ...lost })
   }
 
   it('spares an automatically replaced host that came back with volumes', () => {
@@ -36,6 +36,6 @@ describe('isSparedForVolumes', () => {
 
   it("doesn't spare a host that the operator declared lost", () => {
     const host = buildHost({ name: 'one', now: 100, measured: { traits: { volumes: ONE } } })
-    expect(isSpared(host, { role: 'server', at: 50 })).toBe(false)
+    expect(isSparedForVolumes(host, { role: 'server', at: 50 })).toBe(false)
   })
 })

@@ -1,25 +1,34 @@
-import { type HostTraits, type HostView, K3S, type Lost, render, say } from '@drover/protocol'
+import {
+  type HostTraits,
+  type HostView,
+  K3S_LAYOUT,
+  type LostHost,
+  formatMessage,
+  createMessage,
+} from '@drover/protocol'
 
 type Volumes = NonNullable<HostTraits['volumes']>
 
 /** The directory where k3s stores local-path volumes. */
-export const VOLUMES_FOLDER = `${K3S.data}/storage`
+export const LOCAL_VOLUMES_DIR = `${K3S_LAYOUT.data}/storage`
 
 /** How many volumes a message lists by name. */
-const NAMED = 5
+const MAX_LISTED = 5
 
 /** Formats a host's volumes for a message. `undefined` means that the host hasn't reported them. */
-export const volumesText = (volumes: Volumes | undefined): string => {
-  if (volumes === undefined) return render(say('volumes.untold'))
-  const names = volumes.names.slice(0, NAMED)
+export const formatVolumes = (volumes: Volumes | undefined): string => {
+  if (volumes === undefined) return formatMessage(createMessage('volumes.untold'))
+  const names = volumes.names.slice(0, MAX_LISTED)
   const more = volumes.count - names.length
-  return more > 0 ? render(say('volumes.more', { names: names.join(', '), more })) : names.join(', ')
+  return more > 0
+    ? formatMessage(createMessage('volumes.more', { names: names.join(', '), more }))
+    : names.join(', ')
 }
 
 /** Returns the volumes that a host has reported since it was declared lost, or undefined if it hasn't yet. */
-export const volumesSince = (
+export const volumesReportedSinceLoss = (
   { measured }: Pick<HostView, 'measured'>,
-  { at }: Pick<Lost, 'at'>,
+  { at }: Pick<LostHost, 'at'>,
 ): Volumes | undefined =>
   measured !== undefined && measured.seenAt > at ? measured.value.traits?.volumes : undefined
 
@@ -27,5 +36,5 @@ export const volumesSince = (
  * True for a host that came back after being replaced automatically, unless it is known to have no volumes.
  * Their data exists nowhere else, and no operator agreed to delete it.
  */
-export const isSpared = (host: HostView | undefined, lost: Lost | undefined): boolean =>
-  host?.online.value === true && lost?.unasked === true && volumesSince(host, lost)?.count !== 0
+export const isSparedForVolumes = (host: HostView | undefined, lost: LostHost | undefined): boolean =>
+  host?.online.value === true && lost?.unasked === true && volumesReportedSinceLoss(host, lost)?.count !== 0

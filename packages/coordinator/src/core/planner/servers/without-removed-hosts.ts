@@ -1,43 +1,46 @@
-import type { HostId, PlanInput, Settled } from '@drover/protocol'
+import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
-import { hasFirewall, holdsAnything } from './left-on-host.ts'
+import { hasDroverFirewall, hasClusterFiles } from './left-on-host.ts'
 
 /**
  * True once a leaving host has nothing of the cluster left, and the cluster has nothing of the host, as far
  * as is known.
  */
-const hasLeft = (input: PlanInput, member: Member): boolean => {
+const hasLeft = (input: PlannerInput, member: Member): boolean => {
   const { node, listed = 'none' } = member.heard
   const isOut = node === 'absent' && listed === 'none'
   return (
-    isLeaving(input, member.id) && isOut && !holdsAnything(member, input.spec.cluster) && !hasFirewall(member)
+    isLeaving(input, member.id) &&
+    isOut &&
+    !hasClusterFiles(member, input.spec.cluster) &&
+    !hasDroverFirewall(member)
   )
 }
 
 /** Other caches are keyed by the resolved config's identity, so the same result must be the same object. */
-const KNOWN = new WeakMap<Settled, Map<string, Settled>>()
+const CACHE = new WeakMap<ResolvedConfig, Map<string, ResolvedConfig>>()
 
-type Gone = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
+type RemovedHosts = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
 
-const drop = (settled: Settled, { gone, cleaned }: Gone): Settled => {
-  const { leaving = [], lost = {}, roles, node, ...rest } = settled
+const drop = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): ResolvedConfig => {
+  const { leaving = [], lost = {}, roles, node, ...rest } = resolved
   const without = <T>(of: Readonly<Record<HostId, T>>): Readonly<Record<HostId, T>> =>
     Object.fromEntries(Object.entries(of).filter(([id]) => !gone.includes(id as HostId))) as Readonly<
       Record<HostId, T>
     >
   const left = leaving.filter((id) => !gone.includes(id))
-  const away = Object.entries(lost).filter(([id]) => !cleaned.includes(id as HostId))
+  const stillLost = Object.entries(lost).filter(([id]) => !cleaned.includes(id as HostId))
   return {
     ...rest,
     roles: without(roles),
     node: without(node),
     ...(left.length === 0 ? {} : { leaving: left }),
-    ...(away.length === 0 ? {} : { lost: Object.fromEntries(away) }),
+    ...(stillLost.length === 0 ? {} : { lost: Object.fromEntries(stillLost) }),
   }
 }
 
 /** Returns the resolved config without the hosts that have left. The same hosts give the same object. */
-export const settledWithoutRemoved = (input: PlanInput): Settled => {
+export const resolvedWithoutRemovedHosts = (input: PlannerInput): ResolvedConfig => {
   if (input.settled.leaving === undefined) return input.settled
   const gone = membersOf(input)
     .filter((member) => hasLeft(input, member))
@@ -45,16 +48,16 @@ export const settledWithoutRemoved = (input: PlanInput): Settled => {
   if (gone.length === 0) return input.settled
   // A lost host is forgotten only after it has come back and been cleaned up.
   const cleaned = gone.filter((id) => input.view.hosts[id]?.online.value === true)
-  const known = KNOWN.get(input.settled) ?? new Map<string, Settled>()
-  KNOWN.set(input.settled, known)
+  const cached = CACHE.get(input.settled) ?? new Map<string, ResolvedConfig>()
+  CACHE.set(input.settled, cached)
   const key = `${gone.join()} ${cleaned.join()}`
-  const made = known.get(key) ?? drop(input.settled, { gone, cleaned })
-  known.set(key, made)
+  const made = cached.get(key) ?? drop(input.settled, { gone, cleaned })
+  cached.set(key, made)
   return made
 }
 
 /** Returns the planner input without the hosts that have left the cluster. */
-export const withoutRemovedHosts = (input: PlanInput): PlanInput => {
-  const settled = settledWithoutRemoved(input)
-  return settled === input.settled ? input : { ...input, settled }
+export const withoutRemovedHosts = (input: PlannerInput): PlannerInput => {
+  const resolved = resolvedWithoutRemovedHosts(input)
+  return resolved === input.settled ? input : { ...input, settled: resolved }
 }

@@ -1,4 +1,4 @@
-import { type Address, render } from '@drover/protocol'
+import { type Address, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { describe, expect, it } from 'vitest'
 import { chooseAddress, type ChosenAddress } from './address.ts'
@@ -16,7 +16,7 @@ describe('chooseAddress', () => {
       { ...lan, ip: '10.0.0.30', dynamic: true, source: route },
     ])
     expect(found?.ip).toBe('10.0.0.30')
-    expect(found === null ? '' : render(found.why)).toBe(
+    expect(found === null ? '' : formatMessage(found.why)).toBe(
       `one uses 10.0.0.30 on eth0, from which it reaches the others (${route})`,
     )
   })

@@ -1,70 +1,78 @@
 import {
   type Address,
-  holds,
+  cidrContains,
   type HostView,
-  type Measured,
+  type HostMeasurements,
   parseAddress,
   parseCidr,
-  ROUTE,
-  type Said,
-  say,
+  FALLBACK_ROUTE,
+  type Message,
+  createMessage,
 } from '@drover/protocol'
 
 /** The address chosen for a node, with its interface and the reason for the choice. */
-export type ChosenAddress = { readonly ip: string; readonly iface: string; readonly why: Said }
+export type ChosenAddress = { readonly ip: string; readonly iface: string; readonly why: Message }
 
 /** The criteria for a node address: the spec's network (a CIDR or interface) and the pods' IP family. */
-export type Wanted = { readonly network: string | undefined; readonly family: 4 | 6 }
+export type AddressCriteria = { readonly network: string | undefined; readonly family: 4 | 6 }
 
-type Networks = Pick<Measured, 'addresses' | 'defaultInterface'>
+type Networks = Pick<HostMeasurements, 'addresses' | 'defaultInterface'>
 
 /** Link-local, loopback and unspecified addresses can't identify a host to others. */
 const isGlobal = ({ ip }: Address): boolean => !/^(?:127\.|169\.254\.|0\.|fe80:|::1$|::$)/i.test(ip)
 
 /** Excludes the addresses of k3s's bridges and tunnels, and of the link for Drover's default route. */
 const isOwn = ({ iface }: Address): boolean =>
-  iface !== ROUTE.link && !/^(?:cni|flannel|kube-|veth|docker)/.test(iface)
+  iface !== FALLBACK_ROUTE.link && !/^(?:cni|flannel|kube-|veth|docker)/.test(iface)
 
 /** Sorts static addresses before dynamic ones, then lower ones first, so that the choice is stable. */
-const steady = (a: Address, b: Address): number => {
+const byStability = (a: Address, b: Address): number => {
   if (a.dynamic !== b.dynamic) return a.dynamic ? 1 : -1
   const [left, right] = [parseAddress(a.ip)?.value ?? 0n, parseAddress(b.ip)?.value ?? 0n]
   return left < right ? -1 : 1
 }
 
-const outside = (
+const outsideNetworkReason = (
   { ip, iface }: Address,
   network: string | undefined,
   { defaultInterface }: Networks,
-): Said | null => {
-  if (network === undefined) return iface === defaultInterface ? null : say('unfit.route')
+): Message | null => {
+  if (network === undefined) return iface === defaultInterface ? null : createMessage('unfit.route')
   const cidr = parseCidr(network)
-  return (cidr === null ? iface === network : holds(cidr, ip)) ? null : say('unfit.network', { network })
+  return (cidr === null ? iface === network : cidrContains(cidr, ip))
+    ? null
+    : createMessage('unfit.network', { network })
 }
 
 /**
  * Rejects addresses that the kernel marks as transient, and those it never sends from, which are floating and
  * may move to another host. Older Drover agents report neither.
  */
-const unfit = (address: Address, { network, family }: Wanted, host: Networks): Said | null => {
-  if (parseAddress(address.ip)?.family !== family) return say('unfit.family', { family })
-  if (address.passing !== undefined) return say('unfit.passing', { how: address.passing })
-  return address.source === null ? say('unfit.floating') : outside(address, network, host)
+const unsuitableReason = (
+  address: Address,
+  { network, family }: AddressCriteria,
+  host: Networks,
+): Message | null => {
+  if (parseAddress(address.ip)?.family !== family) return createMessage('unfit.family', { family })
+  if (address.passing !== undefined) return createMessage('unfit.passing', { how: address.passing })
+  return address.source === null
+    ? createMessage('unfit.floating')
+    : outsideNetworkReason(address, network, host)
 }
 
 /** Returns a host's candidate node addresses, best first, each with the reason if it is unsuitable. */
-export const weighAddresses = (
+export const rankAddresses = (
   host: Networks,
-  wanted: Wanted,
-): readonly (Address & { readonly against: Said | null })[] =>
+  wanted: AddressCriteria,
+): readonly (Address & { readonly rejection: Message | null })[] =>
   host.addresses
     .filter((address) => isGlobal(address) && isOwn(address))
-    .toSorted(steady)
-    .map((address) => ({ ...address, against: unfit(address, wanted, host) }))
+    .toSorted(byStability)
+    .map((address) => ({ ...address, rejection: unsuitableReason(address, wanted, host) }))
 
 /** Lists a host's candidate addresses briefly, for a message. */
-export const addressesText = (host: Networks): string => {
-  const all = weighAddresses(host, { network: undefined, family: 4 }).map(
+export const formatAddresses = (host: Networks): string => {
+  const all = rankAddresses(host, { network: undefined, family: 4 }).map(
     ({ ip, iface }) => `${ip} on ${iface}`,
   )
   return [...all.slice(0, 4), ...(all.length > 4 ? ['…'] : [])].join(', ') || 'none'
@@ -74,18 +82,21 @@ export const addressesText = (host: Networks): string => {
  * Picks a host's node address: in the spec's network, on the spec's interface, or else on the default route's
  * interface. Returns null if none fits.
  */
-export const chooseAddress = (host: HostView, wanted: Wanted): ChosenAddress | null => {
+export const chooseAddress = (host: HostView, wanted: AddressCriteria): ChosenAddress | null => {
   const measured = host.measured?.value
-  const found = measured && weighAddresses(measured, wanted).find(({ against }) => against === null)
+  const found = measured && rankAddresses(measured, wanted).find(({ rejection: against }) => against === null)
   if (measured === undefined || found === undefined) return null
   const [{ ip, iface }, { network }] = [found, wanted]
   const args = { host: host.name, ip, iface }
   if (typeof found.source === 'string')
-    return { ip, iface, why: say('address.source', { ...args, evidence: found.source }) }
-  if (network !== undefined) return { ip, iface, why: say('address.spec', { ...args, network }) }
+    return { ip, iface, why: createMessage('address.source', { ...args, evidence: found.source }) }
+  if (network !== undefined) return { ip, iface, why: createMessage('address.spec', { ...args, network }) }
   return {
     ip,
     iface,
-    why: say('address.default', { ...args, evidence: measured.defaultEvidence ?? `default dev ${iface}` }),
+    why: createMessage('address.default', {
+      ...args,
+      evidence: measured.defaultEvidence ?? `default dev ${iface}`,
+    }),
   }
 }

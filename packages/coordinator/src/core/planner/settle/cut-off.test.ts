@@ -1,13 +1,13 @@
-import { type Measured, render } from '@drover/protocol'
+import { type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { ARTIFACTS, buildView } from '@drover/test/kit/builders/plan-input.ts'
+import { TEST_ARTIFACTS, buildView } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { settle } from './settle.ts'
-import type { Caller } from './settle-input.ts'
+import { resolveConfig } from './settle.ts'
+import type { HostConnection } from './settle-input.ts'
 
-const address = (iface: string, ip: string): Measured['addresses'][number] => ({
+const address = (iface: string, ip: string): HostMeasurements['addresses'][number] => ({
   iface,
   ip,
   prefix: 24,
@@ -18,27 +18,27 @@ const one = buildHost({
   measured: { addresses: [address('eth0', '10.0.0.11'), address('wg0', '10.9.0.1')] },
 })
 const hosts = [one, buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } })]
-const caller = (name: string, ip: string, online = true): Caller => ({
+const caller = (name: string, ip: string, online = true): HostConnection => ({
   id: hostIdOf(name),
   name,
   address: ip,
   online,
 })
 
-const found = (callers: readonly Caller[], firewall = {}, at = '10.0.0.11'): readonly string[] =>
-  settle({
+const found = (callers: readonly HostConnection[], firewall = {}, at = '10.0.0.11'): readonly string[] =>
+  resolveConfig({
     now: 0,
     view: buildView('home', hosts),
     requests: [],
     open: [],
     waiting: {},
     incarnation: 1,
-    artifacts: ARTIFACTS,
+    artifacts: TEST_ARTIFACTS,
     previous: null,
     spec: buildSpec({ firewall: { admins: ['198.51.100.0/24'], ...firewall } }),
     coordinator: { addresses: [at], port: 8443 },
     callers,
-  }).findings.map(({ level, said }) => `${level} ${render(said)}`)
+  }).findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 
 const NOTE = expect.stringMatching(/^note the coordinator runs on one/) as string
 

@@ -4,14 +4,19 @@ import {
   type HostView,
   parseCidr,
   renderAddress,
-  say,
-  type Settled,
+  createMessage,
+  type ResolvedConfig,
 } from '@drover/protocol'
-import { type Announced, announcedIn, poolOf, poolsMeet } from '../../spec/pool.ts'
+import {
+  type AnnouncedAddresses,
+  announcedAddressesOf,
+  parseAddressPool,
+  poolsOverlap,
+} from '../../spec/pool.ts'
 import { finding } from '../findings/finding.ts'
-import type { SettleInput } from './settle-input.ts'
+import type { ResolveInput } from './settle-input.ts'
 
-const inCloud = (hosts: readonly HostView[], { what, text }: Announced): readonly Finding[] =>
+const checkCloud = (hosts: readonly HostView[], { what, text }: AnnouncedAddresses): readonly Finding[] =>
   hosts.flatMap(({ name: host, measured }) => {
     const cloud = measured?.value.traits?.cloud
     return cloud === undefined
@@ -19,17 +24,20 @@ const inCloud = (hosts: readonly HostView[], { what, text }: Announced): readonl
       : [
           finding(
             'fatal',
-            say(what === 'vip' ? 'finding.vip-cloud' : 'finding.pool-cloud', { text, host, cloud }),
+            createMessage(what === 'vip' ? 'finding.vip-cloud' : 'finding.pool-cloud', { text, host, cloud }),
           ),
         ]
   })
 
-const givenOut = (hosts: readonly HostView[], { what, text, pool }: Announced): readonly Finding[] =>
+const checkDhcpRanges = (
+  hosts: readonly HostView[],
+  { what, text, pool }: AnnouncedAddresses,
+): readonly Finding[] =>
   hosts.flatMap(({ name: host, measured }) =>
     (measured?.value.traits?.dhcpRanges ?? []).flatMap((range) => {
-      const given = poolOf(range)
-      return given !== null && poolsMeet(given, pool)
-        ? [finding('fatal', say('finding.dhcp-range', { what, text, host, range }))]
+      const dhcpRange = parseAddressPool(range)
+      return dhcpRange !== null && poolsOverlap(dhcpRange, pool)
+        ? [finding('fatal', createMessage('finding.dhcp-range', { what, text, host, range }))]
         : []
     }),
   )
@@ -38,7 +46,10 @@ const givenOut = (hosts: readonly HostView[], { what, text, pool }: Announced): 
  * Hosts know only their own leases, not the router's DHCP range, and a lease may be a reservation outside
  * that range.
  */
-const amongLeases = (hosts: readonly HostView[], { what, text, pool }: Announced): readonly Finding[] => {
+const checkDhcpLeases = (
+  hosts: readonly HostView[],
+  { what, text, pool }: AnnouncedAddresses,
+): readonly Finding[] => {
   const leases = hosts
     .flatMap(({ measured }) => measured?.value.addresses.filter(({ dynamic }) => dynamic) ?? [])
     .flatMap(({ ip, prefix }) => parseCidr(`${ip}/${String(prefix)}`) ?? [])
@@ -49,7 +60,7 @@ const amongLeases = (hosts: readonly HostView[], { what, text, pool }: Announced
   return [
     finding(
       'asks',
-      say('finding.dhcp-between', {
+      createMessage('finding.dhcp-between', {
         what,
         text,
         below: renderAddress(4, below.address),
@@ -63,19 +74,22 @@ const amongLeases = (hosts: readonly HostView[], { what, text, pool }: Announced
  * Checks a new virtual IP or load balancer pool: a cloud network may ignore ARP for it, or DHCP may assign it
  * to others. Existing addresses aren't checked again, because that would block repairs.
  */
-export const findAnnounced = (
-  { spec, approved, view }: SettleInput,
-  { roles }: Settled,
+export const checkAnnouncedAddresses = (
+  { spec, approved, view }: ResolveInput,
+  { roles }: ResolvedConfig,
 ): readonly Finding[] => {
-  const before = announcedIn(approved ?? {}).map(({ text }) => text)
-  const hostsOf = (isOne: (role: string) => boolean): readonly HostView[] =>
-    Object.entries(roles).flatMap(([id, role]) => (isOne(role) ? (view.hosts[id as HostId] ?? []) : []))
+  const before = announcedAddressesOf(approved ?? {}).map(({ text }) => text)
+  const hostsOf = (matches: (role: string) => boolean): readonly HostView[] =>
+    Object.entries(roles).flatMap(([id, role]) => (matches(role) ? (view.hosts[id as HostId] ?? []) : []))
   // Only the cluster's own hosts are checked. Others may be at other sites, in networks with the same address
   // ranges.
   const [servers, members] = [hostsOf((role) => role === 'server'), hostsOf(() => true)]
-  return announcedIn(spec)
+  return announcedAddressesOf(spec)
     .filter(({ text }) => !before.includes(text))
     .flatMap((one) =>
-      [...inCloud(servers, one), ...givenOut(members, one), ...amongLeases(members, one)].slice(0, 1),
+      [...checkCloud(servers, one), ...checkDhcpRanges(members, one), ...checkDhcpLeases(members, one)].slice(
+        0,
+        1,
+      ),
     )
 }

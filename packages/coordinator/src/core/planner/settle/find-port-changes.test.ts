@@ -1,24 +1,24 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { findPortChanges } from './find-port-changes.ts'
+import { checkPortChanges } from './find-port-changes.ts'
 
 const roles = { [hostIdOf('one')]: 'server', [hostIdOf('two')]: 'agent' } as const
 const specOf = (more: object) => buildSpec({ firewall: { admins: ['10.0.0.0/24'], ...more } })
-const said = (before: object, now: object): readonly string[] =>
-  findPortChanges({ approved: specOf(before), spec: specOf(now) }, { roles }).map((found) =>
-    render(found.said).replace(/ \(.*/, ''),
+const messagesFor = (before: object, now: object): readonly string[] =>
+  checkPortChanges({ approved: specOf(before), spec: specOf(now) }, { roles }).map((found) =>
+    formatMessage(found.said).replace(/ \(.*/, ''),
   )
 const WEB = { expose: [{ ports: [80, 443], to: 'anyone' }] }
 
 it('reports nothing when the same ports are written differently', () => {
-  expect(said(WEB, { expose: [{ ports: ['ingress'], to: 'anyone' }] })).toEqual([])
+  expect(messagesFor(WEB, { expose: [{ ports: ['ingress'], to: 'anyone' }] })).toEqual([])
 })
 
 it('reports which ports close and open, on which hosts and to which sources', () => {
   expect(
-    said(WEB, {
+    messagesFor(WEB, {
       admins: ['10.1.0.0/24'],
       expose: [
         { ports: [443], to: 'anyone' },

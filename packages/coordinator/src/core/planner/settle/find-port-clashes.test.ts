@@ -1,15 +1,15 @@
-import { type AddonSpec, render } from '@drover/protocol'
+import { type AddonSpec, formatMessage } from '@drover/protocol'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { findPortClashes } from './find-port-clashes.ts'
+import { checkHostPortConflicts } from './find-port-clashes.ts'
 
 const own = (kind: string, spec: object): AddonSpec => ({
   name: 'apps',
   manifest: JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'web' }, spec }),
 })
 const found = (...addons: AddonSpec[]): readonly string[] =>
-  findPortClashes({ spec: buildSpec({ addons, options: {} }) }).map(
-    ({ level, said }) => `${level}: ${render(said)}`,
+  checkHostPortConflicts({ spec: buildSpec({ addons, options: {} }) }).map(
+    ({ level, said: message }) => `${level}: ${formatMessage(message)}`,
   )
 const SERVICE = own('Service', {
   type: 'LoadBalancer',
@@ -40,8 +40,8 @@ it('makes a host port conflict fatal only when both workloads run on every host'
 
 it('ignores a port conflict that the approved spec already has', () => {
   const spec = buildSpec({ addons: [{ name: 'traefik' }, SERVICE], options: {} })
-  expect(findPortClashes({ spec, approved: spec })).toEqual([])
-  expect(findPortClashes({ spec, approved: buildSpec({}) })).toHaveLength(1)
+  expect(checkHostPortConflicts({ spec, approved: spec })).toEqual([])
+  expect(checkHostPortConflicts({ spec, approved: buildSpec({}) })).toHaveLength(1)
 })
 
 it('reports only the first 20 of a thousand port conflicts', () => {

@@ -1,9 +1,9 @@
-import { BARE_FACTS, type ClusterSpec, type HostView, render } from '@drover/protocol'
-import { BARE, buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { DEFAULT_OWN_FACTS, type ClusterSpec, type HostView, formatMessage } from '@drover/protocol'
+import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { settle } from './settle.ts'
+import { resolveConfig } from './settle.ts'
 
 const specWith = (address: string): ClusterSpec =>
   buildSpec({
@@ -12,14 +12,14 @@ const specWith = (address: string): ClusterSpec =>
     network: {},
     vip: { address, by: 'keepalived' },
   })
-const said = (host: HostView, address = '10.0.0.50'): readonly string[] =>
-  buildInput({ hosts: [host], spec: specWith(address) }).findings.map(
-    ({ level, said: text }) => `${level} ${render(text)}`,
+const findingsFor = (host: HostView, address = '10.0.0.50'): readonly string[] =>
+  buildPlannerInput({ hosts: [host], spec: specWith(address) }).findings.map(
+    ({ level, said: text }) => `${level} ${formatMessage(text)}`,
   )
 const address = (ip: string, prefix = 24) => ({ iface: 'eth0', ip, prefix, dynamic: false })
 
 it("accepts an unused virtual IP in the servers' network", () => {
-  expect(said(buildHost({ name: 'one' }))).toEqual([])
+  expect(findingsFor(buildHost({ name: 'one' }))).toEqual([])
 })
 
 it.each([
@@ -44,20 +44,23 @@ it.each([
   ],
   [
     'that nothing there could keep',
-    buildHost({ name: 'one', facts: { ...BARE, vip: { ...BARE_FACTS.vip, lacks: 'keepalived' } } }),
+    buildHost({
+      name: 'one',
+      facts: { ...BARE_HOST_FACTS, vip: { ...DEFAULT_OWN_FACTS.vip, lacks: 'keepalived' } },
+    }),
     '10.0.0.50',
     'without keepalived',
   ],
 ])('rejects a virtual IP %s', (...[, host, vip, text]) => {
-  expect(said(host, vip)).toEqual([expect.stringMatching(/^fatal /)])
-  expect(said(host, vip)[0]).toContain(text)
+  expect(findingsFor(host, vip)).toEqual([expect.stringMatching(/^fatal /)])
+  expect(findingsFor(host, vip)[0]).toContain(text)
 })
 
 it('rejects kube-vip with two servers or with different interface names', () => {
   const found = (names: readonly string[], iface = 'eth0'): readonly string[] => {
     const hosts = names.map((name, at) => {
-      const place = { ...address(`10.0.0.1${String(at + 1)}`), iface: at === 0 ? 'eth0' : iface }
-      return buildHost({ name, measured: { addresses: [place], defaultInterface: place.iface } })
+      const nodeAddress = { ...address(`10.0.0.1${String(at + 1)}`), iface: at === 0 ? 'eth0' : iface }
+      return buildHost({ name, measured: { addresses: [nodeAddress], defaultInterface: nodeAddress.iface } })
     })
     const spec = buildSpec({
       servers: { names: [...names], accept: { even: 'for a test' } },
@@ -65,7 +68,7 @@ it('rejects kube-vip with two servers or with different interface names', () => 
       network: {},
       vip: { address: '10.0.0.50' },
     })
-    return buildInput({ hosts, spec })
+    return buildPlannerInput({ hosts, spec })
       .findings.map(({ level, said: { code } }) => `${level} ${code}`)
       .filter((line) => line.includes('vip'))
   }
@@ -78,8 +81,8 @@ it('rejects kube-vip with two servers or with different interface names', () => 
 it('never uses the virtual IP as a node address or to locate the coordinator', () => {
   const spec = specWith('10.0.0.5')
   const addresses = [address('10.0.0.5', 32), address('10.0.0.11')]
-  const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { addresses } })], spec })
-  const again = settle({
+  const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { addresses } })], spec })
+  const again = resolveConfig({
     ...input,
     approved: spec,
     previous: null,

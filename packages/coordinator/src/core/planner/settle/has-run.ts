@@ -1,11 +1,11 @@
-import type { HostId, Settled } from '@drover/protocol'
-import type { SettleInput } from './settle-input.ts'
+import type { HostId, ResolvedConfig } from '@drover/protocol'
+import type { ResolveInput } from './settle-input.ts'
 
 /**
  * True once a server of an earlier approval may have written to its datastore. Choices that can only be made
  * before the first start are then fixed.
  */
-export const hasRun = ({ view }: Pick<SettleInput, 'view'>, { roles }: Settled): boolean =>
+export const hasClusterRun = ({ view }: Pick<ResolveInput, 'view'>, { roles }: ResolvedConfig): boolean =>
   (Object.keys(roles) as HostId[]).some((id) => {
     if (roles[id] !== 'server') return false
     const host = view.hosts[id]

@@ -1,10 +1,10 @@
-import { type ClusterSpec, type Finding, say } from '@drover/protocol'
+import { type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
 import { approvedManifest } from '../../spec/manifest-summary.ts'
 import { finding } from '../findings/finding.ts'
-import type { SettleInput } from './settle-input.ts'
+import type { ResolveInput } from './settle-input.ts'
 
 /** Maps each add-on object that holds data to its add-on's name. */
-const dataIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
+const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
   new Map(
     addons.flatMap(({ name, manifest }) => {
       if (name === 'longhorn') return [['its volumes', name] as const]
@@ -14,15 +14,15 @@ const dataIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<strin
   )
 
 /** Objects removed from a spec are deleted, so the operator is warned if that deletes data. */
-export const findLeavingAddons = ({ approved, spec }: SettleInput): readonly Finding[] => {
+export const checkRemovedAddons = ({ approved, spec }: ResolveInput): readonly Finding[] => {
   if (approved?.addons === undefined) return []
-  const stays = dataIn(spec)
-  const gone = [...dataIn(approved)].filter(([what]) => !stays.has(what))
+  const stays = dataObjectsIn(spec)
+  const gone = [...dataObjectsIn(approved)].filter(([what]) => !stays.has(what))
   return [...new Set(gone.map(([, name]) => name))].map((name) => {
     const what = gone.flatMap(([one, of]) => (of === name ? [one] : [])).join(', ')
     return finding(
       'asks',
-      say(name === 'longhorn' ? 'finding.longhorn-leaves' : 'finding.addon-data', { name, what }),
+      createMessage(name === 'longhorn' ? 'finding.longhorn-leaves' : 'finding.addon-data', { name, what }),
     )
   })
 }

@@ -1,82 +1,100 @@
-import { type Finding, type HostId, quorumOf, say, type Settled } from '@drover/protocol'
+import { type Finding, type HostId, quorumOf, createMessage, type ResolvedConfig } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
-import { isLost } from './roles/candidate.ts'
-import { hasRun } from './has-run.ts'
-import type { SettleInput } from './settle-input.ts'
-import { holdersOf } from '../servers/tolerance.ts'
-import { findVolumes } from './leaving-volumes.ts'
-import { standingServers } from './standing-servers.ts'
-import { nameOf } from '../servers/name-of.ts'
+import { isDeclaredLost } from './roles/candidate.ts'
+import { hasClusterRun } from './has-run.ts'
+import type { ResolveInput } from './settle-input.ts'
+import { quorumMembersOf } from '../servers/tolerance.ts'
+import { checkVolumeLoss } from './leaving-volumes.ts'
+import { remainingServersOf } from './standing-servers.ts'
+import { hostNameOf } from '../servers/name-of.ts'
 
 /** Servers can leave only if the cluster keeps its data and its quorum. */
-const findServers = (input: SettleInput, settled: Settled): readonly Finding[] => {
+const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { previous, spec } = input
-  const servers = (settled.leaving ?? []).filter((id) => settled.roles[id] === 'server')
-  if (previous === null || servers.length === 0 || !hasRun(input, previous)) return []
-  const { stay, voting } = standingServers(input, settled)
+  const servers = (resolved.leaving ?? []).filter((id) => resolved.roles[id] === 'server')
+  if (previous === null || servers.length === 0 || !hasClusterRun(input, previous)) return []
+  const { stay, voting } = remainingServersOf(input, resolved)
   const cannot = (code: 'finding.last-server' | 'finding.last-data'): Finding =>
     finding(
       'fatal',
-      say(code, { host: servers.map((id) => nameOf(input, id)).join(', '), cluster: spec.cluster }),
+      createMessage(code, {
+        host: servers.map((id) => hostNameOf(input, id)).join(', '),
+        cluster: spec.cluster,
+      }),
       servers,
     )
   if (previous.etcd === undefined) return servers.includes(previous.seed) ? [cannot('finding.last-data')] : []
   if (stay.length === 0) return [cannot('finding.last-server')]
   const quorum = quorumOf(stay.length)
   const args = {
-    hosts: servers.map((id) => nameOf(input, id)).join(', '),
+    hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
     left: voting.length,
     voters: stay.length,
     quorum,
   }
-  return voting.length >= quorum ? [] : [finding('fatal', say('finding.leaves-quorum', args), servers)]
+  return voting.length >= quorum
+    ? []
+    : [finding('fatal', createMessage('finding.leaves-quorum', args), servers)]
 }
 
 /** Removing an etcd member needs a vote, so the surviving members must still have quorum. */
-const findLostQuorum = (input: SettleInput, settled: Settled): readonly Finding[] => {
+const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { previous, spec } = input
-  const lost = (settled.leaving ?? []).filter((id) => isLost(input, id) && settled.roles[id] === 'server')
+  const lost = (resolved.leaving ?? []).filter(
+    (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
+  )
   if (previous?.etcd === undefined || lost.length === 0) return []
-  const sight = { ...input, settled: previous }
-  const voters = holdersOf(sight)
+  const observation = { ...input, settled: previous }
+  const voters = quorumMembersOf(observation)
   const [voting, quorum] = [
     voters.filter(({ membership }) => membership === 'voter').length,
     quorumOf(voters.length),
   ]
   const args = { cluster: spec.cluster, voting, voters: voters.length, quorum }
-  return voting >= quorum ? [] : [finding('fatal', say('finding.lost-quorum', args), lost)]
+  return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
 }
 
 /** If the first server leaves, reports its successor and the new API endpoint for kubeconfigs. */
-const findOtherFirst = (input: SettleInput, { seed, apiEndpoint }: Settled): readonly Finding[] => {
+const checkFirstServerChange = (
+  input: ResolveInput,
+  { seed, apiEndpoint }: ResolvedConfig,
+): readonly Finding[] => {
   const { previous } = input
-  if (previous === null || previous.seed === seed || !hasRun(input, previous)) return []
+  if (previous === null || previous.seed === seed || !hasClusterRun(input, previous)) return []
   const moved =
     previous.apiEndpoint === apiEndpoint
       ? []
-      : [finding('note', say('finding.endpoint-moves', { was: previous.apiEndpoint, endpoint: apiEndpoint }))]
+      : [
+          finding(
+            'note',
+            createMessage('finding.endpoint-moves', { was: previous.apiEndpoint, endpoint: apiEndpoint }),
+          ),
+        ]
   return [
     finding(
       'note',
-      say('finding.other-first', { host: nameOf(input, previous.seed), seed: nameOf(input, seed) }),
+      createMessage('finding.other-first', {
+        host: hostNameOf(input, previous.seed),
+        seed: hostNameOf(input, seed),
+      }),
       [seed],
     ),
     ...moved,
   ]
 }
 
-const isCordoned = ({ view }: SettleInput, id: HostId): boolean => view.hosts[id]?.heard.node === 'cordoned'
+const isCordoned = ({ view }: ResolveInput, id: HostId): boolean => view.hosts[id]?.heard.node === 'cordoned'
 
 /** Reports the hosts that leave the cluster, and anything that prevents their removal. */
-export const findLeaving = (input: SettleInput, settled: Settled): readonly Finding[] => {
-  const leaving = settled.leaving ?? []
+export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const leaving = resolved.leaving ?? []
   const begun = new Set(input.previous?.leaving ?? [])
   return [
     ...leaving.map((id) =>
       finding(
         input.view.hosts[id] === undefined ? 'fatal' : 'asks',
-        say(isLost(input, id) ? 'finding.lost' : 'finding.leaves', {
-          host: nameOf(input, id),
+        createMessage(isDeclaredLost(input, id) ? 'finding.lost' : 'finding.leaves', {
+          host: hostNameOf(input, id),
           cluster: input.spec.cluster,
         }),
         [id],
@@ -84,10 +102,10 @@ export const findLeaving = (input: SettleInput, settled: Settled): readonly Find
     ),
     ...leaving
       .filter((id) => isCordoned(input, id) && !begun.has(id))
-      .map((id) => finding('note', say('finding.cordoned', { host: nameOf(input, id) }), [id])),
-    ...findVolumes(input, settled),
-    ...findLostQuorum(input, settled),
-    ...findServers(input, settled),
-    ...findOtherFirst(input, settled),
+      .map((id) => finding('note', createMessage('finding.cordoned', { host: hostNameOf(input, id) }), [id])),
+    ...checkVolumeLoss(input, resolved),
+    ...checkQuorumWithoutLost(input, resolved),
+    ...checkRemainingServers(input, resolved),
+    ...checkFirstServerChange(input, resolved),
   ]
 }

@@ -1,14 +1,14 @@
 import type { HostView } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { describe, expect, test } from 'vitest'
 import { rttUsOf } from './server-links.ts'
 
 describe('rttUsOf', () => {
   const [one, two] = [hostIdOf('one'), hostIdOf('two')]
   const between = (...hosts: readonly HostView[]): number | null =>
-    rttUsOf(buildInput({ hosts }).input.view, [one, two])
+    rttUsOf(buildPlannerInput({ hosts }).input.view, [one, two])
 
   test("uses the lower of the two hosts' measurements", () => {
     expect(

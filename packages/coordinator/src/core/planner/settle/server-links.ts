@@ -1,20 +1,20 @@
 import type { HostId, View } from '@drover/protocol'
 
-export type Pair = readonly [HostId, HostId]
+export type ServerPair = readonly [HostId, HostId]
 
 /** Returns every unordered pair of servers. */
-export const pairsOf = (servers: readonly HostId[]): readonly Pair[] =>
-  servers.flatMap((a, index) => servers.slice(index + 1).map((b): Pair => [a, b]))
+export const serverPairsOf = (servers: readonly HostId[]): readonly ServerPair[] =>
+  servers.flatMap((a, index) => servers.slice(index + 1).map((b): ServerPair => [a, b]))
 
 /**
  * Returns the round-trip time between two hosts in µs, or null if neither measured it. The lower value is
  * used, because a busy host inflates its measurement.
  */
-export const rttUsOf = ({ hosts }: View, [a, b]: Pair): number | null => {
-  const told = [hosts[a]?.measured?.value.rttUs?.[b], hosts[b]?.measured?.value.rttUs?.[a]].filter(
+export const rttUsOf = ({ hosts }: View, [a, b]: ServerPair): number | null => {
+  const reported = [hosts[a]?.measured?.value.rttUs?.[b], hosts[b]?.measured?.value.rttUs?.[a]].filter(
     (us) => us !== undefined,
   )
-  return told.length === 0 ? null : Math.min(...told)
+  return reported.length === 0 ? null : Math.min(...reported)
 }
 
 /** Returns the largest value, or null if any is missing or there are none. */
@@ -28,7 +28,7 @@ const slowest = (values: readonly (number | null)[]): number | null => {
  * one server.
  */
 export const slowestRttUs = (view: View, servers: readonly HostId[]): number | null =>
-  slowest(pairsOf(servers).map((pair) => rttUsOf(view, pair)))
+  slowest(serverPairsOf(servers).map((pair) => rttUsOf(view, pair)))
 
 /** Returns the slowest p99 fsync time of the servers' disks in µs, or null if one wasn't measured. */
 export const slowestFsyncUs = ({ hosts }: View, servers: readonly HostId[]): number | null =>

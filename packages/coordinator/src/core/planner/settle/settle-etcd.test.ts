@@ -1,31 +1,31 @@
-import { type HostView, type Measured, render } from '@drover/protocol'
+import { type HostView, type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { settle, type SettleResult } from './settle.ts'
+import { resolveConfig, type ResolveResult } from './settle.ts'
 
 const NAMES = ['one', 'two', 'three']
 const spec = (names: readonly string[]) => buildSpec({ datastore: 'etcd', servers: { names: [...names] } })
 const rtt = (ms: number) => ({ rttUs: Object.fromEntries(NAMES.map((name) => [hostIdOf(name), ms * 1000])) })
-const server = (name: string, measured: Partial<Measured>): HostView =>
+const server = (name: string, measured: Partial<HostMeasurements>): HostView =>
   buildHost({ name, ip: `10.0.0.${String(11 + NAMES.indexOf(name))}`, measured })
-const timingOf = ({ settled }: SettleResult): readonly (number | undefined)[] => [
-  settled.etcd?.heartbeatMs,
-  settled.etcd?.electionMs,
+const timingOf = ({ settled: resolved }: ResolveResult): readonly (number | undefined)[] => [
+  resolved.etcd?.heartbeatMs,
+  resolved.etcd?.electionMs,
 ]
-const whyOf = ({ settled }: SettleResult): string =>
-  settled.why
+const whyOf = ({ settled: resolved }: ResolveResult): string =>
+  resolved.why
     .filter(({ code }) => code.startsWith('etcd.'))
-    .map(render)
+    .map(formatMessage)
     .join()
-const said = ({ findings }: SettleResult): readonly string[] =>
+const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
   findings.map(({ level, said: text }) => `${level} ${text.code}`)
 
-const three = (measured: Partial<Measured>, names = NAMES): ReturnType<typeof buildInput> =>
-  buildInput({ hosts: names.map((name) => server(name, measured)), spec: spec(names) })
+const three = (measured: Partial<HostMeasurements>, names = NAMES): ReturnType<typeof buildPlannerInput> =>
+  buildPlannerInput({ hosts: names.map((name) => server(name, measured)), spec: spec(names) })
 
 describe('resolveEtcdTiming', () => {
   it.each<
@@ -59,18 +59,18 @@ describe('resolveEtcdTiming', () => {
   it('needs no link for one server, and accepts a link measured from either end', () => {
     expect(timingOf(three({}, ['one']))).toEqual([100, 1_000])
     const hosts = [server('one', {}), server('two', rtt(1)), server('three', rtt(1))]
-    expect(timingOf(buildInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])
+    expect(timingOf(buildPlannerInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])
   })
 
   it('returns no timing on SQLite', () =>
-    expect(buildInput({ hosts: [server('one', {})] }).settled.etcd).toBeUndefined())
+    expect(buildPlannerInput({ hosts: [server('one', {})] }).settled.etcd).toBeUndefined())
 })
 
 describe('a cluster that has run', () => {
   const before = three(rtt(0.4), ['one'])
   const ran = withFacts(
     before.input,
-    { [hostIdOf('one')]: settledFacts(before.input, hostIdOf('one')) },
+    { [hostIdOf('one')]: convergedFacts(before.input, hostIdOf('one')) },
     'up',
   )
   const slow = { ...rtt(0.4), fsyncP99Us: 70_000 }
@@ -79,13 +79,13 @@ describe('a cluster that has run', () => {
     {
       sqlite = false,
       previous = before.settled,
-    }: { readonly sqlite?: boolean; readonly previous?: SettleResult['settled'] } = {},
-  ): SettleResult => {
+    }: { readonly sqlite?: boolean; readonly previous?: ResolveResult['settled'] } = {},
+  ): ResolveResult => {
     const hosts = Object.fromEntries(
       names.filter((name) => name !== 'one').map((name) => [hostIdOf(name), server(name, slow)]),
     )
     const base = { ...ran, view: { ...ran.view, hosts: { ...ran.view.hosts, ...hosts } } }
-    return settle({
+    return resolveConfig({
       ...base,
       spec: sqlite ? buildSpec() : spec(names),
       incarnation: 1,
@@ -97,13 +97,13 @@ describe('a cluster that has run', () => {
   it('keeps its etcd timing when it grows, and asks before a slower server joins', () => {
     const grown = again(NAMES)
     expect([timingOf(grown), whyOf(grown)]).toEqual([[100, 1_000], whyOf(before)])
-    expect(said(grown)).toContain('asks finding.etcd-timing')
-    expect(said(again(NAMES, { previous: grown.settled }))).toContain('note finding.etcd-timing')
-    expect(said(again(['one']))).toEqual([])
+    expect(findingsOf(grown)).toContain('asks finding.etcd-timing')
+    expect(findingsOf(again(NAMES, { previous: grown.settled }))).toContain('note finding.etcd-timing')
+    expect(findingsOf(again(['one']))).toEqual([])
   })
 
   it('rejects going back from etcd to SQLite', () =>
-    expect(said(again(['one'], { sqlite: true }))).toContain('fatal finding.to-sqlite'))
+    expect(findingsOf(again(['one'], { sqlite: true }))).toContain('fatal finding.to-sqlite'))
 
   it('allows changing the datastore while nothing has been written', () => {
     const base = {
@@ -113,6 +113,6 @@ describe('a cluster that has run', () => {
       artifacts: before.settled.artifacts,
       previous: before.settled,
     }
-    expect(said(settle(base))).toEqual([])
+    expect(findingsOf(resolveConfig(base))).toEqual([])
   })
 })

@@ -1,15 +1,15 @@
-import { type Measured, render } from '@drover/protocol'
+import { type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { ARTIFACTS, buildView } from '@drover/test/kit/builders/plan-input.ts'
+import { TEST_ARTIFACTS, buildView } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { guardedInterfaces } from '../firewall/guarded.ts'
-import { settle, type SettleResult } from './settle.ts'
-import type { SettleInput } from './settle-input.ts'
+import { filteredInterfaces } from '../firewall/guarded.ts'
+import { resolveConfig, type ResolveResult } from './settle.ts'
+import type { ResolveInput } from './settle-input.ts'
 
 const [ONE, TWO, DESK] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('desk')]
-const address = (iface: string, ip: string): Measured['addresses'][number] => ({
+const address = (iface: string, ip: string): HostMeasurements['addresses'][number] => ({
   iface,
   ip,
   prefix: 24,
@@ -18,8 +18,8 @@ const address = (iface: string, ip: string): Measured['addresses'][number] => ({
 const spec = buildSpec({ firewall: { admins: ['198.51.100.0/24'] } })
 const two = { name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }
 
-const settled = (hosts: readonly HostPatch[], more: Partial<SettleInput> = {}): SettleResult =>
-  settle({
+const resolved = (hosts: readonly HostPatch[], more: Partial<ResolveInput> = {}): ResolveResult =>
+  resolveConfig({
     now: 0,
     spec,
     view: buildView('home', hosts.map(buildHost)),
@@ -27,7 +27,7 @@ const settled = (hosts: readonly HostPatch[], more: Partial<SettleInput> = {}): 
     open: [],
     waiting: {},
     incarnation: 1,
-    artifacts: ARTIFACTS,
+    artifacts: TEST_ARTIFACTS,
     previous: null,
     ...more,
   })
@@ -43,22 +43,22 @@ describe('filtered interfaces', () => {
   ]
 
   it('filters external interfaces, but not those of pods and tunnels', () =>
-    expect(guardedInterfaces({ addresses }, 'eth0')).toEqual(['br0', 'eth0', 'eth1']))
+    expect(filteredInterfaces({ addresses }, 'eth0')).toEqual(['br0', 'eth0', 'eth1']))
 
   it('always filters the node interface, whatever its name', () =>
-    expect(guardedInterfaces({ addresses }, 'wg0')).toContain('wg0'))
+    expect(filteredInterfaces({ addresses }, 'wg0')).toContain('wg0'))
 
   it('keeps filtering an interface that was filtered before', () => {
-    const first = settled([{ name: 'one', measured: { addresses } }, two])
-    const gone = settled([{ name: 'one', facts: {} }, two], { previous: first.settled })
+    const first = resolved([{ name: 'one', measured: { addresses } }, two])
+    const gone = resolved([{ name: 'one', facts: {} }, two], { previous: first.settled })
     expect(gone.settled.firewall?.hosts[ONE]?.guarded).toEqual(['br0', 'eth0', 'eth1'])
-    expect(gone.settled.why.map(render)).toContain('the firewall on one guards br0, eth0, eth1')
+    expect(gone.settled.why.map(formatMessage)).toContain('the firewall on one guards br0, eth0, eth1')
   })
 })
 
 describe('the coordinator', () => {
   it('locates the coordinator on the host that has its address', () => {
-    const { settled: choice } = settled([{ name: 'one' }, two], {
+    const { settled: choice } = resolved([{ name: 'one' }, two], {
       coordinator: { addresses: ['10.0.0.12', '172.17.0.1'], port: 8443 },
     })
     expect([choice.firewall?.hosts[ONE]?.coordinator, choice.firewall?.hosts[TWO]?.coordinator]).toEqual([
@@ -71,15 +71,15 @@ describe('the coordinator', () => {
     const desk = { name: 'desk', ip: '198.51.100.7' }
     const far = { name: 'far', ip: '192.0.2.7' }
     const witnesses = (ip: string) =>
-      settled([{ name: 'one' }, two, desk, far], { coordinator: { addresses: [ip], port: 8443 } }).settled
+      resolved([{ name: 'one' }, two, desk, far], { coordinator: { addresses: [ip], port: 8443 } }).settled
         .firewall?.witnesses
     expect([witnesses('198.51.100.9'), witnesses('192.0.2.1')]).toEqual([['coordinator', DESK], [DESK]])
   })
 })
 
 describe('the drover command as a prober', () => {
-  const alone = (more: Partial<SettleInput>, hosts: readonly HostPatch[] = [{ name: 'one' }]) =>
-    settled(hosts, more).settled.firewall
+  const alone = (more: Partial<ResolveInput>, hosts: readonly HostPatch[] = [{ name: 'one' }]) =>
+    resolved(hosts, more).settled.firewall
   it('uses the command to probe a single host when it runs in an admin network', () => {
     expect(alone({ operator: '198.51.100.7' })).toMatchObject({
       witnesses: ['operator'],
@@ -98,4 +98,4 @@ describe('the drover command as a prober', () => {
 })
 
 it('resolves no firewall when the spec has none', () =>
-  expect(settled([{ name: 'one' }, two], { spec: buildSpec() }).settled).not.toHaveProperty('firewall'))
+  expect(resolved([{ name: 'one' }, two], { spec: buildSpec() }).settled).not.toHaveProperty('firewall'))

@@ -1,10 +1,10 @@
-import type { ClusterSpec, HostId, PlanInput, Settled } from '@drover/protocol'
+import type { ClusterSpec, HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 
 /** The addresses of the coordinator's machine, and the port that hosts connect to. */
-export type CoordinatorPlace = { readonly addresses: readonly string[]; readonly port: number }
+export type CoordinatorAddress = { readonly addresses: readonly string[]; readonly port: number }
 
 /** A host's latest connection to the coordinator: its source address, and whether it is still online. */
-export type Caller = {
+export type HostConnection = {
   readonly id: HostId
   readonly name: string
   readonly address: string
@@ -15,23 +15,21 @@ export type Caller = {
  * The input for choosing roles, addresses and the first server. The view holds all of the coordinator's
  * hosts, including those of other clusters.
  */
-export type SettleInput = Omit<PlanInput, 'settled'> & {
+export type ResolveInput = Omit<PlannerInput, 'settled'> & {
   readonly incarnation: number
-  readonly artifacts: Settled['artifacts']
+  readonly artifacts: ResolvedConfig['artifacts']
   /** The previously approved resolved config, or null for a new cluster. */
-  readonly previous: Settled | null
+  readonly previous: ResolvedConfig | null
   /** The previously approved spec, if any. */
   readonly approved?: ClusterSpec
   /** Set if the operator asked to adopt the k3s running on the spec's hosts. */
   readonly isAdoption?: true
-  /**
-   * Set if a member that lost its address may get a new one. Omitted when no operator will review the plan.
-   */
+  /** Set if a member that lost its address may get a new one. Omitted when no operator will review the plan. */
   readonly followsAddresses?: true | undefined
   /** The coordinator's own location, if known. */
-  readonly coordinator?: CoordinatorPlace
+  readonly coordinator?: CoordinatorAddress
   /** The source address of the drover command that requested the plan, if known. */
   readonly operator?: string
   /** All hosts that connect to the coordinator, including those outside the view. Omitted if unknown. */
-  readonly callers?: readonly Caller[]
+  readonly callers?: readonly HostConnection[]
 }

@@ -1,50 +1,48 @@
-import { type Finding, type HostId, type Said, say, type Settled } from '@drover/protocol'
-import { chooseAddresses } from './node-addresses.ts'
-import { findMoves, moversOf } from './moves.ts'
-import { findVpn } from './vpn.ts'
-import { adoptedHosts, findNoneToAdopt, runningOn } from './adopted.ts'
-import { byTurn } from '../servers/in-turn.ts'
-import { findCutOff } from './cut-off.ts'
-import { findLeavingAddons } from './leaving-addons.ts'
-import { findLeaving } from './leaving.ts'
-import { findServersFit } from './servers-fit.ts'
-import { hasRun } from './has-run.ts'
-import { type Assigned, assignRoles } from './roles/assign.ts'
-import { isKept } from './roles/candidate.ts'
-import { isSharedAlike } from '../../spec/shared-options.ts'
-import { settleEtcd } from './settle-etcd.ts'
-import { settleExternal } from './settle-external.ts'
-import { settleGpus } from './settle-gpus.ts'
-import { settleFirewall } from './settle-firewall.ts'
-import type { SettleInput } from './settle-input.ts'
-import { standingServers } from './standing-servers.ts'
-import { findAnnounced } from './find-announced.ts'
-import { findPortChanges } from './find-port-changes.ts'
-import { findPortClashes } from './find-port-clashes.ts'
-import { findVip } from './find-vip.ts'
-import { withoutShared } from './without-shared.ts'
+import { type Finding, type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { resolveNodeAddresses } from './node-addresses.ts'
+import { checkAddressChanges, serversWithNewAddress } from './moves.ts'
+import { checkVpnConflicts } from './vpn.ts'
+import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from './adopted.ts'
+import { byJoinOrder } from '../servers/in-turn.ts'
+import { checkCoordinatorAccess } from './cut-off.ts'
+import { checkRemovedAddons } from './leaving-addons.ts'
+import { checkLeavingHosts } from './leaving.ts'
+import { checkServerSet } from './servers-fit.ts'
+import { hasClusterRun } from './has-run.ts'
+import { type RoleAssignment, assignRoles } from './roles/assign.ts'
+import { keepsAssignment } from './roles/candidate.ts'
+import { haveSameInheritedOptions } from '../../spec/shared-options.ts'
+import { resolveEtcdTiming } from './settle-etcd.ts'
+import { resolveExternalAddresses } from './settle-external.ts'
+import { resolveGpus } from './settle-gpus.ts'
+import { resolveFirewall } from './settle-firewall.ts'
+import type { ResolveInput } from './settle-input.ts'
+import { remainingServersOf } from './standing-servers.ts'
+import { checkAnnouncedAddresses } from './find-announced.ts'
+import { checkPortChanges } from './find-port-changes.ts'
+import { checkHostPortConflicts } from './find-port-clashes.ts'
+import { checkVipUsable } from './find-vip.ts'
+import { withoutVipAddress } from './without-shared.ts'
 
 /** The resolved config, the runner-up hosts, and the findings against it. */
-export type SettleResult = {
-  readonly settled: Settled
-  readonly runnersUp: readonly Said[]
+export type ResolveResult = {
+  readonly settled: ResolvedConfig
+  readonly runnersUp: readonly Message[]
   readonly findings: readonly Finding[]
 }
 
-type Seed = Pick<Settled, 'seed' | 'incarnation'>
+type FirstServerChoice = Pick<ResolvedConfig, 'seed' | 'incarnation'>
 
-/**
- * Picks the first remaining voter in join order. It has the data, so it will never initialize a new cluster.
- */
-const heirOf = (
-  input: SettleInput,
-  { roles }: Assigned,
+/** Picks the first remaining voter in join order. It has the data, so it will never initialize a new cluster. */
+const successorOf = (
+  input: ResolveInput,
+  { roles }: RoleAssignment,
   leaving: ReadonlySet<HostId>,
 ): HostId | undefined => {
   if (input.previous?.etcd === undefined) return undefined
-  const { voting } = standingServers(input, { roles: Object.fromEntries(roles), leaving: [...leaving] })
+  const { voting } = remainingServersOf(input, { roles: Object.fromEntries(roles), leaving: [...leaving] })
   const members = voting.map((id) => ({ id, name: input.view.hosts[id]?.name ?? id }))
-  return members.toSorted(byTurn(input))[0]?.id
+  return members.toSorted(byJoinOrder(input))[0]?.id
 }
 
 /**
@@ -52,16 +50,20 @@ const heirOf = (
  * voter takes over. If nothing has started yet, any server can be first, and a new incarnation makes the
  * hosts renew their claims.
  */
-const chooseSeed = (input: SettleInput, assigned: Assigned, movers: readonly HostId[]): Seed => {
+const chooseFirstServer = (
+  input: ResolveInput,
+  assigned: RoleAssignment,
+  moved: readonly HostId[],
+): FirstServerChoice => {
   const { previous, incarnation } = input
   const { roles } = assigned
-  const leaving = new Set([...assigned.leaving, ...movers])
+  const leaving = new Set([...assigned.leaving, ...moved])
   const first = [...roles].find(([id, role]) => role === 'server' && !leaving.has(id))?.[0] ?? ('' as HostId)
   if (previous === null) return { seed: first, incarnation }
   const isMember = roles.get(previous.seed) === 'server'
   if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
-  if (isMember && hasRun(input, previous))
-    return { seed: heirOf(input, assigned, leaving) ?? previous.seed, incarnation }
+  if (isMember && hasClusterRun(input, previous))
+    return { seed: successorOf(input, assigned, leaving) ?? previous.seed, incarnation }
   return { seed: first, incarnation: incarnation + 1 }
 }
 
@@ -70,41 +72,46 @@ const chooseSeed = (input: SettleInput, assigned: Assigned, movers: readonly Hos
  * changes.
  */
 const keptEndpoint = (
-  { previous }: SettleInput,
+  { previous }: ResolveInput,
   servers: readonly (string | undefined)[],
 ): string | undefined =>
   previous !== null && servers.includes(previous.apiEndpoint) ? previous.apiEndpoint : undefined
 
-const distinctSaid = (all: readonly Said[]): readonly Said[] => [
+const distinctMessages = (all: readonly Message[]): readonly Message[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),
 ]
 
 /** Returns the reasons recorded when the remaining hosts were first chosen. */
-const earlierWhy = ({ previous, view }: SettleInput, node: Settled['node']): readonly Said[] => {
+const previousReasons = (
+  { previous, view }: ResolveInput,
+  node: ResolvedConfig['node'],
+): readonly Message[] => {
   if (previous === null) return []
   const ids = Object.keys(previous.roles) as HostId[]
-  const stays = new Set(ids.filter((id) => isKept(view, previous, id)).map((id) => view.hosts[id]?.name))
-  const places = new Set(Object.values(node).map(({ ip, iface }) => `${ip} ${iface}`))
+  const stays = new Set(
+    ids.filter((id) => keepsAssignment(view, previous, id)).map((id) => view.hosts[id]?.name),
+  )
+  const addresses = new Set(Object.values(node).map(({ ip, iface }) => `${ip} ${iface}`))
   return previous.why.filter(
     ({ code, args }) =>
-      (!code.startsWith('address.') || places.has(`${String(args['ip'])} ${String(args['iface'])}`)) &&
+      (!code.startsWith('address.') || addresses.has(`${String(args['ip'])} ${String(args['iface'])}`)) &&
       !/^(?:external|firewall|gpu)\./.test(code) &&
       typeof args['host'] === 'string' &&
       stays.has(args['host']),
   )
 }
 
-const whyEndpoint = ({ apiEndpoint: named, vip }: SettleInput['spec'], endpoint: string): Said => {
-  if (named !== undefined) return say('endpoint.spec', { endpoint })
-  if (vip !== undefined) return say('endpoint.vip', { endpoint })
-  return endpoint === '' ? say('endpoint.none') : say('endpoint.first', { endpoint })
+const whyEndpoint = ({ apiEndpoint: named, vip }: ResolveInput['spec'], endpoint: string): Message => {
+  if (named !== undefined) return createMessage('endpoint.spec', { endpoint })
+  if (vip !== undefined) return createMessage('endpoint.vip', { endpoint })
+  return endpoint === '' ? createMessage('endpoint.none') : createMessage('endpoint.first', { endpoint })
 }
 
 /**
  * Orders servers before agents, each in the order they were chosen. Hosts are planned and displayed in this
  * order.
  */
-const inOrder = (roles: Assigned['roles']): Settled['roles'] => {
+const inOrder = (roles: RoleAssignment['roles']): ResolvedConfig['roles'] => {
   const entries = [...roles]
   return Object.fromEntries([
     ...entries.filter(([, role]) => role === 'server'),
@@ -116,11 +123,12 @@ const inOrder = (roles: Assigned['roles']): Settled['roles'] => {
  * Increments when agents must restart, because the settings they inherit changed or their only server has a
  * new address.
  */
-const sharedOf = ({ previous, approved, spec }: SettleInput, isMoved: boolean): number =>
-  (previous?.shared ?? 0) + (!isMoved && (approved === undefined || isSharedAlike(approved, spec)) ? 0 : 1)
+const sharedSettingsGeneration = ({ previous, approved, spec }: ResolveInput, isMoved: boolean): number =>
+  (previous?.shared ?? 0) +
+  (!isMoved && (approved === undefined || haveSameInheritedOptions(approved, spec)) ? 0 : 1)
 
 /** Carries over the fields that don't come from the spec: lost hosts and rotation counters. */
-const keptThrough = ({ previous }: SettleInput): Pick<Settled, 'lost' | 'rotated'> => ({
+const carriedOverFields = ({ previous }: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
   ...(previous?.lost === undefined ? {} : { lost: previous.lost }),
   ...(previous?.rotated === undefined ? {} : { rotated: previous.rotated }),
 })
@@ -130,9 +138,9 @@ const keptThrough = ({ previous }: SettleInput): Pick<Settled, 'lost' | 'rotated
  * first server's address.
  */
 const chooseEndpoint = (
-  input: SettleInput,
-  { roles, leaving }: Assigned,
-  { seed, node }: Pick<Settled, 'seed' | 'node'>,
+  input: ResolveInput,
+  { roles, leaving }: RoleAssignment,
+  { seed, node }: Pick<ResolvedConfig, 'seed' | 'node'>,
 ): string => {
   const servers = [...roles].flatMap(([id, role]) => (role === 'server' && !leaving.has(id) ? [id] : []))
   return (
@@ -151,62 +159,62 @@ const chooseEndpoint = (
  * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
  * and the API endpoint. Existing members keep their role and address, whatever they measure now.
  */
-export const settle = (given: SettleInput): SettleResult => {
-  const input = withoutShared(given)
+export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
+  const input = withoutVipAddress(rawInput)
   const assigned = assignRoles(input)
   const roles = inOrder(assigned.roles)
   const ids = Object.keys(roles) as HostId[]
-  const adopted = adoptedHosts(input, assigned)
-  const addresses = chooseAddresses(input, adopted.adopts, ids)
-  const movers = moversOf(input, addresses.node)
-  const { seed, incarnation } = chooseSeed(input, assigned, movers)
+  const adopted = resolveAdoptedHosts(input, assigned)
+  const addresses = resolveNodeAddresses(input, adopted.adopts, ids)
+  const moved = serversWithNewAddress(input, addresses.node)
+  const { seed, incarnation } = chooseFirstServer(input, assigned, moved)
   const apiEndpoint = chooseEndpoint(input, assigned, { seed, node: addresses.node })
-  const etcd = settleEtcd(input, roles, runningOn(input, adopted.adopts, seed))
-  const shared = sharedOf(input, movers.includes(seed))
-  const { gpus, why: whyGpus } = settleGpus(input, roles)
-  const outer = settleExternal(input, { roles, node: addresses.node })
-  const guard = settleFirewall(input, { roles, node: addresses.node })
-  const settled: Settled = {
+  const etcd = resolveEtcdTiming(input, roles, k3sToAdoptOn(input, adopted.adopts, seed))
+  const shared = sharedSettingsGeneration(input, moved.includes(seed))
+  const { gpus, why: whyGpus } = resolveGpus(input, roles)
+  const external = resolveExternalAddresses(input, { roles, node: addresses.node })
+  const firewall = resolveFirewall(input, { roles, node: addresses.node })
+  const resolved: ResolvedConfig = {
     incarnation,
     seed,
     roles,
-    ...keptThrough(input),
+    ...carriedOverFields(input),
     ...(assigned.leaving.size === 0 ? {} : { leaving: [...assigned.leaving].toSorted() }),
     ...adopted,
     node: addresses.node,
-    ...(Object.keys(outer.external).length === 0 ? {} : { external: outer.external }),
+    ...(Object.keys(external.external).length === 0 ? {} : { external: external.external }),
     apiEndpoint,
     artifacts: input.artifacts,
     ...(shared === 0 ? {} : { shared }),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
-    ...(guard === null ? {} : { firewall: guard.firewall }),
-    why: distinctSaid([
-      ...earlierWhy(input, addresses.node),
+    ...(firewall === null ? {} : { firewall: firewall.firewall }),
+    why: distinctMessages([
+      ...previousReasons(input, addresses.node),
       ...assigned.why,
       ...addresses.why,
-      ...outer.why,
+      ...external.why,
       whyEndpoint(input.spec, apiEndpoint),
       ...(etcd === null ? [] : [etcd.why]),
       ...whyGpus,
-      ...(guard?.why ?? []),
+      ...(firewall?.why ?? []),
     ]),
   }
   const findings = [
-    ...findNoneToAdopt(input, settled),
-    ...findServersFit(input, settled),
-    ...findMoves(input, settled),
-    ...findVpn(input, settled),
-    ...findVip(input, settled),
-    ...findAnnounced(input, settled),
-    ...findPortClashes(input),
-    ...findPortChanges(input, settled),
-    ...findLeaving(input, settled),
-    ...findLeavingAddons(input),
+    ...checkNothingToAdopt(input, resolved),
+    ...checkServerSet(input, resolved),
+    ...checkAddressChanges(input, resolved),
+    ...checkVpnConflicts(input, resolved),
+    ...checkVipUsable(input, resolved),
+    ...checkAnnouncedAddresses(input, resolved),
+    ...checkHostPortConflicts(input),
+    ...checkPortChanges(input, resolved),
+    ...checkLeavingHosts(input, resolved),
+    ...checkRemovedAddons(input),
     ...assigned.findings,
     ...addresses.findings,
-    ...outer.findings,
-    ...findCutOff(input, settled),
+    ...external.findings,
+    ...checkCoordinatorAccess(input, resolved),
   ]
-  return { settled, runnersUp: assigned.runnersUp, findings }
+  return { settled: resolved, runnersUp: assigned.runnersUp, findings }
 }

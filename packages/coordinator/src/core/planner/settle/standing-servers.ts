@@ -1,15 +1,15 @@
-import type { HostId, Settled } from '@drover/protocol'
+import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { membershipOf } from '../servers/membership.ts'
-import type { SettleInput } from './settle-input.ts'
+import type { ResolveInput } from './settle-input.ts'
 
 /** The existing servers that stay, and those of them that vote now. */
-export type Standing = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }
+export type RemainingServers = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }
 
 /** Returns the existing servers that remain once the leaving ones are gone. */
-export const standingServers = (
-  input: SettleInput,
-  { roles, leaving = [] }: Pick<Settled, 'roles' | 'leaving'>,
-): Standing => {
+export const remainingServersOf = (
+  input: ResolveInput,
+  { roles, leaving = [] }: Pick<ResolvedConfig, 'roles' | 'leaving'>,
+): RemainingServers => {
   const { view, previous } = input
   const stay = (Object.keys(roles) as HostId[]).filter(
     (id) =>
@@ -18,6 +18,9 @@ export const standingServers = (
       previous?.roles[id] === 'server' &&
       view.hosts[id]?.own.k3s?.wasActive !== false,
   )
-  const sight = previous === null ? null : { ...input, settled: previous }
-  return { stay, voting: stay.filter((id) => sight !== null && membershipOf(sight, id) === 'voter') }
+  const observation = previous === null ? null : { ...input, settled: previous }
+  return {
+    stay,
+    voting: stay.filter((id) => observation !== null && membershipOf(observation, id) === 'voter'),
+  }
 }

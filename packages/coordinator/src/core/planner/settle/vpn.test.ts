@@ -1,39 +1,42 @@
-import { type Measured, render } from '@drover/protocol'
+import { type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 
-type Vpn = NonNullable<Measured['vpns']>[number]
+type Vpn = NonNullable<HostMeasurements['vpns']>[number]
 type Patch = NonNullable<Parameters<typeof buildSpec>[0]>
 
 const firewall = { admins: ['203.0.113.0/24'] }
-const settledOn = (vpn: Vpn, patch: Patch, ip = '192.0.2.11') => {
+const resolveWithVpn = (vpn: Vpn, patch: Patch, ip = '192.0.2.11') => {
   const addresses = [
     { iface: 'eth0', ip, prefix: 24, dynamic: false },
     { iface: vpn.iface, ip: '100.100.0.1', prefix: 32, dynamic: false },
   ]
   const hosts = [buildHost({ name: 'one', measured: { addresses, vpns: [vpn] } })]
-  return buildInput({ hosts, spec: buildSpec({ servers: { names: ['one'] }, agents: undefined, ...patch }) })
+  return buildPlannerInput({
+    hosts,
+    spec: buildSpec({ servers: { names: ['one'] }, agents: undefined, ...patch }),
+  })
 }
-const found = (...given: Parameters<typeof settledOn>): readonly string[] =>
-  settledOn(...given)
-    .findings.filter(({ said }) => said.code.includes('vpn'))
-    .map(({ said }) => render(said))
+const found = (...args: Parameters<typeof resolveWithVpn>): readonly string[] =>
+  resolveWithVpn(...args)
+    .findings.filter(({ said: message }) => message.code.includes('vpn'))
+    .map(({ said: message }) => formatMessage(message))
 
 it("opens the port of the nodes' VPN, and trusts node traffic only on the tunnel", () => {
-  const given = [
+  const args = [
     { iface: 'wg0', port: 51_000 },
     { network: { node: 'wg0' }, firewall },
   ] as const
-  expect(desiredFirewall(settledOn(...given).input, hostIdOf('one'))?.ruleset).toMatchObject({
+  expect(desiredFirewall(resolveWithVpn(...args).input, hostIdOf('one'))?.ruleset).toMatchObject({
     guarded: ['eth0', 'wg0'],
     outside: ['eth0'],
     admit: expect.arrayContaining([{ from: 'anyone', proto: 'udp', ports: [51_000] }]) as unknown,
   })
-  expect(found(...given)).toEqual([])
+  expect(found(...args)).toEqual([])
 })
 
 it.each<[Vpn, Patch, RegExp]>([
@@ -44,8 +47,8 @@ it.each<[Vpn, Patch, RegExp]>([
     { network: { flannel: 'wireguard-native' } },
     /which the pod network .* needs/,
   ],
-])('reports a conflict with the VPN %j', (vpn, patch, words) => {
-  expect(found(vpn, patch)).toEqual([expect.stringMatching(words)])
+])('reports a conflict with the VPN %j', (vpn, patch, pattern) => {
+  expect(found(vpn, patch)).toEqual([expect.stringMatching(pattern)])
 })
 
 it("rejects a node address in Tailscale's range on another interface", () => {

@@ -1,63 +1,65 @@
 import {
-  admits,
+  rulesetAllows,
   type Finding,
-  holds,
+  cidrContains,
   type HostId,
   type HostView,
   parseCidr,
-  type Said,
-  say,
-  type Settled,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
-import { overlayOf } from '../../spec/overlay.ts'
-import type { SettleInput } from './settle-input.ts'
+import { podNetworkOf } from '../../spec/overlay.ts'
+import type { ResolveInput } from './settle-input.ts'
 
 /** Tailscale drops packets from this range on every other interface. */
 const CGNAT = parseCidr('100.64.0.0/10')
 
-type Place = Settled['node'][HostId]
+type NodeAddress = ResolvedConfig['node'][HostId]
 type Vpn = NonNullable<NonNullable<HostView['measured']>['value']['vpns']>[number]
 
 /** Like an open connection, a tunnel survives a firewall trial that closes its port, and only fails later. */
-const closedPort = (
-  { spec }: SettleInput,
-  settled: Settled,
+const closedPortMessage = (
+  { spec }: ResolveInput,
+  resolved: ResolvedConfig,
   { id, host, vpn }: { readonly id: HostId; readonly host: string; readonly vpn: Vpn },
-): Said | null => {
+): Message | null => {
   const { iface, port } = vpn
-  const ruleset = desiredFirewall({ spec, settled }, id)?.ruleset
+  const ruleset = desiredFirewall({ spec, settled: resolved }, id)?.ruleset
   if (ruleset === undefined) return null
   if (port !== null)
-    return admits(ruleset, { from: '0.0.0.0', proto: 'udp', port })
+    return rulesetAllows(ruleset, { from: '0.0.0.0', proto: 'udp', port })
       ? null
-      : say('finding.vpn-closed', { host, iface, port })
+      : createMessage('finding.vpn-closed', { host, iface, port })
   const isAnyOpen = ruleset.admit.some(({ from, proto }) => from === 'anyone' && proto === 'udp')
-  return iface === settled.node[id]?.iface && !isAnyOpen ? say('finding.vpn-port', { host, iface }) : null
+  return iface === resolved.node[id]?.iface && !isAnyOpen
+    ? createMessage('finding.vpn-port', { host, iface })
+    : null
 }
 
-const clash = (
-  { spec }: SettleInput,
-  { host, ip, iface }: Place & { readonly host: string },
+const conflictMessage = (
+  { spec }: ResolveInput,
+  { host, ip, iface }: NodeAddress & { readonly host: string },
   vpn: Vpn,
-): Said | null => {
-  if (vpn.iface === 'tailscale0' && iface !== vpn.iface && CGNAT !== null && holds(CGNAT, ip))
-    return say('finding.vpn-cgnat', { host, ip, iface })
-  const { backend, ports } = overlayOf(spec)
+): Message | null => {
+  if (vpn.iface === 'tailscale0' && iface !== vpn.iface && CGNAT !== null && cidrContains(CGNAT, ip))
+    return createMessage('finding.vpn-cgnat', { host, ip, iface })
+  const { backend, ports } = podNetworkOf(spec)
   return vpn.port !== null && ports.includes(vpn.port)
-    ? say('finding.vpn-same-port', { host, iface: vpn.iface, port: vpn.port, backend })
+    ? createMessage('finding.vpn-same-port', { host, iface: vpn.iface, port: vpn.port, backend })
     : null
 }
 
 /** Reports conflicts between a host's VPN and the cluster's addresses, ports or firewall. */
-export const findVpn = (input: SettleInput, settled: Settled): readonly Finding[] =>
-  (Object.entries(settled.node) as [HostId, Place][]).flatMap(([id, place]) => {
+export const checkVpnConflicts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] =>
+  (Object.entries(resolved.node) as [HostId, NodeAddress][]).flatMap(([id, nodeAddress]) => {
     const { name: host = id, measured } = input.view.hosts[id] ?? {}
     return (measured?.value.vpns ?? []).flatMap((vpn) => {
       const [fatal, asks] = [
-        clash(input, { ...place, host }, vpn),
-        closedPort(input, settled, { id, host, vpn }),
+        conflictMessage(input, { ...nodeAddress, host }, vpn),
+        closedPortMessage(input, resolved, { id, host, vpn }),
       ]
       return [
         ...(fatal === null ? [] : [finding('fatal', fatal, [id])]),

@@ -1,31 +1,31 @@
-import { type PlanInput, say, type Wait } from '@drover/protocol'
-import { isApiUp, speakerOf } from '../servers/api-up.ts'
-import { isAway } from '../servers/away.ts'
-import { type Member, seedOf, stayersOf } from '../servers/members.ts'
-import { LIMITS, waitApi, waitOrder } from '../waits/wait.ts'
-import { isStarting } from '../servers/under-way.ts'
+import { type PlannerInput, createMessage, type Wait } from '@drover/protocol'
+import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
+import { isSkippableOfflineAgent } from '../servers/away.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../servers/members.ts'
+import { WAIT_LIMITS_MS, waitApi, waitOrder } from '../waits/wait.ts'
+import { hasStartOrder } from '../servers/under-way.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
-export const isUpgraded = ({ spec }: PlanInput, { own: { k3s } }: Member): boolean =>
+export const isUpgraded = ({ spec }: PlannerInput, { own: { k3s } }: Member): boolean =>
   k3s?.runs === spec.k3s.version
 
 /**
  * True once the host's Node shows the version that was started. After a restart it shows the old status for a
  * while.
  */
-const showsIt = ({ own: { k3s }, heard: { kubelet = null } }: Member): boolean =>
+const nodeShowsVersion = ({ own: { k3s }, heard: { kubelet = null } }: Member): boolean =>
   kubelet === null || kubelet === k3s?.runs
 
 /** True if the host's k3s is running, and its Node is healthy and shows the running version. */
-export const isUp = (member: Member): boolean =>
-  member.own.k3s?.state === 'active' && member.heard.node !== 'notReady' && showsIt(member)
+export const isUpAndCurrent = (member: Member): boolean =>
+  member.own.k3s?.state === 'active' && member.heard.node !== 'notReady' && nodeShowsVersion(member)
 
-const waitUpgraded = ({ spec: { k3s } }: PlanInput, { id, own, heard }: Member): Wait => ({
+const waitUpgraded = ({ spec: { k3s } }: PlannerInput, { id, own, heard }: Member): Wait => ({
   key: `upgraded@${id}`,
-  reason: say('wait.upgraded', { version: k3s.version }),
+  reason: createMessage('wait.upgraded', { version: k3s.version }),
   on: [id],
-  endsWhen: say('wait.upgraded.ends', { version: k3s.version }),
-  limit: LIMITS.node,
+  endsWhen: createMessage('wait.upgraded.ends', { version: k3s.version }),
+  limit: WAIT_LIMITS_MS.node,
   assume: {
     hosts: {
       [id]: {
@@ -45,10 +45,12 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
         {
           key: `pods@${id}`,
           reason:
-            latePods === null ? say('wait.pods.unknown') : say('wait.pods', { pods: latePods.join(', ') }),
+            latePods === null
+              ? createMessage('wait.pods.unknown')
+              : createMessage('wait.pods', { pods: latePods.join(', ') }),
           on: [id],
-          endsWhen: say('wait.pods.ends'),
-          limit: LIMITS.node,
+          endsWhen: createMessage('wait.pods.ends'),
+          limit: WAIT_LIMITS_MS.node,
           assume: { hosts: { [id]: { latePods: [] } } },
         },
       ]
@@ -57,16 +59,16 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
  * Returns the agents that went offline after their upgrade and can be ignored. If they outnumber the healthy
  * upgraded agents, the new version may be the cause and none is ignored.
  */
-const silentSince = (input: PlanInput, upgraded: readonly Member[]): readonly Member[] => {
+const ignorableOfflineAgents = (input: PlannerInput, upgraded: readonly Member[]): readonly Member[] => {
   const agents = upgraded.filter(({ role }) => role === 'agent')
-  const silent = agents.filter((agent) => isAway(input, agent))
-  return silent.length <= agents.filter((agent) => !silent.includes(agent) && isUp(agent)).length
-    ? silent
+  const offline = agents.filter((agent) => isSkippableOfflineAgent(input, agent))
+  return offline.length <= agents.filter((agent) => !offline.includes(agent) && isUpAndCurrent(agent)).length
+    ? offline
     : []
 }
 
 /** Waits for servers' start orders, because a starting server may vote long before it is up. */
-const awaitServers = (input: PlanInput): readonly Wait[] =>
+const awaitServers = (input: PlannerInput): readonly Wait[] =>
   input.open
     .filter(({ host, key }) => key.startsWith('k3s.start@') && input.settled.roles[host] === 'server')
     .map((order) => waitOrder(order, input.view.hosts[order.host]))
@@ -76,22 +78,22 @@ const awaitServers = (input: PlanInput): readonly Wait[] =>
  * API must respond. With `isLast`, no host follows, so only Nodes that show the old version are awaited.
  * Starting agents have their own waits.
  */
-export const awaitUpgraded = (input: PlanInput, isLast: boolean): readonly Wait[] => {
-  const upgraded = stayersOf(input).filter(
-    (member) => isUpgraded(input, member) && !isStarting(input, member.id),
+export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
+  const upgraded = remainingMembersOf(input).filter(
+    (member) => isUpgraded(input, member) && !hasStartOrder(input, member.id),
   )
   const isLate = (member: Member): boolean =>
-    isLast ? !showsIt(member) : !isUp(member) || member.heard.drained === true
-  const silent = silentSince(input, upgraded)
-  const late = upgraded.filter((member) => isLate(member) && !silent.includes(member))
-  const seed = seedOf(input)
-  const isApiAwaited = !isLast && upgraded.length > 0 && seed !== undefined && !isApiUp(input)
+    isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.heard.drained === true
+  const offline = ignorableOfflineAgents(input, upgraded)
+  const late = upgraded.filter((member) => isLate(member) && !offline.includes(member))
+  const firstServer = firstServerOf(input)
+  const isApiAwaited = !isLast && upgraded.length > 0 && firstServer !== undefined && !isApiUp(input)
   return [
     ...(isLast ? [] : awaitServers(input)),
-    ...(isApiAwaited ? [waitApi(speakerOf(input, seed))] : []),
+    ...(isApiAwaited ? [waitApi(preferredServerOf(input, firstServer))] : []),
     ...late.map((member) => waitUpgraded(input, member)),
     ...(isLast
       ? []
-      : upgraded.filter((one) => !late.includes(one) && !silent.includes(one)).flatMap(waitPods)),
+      : upgraded.filter((one) => !late.includes(one) && !offline.includes(one)).flatMap(waitPods)),
   ]
 }

@@ -1,17 +1,17 @@
-import { say } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { isFinding, withFindings } from './wait-findings.ts'
+import { isFindingWait, withFindingWaits } from './wait-findings.ts'
 
 const clock = (offset: number) =>
-  ({ level: 'fatal', said: say('finding.clock', { host: 'one', offset }), on: [] }) as const
+  ({ level: 'fatal', said: createMessage('finding.clock', { host: 'one', offset }), on: [] }) as const
 const plan = { actions: [], waits: [], findings: [clock(400_000), { ...clock(1), level: 'note' }] } as const
 
 it('waits on a fatal finding, with the same wait key when its numbers change', () => {
-  const { waits } = withFindings(plan)
+  const { waits } = withFindingWaits(plan)
   expect(waits.map(({ reason, limit }) => [reason.code, limit])).toEqual([['finding.clock', 120_000]])
-  expect(waits.every(isFinding)).toBe(true)
-  expect(withFindings({ ...plan, findings: [clock(400_001)] }).waits[0]?.key).toBe(waits[0]?.key)
+  expect(waits.every(isFindingWait)).toBe(true)
+  expect(withFindingWaits({ ...plan, findings: [clock(400_001)] }).waits[0]?.key).toBe(waits[0]?.key)
 })
 
 it('adds no wait for a non-fatal finding', () =>
-  expect(withFindings({ ...plan, findings: plan.findings.slice(1) }).waits).toEqual([]))
+  expect(withFindingWaits({ ...plan, findings: plan.findings.slice(1) }).waits).toEqual([]))

@@ -1,14 +1,14 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
-import { type OpenOrder, render } from '@drover/protocol'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { type OpenOrder, formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { forecast } from '../../loop/forecast.ts'
-import { planCluster } from '../plan-cluster.ts'
+import { buildPlan } from '../../loop/forecast.ts'
+import { planRound } from '../plan-cluster.ts'
 import { expiredWaits, waitOrder } from './wait.ts'
 
 describe('waits', () => {
-  const { waits } = planCluster(buildInput({ hosts: [buildHost({ name: 'one' })] }).input)
+  const { waits } = planRound(buildPlannerInput({ hosts: [buildHost({ name: 'one' })] }).input)
   const [first] = waits
 
   it('gives every wait a time limit, an end condition and hosts', () => {
@@ -20,13 +20,13 @@ describe('waits', () => {
   })
 
   it("replaces only a cloned host's actions with a wait, and predicts the plan beyond it", () => {
-    const { input } = buildInput({
+    const { input } = buildPlannerInput({
       hosts: [
         buildHost({ name: 'one' }),
         buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' }, clone: true }),
       ],
     })
-    const plan = planCluster(input)
+    const plan = planRound(input)
     const two = hostIdOf('two')
     expect(plan.actions.map(({ host }) => host)).not.toContain(two)
     expect(plan.actions.length).toBeGreaterThan(0)
@@ -34,24 +34,24 @@ describe('waits', () => {
     expect(plan.findings).toMatchObject([
       { level: 'asks', said: { code: 'finding.clone', args: { host: 'two' } }, on: [two] },
     ])
-    const { phases, findings } = forecast(input)
+    const { phases, findings } = buildPlan(input)
     expect(
       phases
         .flatMap(({ lines }) => lines)
         .filter(({ action }) => action.host === two)
         .map(({ action }) => action.kind),
     ).toEqual(['binary.install', 'k3s.config', 'k3s.start'])
-    expect(findings.map(({ said }) => said.code)).toEqual(['finding.clone'])
+    expect(findings.map(({ said: messagesFor }) => messagesFor.code)).toEqual(['finding.clone'])
   })
 
   it('says whether an order is still running or its host became unreachable', () => {
     const host = buildHost({ name: 'one' })
     const order = { key: `k3s.start@${hostIdOf('one')}`, host: hostIdOf('one') } as OpenOrder
-    const said = (online: boolean) => {
+    const messagesFor = (online: boolean) => {
       const { reason, endsWhen } = waitOrder(order, { ...host, online: { value: online, seenAt: 0 } })
-      return [render(reason), render(endsWhen)]
+      return [formatMessage(reason), formatMessage(endsWhen)]
     }
-    expect([said(true), said(false)]).toEqual([
+    expect([messagesFor(true), messagesFor(false)]).toEqual([
       ['running k3s.start', 'its Drover agent reports the result and its new state'],
       ['its Drover agent fell silent while running k3s.start', 'its Drover agent reconnects'],
     ])

@@ -5,20 +5,20 @@ import {
   isStepKind,
   type Ms,
   type OpenOrder,
-  type PlanInput,
-  say,
+  type PlannerInput,
+  createMessage,
   type Time,
   type ViewPatch,
   type Wait,
 } from '@drover/protocol'
-import { isHeardOf } from '../servers/facts.ts'
+import { hasFreshReport } from '../servers/facts.ts'
 import type { Member } from '../servers/members.ts'
-import { stepOf } from '../actions/step-of.ts'
+import { stepDefinitionOf } from '../actions/step-of.ts'
 
 const minutes = (count: number): Ms => count * 60_000
 
 /** How long each kind of wait may last before the operator is asked. */
-export const LIMITS = {
+export const WAIT_LIMITS_MS = {
   offline: minutes(30),
   offlineDeletion: minutes(2),
   clone: minutes(30),
@@ -44,20 +44,20 @@ const assumeHost = (id: HostId, facts: Partial<HostFacts>): ViewPatch => ({ host
 /** Waits for an offline Drover agent. Plan prediction continues with the host as it was last seen. */
 export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
   key: `offline@${id}`,
-  reason: say('wait.offline', { host: name }),
+  reason: createMessage('wait.offline', { host: name }),
   on: [id],
-  endsWhen: say('wait.offline.ends'),
-  limit: LIMITS.offline,
+  endsWhen: createMessage('wait.offline.ends'),
+  limit: WAIT_LIMITS_MS.offline,
   assume: assumeHost(id, { ...own, ...heard }),
 })
 
 /** Waits until the operator has decided which of two machines with the same key is the real host. */
 export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
   key: `clone@${id}`,
-  reason: say('wait.clone'),
+  reason: createMessage('wait.clone'),
   on: [id],
-  endsWhen: say('wait.clone.ends', { host: name }),
-  limit: LIMITS.clone,
+  endsWhen: createMessage('wait.clone.ends', { host: name }),
+  limit: WAIT_LIMITS_MS.clone,
   assume: assumeHost(id, { ...own, ...heard }),
 })
 
@@ -65,27 +65,35 @@ export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
  * A cluster deletion waits only briefly for offline hosts. The operator who approved it is present, and can
  * bring the host back or keep the cluster.
  */
-export const inDeletion = (wait: Wait): Wait =>
+export const asDeletionWait = (wait: Wait): Wait =>
   wait.reason.code === 'wait.offline'
-    ? { ...wait, reason: say('wait.offline.deletion', wait.reason.args), limit: LIMITS.offlineDeletion }
+    ? {
+        ...wait,
+        reason: createMessage('wait.offline.deletion', wait.reason.args),
+        limit: WAIT_LIMITS_MS.offlineDeletion,
+      }
     : wait
 
 /** A leaving host that is offline is waited for, because nothing else can stop its k3s. */
-export const inLeaving = (wait: Wait): Wait =>
+export const asRemovalWait = (wait: Wait): Wait =>
   wait.reason.code === 'wait.offline'
-    ? { ...wait, reason: say('wait.leave.offline', wait.reason.args), limit: LIMITS.offlineDeletion }
+    ? {
+        ...wait,
+        reason: createMessage('wait.leave.offline', wait.reason.args),
+        limit: WAIT_LIMITS_MS.offlineDeletion,
+      }
     : wait
 
 /** Waits for fresh facts from an online host. */
 export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
   key: `stale@${id}`,
-  reason: say('wait.stale', {
+  reason: createMessage('wait.stale', {
     host: name,
     seconds: Math.floor((now - (seenAt ?? online.seenAt)) / 1000),
   }),
   on: [id],
-  endsWhen: say('wait.stale.ends'),
-  limit: LIMITS.stale,
+  endsWhen: createMessage('wait.stale.ends'),
+  limit: WAIT_LIMITS_MS.stale,
   assume: assumeHost(id, { ...own, ...heard }),
 })
 
@@ -93,21 +101,21 @@ export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now:
  * Returns the wait for a host that is cloned, offline or has stale facts. Null if actions can be planned for
  * it.
  */
-export const waitReach = (input: PlanInput, member: Member): Wait | null => {
+export const waitReachable = (input: PlannerInput, member: Member): Wait | null => {
   if (member.clone === true) return waitClone(member)
   if (!member.online.value) return waitOffline(member)
-  return isHeardOf(member, input.now) ? null : waitStale(member, input.now)
+  return hasFreshReport(member, input.now) ? null : waitStale(member, input.now)
 }
 
 /** Waits until a planned server has fsynced and reported its claim. */
-export const waitClaim = (input: PlanInput, { id, name }: Member): Wait => {
+export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
   const { incarnation, seed } = input.settled
   return {
     key: `claim@${id}`,
-    reason: say('wait.claims', { host: name }),
+    reason: createMessage('wait.claims', { host: name }),
     on: [id],
-    endsWhen: say('wait.claims.ends', { cluster: input.spec.cluster, incarnation }),
-    limit: LIMITS.claims,
+    endsWhen: createMessage('wait.claims.ends', { cluster: input.spec.cluster, incarnation }),
+    limit: WAIT_LIMITS_MS.claims,
     assume: assumeHost(id, { claim: { cluster: input.spec.cluster, incarnation, seed } }),
   }
 }
@@ -116,12 +124,12 @@ export const waitClaim = (input: PlanInput, { id, name }: Member): Wait => {
  * Waits until a host has its start prerequisites. Plan prediction assumes nothing here, because actions
  * provide them.
  */
-export const waitPrepared = (input: PlanInput, { id, name }: Member, what: string): Wait => ({
+export const waitPrepared = (input: PlannerInput, { id, name }: Member, what: string): Wait => ({
   key: `prepared@${id}`,
-  reason: say('wait.prepared', { host: name, what }),
+  reason: createMessage('wait.prepared', { host: name, what }),
   on: [id],
-  endsWhen: say('wait.prepared.ends', { version: input.spec.k3s.version }),
-  limit: LIMITS.prepared,
+  endsWhen: createMessage('wait.prepared.ends', { version: input.spec.k3s.version }),
+  limit: WAIT_LIMITS_MS.prepared,
   assume: {},
 })
 
@@ -135,42 +143,42 @@ const isStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'startin
 /** Waits until the API server responds. */
 export const waitApi = (member: Member): Wait => ({
   key: `api@${member.id}`,
-  reason: say('wait.api', { host: member.name }),
+  reason: createMessage('wait.api', { host: member.name }),
   on: [member.id],
-  endsWhen: say('wait.api.ends'),
-  limit: LIMITS.api,
+  endsWhen: createMessage('wait.api.ends'),
+  limit: WAIT_LIMITS_MS.api,
   assume: isStarted(member)
     ? { ...assumeHost(member.id, assumeStarted(member)), cluster: { api: 'up' } }
     : {},
 })
 
 /** Waits until a host's Node is Ready. */
-export const waitNode = (member: Member): Wait => ({
+export const waitNodeReady = (member: Member): Wait => ({
   key: `node@${member.id}`,
-  reason: say('wait.node', { host: member.name }),
+  reason: createMessage('wait.node', { host: member.name }),
   on: [member.id],
-  endsWhen: say('wait.node.ends'),
-  limit: LIMITS.node,
+  endsWhen: createMessage('wait.node.ends'),
+  limit: WAIT_LIMITS_MS.node,
   assume: assumeHost(member.id, { ...assumeStarted(member), node: 'ready' }),
 })
 
 /** Waits until a host whose k3s is up has registered its Node. */
-export const waitRegistered = (member: Member): Wait => ({
+export const waitNodeRegistered = (member: Member): Wait => ({
   key: `registered@${member.id}`,
-  reason: say('wait.registered', { host: member.name }),
+  reason: createMessage('wait.registered', { host: member.name }),
   on: [member.id],
-  endsWhen: say('wait.registered.ends', { host: member.name }),
-  limit: LIMITS.node,
+  endsWhen: createMessage('wait.registered.ends', { host: member.name }),
+  limit: WAIT_LIMITS_MS.node,
   assume: assumeHost(member.id, { given: [] }),
 })
 
 /** Waits until a server's etcd member votes. */
-export const waitMember = (member: Member): Wait => ({
+export const waitEtcdVote = (member: Member): Wait => ({
   key: `member@${member.id}`,
-  reason: say('wait.member', { host: member.name }),
+  reason: createMessage('wait.member', { host: member.name }),
   on: [member.id],
-  endsWhen: say('wait.member.ends'),
-  limit: LIMITS.member,
+  endsWhen: createMessage('wait.member.ends'),
+  limit: WAIT_LIMITS_MS.member,
   assume: assumeHost(member.id, { ...assumeStarted(member), etcd: 'voter' }),
 })
 
@@ -178,37 +186,37 @@ export const waitMember = (member: Member): Wait => ({
  * Waits until all servers report the same CA, because a joining host sends its token only to a server with
  * that CA. Null if they already do.
  */
-export const waitCa = ({ view: { facts } }: PlanInput): Wait | null => {
+export const waitAgreedCa = ({ view: { facts } }: PlannerInput): Wait | null => {
   const [other, awaited] = [facts.otherCa?.value ?? null, facts.awaitedCa?.value ?? null]
   const id = other ?? awaited
   if (id === null) return null
   return {
     key: `ca@${id}`,
-    reason: say(other === null ? 'wait.ca-awaited' : 'wait.ca'),
+    reason: createMessage(other === null ? 'wait.ca-awaited' : 'wait.ca'),
     on: [id],
-    endsWhen: say(other === null ? 'wait.ca-awaited.ends' : 'wait.ca.ends'),
-    limit: LIMITS.ca,
+    endsWhen: createMessage(other === null ? 'wait.ca-awaited.ends' : 'wait.ca.ends'),
+    limit: WAIT_LIMITS_MS.ca,
     assume: { cluster: { otherCa: null, awaitedCa: null } },
   }
 }
 
 /** Waits until a server holds the virtual IP, before the first agents join. */
-export const waitVip = ({ spec: { vip } }: PlanInput, { id, own }: Member): Wait => ({
+export const waitVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): Wait => ({
   key: `vip@${id}`,
-  reason: say('wait.vip', { address: vip?.address ?? '' }),
+  reason: createMessage('wait.vip', { address: vip?.address ?? '' }),
   on: [id],
-  endsWhen: vip?.by === 'kube-vip' ? say('wait.vip.ends.pod') : say('wait.vip.ends'),
-  limit: LIMITS.vip,
+  endsWhen: vip?.by === 'kube-vip' ? createMessage('wait.vip.ends.pod') : createMessage('wait.vip.ends'),
+  limit: WAIT_LIMITS_MS.vip,
   assume: assumeHost(id, { vip: { ...own.vip, holds: true } }),
 })
 
 /** Makes an agent wait until a server has restarted. */
 export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
   key: `after-servers@${agent.id}`,
-  reason: say('wait.server-first', { server: name }),
+  reason: createMessage('wait.server-first', { server: name }),
   on: [agent.id],
-  endsWhen: say('wait.server-first.ends', { server: name }),
-  limit: LIMITS.prepared,
+  endsWhen: createMessage('wait.server-first.ends', { server: name }),
+  limit: WAIT_LIMITS_MS.prepared,
   assume: {},
 })
 
@@ -217,13 +225,16 @@ const kindOf = (order: OpenOrder): string => order.key.slice(0, order.key.indexO
 /** Waits for an order in flight, and then for facts newer than its end. */
 export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait => {
   const kind = kindOf(order)
-  const isSilent = host?.online.value === false
+  const isOffline = host?.online.value === false
   return {
     key: `order@${order.key}`,
-    reason: say(isSilent ? 'wait.order.silent' : 'wait.order', { host: host?.name ?? order.host, kind }),
+    reason: createMessage(isOffline ? 'wait.order.silent' : 'wait.order', {
+      host: host?.name ?? order.host,
+      kind,
+    }),
     on: [order.host],
-    endsWhen: say(isSilent ? 'wait.offline.ends' : 'wait.order.ends'),
-    limit: (isStepKind(kind) ? stepOf(kind).timeout : 0) + minutes(2),
+    endsWhen: createMessage(isOffline ? 'wait.offline.ends' : 'wait.order.ends'),
+    limit: (isStepKind(kind) ? stepDefinitionOf(kind).timeout : 0) + minutes(2),
     assume: {},
   }
 }
@@ -231,6 +242,6 @@ export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait =>
 /** Returns the waits that have exceeded their time limit. */
 export const expiredWaits = (
   waits: readonly Wait[],
-  since: PlanInput['waiting'],
+  since: PlannerInput['waiting'],
   now: Time,
 ): readonly Wait[] => waits.filter((wait) => now - (since[wait.key] ?? now) > wait.limit)

@@ -1,16 +1,16 @@
-import { faultsOf, GOOD } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, VALID_SPEC } from '@drover/test/kit/builders/spec-faults.ts'
 import { expect, it } from 'vitest'
-import { readObjects } from '../manifest-objects.ts'
+import { parseManifestObjects } from '../manifest-objects.ts'
 import { parseSpec } from '../parse-spec.ts'
 
 const POD = '{ apiVersion: v1, kind: Pod, metadata: { name: web } }'
 const withAddons = (...addons: readonly string[]): string =>
-  `${GOOD}addons:\n${addons.map((one) => `  - ${one}\n`).join('')}`
+  `${VALID_SPEC}addons:\n${addons.map((one) => `  - ${one}\n`).join('')}`
 const manifest = (text: string): string => `name: apps\n    manifest: |\n${text.replaceAll(/^/gm, '      ')}`
 
 it('accepts manifests as written for kubectl', () => {
   const text = `---\n# one\n${POD}\n---\n---\napiVersion: v1\nkind: List\nitems:\n  - ${POD}`
-  expect(faultsOf(withAddons(manifest(text)))).toEqual([])
+  expect(specErrorsOf(withAddons(manifest(text)))).toEqual([])
   expect(parseSpec(withAddons(manifest(POD))).spec?.addons).toEqual([{ name: 'apps', manifest: `${POD}\n` }])
 })
 
@@ -77,12 +77,12 @@ it.each([
     "11:5 addons.0.manifest: secrets don't belong in a spec: create Secret db with kubectl, and leave it out here",
   ],
 ])('rejects an add-on with %s', (_what, addons, fault) => {
-  expect(faultsOf(withAddons(...addons)).join('\n')).toMatch(fault)
+  expect(specErrorsOf(withAddons(...addons)).join('\n')).toMatch(fault)
 })
 
 it('rejects a manifest that is nested too deeply to parse quickly', () => {
   const deep = Array.from({ length: 50 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n')
-  expect(readObjects(`${POD}\n---\n${deep}`).fault).toBe('line 2: is nested too deeply')
+  expect(parseManifestObjects(`${POD}\n---\n${deep}`).fault).toBe('line 2: is nested too deeply')
 })
 
 it('accepts built-in add-ons by name, and Secret names in their values', () => {
@@ -99,6 +99,6 @@ it('accepts built-in add-ons by name, and Secret names in their values', () => {
 it('inlines the content of a manifest file that the spec names', () => {
   const text = withAddons('{ name: apps, manifest: apps.yaml }')
   expect(parseSpec(text, null, { 'apps.yaml': POD }).spec?.addons).toEqual([{ name: 'apps', manifest: POD }])
-  expect(faultsOf(text).join()).toMatch("addons.0.manifest: names a file whose content isn't here")
+  expect(specErrorsOf(text).join()).toMatch("addons.0.manifest: names a file whose content isn't here")
   expect(parseSpec('hello', null, { 'apps.yaml': POD }).spec).toBeNull()
 })

@@ -1,7 +1,13 @@
-import { type ClusterSpec, mergeCidrs, opensOf, overlaps, parseCidr } from '@drover/protocol'
-import type { Wrong } from '../fault.ts'
-import { optionsFor } from '../options.ts'
-import { backendPath, overlayOf } from '../overlay.ts'
+import {
+  type ClusterSpec,
+  mergeCidrs,
+  resolvePortEntry,
+  cidrStringsOverlap,
+  parseCidr,
+} from '@drover/protocol'
+import type { SpecIssue } from '../fault.ts'
+import { k3sOptionsFor } from '../options.ts'
+import { flannelBackendPath, podNetworkOf } from '../overlay.ts'
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
 
@@ -11,10 +17,8 @@ type Firewall = NonNullable<ClusterSpec['firewall']>
  */
 const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
 
-/**
- * With these flannel backends, pod traffic isn't encapsulated and can't be told apart from outside traffic.
- */
-const UNGUARDED: readonly unknown[] = ['host-gw', 'none']
+/** With these flannel backends, pod traffic isn't encapsulated and can't be told apart from outside traffic. */
+const UNENCAPSULATED_BACKENDS: readonly unknown[] = ['host-gw', 'none']
 
 const boundsOf = (port: number | string): readonly [first: number, last: number] => {
   const [first = 0, last = first] = String(port).split('-').map(Number)
@@ -22,20 +26,20 @@ const boundsOf = (port: number | string): readonly [first: number, last: number]
 }
 
 /** A CIDR with host bits set could mean the single address or its network. */
-const eitherOf = (text: string): string => {
+const ambiguousCidrMessage = (text: string): string => {
   const [address = ''] = text.split('/')
   const alone = `${address}/${address.includes(':') ? '128' : '32'}`
   return `could be one address or its network: type ${alone} or ${String(mergeCidrs([text])[0])}`
 }
 
-const checkAdmins = ({ firewall, network }: ClusterSpec): readonly Wrong[] =>
+const checkAdmins = ({ firewall, network }: ClusterSpec): readonly SpecIssue[] =>
   (firewall?.admins ?? []).flatMap((text, index, all) => {
     const path = ['firewall', 'admins', index]
     const cidr = parseCidr(text)
     if (cidr === null) return []
-    if (cidr.base !== cidr.address) return [{ path, value: text, reason: eitherOf(text) }]
+    if (cidr.base !== cidr.address) return [{ path, value: text, reason: ambiguousCidrMessage(text) }]
     const own = (['pods', 'services'] as const).find(
-      (field) => overlaps(text, network[field]) && cidr.prefix > 0,
+      (field) => cidrStringsOverlap(text, network[field]) && cidr.prefix > 0,
     )
     if (own !== undefined)
       return [
@@ -48,7 +52,7 @@ const checkAdmins = ({ firewall, network }: ClusterSpec): readonly Wrong[] =>
     return all.indexOf(text) < index ? [{ path, value: text, reason: 'is listed twice' }] : []
   })
 
-const reasonAgainst = (
+const portError = (
   port: number | string,
   { proto, to }: Pick<Firewall['expose'][number], 'proto' | 'to'>,
 ): string | null => {
@@ -59,11 +63,11 @@ const reasonAgainst = (
   return `would open ${String(own)}/${proto} to anyone, who could then take over nodes or read their traffic: remove it, nodes can reach it anyway`
 }
 
-const checkExposed = ({ firewall }: ClusterSpec): readonly Wrong[] =>
+const checkExposed = ({ firewall }: ClusterSpec): readonly SpecIssue[] =>
   (firewall?.expose ?? []).flatMap((exposed, at) =>
     exposed.ports.flatMap((port, index) => {
-      const reason = opensOf(port, exposed.proto)
-        .flatMap(({ proto, ports }) => ports.map((one) => reasonAgainst(one, { proto, to: exposed.to })))
+      const reason = resolvePortEntry(port, exposed.proto)
+        .flatMap(({ proto, ports }) => ports.map((one) => portError(one, { proto, to: exposed.to })))
         .find((one) => one !== null)
       return reason === undefined
         ? []
@@ -71,21 +75,21 @@ const checkExposed = ({ firewall }: ClusterSpec): readonly Wrong[] =>
     }),
   )
 
-const checkNodePorts = (spec: ClusterSpec): readonly Wrong[] => {
-  const range = optionsFor(spec, 'server')['service-node-port-range']
+const checkNodePorts = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const range = k3sOptionsFor(spec, 'server')['service-node-port-range']
   if (spec.firewall?.nodePorts !== 'anyone' || range === undefined) return []
   const reason = (['tcp', 'udp'] as const)
-    .map((proto) => reasonAgainst(String(range), { proto, to: 'anyone' }))
+    .map((proto) => portError(String(range), { proto, to: 'anyone' }))
     .find((one) => one !== null)
   return reason === undefined ? [] : [{ path: ['firewall', 'nodePorts'], value: 'anyone', reason }]
 }
 
-const checkBackend = (spec: ClusterSpec): readonly Wrong[] => {
-  const { backend } = overlayOf(spec)
-  if (spec.firewall === undefined || !UNGUARDED.includes(backend)) return []
+const checkBackend = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const { backend } = podNetworkOf(spec)
+  if (spec.firewall === undefined || !UNENCAPSULATED_BACKENDS.includes(backend)) return []
   return [
     {
-      path: backendPath(spec),
+      path: flannelBackendPath(spec),
       value: backend,
       reason:
         "can't be used with firewall: traffic from pods on other nodes would arrive unencapsulated and be blocked as foreign; use vxlan or wireguard-native",
@@ -97,7 +101,7 @@ const checkBackend = (spec: ClusterSpec): readonly Wrong[] => {
  * Rejects firewall networks and ports that are invalid or would expose the cluster, and pod networks that
  * don't work with a firewall.
  */
-export const checkFirewall = (spec: ClusterSpec): readonly Wrong[] => [
+export const checkFirewall = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...checkAdmins(spec),
   ...checkExposed(spec),
   ...checkNodePorts(spec),

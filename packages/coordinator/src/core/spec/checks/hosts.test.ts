@@ -1,57 +1,57 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('host selection in a spec', () => {
   it.each([
-    ['zero servers', replaced('count: 1', 'count: 0'), '4:12 servers.count: must be 1 or more'],
+    ['zero servers', validSpecReplacing('count: 1', 'count: 0'), '4:12 servers.count: must be 1 or more'],
     [
       'more servers than k3s takes',
-      replaced('count: 1', 'count: 11'),
+      validSpecReplacing('count: 1', 'count: 11'),
       '4:12 servers.count: must be 9 or less',
     ],
     [
       'the same host twice',
-      replaced('{ count: 1, spread: site }', '{ names: [one, one] }'),
+      validSpecReplacing('{ count: 1, spread: site }', '{ names: [one, one] }'),
       '4:25 servers.names.1: is listed twice',
     ],
     [
       'the same agent twice',
-      replaced('{ select: { role: worker } }', '{ names: [x, x] }'),
+      validSpecReplacing('{ select: { role: worker } }', '{ names: [x, x] }'),
       '5:22 agents.names.1: is listed twice',
     ],
     [
       'names and select together',
-      replaced('count: 1', 'names: [one], select: { a: b }'),
+      validSpecReplacing('count: 1', 'names: [one], select: { a: b }'),
       '4:26 servers.select: use either names or select for the servers, not both',
     ],
     [
       'SQLite for several',
-      replaced('count: 1', 'count: 3'),
+      validSpecReplacing('count: 1', 'count: 3'),
       '3:1 datastore: works with one server only, and there are 3: remove datastore, or set it to etcd',
     ],
     [
       'a count that contradicts the names',
-      replaced('count: 1', 'names: [one], count: 3'),
+      validSpecReplacing('count: 1', 'names: [one], count: 3'),
       "4:26 servers.count: doesn't match the number of servers named (1): remove count",
     ],
     [
       'agents that nothing selects',
-      replaced('{ select: { role: worker } }', '{}'),
+      validSpecReplacing('{ select: { role: worker } }', '{}'),
       '5:1 agents: needs names or select, to say which hosts are agents',
     ],
     [
       'a host name that is none',
-      replaced('count: 1', 'names: [One]'),
+      validSpecReplacing('count: 1', 'names: [One]'),
       '4:20 servers.names.0: must be lower-case letters, digits and dashes, with no dash at either end, 63 characters at most',
     ],
-  ])('rejects %s', (_what, text, fault) => expect(faultsOf(text)).toContain(fault))
+  ])('rejects %s', (_what, text, fault) => expect(specErrorsOf(text)).toContain(fault))
 
   it('rejects a host named as both server and agent', () => {
-    const text = replaced('{ count: 1, spread: site }', '{ names: [one] }').replace(
+    const text = validSpecReplacing('{ count: 1, spread: site }', '{ names: [one] }').replace(
       '{ select: { role: worker } }',
       '{ names: [two, one] }',
     )
-    expect(faultsOf(text)).toEqual([
+    expect(specErrorsOf(text)).toEqual([
       '5:24 agents.names.1: is already named as a server; servers run workloads too',
     ])
   })

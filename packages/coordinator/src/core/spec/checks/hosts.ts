@@ -1,7 +1,7 @@
-import { type ClusterSpec, serversOf } from '@drover/protocol'
-import type { Path, Wrong } from '../fault.ts'
+import { type ClusterSpec, desiredServerCount } from '@drover/protocol'
+import type { SpecPath, SpecIssue } from '../fault.ts'
 
-const repeats = (names: readonly string[], path: Path): readonly Wrong[] =>
+const duplicates = (names: readonly string[], path: SpecPath): readonly SpecIssue[] =>
   names.flatMap((name, index) =>
     names.indexOf(name) < index ? [{ path: [...path, index], value: name, reason: 'is listed twice' }] : [],
   )
@@ -9,27 +9,27 @@ const repeats = (names: readonly string[], path: Path): readonly Wrong[] =>
 const isEmpty = ({ names, select }: { readonly names?: unknown; readonly select?: unknown }): boolean =>
   names === undefined && select === undefined
 
-const checkServers = ({ servers: { names, select, count } }: ClusterSpec): readonly Wrong[] => {
+const checkServers = ({ servers: { names, select, count } }: ClusterSpec): readonly SpecIssue[] => {
   if (names === undefined) return []
-  const wrong = [...repeats(names, ['servers', 'names'])]
+  const issues = [...duplicates(names, ['servers', 'names'])]
   if (select !== undefined)
-    wrong.push({
+    issues.push({
       path: ['servers', 'select'],
       reason: 'use either names or select for the servers, not both',
     })
   if (count > 1 && count !== names.length) {
-    wrong.push({
+    issues.push({
       path: ['servers', 'count'],
       value: count,
       reason: `doesn't match the number of servers named (${names.length}): remove count`,
     })
   }
-  return wrong
+  return issues
 }
 
 const TWO_ROLES = 'is already named as a server; servers run workloads too'
 
-const checkAgents = ({ servers, agents }: ClusterSpec): readonly Wrong[] => {
+const checkAgents = ({ servers, agents }: ClusterSpec): readonly SpecIssue[] => {
   if (agents === undefined) return []
   if (isEmpty(agents))
     return [{ path: ['agents'], reason: 'needs names or select, to say which hosts are agents' }]
@@ -39,22 +39,22 @@ const checkAgents = ({ servers, agents }: ClusterSpec): readonly Wrong[] => {
       ? [{ path: ['agents', 'names', index], value: name, reason: TWO_ROLES }]
       : [],
   )
-  return [...repeats(names, ['agents', 'names']), ...both]
+  return [...duplicates(names, ['agents', 'names']), ...both]
 }
 
-const checkDatastore = (spec: ClusterSpec): readonly Wrong[] => {
+const checkDatastore = (spec: ClusterSpec): readonly SpecIssue[] => {
   const { datastore } = spec
-  if (datastore !== 'sqlite' || serversOf(spec) === 1) return []
+  if (datastore !== 'sqlite' || desiredServerCount(spec) === 1) return []
   return [
     {
       path: ['datastore'],
       value: datastore,
-      reason: `works with one server only, and there are ${String(serversOf(spec))}: remove datastore, or set it to etcd`,
+      reason: `works with one server only, and there are ${String(desiredServerCount(spec))}: remove datastore, or set it to etcd`,
     },
   ]
 }
 
-const checkRepair = ({ repair, servers }: ClusterSpec): readonly Wrong[] =>
+const checkRepair = ({ repair, servers }: ClusterSpec): readonly SpecIssue[] =>
   repair === undefined || servers.names === undefined
     ? []
     : [
@@ -69,7 +69,7 @@ const checkRepair = ({ repair, servers }: ClusterSpec): readonly Wrong[] =>
  * Rejects hosts named twice or in both roles, a count that contradicts the names, agents without names or a
  * selector, and several servers on SQLite.
  */
-export const checkHosts = (spec: ClusterSpec): readonly Wrong[] => [
+export const checkHostSelection = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...checkServers(spec),
   ...checkDatastore(spec),
   ...checkAgents(spec),

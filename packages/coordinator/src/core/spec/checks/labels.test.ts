@@ -1,9 +1,9 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('labels and taints', () => {
   const servers = (text: string): string =>
-    replaced('servers: { count: 1, spread: site }', `servers: { ${text} }`)
+    validSpecReplacing('servers: { count: 1, spread: site }', `servers: { ${text} }`)
   it.each([
     [
       '64 characters',
@@ -32,7 +32,9 @@ describe('labels and taints', () => {
       'servers.taints.1: is listed twice',
     ],
     ['an effect that is none', 'taints: [{ key: a, effect: Never }]', 'servers.taints.0.effect'],
-  ])('rejects a label or taint with %s', (_what, text, part) => expect(faultsOf(servers(text)).join('\n')).toContain(part))
+  ])('rejects a label or taint with %s', (_what, text, expected) =>
+    expect(specErrorsOf(servers(text)).join('\n')).toContain(expected),
+  )
 
-  it('accepts an empty label value', () => expect(faultsOf(servers('labels: { a: "" }'))).toEqual([]))
+  it('accepts an empty label value', () => expect(specErrorsOf(servers('labels: { a: "" }'))).toEqual([]))
 })

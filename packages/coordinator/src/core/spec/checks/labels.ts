@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@drover/protocol'
-import type { Path, Wrong } from '../fault.ts'
+import type { SpecPath, SpecIssue } from '../fault.ts'
 
 /** Of the reserved prefixes the kubelet may set only these on its own Node (NodeRestriction). */
 const ALLOWED =
@@ -11,11 +11,11 @@ const TAINTS = /^node-role\.kubernetes\.io\/(?:control-plane|etcd|master)$/
 const reserved =
   'has a reserved prefix, and k3s would refuse to start: use your own prefix, or set it with kubectl afterwards'
 
-type Part = Pick<ClusterSpec['servers'], 'labels' | 'taints'>
+type LabelsAndTaints = Pick<ClusterSpec['servers'], 'labels' | 'taints'>
 
-const ofPart = (part: Part | undefined, path: Path): readonly Wrong[] => {
-  const taints = part?.taints ?? []
-  const labels = Object.keys(part?.labels ?? {}).filter((key) => RESERVED.test(key) && !ALLOWED.test(key))
+const checkSection = (section: LabelsAndTaints | undefined, path: SpecPath): readonly SpecIssue[] => {
+  const taints = section?.taints ?? []
+  const labels = Object.keys(section?.labels ?? {}).filter((key) => RESERVED.test(key) && !ALLOWED.test(key))
   const seen = (index: number): boolean => {
     const taint = taints[index]
     return taints.slice(0, index).some(({ key, effect }) => key === taint?.key && effect === taint.effect)
@@ -32,8 +32,8 @@ const ofPart = (part: Part | undefined, path: Path): readonly Wrong[] => {
 }
 
 /** Rejects labels and taints that a kubelet may not set on its own Node, and duplicate taints. */
-export const checkLabels = ({ servers, agents, nodes = {} }: ClusterSpec): readonly Wrong[] => [
-  ...ofPart(servers, ['servers']),
-  ...ofPart(agents, ['agents']),
-  ...Object.entries(nodes).flatMap(([name, part]) => ofPart(part, ['nodes', name])),
+export const checkLabels = ({ servers, agents, nodes = {} }: ClusterSpec): readonly SpecIssue[] => [
+  ...checkSection(servers, ['servers']),
+  ...checkSection(agents, ['agents']),
+  ...Object.entries(nodes).flatMap(([name, section]) => checkSection(section, ['nodes', name])),
 ]

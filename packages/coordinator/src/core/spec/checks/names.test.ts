@@ -1,9 +1,9 @@
-import { faultsOf, replaced, withLine } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing, validSpecWithLine } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('names', () => {
   it.each(['..', '-x', 'ünï', 'x'.repeat(300), 'local', 'Prod'])('rejects the cluster name %s', (name) => {
-    expect(faultsOf(replaced('prod', `"${name}"`))[0]).toMatch(/^1:1 cluster: /)
+    expect(specErrorsOf(validSpecReplacing('prod', `"${name}"`))[0]).toMatch(/^1:1 cluster: /)
   })
 
   it.each([
@@ -20,13 +20,13 @@ describe('names', () => {
     ['"user@10.0.0.11"', 'must be a hostname or an address, without scheme and port'],
     ['"file:/etc/passwd"', 'must be a hostname or an address, without scheme and port'],
   ])('rejects the API endpoint %s', (endpoint, reason) => {
-    expect(faultsOf(replaced('apiEndpoint: 10.0.0.11', `apiEndpoint: ${endpoint}`))).toEqual([
+    expect(specErrorsOf(validSpecReplacing('apiEndpoint: 10.0.0.11', `apiEndpoint: ${endpoint}`))).toEqual([
       `7:1 apiEndpoint: ${reason}`,
     ])
   })
 
   it('also validates the names in tlsSans', () => {
-    expect(faultsOf(withLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
+    expect(specErrorsOf(validSpecWithLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
       '9:27 tlsSans.1: means a different machine on every machine',
     ])
   })

@@ -1,8 +1,9 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('networks', () => {
-  const network = (text: string): string => replaced('network: { node: 10.0.0.0/24 }', `network: ${text}`)
+  const network = (text: string): string =>
+    validSpecReplacing('network: { node: 10.0.0.0/24 }', `network: ${text}`)
   it.each([
     [
       'pods over services',
@@ -46,11 +47,13 @@ describe('networks', () => {
       '{ node: "fd00::/64" }',
       '6:12 network.node: is IPv6, but network.pods is IPv4; for nodes of IPv6 set network.pods to fd42::/48 and network.services to fd43::/112',
     ],
-  ])('rejects an invalid network: %s', (_what, text, fault) => expect(faultsOf(network(text))).toContain(fault))
+  ])('rejects an invalid network: %s', (_what, text, fault) =>
+    expect(specErrorsOf(network(text))).toContain(fault),
+  )
 
   it('accepts an IPv6 cluster', () => {
     expect(
-      faultsOf(
+      specErrorsOf(
         network('{ node: "fd01::/64", pods: "fd02::/48", services: "fd03::/112" }').replace(
           '10.0.0.11',
           'fd01::11',
@@ -69,6 +72,6 @@ describe('networks', () => {
       ['8:12 options.cluster-dns: must be an address within network.services 10.43.0.0/16'],
     ],
   ])('checks that cluster-dns %s is inside the service CIDR', (dns, faults) => {
-    expect(faultsOf(replaced('disable: [traefik]', `cluster-dns: ${dns}`))).toEqual(faults)
+    expect(specErrorsOf(validSpecReplacing('disable: [traefik]', `cluster-dns: ${dns}`))).toEqual(faults)
   })
 })

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@drover/protocol'
-import { type Cidr, overlaps, parseCidr, rangesToSet } from '@drover/protocol'
-import type { Wrong } from '../fault.ts'
+import { type Cidr, cidrStringsOverlap, parseCidr, suggestNetworkRanges } from '@drover/protocol'
+import type { SpecIssue } from '../fault.ts'
 
 const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
   ['0.0.0.0/8', "isn't a network that hosts can use"],
@@ -34,22 +34,22 @@ const SMALLEST_PREFIX = {
 type Field = 'node' | 'external' | 'pods' | 'services'
 
 const reasonFor = (field: Field, text: string, cidr: Cidr): string | null => {
-  const reserved = RESERVED.find(([range]) => overlaps(range, text))
+  const reserved = RESERVED.find(([range]) => cidrStringsOverlap(range, text))
   if (reserved !== undefined) return reserved[1]
   if (cidr.base !== cidr.address) return "isn't the first address of its network: clear the host bits"
-  const [least, most] = [SMALLEST_PREFIX[field][cidr.family], LARGEST_PREFIX[field][cidr.family]]
-  if (cidr.prefix > most) return `is too small: it must be /${most} or larger`
-  return cidr.prefix < least ? `is too large: it must be /${least} or smaller` : null
+  const [min, max] = [SMALLEST_PREFIX[field][cidr.family], LARGEST_PREFIX[field][cidr.family]]
+  if (cidr.prefix > max) return `is too small: it must be /${max} or larger`
+  return cidr.prefix < min ? `is too large: it must be /${min} or smaller` : null
 }
 
-const checkOne = (field: Field, text: string): readonly Wrong[] => {
+const checkOne = (field: Field, text: string): readonly SpecIssue[] => {
   const cidr = parseCidr(text)
   if (cidr === null) return []
   const reason = reasonFor(field, text, cidr)
   return reason === null ? [] : [{ path: ['network', field], value: text, reason }]
 }
 
-const families = (spec: ClusterSpec): readonly Wrong[] => {
+const checkFamilies = (spec: ClusterSpec): readonly SpecIssue[] => {
   const { pods, services, node } = spec.network
   const family = parseCidr(pods)?.family
   const others = [
@@ -63,13 +63,13 @@ const families = (spec: ClusterSpec): readonly Wrong[] => {
       {
         path: ['network', field],
         value: text,
-        reason: `is IPv${cidr.family}, but network.pods is IPv${family}; for nodes of IPv${cidr.family} set ${rangesToSet(cidr.family)}`,
+        reason: `is IPv${cidr.family}, but network.pods is IPv${family}; for nodes of IPv${cidr.family} set ${suggestNetworkRanges(cidr.family)}`,
       },
     ]
   })
 }
 
-const twoBackends = (spec: ClusterSpec): readonly Wrong[] =>
+const checkBackendConflict = (spec: ClusterSpec): readonly SpecIssue[] =>
   (['options', 'serverOptions'] as const).flatMap((field) => {
     const [value, { flannel }] = [spec[field]['flannel-backend'], spec.network]
     return value === undefined || flannel === undefined || value === flannel
@@ -84,18 +84,18 @@ const twoBackends = (spec: ClusterSpec): readonly Wrong[] =>
   })
 
 /** Rejects network ranges that are unusable, overlap each other or mix IP families. */
-export const checkNetwork = (spec: ClusterSpec): readonly Wrong[] => {
+export const checkNetwork = (spec: ClusterSpec): readonly SpecIssue[] => {
   const { pods, services, node = '', external = '' } = spec.network
-  const wrong: Wrong[] = [
+  const issues: SpecIssue[] = [
     ...checkOne('node', node),
     ...checkOne('external', external),
     ...checkOne('pods', pods),
     ...checkOne('services', services),
-    ...families(spec),
-    ...twoBackends(spec),
+    ...checkFamilies(spec),
+    ...checkBackendConflict(spec),
   ]
-  if (overlaps(pods, services))
-    wrong.push({ path: ['network', 'services'], value: services, reason: `overlaps network.pods ${pods}` })
+  if (cidrStringsOverlap(pods, services))
+    issues.push({ path: ['network', 'services'], value: services, reason: `overlaps network.pods ${pods}` })
   const inner = [
     ['pods', pods],
     ['services', services],
@@ -106,8 +106,8 @@ export const checkNetwork = (spec: ClusterSpec): readonly Wrong[] => {
     ['external', external, 'node', node] as const,
   ]
   for (const [field, text, other, taken] of pairs) {
-    if (overlaps(text, taken))
-      wrong.push({ path: ['network', field], value: text, reason: `overlaps network.${other} ${taken}` })
+    if (cidrStringsOverlap(text, taken))
+      issues.push({ path: ['network', field], value: text, reason: `overlaps network.${other} ${taken}` })
   }
-  return wrong
+  return issues
 }

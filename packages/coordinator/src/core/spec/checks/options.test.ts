@@ -1,9 +1,9 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from '../parse-spec.ts'
 
 describe('options', () => {
-  const options = (text: string): string => replaced('options: { disable: [traefik] }', text)
+  const options = (text: string): string => validSpecReplacing('options: { disable: [traefik] }', text)
   it.each([
     [
       'not known',
@@ -101,7 +101,9 @@ describe('options', () => {
       'serverOptions: { disable-apiserver-lb: true }',
       '8:18 serverOptions.disable-apiserver-lb: is an option for agents: move it to agentOptions',
     ],
-  ])('rejects an invalid option: %s', (_what, text, fault) => expect(faultsOf(options(text))).toContain(fault))
+  ])('rejects an invalid option: %s', (_what, text, fault) =>
+    expect(specErrorsOf(options(text))).toContain(fault),
+  )
 
   it.each([
     'anonymous-auth=true',
@@ -114,7 +116,7 @@ describe('options', () => {
     'profiling=true',
     'constructor=1',
   ])('rejects kube-apiserver-arg %s', (word) => {
-    expect(faultsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))[0]).toMatch(
+    expect(specErrorsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))[0]).toMatch(
       /^8:33 options\.kube-apiserver-arg\.0: .*isn't allowed/,
     )
   })
@@ -142,7 +144,7 @@ describe('options', () => {
       'v1.36.2+k3s1',
       version,
     )
-    expect(faultsOf(text)).toEqual(reason === null ? [] : [`8:26 options.kubelet-arg.0: ${reason}`])
+    expect(specErrorsOf(text)).toEqual(reason === null ? [] : [`8:26 options.kubelet-arg.0: ${reason}`])
   })
 
   it.each([
@@ -150,12 +152,12 @@ describe('options', () => {
     'audit-log-maxage=30',
     'audit-log-path=/var/lib/rancher/k3s/server/logs/audit.log',
   ])('accepts kube-apiserver-arg %s', (word) =>
-    expect(faultsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))).toEqual([]),
+    expect(specErrorsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))).toEqual([]),
   )
 
   it('accepts a single value for a list option', () => {
-    expect(faultsOf(options('options: { disable: traefik, kubelet-arg: max-pods=64 }'))).toEqual([])
-    expect(faultsOf(options('options: { disable: traefic }'))).toEqual([
+    expect(specErrorsOf(options('options: { disable: traefik, kubelet-arg: max-pods=64 }'))).toEqual([])
+    expect(specErrorsOf(options('options: { disable: traefic }'))).toEqual([
       '8:12 options.disable: must be one of traefik, servicelb, coredns, local-storage, metrics-server, runtimes: type disable: [traefik]',
     ])
   })
@@ -165,9 +167,9 @@ describe('options', () => {
       'flannel-backend',
     )
     expect(parseSpec(options('optoins: {}')).faults[0]?.nearest).toBe('options')
-    expect(parseSpec(replaced('count: 1', 'cuont: 1')).faults[0]?.nearest).toBe('count')
+    expect(parseSpec(validSpecReplacing('count: 1', 'cuont: 1')).faults[0]?.nearest).toBe('count')
     expect(parseSpec(options('options: { zzzzzzz: 1 }')).faults[0]?.nearest).toBeNull()
-    const taints = parseSpec(replaced('count: 1', 'taints: [{ key: a, efect: NoExecute }]')).faults
+    const taints = parseSpec(validSpecReplacing('count: 1', 'taints: [{ key: a, efect: NoExecute }]')).faults
     expect(taints.map(({ path, nearest }) => [path, nearest])).toContainEqual([
       'servers.taints.0.efect',
       'effect',
@@ -176,7 +178,7 @@ describe('options', () => {
 
   it('treats a null option as omitted, and rejects a nested list', () => {
     expect(parseSpec(options('options: { v: null }')).spec?.options).toEqual({})
-    expect(faultsOf(options('options: { disable: [[traefik]] }'))).toEqual([
+    expect(specErrorsOf(options('options: { disable: [[traefik]] }'))).toEqual([
       '8:22 options.disable.0: must be one word',
     ])
   })
@@ -187,5 +189,7 @@ it.each([
   ['32767-30000', 1],
   ['30000-70000', 1],
 ])('validates service-node-port-range %s', (range, faults) => {
-  expect(faultsOf(replaced('disable: [traefik]', `service-node-port-range: ${range}`))).toHaveLength(faults)
+  expect(
+    specErrorsOf(validSpecReplacing('disable: [traefik]', `service-node-port-range: ${range}`)),
+  ).toHaveLength(faults)
 })

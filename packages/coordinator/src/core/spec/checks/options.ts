@@ -1,92 +1,98 @@
 import type { ClusterSpec, ConfigValue } from '@drover/protocol'
-import { overlaps, parseAddress } from '@drover/protocol'
-import type { Path, Wrong } from '../fault.ts'
-import type { Option } from '../option.ts'
-import { lockedGate } from '../feature-gates.ts'
-import { typeLine } from '../option-line.ts'
-import { findOption, isFor, isNewer, NEWEST_KNOWN, optionTable } from '../options.ts'
-import { refusedBecause } from '../owned-options.ts'
+import { cidrStringsOverlap, parseAddress } from '@drover/protocol'
+import type { SpecPath, SpecIssue } from '../fault.ts'
+import type { K3sOption } from '../option.ts'
+import { lockedGateError } from '../feature-gates.ts'
+import { suggestOptionLine } from '../option-line.ts'
+import {
+  findOption,
+  appliesToRole,
+  isNewerThanKnown,
+  NEWEST_KNOWN_K3S_MINOR,
+  optionTable,
+} from '../options.ts'
+import { forbiddenOptionReason } from '../owned-options.ts'
 
 const FIELDS = ['options', 'serverOptions', 'agentOptions'] as const
 type Field = (typeof FIELDS)[number]
 
-const TYPES: Readonly<Record<Option['type'], string>> = {
+const TYPES: Readonly<Record<K3sOption['type'], string>> = {
   bool: 'true or false',
   int: 'a whole number',
   string: 'one word',
   list: 'a list of words',
 }
 
-const hasType = (type: Option['type'], value: ConfigValue): boolean => {
+const hasType = (type: K3sOption['type'], value: ConfigValue): boolean => {
   if (type === 'bool') return typeof value === 'boolean'
   if (type === 'int') return typeof value === 'number'
   if (type === 'list') return typeof value === 'string' || Array.isArray(value)
   return typeof value === 'string' || typeof value === 'number'
 }
 
-type At = {
-  readonly path: Path
+type OptionEntry = {
+  readonly path: SpecPath
   readonly name: string
   readonly value: ConfigValue
   readonly version: string
 }
 
-const checkArg = ({ name, version }: At, text: string, option: Option): string | null => {
+const checkArg = ({ name, version }: OptionEntry, text: string, option: K3sOption): string | null => {
   const { args = {} } = option
   const [flag = '', ...rest] = text.split('=')
   const value = rest.join('=')
   const pattern = Object.hasOwn(args, flag) ? args[flag] : undefined
-  const line = typeLine(name, option, text)
+  const line = suggestOptionLine(name, option, text)
   if (pattern === undefined)
     return `${flag} isn't allowed; ${name} accepts ${Object.keys(args).join(', ')}${line}`
   if (!pattern.test(value)) return `this value of ${flag} isn't allowed${line}`
-  return flag === 'feature-gates' ? lockedGate(value, version) : null
+  return flag === 'feature-gates' ? lockedGateError(value, version) : null
 }
 
-const checkWord = (at: At, option: Option, text: string): string | null => {
+const checkItem = (entry: OptionEntry, option: K3sOption, text: string): string | null => {
   const { choices, form, args } = option
-  const line = typeLine(at.name, option, text)
+  const line = suggestOptionLine(entry.name, option, text)
   if (choices !== undefined && !choices.includes(text)) return `must be one of ${choices.join(', ')}${line}`
   if (form !== undefined && !(form.pattern.test(text) && (form.fits?.(text) ?? true)))
     return `must be ${form.text}${line}`
-  return args === undefined ? null : checkArg(at, text, option)
+  return args === undefined ? null : checkArg(entry, text, option)
 }
 
-const checkValue = (at: At, option: Option): readonly Wrong[] => {
-  const { path, name, value } = at
+const checkValue = (entry: OptionEntry, option: K3sOption): readonly SpecIssue[] => {
+  const { path, name, value } = entry
   if (!hasType(option.type, value))
-    return [{ path, value, reason: `must be ${TYPES[option.type]}${typeLine(name, option, value)}` }]
+    return [{ path, value, reason: `must be ${TYPES[option.type]}${suggestOptionLine(name, option, value)}` }]
   return [value].flat().flatMap((word, index) => {
-    const reason = checkWord(at, option, String(word))
+    const reason = checkItem(entry, option, String(word))
     return reason === null
       ? []
       : [{ path: Array.isArray(value) ? [...path, index] : path, value: word, reason }]
   })
 }
 
-const checkOption = (at: At, field: Field): readonly Wrong[] => {
-  const { path, name, version } = at
-  const refused = refusedBecause(name)
+const checkOption = (entry: OptionEntry, field: Field): readonly SpecIssue[] => {
+  const { path, name, version } = entry
+  const refused = forbiddenOptionReason(name)
   if (refused !== undefined) return [{ path, reason: refused }]
   const option = findOption(name, version)
   if (option === undefined)
     return [
       {
         path,
-        reason: isNewer(version)
-          ? `isn't an option of ${NEWEST_KNOWN}, the newest k3s that Drover knows`
+        reason: isNewerThanKnown(version)
+          ? `isn't an option of ${NEWEST_KNOWN_K3S_MINOR}, the newest k3s that Drover knows`
           : `k3s ${version} has no such option`,
         known: Object.keys(optionTable(version)),
       },
     ]
-  if (field === 'serverOptions' && !isFor(option, 'server'))
+  if (field === 'serverOptions' && !appliesToRole(option, 'server'))
     return [{ path, reason: 'is an option for agents: move it to agentOptions' }]
-  if (field === 'agentOptions' && !isFor(option, 'agent'))
+  if (field === 'agentOptions' && !appliesToRole(option, 'agent'))
     return [{ path, reason: 'is an option for servers: move it to options or serverOptions' }]
-  return checkValue(at, option)
+  return checkValue(entry, option)
 }
 
-const checkDns = (spec: ClusterSpec): readonly Wrong[] =>
+const checkDns = (spec: ClusterSpec): readonly SpecIssue[] =>
   (['options', 'serverOptions'] as const).flatMap((field) => {
     const dns = spec[field]['cluster-dns']
     if (dns === undefined) return []
@@ -94,7 +100,7 @@ const checkDns = (spec: ClusterSpec): readonly Wrong[] =>
       const address = parseAddress(String(one))
       return (
         address !== null &&
-        overlaps(spec.network.services, `${String(one)}/${address.family === 4 ? 32 : 128}`)
+        cidrStringsOverlap(spec.network.services, `${String(one)}/${address.family === 4 ? 32 : 128}`)
       )
     })
     return isInside
@@ -112,7 +118,7 @@ const checkDns = (spec: ClusterSpec): readonly Wrong[] =>
  * Rejects k3s options that are unknown, set by Drover, of the wrong type, for the other role, or have a value
  * that isn't allowed.
  */
-export const checkOptions = (spec: ClusterSpec): readonly Wrong[] => [
+export const checkOptions = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...FIELDS.flatMap((field) =>
     Object.entries(spec[field]).flatMap(([name, value]) =>
       checkOption({ path: [field, name], name, value, version: spec.k3s.version }, field),

@@ -1,11 +1,11 @@
 import { type ClusterSpec, wallClockOf } from '@drover/protocol'
-import type { Wrong } from '../fault.ts'
+import type { SpecIssue } from '../fault.ts'
 
 /** Rejects unknown time zones in the snapshot schedule and the maintenance window. */
-export const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly Wrong[] =>
+export const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly SpecIssue[] =>
   [
     { path: ['snapshots', 'timeZone'], value: snapshots === false ? undefined : snapshots.timeZone },
     { path: ['upgrade', 'timeZone'], value: upgrade?.timeZone },
   ]
     .filter(({ value }) => value !== undefined && wallClockOf(value) === null)
-    .map((wrong) => ({ ...wrong, reason: "isn't a time zone: use a name such as UTC or Europe/Berlin" }))
+    .map((issue) => ({ ...issue, reason: "isn't a time zone: use a name such as UTC or Europe/Berlin" }))

@@ -1,4 +1,4 @@
-import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('versions', () => {
@@ -17,12 +17,13 @@ describe('versions', () => {
     ],
     ['v1.29.1+k3s2', 'is older than v1.32.4+k3s1, the oldest version that Drover installs'],
   ])('rejects the k3s version %s', (version, reason) => {
-    expect(faultsOf(replaced('v1.36.2+k3s1', version))).toContain(`2:8 k3s.version: ${reason}`)
+    expect(specErrorsOf(validSpecReplacing('v1.36.2+k3s1', version))).toContain(`2:8 k3s.version: ${reason}`)
   })
 
   it('reports a missing k3s version', () =>
-    expect(faultsOf(replaced('version: v1.36.2+k3s1, ', ''))).toEqual([
+    expect(specErrorsOf(validSpecReplacing('version: v1.36.2+k3s1, ', ''))).toEqual([
       '2:1 k3s.version: is missing: add version: stable',
     ]))
-  it('accepts v1.32.4, the oldest supported version', () => expect(faultsOf(replaced('v1.36.2+k3s1', 'v1.32.4+k3s1'))).toEqual([]))
+  it('accepts v1.32.4, the oldest supported version', () =>
+    expect(specErrorsOf(validSpecReplacing('v1.36.2+k3s1', 'v1.32.4+k3s1'))).toEqual([]))
 })

@@ -1,9 +1,9 @@
 import { compareVersions } from '@drover/protocol'
 import type { ClusterSpec } from '@drover/protocol'
-import type { Wrong } from '../fault.ts'
+import type { SpecIssue } from '../fault.ts'
 
 /** The oldest k3s version that Drover's option table covers. */
-const FLOOR = 'v1.32.4+k3s1'
+const MIN_K3S_VERSION = 'v1.32.4+k3s1'
 /** k3s versions with a known defect, and the reason to avoid them. */
 const KNOWN_BAD: readonly { readonly from: string; readonly to: string; readonly why: string }[] = [
   {
@@ -14,13 +14,19 @@ const KNOWN_BAD: readonly { readonly from: string; readonly to: string; readonly
 ]
 
 /** Rejects k3s versions that are too old or known to be bad. */
-export const checkVersion = ({ k3s: { version } }: ClusterSpec): readonly Wrong[] => {
+export const checkK3sVersion = ({ k3s: { version } }: ClusterSpec): readonly SpecIssue[] => {
   const path = ['k3s', 'version']
   const bad = KNOWN_BAD.find(
     ({ from, to }) => compareVersions(version, from) >= 0 && compareVersions(version, to) <= 0,
   )
   if (bad !== undefined) return [{ path, value: version, reason: bad.why }]
-  return compareVersions(version, FLOOR) < 0
-    ? [{ path, value: version, reason: `is older than ${FLOOR}, the oldest version that Drover installs` }]
+  return compareVersions(version, MIN_K3S_VERSION) < 0
+    ? [
+        {
+          path,
+          value: version,
+          reason: `is older than ${MIN_K3S_VERSION}, the oldest version that Drover installs`,
+        },
+      ]
     : []
 }

@@ -1,14 +1,16 @@
-import { type ClusterSpec, holds, overlaps, parseCidr, VIP } from '@drover/protocol'
-import type { Wrong } from '../fault.ts'
-import { whyNowhere } from './names.ts'
+import { type ClusterSpec, cidrContains, cidrStringsOverlap, parseCidr, VIP_SETTINGS } from '@drover/protocol'
+import type { SpecIssue } from '../fault.ts'
+import { unroutableReason } from './names.ts'
 
-const reasonAgainst = ({ network }: ClusterSpec, address: string): string | null => {
-  const own = (['pods', 'services'] as const).find((field) => overlaps(`${address}/32`, network[field]))
+const vipError = ({ network }: ClusterSpec, address: string): string | null => {
+  const own = (['pods', 'services'] as const).find((field) =>
+    cidrStringsOverlap(`${address}/32`, network[field]),
+  )
   if (own !== undefined) return `lies in network.${own} ${network[own]}, which is only for the cluster itself`
   if (parseCidr(network.pods)?.family !== 4) return "doesn't work yet for a cluster with IPv6 addresses"
   const nodes = parseCidr(network.node ?? '')
-  return nodes === null || holds(nodes, address)
-    ? whyNowhere(address)
+  return nodes === null || cidrContains(nodes, address)
+    ? unroutableReason(address)
     : `lies outside of network.node ${network.node ?? ''}, where the servers have their addresses`
 }
 
@@ -16,11 +18,13 @@ const reasonAgainst = ({ network }: ClusterSpec, address: string): string | null
  * Checks that the virtual IP is an address that a server could have, and that the cluster doesn't already use
  * it.
  */
-export const checkVip = (spec: ClusterSpec): readonly Wrong[] => {
+export const checkVip = (spec: ClusterSpec): readonly SpecIssue[] => {
   const address = spec.vip?.address
-  const reason = address === undefined ? null : reasonAgainst(spec, address)
+  const reason = address === undefined ? null : vipError(spec, address)
   const at =
-    spec.vip?.by === 'kube-vip' ? (spec.addons ?? []).findIndex(({ name }) => name === VIP.manifest) : -1
+    spec.vip?.by === 'kube-vip'
+      ? (spec.addons ?? []).findIndex(({ name }) => name === VIP_SETTINGS.manifest)
+      : -1
   return [
     ...(reason === null ? [] : [{ path: ['vip', 'address'], value: address, reason }]),
     ...(at === -1
@@ -28,7 +32,7 @@ export const checkVip = (spec: ClusterSpec): readonly Wrong[] => {
       : [
           {
             path: ['addons', at, 'name'],
-            value: VIP.manifest,
+            value: VIP_SETTINGS.manifest,
             reason: 'is what vip installs: choose another name',
           },
         ]),

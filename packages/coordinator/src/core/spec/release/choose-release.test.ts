@@ -1,25 +1,30 @@
-import { render } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { asksUpstream, chooseRelease, type Releases, type Upstream } from './choose-release.ts'
-import type { ReleaseAsked } from './release-asked.ts'
+import {
+  needsUpstreamLookup,
+  chooseRelease,
+  type ReleaseSources,
+  type UpstreamLookup,
+} from './choose-release.ts'
+import type { VersionAliasQuery } from './release-asked.ts'
 
 const URL = 'https://update.example/stable'
-const silent: Upstream = { url: URL, version: null, failure: 'no answer within 3 s' }
-const says = (version: string): Upstream => ({ url: URL, version })
+const unreachable: UpstreamLookup = { url: URL, version: null, failure: 'no answer within 3 s' }
+const upstreamWith = (version: string): UpstreamLookup => ({ url: URL, version })
 
 /** Returns the chosen version with its note and level, or null with the reason. */
-const told = (
+const choose = (
   word: string,
-  releases: Partial<Releases>,
-  asked: Partial<ReleaseAsked> = {},
+  releases: Partial<ReleaseSources>,
+  asked: Partial<VersionAliasQuery> = {},
 ): readonly [string | null, string] => {
   const chosen = chooseRelease(
     { word, typed: word, cluster: 'home', origin: 'release', isPinned: false, ...asked },
     { approved: null, upgrade: false, cached: [], upstream: null, ...releases },
   )
   if (chosen.version === null) return [null, chosen.reason]
-  const { level, said } = chosen.note
-  return [chosen.version, `${level} ${render(said)}`]
+  const { level, said: message } = chosen.note
+  return [chosen.version, `${level} ${formatMessage(message)}`]
 }
 
 describe('with upstream access', () => {
@@ -28,23 +33,23 @@ describe('with upstream access', () => {
     ['latest', 'note k3s v1.36.2+k3s1, the newest release'],
     ['v1.36', 'note k3s v1.36.2+k3s1, the newest stable release of 1.36'],
     ['v1.36.2', 'note k3s v1.36.2+k3s1, the newest stable release of 1.36.2'],
-  ])('resolves the alias %s from upstream', (word, sentence) => {
-    expect(told(word, { upstream: says('v1.36.2+k3s1'), cached: ['v1.36.1+k3s1'] })).toEqual([
+  ])('resolves the alias %s from upstream', (word, expected) => {
+    expect(choose(word, { upstream: upstreamWith('v1.36.2+k3s1'), cached: ['v1.36.1+k3s1'] })).toEqual([
       'v1.36.2+k3s1',
-      sentence,
+      expected,
     ])
   })
 
   it('queries upstream only when its answer is needed', () => {
-    const asked: ReleaseAsked = {
+    const asked: VersionAliasQuery = {
       word: 'stable',
       typed: 'stable',
       cluster: 'home',
       origin: 'release',
       isPinned: false,
     }
-    const asks = (more: Partial<ReleaseAsked>, approved: string | null, upgrade: boolean): boolean =>
-      asksUpstream({ ...asked, ...more }, { approved, upgrade })
+    const asks = (more: Partial<VersionAliasQuery>, approved: string | null, upgrade: boolean): boolean =>
+      needsUpstreamLookup({ ...asked, ...more }, { approved, upgrade })
     expect([asks({}, null, false), asks({}, 'v1.36.1+k3s1', true)]).toEqual([true, true])
     expect([
       asks({}, 'v1.36.1+k3s1', false),
@@ -59,7 +64,7 @@ describe('with an approved release', () => {
   const approved = 'v1.36.2+k3s1'
 
   it('keeps the approved release even when a newer one exists', () => {
-    expect(told('stable', { approved, cached: ['v1.37.0+k3s1'] })).toEqual([
+    expect(choose('stable', { approved, cached: ['v1.37.0+k3s1'] })).toEqual([
       approved,
       'note k3s v1.36.2+k3s1, as approved for stable; drover plan --upgrade looks for a newer release',
     ])
@@ -67,16 +72,18 @@ describe('with an approved release', () => {
 
   it('moves to a newer release on request, but never to an older one', () => {
     const upgrade = true
-    expect(told('stable', { approved, upgrade, upstream: says('v1.36.3+k3s1') })[0]).toBe('v1.36.3+k3s1')
-    expect(told('stable', { approved, upgrade, upstream: says('v1.36.1+k3s1') })).toEqual([
+    expect(choose('stable', { approved, upgrade, upstream: upstreamWith('v1.36.3+k3s1') })[0]).toBe(
+      'v1.36.3+k3s1',
+    )
+    expect(choose('stable', { approved, upgrade, upstream: upstreamWith('v1.36.1+k3s1') })).toEqual([
       approved,
       'note k3s v1.36.2+k3s1, as approved for stable: there is no newer one',
     ])
-    expect(told('stable', { approved, upgrade, upstream: silent, cached: ['v1.36.1+k3s1'] })).toEqual([
+    expect(choose('stable', { approved, upgrade, upstream: unreachable, cached: ['v1.36.1+k3s1'] })).toEqual([
       approved,
       `asks k3s v1.36.2+k3s1, as approved for stable: a newer one can't be looked up (${URL}: no answer within 3 s)`,
     ])
-    expect(told('stable', { approved, upgrade, cached: [] }, { origin: 'cache' })[0]).toBe(approved)
+    expect(choose('stable', { approved, upgrade, cached: [] }, { origin: 'cache' })[0]).toBe(approved)
   })
 })
 
@@ -89,28 +96,28 @@ describe('without upstream access', () => {
     ['v1.35', 'v1.35.9+k3s1'],
     ['v1.36.1', 'v1.36.1+k3s3'],
   ])('resolves %s to the newest matching release in the cache', (word, version) => {
-    expect(told(word, { upstream: silent, cached })).toEqual([
+    expect(choose(word, { upstream: unreachable, cached })).toEqual([
       version,
       `asks k3s ${version}, the newest in the coordinator's cache: what ${word} means now can't be looked up (${URL}: no answer within 3 s)`,
     ])
-    expect(told(word, { cached }, { origin: 'cache' })).toEqual([
+    expect(choose(word, { cached }, { origin: 'cache' })).toEqual([
       version,
       `note k3s ${version}, the newest in the coordinator's cache`,
     ])
   })
 
   it('lists what is available when the cache has no matching release', () => {
-    expect(told('v1.34', { upstream: silent, cached })).toEqual([
+    expect(choose('v1.34', { upstream: unreachable, cached })).toEqual([
       null,
       `can't be looked up (${URL}: no answer within 3 s), and the coordinator's cache has no k3s 1.34 (the newest there is v1.36.10+k3s1). Type a complete release tag such as v1.36.2+k3s1`,
     ])
     expect(
-      told('v1.99', { upstream: { ...silent, failure: 'it returned 404', stable: 'v1.36.2+k3s1' } }),
+      choose('v1.99', { upstream: { ...unreachable, failure: 'it returned 404', stable: 'v1.36.2+k3s1' } }),
     ).toEqual([
       null,
       `isn't a release of k3s that ${URL} knows, and the coordinator's cache has no k3s 1.99. The stable release is v1.36.2+k3s1`,
     ])
-    expect(told('stable', {}, { origin: 'cache' })).toEqual([
+    expect(choose('stable', {}, { origin: 'cache' })).toEqual([
       null,
       "can't be found: the coordinator's cache has no k3s. Import one with drover artifacts import k3s --version TAG",
     ])
@@ -118,7 +125,7 @@ describe('without upstream access', () => {
 })
 
 it('rejects a version alias when the spec pins file hashes', () => {
-  expect(told('stable', { approved: 'v1.36.2+k3s1' }, { isPinned: true })).toEqual([
+  expect(choose('stable', { approved: 'v1.36.2+k3s1' }, { isPinned: true })).toEqual([
     null,
     'must be a complete release tag such as v1.36.2+k3s1, because k3s.sha256 and k3s.images belong to one release',
   ])

@@ -1,12 +1,12 @@
-import { GOOD, replaced } from '@drover/test/kit/builders/spec-faults.ts'
+import { VALID_SPEC, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from '../parse-spec.ts'
 
-const askedIn = (text: string): unknown => {
+const aliasIn = (text: string): unknown => {
   const parsed = parseSpec(text)
   return parsed.spec === null ? parsed.asked : null
 }
-const version = (typed: string): string => replaced('v1.36.2+k3s1', typed)
+const version = (typed: string): string => validSpecReplacing('v1.36.2+k3s1', typed)
 
 describe('version aliases', () => {
   it.each([
@@ -20,7 +20,7 @@ describe('version aliases', () => {
     ['v1.36.2', 'v1.36.2'],
     ['https://update.k3s.io/v1-release/channels/stable', 'stable'],
   ])('normalizes %s to %s', (typed, word) => {
-    expect(askedIn(version(typed))).toEqual({
+    expect(aliasIn(version(typed))).toEqual({
       word,
       typed,
       cluster: 'prod',
@@ -30,16 +30,16 @@ describe('version aliases', () => {
   })
 
   it('finds no alias in a release tag or an unrecognized version', () => {
-    expect(askedIn(GOOD)).toBeNull()
+    expect(aliasIn(VALID_SPEC)).toBeNull()
     for (const typed of ['newest', 'testing', '1', '36', 'v1.36.2.1', '[stable]', '{ a: stable }', 'stable!'])
-      expect(askedIn(version(typed))).toBeUndefined()
+      expect(aliasIn(version(typed))).toBeUndefined()
   })
 
   it('includes the origin and whether hashes are pinned', () => {
     const text = version('stable').replace('release', 'cache')
-    expect(askedIn(text)).toMatchObject({ origin: 'cache', isPinned: false })
+    expect(aliasIn(text)).toMatchObject({ origin: 'cache', isPinned: false })
     expect(
-      askedIn(version('stable').replace('origin: release', `sha256: { amd64: ${'a'.repeat(64)} }`)),
+      aliasIn(version('stable').replace('origin: release', `sha256: { amd64: ${'a'.repeat(64)} }`)),
     ).toMatchObject({ origin: 'release', isPinned: true })
   })
 })
@@ -55,7 +55,7 @@ describe('a spec with a resolved version alias', () => {
       versionWord: 'latest',
       notes: [note],
     })
-    expect(parseSpec(GOOD, release)).toMatchObject({
+    expect(parseSpec(VALID_SPEC, release)).toMatchObject({
       spec: { k3s: { version: 'v1.36.2+k3s1' } },
       versionWord: null,
       notes: [],

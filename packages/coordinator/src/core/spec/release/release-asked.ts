@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
 /** A `k3s.version` that is an alias instead of a release tag, with the spec fields needed to resolve it. */
-export type ReleaseAsked = {
+export type VersionAliasQuery = {
   /** The normalized alias: `latest`, `stable`, `v1.36` or `v1.36.2`. */
   readonly word: string
   /** The alias as written in the spec. */
@@ -13,7 +13,7 @@ export type ReleaseAsked = {
 }
 
 /** Normalizes `Stable`, `1.36`, `v1.36.x`, `1.36.2` or a channel URL. Returns null for anything else. */
-const wordOf = (text: string): string | null => {
+const parseAlias = (text: string): string | null => {
   const word = text
     .trim()
     .toLowerCase()
@@ -24,7 +24,7 @@ const wordOf = (text: string): string | null => {
 }
 
 /** Only the fields needed to resolve the alias. The rest of the spec may be invalid. */
-const AskingSchema = z.object({
+const AliasFieldsSchema = z.object({
   cluster: z.string().catch(''),
   k3s: z.object({
     version: z.string(),
@@ -35,11 +35,11 @@ const AskingSchema = z.object({
 })
 
 /** Returns a spec's version alias, or null if it has a release tag or an unrecognized version. */
-export const releaseAskedIn = (spec: unknown): ReleaseAsked | null => {
-  const { data } = AskingSchema.safeParse(spec)
+export const versionAliasIn = (spec: unknown): VersionAliasQuery | null => {
+  const { data } = AliasFieldsSchema.safeParse(spec)
   if (data === undefined) return null
   const { cluster, k3s } = data
-  const word = wordOf(k3s.version)
+  const word = parseAlias(k3s.version)
   const isPinned = k3s.sha256 !== undefined || k3s.images !== undefined
   return word === null ? null : { word, typed: k3s.version, cluster, origin: k3s.origin, isPinned }
 }

@@ -1,5 +1,5 @@
 /** The first schema. Times are integers, milliseconds since 1970; JSON columns are checked by SQLite itself. */
-export const INIT = `
+export const INIT_MIGRATION = `
 CREATE TABLE setting (key TEXT PRIMARY KEY, value TEXT NOT NULL CHECK (json_valid(value))) STRICT;
 CREATE TABLE host (
   id TEXT PRIMARY KEY, name TEXT NOT NULL UNIQUE, public_key BLOB NOT NULL UNIQUE, seal_key BLOB NOT NULL, seal_serial INTEGER NOT NULL,

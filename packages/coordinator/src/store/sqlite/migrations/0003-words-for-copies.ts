@@ -1,5 +1,5 @@
 /** Adds the table with each backup's uploader and provenance, filled from the earlier upload orders. */
-export const WORDS_FOR_COPIES = `
+export const BACKUP_PROVENANCE_MIGRATION = `
 CREATE TABLE copy (
   cluster TEXT NOT NULL, name TEXT NOT NULL, sha256 TEXT NOT NULL, host_id TEXT,
   word TEXT NOT NULL CHECK (word IN ('asked', 'shared', 'alone')), PRIMARY KEY (cluster, name)

@@ -2,7 +2,7 @@
  * Adds indexes for listing and pruning history, and each run's step count so that its plan needn't be read.
  * The count stays null if an older version compressed the plan.
  */
-export const QUICK_WITH_HISTORY = `
+export const HISTORY_INDEXES_MIGRATION = `
 ALTER TABLE run ADD COLUMN planned INTEGER;
 UPDATE run SET planned = (
   SELECT coalesce(sum(json_array_length(phase.value, '$.lines')), 0)

@@ -1,7 +1,5 @@
-/**
- * Adds web sessions, the audit log, notification channels, and each plan's spec text and who discarded it.
- */
-export const PAGE_AND_AUDIT = `
+/** Adds web sessions, the audit log, notification channels, and each plan's spec text and who discarded it. */
+export const PAGE_AND_AUDIT_MIGRATION = `
 CREATE TABLE session (
   cookie TEXT PRIMARY KEY, key TEXT NOT NULL, token_id TEXT NOT NULL, wall INTEGER NOT NULL,
   since INTEGER NOT NULL, input_at INTEGER NOT NULL, ends_at INTEGER NOT NULL

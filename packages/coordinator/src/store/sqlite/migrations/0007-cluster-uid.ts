@@ -88,4 +88,4 @@ const JSON_VERSIONS =
     .join('\n')
 
 /** Adds cluster UIDs, the revision that a plan was made from, and the version of each row's JSON. */
-export const CLUSTER_UID = [IDENTITIES, OWNERS, TOKENS, LOGS, PLANS, JSON_VERSIONS].join('')
+export const CLUSTER_UID_MIGRATION = [IDENTITIES, OWNERS, TOKENS, LOGS, PLANS, JSON_VERSIONS].join('')

@@ -2,13 +2,12 @@ import { API_LEVEL } from '@drover/protocol'
 
 /**
  * Adds the default API level, each host's agent capability, and for tokens their API level, the token that
- * they replace and their creator's role.
- * The default level follows from the `first-schema` setting that `migrateDatabase` stores: 0 is a new
- * installation, and commit 3312bca9 had schema 6. Until a host reconnects and reports its capability, that is
- * 2 if its inventory has traits, which came with that capability. A join token's creator had at most the
- * highest role among the API tokens with that name.
+ * they replace and their creator's role. The default level follows from the `first-schema` setting that
+ * `migrateDatabase` stores: 0 is a new installation, and commit 3312bca9 had schema 6. Until a host
+ * reconnects and reports its capability, that is 2 if its inventory has traits, which came with that
+ * capability. A join token's creator had at most the highest role among the API tokens with that name.
  */
-export const COMPATIBILITY = `
+export const COMPATIBILITY_MIGRATION = `
 INSERT INTO setting (key, value)
   SELECT 'api-level', CASE WHEN value = '0' THEN '${String(API_LEVEL)}' WHEN CAST(value AS INTEGER) < 6 THEN '1' ELSE '2' END
   FROM setting WHERE key = 'first-schema';

@@ -1,9 +1,9 @@
-import type { ClusterSpec, Finding, HostView, Measured, Role, Said } from '@drover/protocol'
+import type { ClusterSpec, Finding, HostView, HostMeasurements, Role, Message } from '@drover/protocol'
 
 /** The input of a host check: the host, its inventory, and its intended role and spec. */
-export type Checked = {
+export type HostCheckInput = {
   readonly host: HostView
-  readonly measured: Measured
+  readonly measured: HostMeasurements
   readonly role: Role
   readonly spec: ClusterSpec
   /** The servers of the host's cluster, if it has one. */
@@ -11,10 +11,10 @@ export type Checked = {
 }
 
 /** A problem that a host check found: its severity, and the message arguments other than the host's name. */
-export type Fault = readonly [level: Finding['level'], args?: Said['args']]
+export type HostCheckFault = readonly [level: Finding['level'], args?: Message['args']]
 
 /**
  * Checks one requirement and returns its faults, if any. Returns null if the host hasn't reported the data,
  * e.g. because its Drover agent is too old.
  */
-export type Check = (of: Checked) => readonly Fault[] | null
+export type HostCheck = (target: HostCheckInput) => readonly HostCheckFault[] | null

@@ -1,22 +1,22 @@
 import {
-  CHECKS,
+  HOST_CHECKS,
   type CheckCode,
   type CheckText,
   explainCheck,
   type HostTraits,
   type HostView,
   isStepKind,
-  type Measured,
+  type HostMeasurements,
   NO_FIREWALL,
   type Role,
 } from '@drover/protocol'
 import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { checkHost, type CheckResult } from '../check-host.ts'
+import { runHostChecks, type HostCheckResult } from '../check-host.ts'
 
-type Given = {
-  readonly measured?: Partial<Measured>
+type HostSetup = {
+  readonly measured?: Partial<HostMeasurements>
   readonly traits?: HostTraits
   readonly role?: Role
   readonly spec?: Parameters<typeof buildSpec>[0]
@@ -24,18 +24,18 @@ type Given = {
   readonly servers?: readonly HostView[]
 }
 
-const results = (given: Given): readonly CheckResult[] => {
-  const { measured, traits, role = 'server', spec, facts, servers = [] } = given
-  const told = { ...measured, ...(traits === undefined ? {} : { traits }) }
-  const host = buildHost({ name: 'one', measured: told, ...(facts === undefined ? {} : { facts }) })
+const results = (setup: HostSetup): readonly HostCheckResult[] => {
+  const { measured, traits, role = 'server', spec, facts, servers = [] } = setup
+  const inventory = { ...measured, ...(traits === undefined ? {} : { traits }) }
+  const host = buildHost({ name: 'one', measured: inventory, ...(facts === undefined ? {} : { facts }) })
   if (host.measured === undefined) throw new Error('the host was not measured')
-  return checkHost({ host, measured: host.measured.value, role, spec: buildSpec(spec), servers })
+  return runHostChecks({ host, measured: host.measured.value, role, spec: buildSpec(spec), servers })
 }
-const faultsOf = (code: CheckCode, given: Given): NonNullable<CheckResult['faults']> | null =>
-  results(given).find((one) => one.code === code)?.faults ?? null
+const faultsOf = (code: CheckCode, setup: HostSetup): NonNullable<HostCheckResult['faults']> | null =>
+  results(setup).find((one) => one.code === code)?.faults ?? null
 
 /** For each check, a host that fails it, with the expected severity and headline. */
-const FAILING: Readonly<Record<CheckCode, Given & { readonly level: string; readonly is: string }>> = {
+const FAILING: Readonly<Record<CheckCode, HostSetup & { readonly level: string; readonly is: string }>> = {
   'finding.controllers': {
     traits: { controllers: ['cpuset', 'cpu', 'io', 'pids'], bootLine: '/boot/firmware/cmdline.txt' },
     level: 'fatal',
@@ -162,9 +162,9 @@ const FAILING: Readonly<Record<CheckCode, Given & { readonly level: string; read
 }
 
 describe('failing host checks', () => {
-  it.each(Object.keys(CHECKS) as CheckCode[])('reports %s with every placeholder filled in', (code) => {
-    const { level, is, ...given } = FAILING[code]
-    const [fault] = faultsOf(code, given) ?? []
+  it.each(Object.keys(HOST_CHECKS) as CheckCode[])('reports %s with every placeholder filled in', (code) => {
+    const { level, is, ...setup } = FAILING[code]
+    const [fault] = faultsOf(code, setup) ?? []
     const texts = explainCheck(code, fault?.said.args ?? {})
     expect([fault?.level, texts.is]).toEqual([level, is])
     expect(Object.values(texts).join(' ')).not.toMatch(/\?|undefined/)
@@ -176,13 +176,13 @@ it('finds no faults on an ordinary host, even if its Drover agent is too old to 
 
 it('names an existing step for every problem that Drover fixes itself', () =>
   expect(
-    Object.values<CheckText>(CHECKS).flatMap(({ step }) =>
+    Object.values<CheckText>(HOST_CHECKS).flatMap(({ step }) =>
       step === undefined || isStepKind(step) ? [] : [step],
     ),
   ).toEqual([]))
 
 describe('harmless host conditions', () => {
-  it.each<[string, CheckCode, Given]>([
+  it.each<[string, CheckCode, HostSetup]>([
     [
       'a kernel with the newer tables of iptables alone',
       'finding.modules',
@@ -218,7 +218,7 @@ describe('harmless host conditions', () => {
       'finding.selinux',
       { traits: { selinux: { enforcing: true, policy: true } } },
     ],
-  ])('accepts %s', (_what, code, given) => expect(faultsOf(code, given)).toEqual([]))
+  ])('accepts %s', (_what, code, setup) => expect(faultsOf(code, setup)).toEqual([]))
 })
 
 describe('cgroup controllers', () => {

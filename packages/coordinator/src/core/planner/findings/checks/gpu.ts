@@ -1,22 +1,22 @@
-import { unitOf } from '@drover/protocol'
-import type { Check } from './check.ts'
+import { k3sUnitOf } from '@drover/protocol'
+import type { HostCheck } from './check.ts'
 
-export const checkPageSize: Check = ({ measured: { traits } }) => {
+export const checkPageSize: HostCheck = ({ measured: { traits } }) => {
   const kb = traits?.pageKb
   if (kb === undefined) return null
   return kb > 4 ? [['note', { kb }]] : []
 }
 
-export const checkNvidiaRuntime: Check = ({ measured: { traits } }) => {
+export const checkNvidiaRuntime: HostCheck = ({ measured: { traits } }) => {
   if (traits?.gpus === undefined || traits.nvidia === undefined) return null
   return traits.gpus.includes('nvidia') && !traits.nvidia.runtime ? [['note']] : []
 }
 
 /** Passes if k3s has never started, because it hasn't looked for the NVIDIA runtime yet. */
-export const checkNvidiaRestart: Check = ({ measured: { traits }, role }) => {
+export const checkNvidiaRestart: HostCheck = ({ measured: { traits }, role }) => {
   if (traits?.gpus === undefined || traits.nvidia === undefined) return null
   const { runtime, known } = traits.nvidia
   return traits.gpus.includes('nvidia') && runtime && known === false
-    ? [['note', { unit: unitOf(role) }]]
+    ? [['note', { unit: k3sUnitOf(role) }]]
     : []
 }

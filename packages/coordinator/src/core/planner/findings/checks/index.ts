@@ -1,46 +1,58 @@
 import type { CheckCode } from '@drover/protocol'
-import type { Check } from './check.ts'
-import { checkFilesystem, checkLatency, checkNoexec, checkReadOnly, checkSpace } from './disk.ts'
+import type { HostCheck } from './check.ts'
+import { checkFilesystem, checkDiskLatency, checkNoexec, checkReadOnly, checkDiskSpace } from './disk.ts'
 import {
-  checkCgroup,
+  checkCgroupVersion,
   checkClock,
-  checkClockApart,
-  checkControllers,
+  checkClockSkew,
+  checkCgroupControllers,
   checkInotify,
   checkMemory,
-  checkModules,
+  checkKernelModules,
   checkSwap,
 } from './machine.ts'
 import { checkNvidiaRestart, checkNvidiaRuntime, checkPageSize } from './gpu.ts'
-import { checkCloudSetup, checkFirewall, checkOverlap, checkRoute, checkWebPorts } from './network.ts'
-import { checkForeignK3s, checkHostname, checkKubernetes, checkPorts, checkSelinux } from './others.ts'
+import {
+  checkCloudSetup,
+  checkOtherFirewall,
+  checkCidrOverlap,
+  checkDefaultRoute,
+  checkWebPorts,
+} from './network.ts'
+import {
+  checkForeignK3s,
+  checkHostname,
+  checkOtherKubernetes,
+  checkUsedPorts,
+  checkSelinux,
+} from './others.ts'
 
 /** The implementation of each host check that the protocol lists in `CHECKS`. */
-export const JUDGES: Readonly<Record<CheckCode, Check>> = {
-  'finding.controllers': checkControllers,
-  'finding.cgroup': checkCgroup,
-  'finding.modules': checkModules,
+export const HOST_CHECK_EVALUATORS: Readonly<Record<CheckCode, HostCheck>> = {
+  'finding.controllers': checkCgroupControllers,
+  'finding.cgroup': checkCgroupVersion,
+  'finding.modules': checkKernelModules,
   'finding.memory': checkMemory,
-  'finding.disk': checkSpace,
+  'finding.disk': checkDiskSpace,
   'finding.read-only': checkReadOnly,
   'finding.noexec': checkNoexec,
   'finding.filesystem': checkFilesystem,
-  'finding.latency': checkLatency,
+  'finding.latency': checkDiskLatency,
   'finding.clock': checkClock,
-  'finding.clock-apart': checkClockApart,
+  'finding.clock-apart': checkClockSkew,
   'finding.hostname': checkHostname,
   'finding.selinux': checkSelinux,
   'finding.cloud-setup': checkCloudSetup,
-  'finding.firewall-in-charge': checkFirewall,
-  'finding.cidr-overlap': checkOverlap,
-  'finding.no-route': checkRoute,
+  'finding.firewall-in-charge': checkOtherFirewall,
+  'finding.cidr-overlap': checkCidrOverlap,
+  'finding.no-route': checkDefaultRoute,
   'finding.inotify': checkInotify,
   'finding.page-size': checkPageSize,
   'finding.nvidia-runtime': checkNvidiaRuntime,
   'finding.nvidia-restart': checkNvidiaRestart,
   'finding.swap': checkSwap,
   'finding.web-port': checkWebPorts,
-  'finding.used-port': checkPorts,
+  'finding.used-port': checkUsedPorts,
   'finding.foreign-k3s': checkForeignK3s,
-  'finding.other-kubernetes': checkKubernetes,
+  'finding.other-kubernetes': checkOtherKubernetes,
 }

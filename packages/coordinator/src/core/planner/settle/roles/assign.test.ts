@@ -1,33 +1,35 @@
-import { type HostView, type PlanInput, render } from '@drover/protocol'
-import { freeze } from '@drover/test/kit/builders/freeze.ts'
+import { type HostView, type PlannerInput, formatMessage } from '@drover/protocol'
+import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { settle, type SettleResult } from '../settle.ts'
+import { resolveConfig, type ResolveResult } from '../settle.ts'
 
 const worker = { role: 'worker' }
 const one = buildHost({ name: 'one' })
 const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
 
-const said = ({ findings }: SettleResult): readonly string[] =>
-  findings.map(({ level, said: text }) => `${level} ${render(text)}`)
-const rolesOf = ({ settled }: SettleResult, names: readonly string[]): readonly (string | undefined)[] =>
-  names.map((name) => settled.roles[hostIdOf(name)])
+const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
+  findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
+const rolesOf = (
+  { settled: resolved }: ResolveResult,
+  names: readonly string[],
+): readonly (string | undefined)[] => names.map((name) => resolved.roles[hostIdOf(name)])
 
 describe('assignRoles', () => {
   it('assigns roles from names and labels without mutating the input', () => {
-    const result = buildInput({ hosts: freeze([one, two]), spec: freeze(buildSpec()) })
+    const result = buildPlannerInput({ hosts: deepFreeze([one, two]), spec: deepFreeze(buildSpec()) })
     expect(result.findings).toEqual([])
     expect(rolesOf(result, ['one', 'two'])).toEqual(['server', 'agent'])
     expect(result.settled.seed).toBe(hostIdOf('one'))
   })
 
   it("reports a named host that doesn't exist", () => {
-    const result = buildInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
-    expect(said(result)).toEqual(['fatal there is no host called nobody'])
+    const result = buildPlannerInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
+    expect(findingsOf(result)).toEqual(['fatal there is no host called nobody'])
   })
 
   const ungraded = buildSpec({ servers: { count: 1 } })
@@ -40,20 +42,22 @@ describe('assignRoles', () => {
   const serverOnly = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, mayBe: 'server' })
 
   it('gives a host only a role that its join token allows', () => {
-    const result = buildInput({ hosts: [agentOnly, serverOnly], spec: ungraded })
+    const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec: ungraded })
     expect(rolesOf(result, ['big', 'two'])).toEqual(['agent', 'server'])
-    expect([said(result), result.runnersUp]).toEqual([[], []])
+    expect([findingsOf(result), result.runnersUp]).toEqual([[], []])
   })
 
   it('notes a selected host whose join token forbids the role', () => {
-    const result = buildInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
+    const result = buildPlannerInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
     expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
-    expect(said(result)).toEqual(['note the install line of two only allows the role server, not agent'])
-    const none = buildInput({
+    expect(findingsOf(result)).toEqual([
+      'note the install line of two only allows the role server, not agent',
+    ])
+    const none = buildPlannerInput({
       hosts: [agentOnly],
       spec: buildSpec({ servers: { count: 1, select: worker }, agents: undefined }),
     })
-    expect(said(none)).toEqual([
+    expect(findingsOf(none)).toEqual([
       'note the install line of big only allows the role agent, not server',
       expect.stringMatching(/^fatal not enough hosts can become servers/),
     ])
@@ -61,23 +65,23 @@ describe('assignRoles', () => {
 
   it('rejects a named host whose join token forbids the role, unless it already has that role', () => {
     const spec = buildSpec({ servers: { names: ['big'] }, agents: { names: ['two'] } })
-    const result = buildInput({ hosts: [agentOnly, serverOnly], spec })
+    const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec })
     expect(result.settled.roles).toEqual({})
-    expect(said(result)).toEqual([
+    expect(findingsOf(result)).toEqual([
       'fatal the install line of big only allows the role agent, not server',
       'fatal the install line of two only allows the role server, not agent',
     ])
-    const previous = buildInput({
+    const previous = buildPlannerInput({
       hosts: [buildHost({ name: 'big' })],
       spec: buildSpec({ servers: { names: ['big'] } }),
     }).settled
     const claim = { cluster: 'home', incarnation: 1, seed: previous.seed } as never
-    const kept = buildInput({
+    const kept = buildPlannerInput({
       hosts: [{ ...agentOnly, own: buildHost({ name: 'big', facts: { claim } }).own }],
       spec: buildSpec({ servers: { names: ['big'] } }),
       previous,
     })
-    expect([rolesOf(kept, ['big']), said(kept)]).toEqual([['server'], []])
+    expect([rolesOf(kept, ['big']), findingsOf(kept)]).toEqual([['server'], []])
   })
 
   it.each<[string, Partial<Parameters<typeof buildHost>[0]>]>([
@@ -86,21 +90,28 @@ describe('assignRoles', () => {
     ['a quicker disk than one that is slow', {}],
   ])('prefers the server with %s', (what, better) => {
     const rest = what.startsWith('a quicker') ? { measured: { fsyncP99Us: 90_000, memoryMb: 64_000 } } : {}
-    const result = buildInput({
+    const result = buildPlannerInput({
       hosts: [buildHost({ name: 'aaa', ...rest }), buildHost({ name: 'bbb', ip: '10.0.0.12', ...better })],
       spec: ungraded,
     })
     expect(rolesOf(result, ['aaa', 'bbb'])).toEqual([undefined, 'server'])
-    expect(result.runnersUp.map(render)).toEqual([expect.stringMatching(/^aaa wasn't chosen as a server: /)])
+    expect(result.runnersUp.map(formatMessage)).toEqual([
+      expect.stringMatching(/^aaa wasn't chosen as a server: /),
+    ])
   })
 
   it('ranks an unmeasured disk below a fast one and above a slow one', () => {
     const unmeasured = buildHost({ name: 'bbb', ip: '10.0.0.12', measured: { fsyncP99Us: null } })
     const slow = buildHost({ name: 'aaa', measured: { fsyncP99Us: 50_000 } })
-    expect(rolesOf(buildInput({ hosts: [slow, unmeasured], spec: ungraded }), ['bbb'])).toEqual(['server'])
+    expect(rolesOf(buildPlannerInput({ hosts: [slow, unmeasured], spec: ungraded }), ['bbb'])).toEqual([
+      'server',
+    ])
     expect(
       rolesOf(
-        buildInput({ hosts: [unmeasured, buildHost({ name: 'ccc', ip: '10.0.0.13' })], spec: ungraded }),
+        buildPlannerInput({
+          hosts: [unmeasured, buildHost({ name: 'ccc', ip: '10.0.0.13' })],
+          spec: ungraded,
+        }),
         ['ccc'],
       ),
     ).toEqual(['server'])
@@ -115,13 +126,13 @@ describe('assignRoles', () => {
     })
     const small = buildHost({ name: 'small', ip: '10.0.0.13', measured: { memoryMb: 1_000, cpus: 1 } })
     expect(
-      rolesOf(buildInput({ hosts: [big, taken, small], spec: ungraded }), ['big', 'taken', 'small']),
+      rolesOf(buildPlannerInput({ hosts: [big, taken, small], spec: ungraded }), ['big', 'taken', 'small']),
     ).toEqual(['agent', undefined, 'server'])
   })
 
   it('breaks ties between equal machines by name', () => {
     const pair = [buildHost({ name: 'bbb', ip: '10.0.0.12' }), buildHost({ name: 'aaa' })]
-    expect(rolesOf(buildInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
+    expect(rolesOf(buildPlannerInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
   })
 
   it('spreads servers across failure domains', () => {
@@ -134,7 +145,7 @@ describe('assignRoles', () => {
       at('b1', 'b', 14),
       at('c1', 'c', 15),
     ]
-    const result = buildInput({
+    const result = buildPlannerInput({
       hosts,
       spec: buildSpec({ servers: { count: 3, spread: 'site' }, apiEndpoint: 'k3s.example.org' }),
     })
@@ -145,7 +156,7 @@ describe('assignRoles', () => {
       'server',
       'server',
     ])
-    expect(said(result)).toEqual([])
+    expect(findingsOf(result)).toEqual([])
   })
 
   it('notes once that kubeconfigs point to one server when there are several and no apiEndpoint', () => {
@@ -155,11 +166,15 @@ describe('assignRoles', () => {
     )
     const noted =
       "note kubeconfigs point only to one (10.0.0.11): while it's down they don't work, even if the cluster does"
-    const result = buildInput({ hosts, spec })
-    expect(said(result)).toContain(noted)
-    expect(said(buildInput({ hosts, spec, previous: result.input.settled }))).not.toContain(noted)
+    const result = buildPlannerInput({ hosts, spec })
+    expect(findingsOf(result)).toContain(noted)
+    expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.settled }))).not.toContain(
+      noted,
+    )
     expect(
-      said(buildInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) })),
+      findingsOf(
+        buildPlannerInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }),
+      ),
     ).not.toContain(noted)
   })
 
@@ -167,9 +182,9 @@ describe('assignRoles', () => {
     const names = ['one', 'two', 'three']
     const hosts = names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
     const without = buildSpec({ servers: { names: ['three', 'two'] } })
-    const { input } = buildInput({ hosts, spec: buildSpec({ servers: { names } }) })
-    const seedOf = (view: PlanInput['view']): readonly unknown[] => {
-      const { settled } = settle({
+    const { input } = buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) })
+    const seedOf = (view: PlannerInput['view']): readonly unknown[] => {
+      const { settled: resolved } = resolveConfig({
         ...input,
         view,
         spec: without,
@@ -177,11 +192,11 @@ describe('assignRoles', () => {
         incarnation: 1,
         previous: input.settled,
       })
-      return [view.hosts[settled.seed]?.name, settled.incarnation, settled.apiEndpoint]
+      return [view.hosts[resolved.seed]?.name, resolved.incarnation, resolved.apiEndpoint]
     }
 
     it("passes the first server's position and API endpoint to the next voter when it leaves", () => {
-      const running = settledInput(input)
+      const running = convergedInput(input)
       expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
       expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
         'two',
@@ -191,7 +206,7 @@ describe('assignRoles', () => {
     })
 
     it('keeps the first server when no other server is voting', () => {
-      const silent = withFacts(settledInput(input), {
+      const silent = withFacts(convergedInput(input), {
         [hostIdOf('three')]: { etcd: 'unhealthy' },
         [hostIdOf('two')]: { etcd: 'none' },
       })
@@ -206,7 +221,7 @@ describe('assignRoles', () => {
           [hostIdOf('four')]: buildHost({ name: 'four', ip: '10.0.0.14' }),
         },
       }
-      const { settled } = settle({
+      const { settled: resolved } = resolveConfig({
         ...input,
         view,
         spec: buildSpec({ servers: { names: ['four'] } }),
@@ -214,7 +229,7 @@ describe('assignRoles', () => {
         incarnation: 1,
         previous: input.settled,
       })
-      expect([settled.seed, settled.incarnation]).toEqual([hostIdOf('four'), 2])
+      expect([resolved.seed, resolved.incarnation]).toEqual([hostIdOf('four'), 2])
     })
 
     it('picks a new first server in a new incarnation if nothing has started', () => {
@@ -232,12 +247,12 @@ describe('assignRoles', () => {
     const names = ['one', 'two']
     const refusal =
       'with 2 servers the cluster can lose 0, no more than with 1, and 2 must agree on every write'
-    expect(said(buildInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) }))).toContain(
-      `fatal ${refusal}`,
-    )
     expect(
-      said(
-        buildInput({
+      findingsOf(buildPlannerInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) })),
+    ).toContain(`fatal ${refusal}`)
+    expect(
+      findingsOf(
+        buildPlannerInput({
           hosts: [one, two],
           spec: buildSpec({ servers: { names, accept: { even: 'a third one comes' } } }),
         }),
@@ -247,29 +262,31 @@ describe('assignRoles', () => {
 
   it('chooses servers by selector, and reports when too few hosts match', () => {
     const spec = buildSpec({ servers: { select: { role: 'server' } } })
-    const result = buildInput({
+    const result = buildPlannerInput({
       hosts: [one, buildHost({ name: 'three', ip: '10.0.0.13', labels: { role: 'server' } })],
       spec,
     })
     expect(rolesOf(result, ['one', 'three'])).toEqual([undefined, 'server'])
-    expect(result.settled.why.map(render)).toContain(
+    expect(result.settled.why.map(formatMessage)).toContain(
       'three has the role server, chosen by selector: role=server',
     )
-    expect(said(buildInput({ hosts: [one], spec }))).toEqual([
+    expect(findingsOf(buildPlannerInput({ hosts: [one], spec }))).toEqual([
       'fatal not enough hosts can become servers: 0 of 1 found (selector: role=server); nearest: one (without the label role=server)',
     ])
-    expect(said(buildInput({ hosts: [], spec: ungraded }))).toEqual([
+    expect(findingsOf(buildPlannerInput({ hosts: [], spec: ungraded }))).toEqual([
       'fatal not enough hosts can become servers: 0 of 1 found (selector: any host), and there are no other hosts',
     ])
   })
 
   it('treats an empty selector as matching any host', () => {
-    const result = buildInput({
+    const result = buildPlannerInput({
       hosts: [one, buildHost({ name: 'x', ip: '10.0.0.12' })],
       spec: buildSpec({ agents: { select: {} } }),
     })
     expect(rolesOf(result, ['x'])).toEqual(['agent'])
-    expect(result.settled.why.map(render)).toContain('x has the role agent, chosen by selector: any host')
+    expect(result.settled.why.map(formatMessage)).toContain(
+      'x has the role agent, chosen by selector: any host',
+    )
   })
 
   it.each<[string, HostView, string]>([
@@ -285,8 +302,8 @@ describe('assignRoles', () => {
       "note two hasn't sent a recent inventory, so it isn't in this plan",
     ],
   ])('skips a selected host that is %s', (_what, host, finding) => {
-    const result = buildInput({ hosts: [one, host] })
+    const result = buildPlannerInput({ hosts: [one, host] })
     expect(rolesOf(result, ['two'])).toEqual([undefined])
-    expect(said(result)).toEqual([finding])
+    expect(findingsOf(result)).toEqual([finding])
   })
 })
