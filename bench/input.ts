@@ -2,7 +2,7 @@ import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { readUnitSettings } from './read-unit.ts'
 import type { BenchRow } from './row.ts'
-import { nextChildMessage } from './sessions/parts.ts'
+import { nextChildMessage } from './sessions/child-process.ts'
 
 /** How long large manifests and specs take to check, and how long they block the event loop. */
 export const measureInputValidation = (): Promise<readonly BenchRow[]> => {

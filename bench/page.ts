@@ -7,7 +7,7 @@ import { hasNoBrowser, evaluateInPage, openBrowser, waitForText } from '../test/
 import { PageSite, pageSiteSpec } from '../test/kit/page/page-site.ts'
 import { median, formatMegabytes, type BenchRow } from './row.ts'
 import type { StreamReaderJob } from './sessions/messages.ts'
-import { nextChildMessage, forkBenchProcess } from './sessions/parts.ts'
+import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
 type Page = Awaited<ReturnType<PageSite['tab']>>
 

@@ -1,6 +1,6 @@
 import type { ProbeEndpoint } from '../packages/coordinator/src/core/paths/choose-paths.ts'
-import { evaluatePaths } from '../packages/coordinator/src/core/paths/judge-paths.ts'
-import { probePaths } from '../packages/coordinator/src/intake/probe-paths.ts'
+import { evaluatePaths } from '../packages/coordinator/src/core/paths/evaluate-paths.ts'
+import { probePaths } from '../packages/coordinator/src/sessions/probe-paths.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
 import { enablePathProbes } from '../test/kit/coordinator/probing-host.ts'

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { HUB_POLICY } from '../packages/coordinator/src/hub/index.ts'
-import { cpuTimeMsOf, stopProcess, memoryOf, pidOf, measureCpuShare } from './process-figures.ts'
+import { cpuTimeMsOf, stopProcess, memoryOf, pidOf, measureCpuShare } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
 import type { HostsStatus, CoordinatorEndpoint, HostsCommand } from './sessions/messages.ts'
-import { nextChildMessage, forkBenchProcess } from './sessions/parts.ts'
+import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
 const HOSTS = 1_000
 /**

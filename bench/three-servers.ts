@@ -7,12 +7,12 @@ import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { sampleVoterCount, secondsWithVoterCount } from './ha/count-voters.ts'
 import { longestGap } from './ha/gaps.ts'
-import { measureLeaderFailover } from './ha/lose-leader.ts'
+import { measureLeaderFailover } from './ha/leader-failover.ts'
 import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
-import { installClusterManually, type ManualNode, prepareManualInstall } from './hand-script.ts'
+import { installClusterManually, type ManualNode, prepareManualInstall } from './manual-install.ts'
 import { measureOnSite } from './on-site.ts'
 import type { BenchRow } from './row.ts'
-import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './settings-for.ts'
+import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/ha-three.yaml', import.meta.url))
 const watchShare = fileURLToPath(new URL('ha/watch-share.ts', import.meta.url))

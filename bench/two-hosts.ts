@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
-import { installClusterManually, type ManualNode, prepareManualInstall } from './hand-script.ts'
+import { installClusterManually, type ManualNode, prepareManualInstall } from './manual-install.ts'
 import { measureOnSite } from './on-site.ts'
 import type { BenchRow } from './row.ts'
-import { toManualConfig } from './settings-for.ts'
+import { toManualConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/small.yaml', import.meta.url))
 

@@ -2,7 +2,7 @@
 // if a budget is exceeded.
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { checkShapeBudgets } from './shape/judge-shape.ts'
+import { checkShapeBudgets } from './shape/check-budgets.ts'
 import { measureFile } from './shape/measure-file.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))

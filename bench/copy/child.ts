@@ -11,7 +11,7 @@ import {
   type UploadTarget,
 } from '@drover/agent'
 import { type Snapshot, STEPS, type StepKind } from '@drover/protocol'
-import { memoryOf } from '../process-figures.ts'
+import { memoryOf } from '../process-stats.ts'
 
 /** Input from the parent process: the snapshot's location, the upload URL and the credentials. */
 export type UploadJob = {

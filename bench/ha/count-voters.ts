@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import { WATCH_MEMBERS_COMMAND } from '../../test/lab/drover/members-on.ts'
+import { WATCH_MEMBERS_COMMAND } from '../../test/lab/drover/etcd-members.ts'
 import type { Host } from '../../test/lab/host.ts'
 
 /** The number of voting members in a server's etcd member list at a given Unix time in ms. */

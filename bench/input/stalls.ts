@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { MAX_MANIFEST_CHARS } from '@drover/protocol'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
-import { callApi, type TestResponse } from '../../test/kit/coordinator/call.ts'
+import { callApi, type TestResponse } from '../../test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '../../test/kit/coordinator/coordinator.ts'
 import { enrolSite, runStateOf, SMALL_SPEC, tickSite } from '../../test/kit/coordinator/drive.ts'
 import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'

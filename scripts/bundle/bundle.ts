@@ -62,7 +62,7 @@ const ESM_BANNER =
  */
 const specWorker = async (): Promise<Record<string, string>> => {
   const { outputFiles } = await build({
-    entryPoints: [join(root, 'packages/coordinator/src/loop/spec-worker.ts')],
+    entryPoints: [join(root, 'packages/coordinator/src/specs/spec-worker.ts')],
     write: false,
     bundle: true,
     format: 'cjs',

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makePackages, type Packages } from './make-packages.ts'
-import { emulatorCommandFor } from './prove-archive.ts'
+import { emulatorCommandFor } from './verify-archive.ts'
 import { nativeArch } from './runtime.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))

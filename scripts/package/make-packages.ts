@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Programs } from '../bundle/bundle.ts'
 import type { AgentBundle } from './agent-archive.ts'
 import { MAX_AGENT_ARCHIVE_BYTES, buildAgentArchives, formatArchiveSize } from './make-agents.ts'
-import { verifyAgentArchive } from './prove-archive.ts'
+import { verifyAgentArchive } from './verify-archive.ts'
 import { writeReleaseFolder, packRelease } from './release-folder.ts'
 import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
 

@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url'
 import { MESSAGES } from '@drover/protocol'
 import { isAllowedForPage, ROUTES } from '@drover/protocol/routes'
 import { build, type Plugin } from 'esbuild'
-import { ADOPTION_MESSAGES } from '../../packages/protocol/src/say/adoption-sentences.ts'
-import { BACKUP_MESSAGES } from '../../packages/protocol/src/say/backup-sentences.ts'
-import { CHOICE_MESSAGES } from '../../packages/protocol/src/say/choice-sentences.ts'
-import { EVENT_MESSAGES } from '../../packages/protocol/src/say/event-sentences.ts'
-import { LOG_MESSAGES } from '../../packages/protocol/src/say/log-sentences.ts'
+import { ADOPTION_MESSAGES } from '../../packages/protocol/src/messages/catalog/adoption-messages.ts'
+import { BACKUP_MESSAGES } from '../../packages/protocol/src/messages/catalog/backup-messages.ts'
+import { CHOICE_MESSAGES } from '../../packages/protocol/src/messages/catalog/choice-messages.ts'
+import { EVENT_MESSAGES } from '../../packages/protocol/src/messages/catalog/event-messages.ts'
+import { LOG_MESSAGES } from '../../packages/protocol/src/messages/catalog/log-messages.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
@@ -35,8 +35,8 @@ const pageMessagesPlugin: Plugin = {
     const included = Object.fromEntries(
       Object.entries(MESSAGES).filter(([code]) => !(code in EXCLUDED_MESSAGES)),
     )
-    bundler.onLoad({ filter: /say\/sentences\.ts$/ }, () => ({
-      contents: `export const SENTENCES = ${JSON.stringify(included)}`,
+    bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
+      contents: `export const MESSAGES = ${JSON.stringify(included)}`,
     }))
   },
 }

@@ -2,9 +2,9 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** The slowest test files, slowest first. Starting one of them last would leave the other cores idle. */
 export const SLOWEST_TEST_FILES = [
-  'test/kit/sim/every-place.slow.test.ts',
+  'test/kit/sim/every-crash-point.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',
-  'test/kit/sim/one-gone.slow.test.ts',
+  'test/kit/sim/lost-host.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha.test.ts',
   'test/lab/k3s-etcd-contract.test.ts',

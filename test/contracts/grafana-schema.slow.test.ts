@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { grafanaDashboardOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
+import { grafanaDashboardOf } from '../../packages/coordinator/src/core/planner/addons/grafana-dashboard.ts'
 
 /** Grafana Labs generates this SDK from Grafana's dashboard, panel and query schemas. */
 const SDK = 'github.com/grafana/grafana-foundation-sdk/go'

@@ -4,7 +4,7 @@ import type { DroverLab } from '../lab/drover/drover-lab.ts'
 import type { Host } from '../lab/host.ts'
 import { until } from '../lab/until.ts'
 import { print } from './print.ts'
-import type { DemoContext } from './stage.ts'
+import type { DemoContext } from './demo-context.ts'
 
 /** Waits until every host has reported its inventory, so that the plan can describe the hosts. */
 const awaitInventory = (drover: DroverLab): Promise<true> =>

@@ -1,6 +1,6 @@
 import { enrolDemoHosts } from './enrol.ts'
 import { print, printTitle } from './print.ts'
-import { applyExample, kubectl, type DemoContext } from './stage.ts'
+import { applyExample, kubectl, type DemoContext } from './demo-context.ts'
 
 /**
  * Second chapter of the three-servers demo: adds three hosts and grows the single SQLite server into three

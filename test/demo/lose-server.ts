@@ -2,7 +2,7 @@ import { type EtcdResponse, EtcdResponseSchema } from '@drover/protocol'
 import type { Host } from '../lab/host.ts'
 import { until } from '../lab/until.ts'
 import { print, printTitle } from './print.ts'
-import { fetchKubeconfig, kubectl, type DemoContext } from './stage.ts'
+import { fetchKubeconfig, kubectl, type DemoContext } from './demo-context.ts'
 
 const LIST_CONFIGMAPS = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as const
 

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { print, printTitle } from './print.ts'
-import type { DemoContext } from './stage.ts'
+import type { DemoContext } from './demo-context.ts'
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 

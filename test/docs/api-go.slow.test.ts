@@ -3,7 +3,7 @@ import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ROOT } from './pages.ts'
-import { execFileAsync, useApiDocsFixture } from './use-api.ts'
+import { execFileAsync, useApiDocsFixture } from './api-docs-fixture.ts'
 
 const api = useApiDocsFixture()
 const hasGo = spawnSync('go', ['version']).status === 0

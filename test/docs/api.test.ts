@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { lint, loadConfig } from '@redocly/openapi-core'
 import { expect, it } from 'vitest'
 import { ROOT } from './pages.ts'
-import { apiDocBlocks, execFileAsync, useApiDocsFixture } from './use-api.ts'
+import { apiDocBlocks, execFileAsync, useApiDocsFixture } from './api-docs-fixture.ts'
 
 // Runs the examples from the API docs against a coordinator with two hosts.
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { type ClusterSpec, ClusterSpecSchema, type HostView, formatMessage } from '@drover/protocol'
 import { parse } from 'yaml'
-import { parseSpec } from '../../packages/coordinator/src/core/spec/parse-spec.ts'
-import { buildPlan } from '../../packages/coordinator/src/core/loop/forecast.ts'
+import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { buildPlan } from '../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { buildHost, type HostPatch } from '../kit/builders/host.ts'
-import { buildPlannerInput } from '../kit/builders/plan-input.ts'
+import { buildPlannerInput } from '../kit/builders/planner-input.ts'
 import { codeBlocksOf, findFiles, readPage, readPages } from './pages.ts'
 
 /** Returns a name for each server that the spec requires. */

@@ -7,7 +7,7 @@ import {
   MESSAGES,
 } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { schemaKeysAt } from '../../packages/coordinator/src/core/spec/schema-keys.ts'
+import { schemaKeysAt } from '../../packages/coordinator/src/core/spec/parse/schema-keys.ts'
 
 /** Every remedy and next-step text that is shown to users. */
 const ADVICE: readonly string[] = [

@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { unitInvocationOf } from './drover/installers-k3s.ts'
+import { unitInvocationOf } from './drover/upstream-install.ts'
 import {
   UNMANAGED_AGENTS,
   installUnmanagedCluster,
   UNMANAGED_SERVERS,
   k3sUnitOf,
-} from './drover/made-by-hand.ts'
-import { etcdVotersOn } from './drover/members-on.ts'
+} from './drover/unmanaged-cluster.ts'
+import { etcdVotersOn } from './drover/etcd-members.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'

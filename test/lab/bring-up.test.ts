@@ -9,9 +9,9 @@ import {
   RunResponseSchema,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ledgerCountsOf } from './drover/ledger-of.ts'
-import { readSystemInfo } from './drover/own-words.ts'
-import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/picture.ts'
+import { ledgerCountsOf } from './drover/ledger.ts'
+import { readSystemInfo } from './drover/system-info.ts'
+import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

@@ -1,6 +1,6 @@
 import { HostResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { journalsOf } from './drover/moments.ts'
+import { journalsOf } from './drover/journal-triggers.ts'
 import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

@@ -1,6 +1,6 @@
 import { SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import type { InjectedFault } from './drover/faults-of-run.ts'
+import type { InjectedFault } from './drover/inject-fault.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import {
   waitForEndState,
@@ -11,7 +11,7 @@ import {
   expectedEndState,
   HA_SERVERS,
   haSpecWithServers,
-} from './drover/three-under-fire.ts'
+} from './drover/ha-fault-runs.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const LONG_TIMEOUT = { timeoutMs: 290_000 }

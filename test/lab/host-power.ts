@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { runOrThrow, type ExecOptions, type ExecResult } from './command.ts'
-import { cgroupPids, killCgroup, signalProcess } from './control-group.ts'
+import { cgroupPids, killCgroup, signalProcess } from './cgroups.ts'
 import type { HostState } from './lab-state.ts'
 import { hostFolder, labFolder } from './paths.ts'
 

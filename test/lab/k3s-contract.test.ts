@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { K3S_CHAPTERS } from '../contracts/k3s/chapters.ts'
 import { installBinary } from '../contracts/k3s/install.ts'
 import type { K3sContractSite, K3sUnderTest } from '../contracts/k3s/site.ts'
-import { prepareK3sBinaries } from '../contracts/k3s/subjects.ts'
+import { prepareK3sBinaries } from '../contracts/k3s/binaries-under-test.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 

@@ -6,7 +6,7 @@ import { ETCD_CHAPTERS } from '../contracts/k3s/etcd-chapters.ts'
 import type { EtcdSite } from '../contracts/k3s/etcd-site.ts'
 import { installBinary } from '../contracts/k3s/install.ts'
 import type { K3sUnderTest } from '../contracts/k3s/site.ts'
-import { prepareK3sBinaries } from '../contracts/k3s/subjects.ts'
+import { prepareK3sBinaries } from '../contracts/k3s/binaries-under-test.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { RunResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { type ExecResult, stdoutOrThrow } from './command.ts'
-import { ledgerCountsOf, ledgerOf } from './drover/ledger-of.ts'
+import { ledgerCountsOf, ledgerOf } from './drover/ledger.ts'
 import {
   journalsOf,
   killAgent,
@@ -12,7 +12,7 @@ import {
   type JournalTrigger,
   runsK3s,
   type AgentProcess,
-} from './drover/moments.ts'
+} from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

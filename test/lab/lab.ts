@@ -1,7 +1,7 @@
 import type { ChildProcess, SpawnOptions } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { withFileLock } from './file-lock.ts'
-import { createHostFilesystem } from './host-folder.ts'
+import { createHostFilesystem } from './host-filesystem.ts'
 import { createHostHandle, type Host } from './host.ts'
 import { resolveHostSpec, type HostSpec } from './host-spec.ts'
 import {

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest'
-import { applySpec } from './drover/example.ts'
+import { applySpec } from './drover/example-specs.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

@@ -1,6 +1,6 @@
 import { NetworkCheckSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { applySpec, planSpec } from './drover/example.ts'
+import { applySpec, planSpec } from './drover/example-specs.ts'
 import { startTestPod } from './drover/pods.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'

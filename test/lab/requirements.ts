@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { cgroupHierarchies } from './control-group.ts'
+import { cgroupHierarchies } from './cgroups.ts'
 import { labsFolder } from './paths.ts'
 
 /** A lab requirement that this machine doesn't meet, and how to fix it. */

@@ -15,8 +15,8 @@ import {
   SNAPSHOT_EVERY_MINUTE_SPEC,
   SCHEDULE_POLL_OPTIONS,
   snapshotJournalsOf,
-} from './drover/firings.ts'
-import { type OrderJournal, journalsOf, waitForJournalRecord } from './drover/moments.ts'
+} from './drover/scheduled-snapshots.ts'
+import { type OrderJournal, journalsOf, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

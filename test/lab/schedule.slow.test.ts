@@ -10,8 +10,8 @@ import {
   SCHEDULE_POLL_OPTIONS,
   snapshotResultsOf,
   snapshotJournalsOf,
-} from './drover/firings.ts'
-import { journalsOf, killAgent, waitForJournalRecord } from './drover/moments.ts'
+} from './drover/scheduled-snapshots.ts'
+import { journalsOf, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

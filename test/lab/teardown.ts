@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { runCommand } from './command.ts'
-import { labCgroupPaths, cgroupPids, killCgroup, removeLabCgroups } from './control-group.ts'
+import { labCgroupPaths, cgroupPids, killCgroup, removeLabCgroups } from './cgroups.ts'
 import { withFileLock } from './file-lock.ts'
 import { isOwnerAlive, labNames, readLabState } from './lab-state.ts'
 import { restoreMachineSysctls } from './machine-sysctls.ts'

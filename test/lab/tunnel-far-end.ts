@@ -2,7 +2,7 @@
 // there.
 // Usage: node tunnel-far-end.ts SOCKET ADDRESS PORT
 import { connect, createServer } from 'node:net'
-import { pipeSockets } from './join-sockets.ts'
+import { pipeSockets } from './pipe-sockets.ts'
 
 const [socket = '', address = '', port = ''] = process.argv.slice(2)
 const server = createServer({ allowHalfOpen: true }, (near) => {

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { pipeSockets } from './join-sockets.ts'
+import { pipeSockets } from './pipe-sockets.ts'
 import { labFolder } from './paths.ts'
 import type { VantagePoint } from './vantage.ts'
 

@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { applySpec, canRunAddon, type ExampleSpec, loadExampleSpec, planSpec } from './drover/example.ts'
+import {
+  applySpec,
+  canRunAddon,
+  type ExampleSpec,
+  loadExampleSpec,
+  planSpec,
+} from './drover/example-specs.ts'
 import { kubectl, startTestPod, POD_PORT } from './drover/pods.ts'
-import { udpSourcesReaching, reachablePortsFrom, httpStatusAt } from './drover/reach.ts'
+import { udpSourcesReaching, reachablePortsFrom, httpStatusAt } from './drover/port-probes.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'

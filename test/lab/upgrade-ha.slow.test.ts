@@ -4,7 +4,7 @@ import { EtcdResponseSchema, RunResponseSchema, type RunResponse } from '@drover
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
-import { journalsOf } from './drover/moments.ts'
+import { journalsOf } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'

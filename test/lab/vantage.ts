@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import { runCommand, type ExecOptions, type ExecResult } from './command.ts'
-import { createJoinableCgroup } from './control-group.ts'
+import { createJoinableCgroup } from './cgroups.ts'
 import { netnsFile } from './paths.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { SCENARIO_COMMANDS } from '../kit/commands/index.ts'
-import { type PlannerHarness, createPlannerHarness } from '../kit/loop-world/world.ts'
+import { type PlannerHarness, createPlannerHarness } from '../kit/planner-harness/harness.ts'
 
 const SEPARATOR = '----'
 

@@ -1,6 +1,6 @@
-import type { Client } from './client.ts'
+import type { Client } from './client/client.ts'
 import type { Dial } from '@drover/protocol/node'
-import type { Profile } from './profile.ts'
+import type { Profile } from './client/profile.ts'
 
 /** All I/O that commands perform. Tests pass a fake. */
 export type Io = {

@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
-import { createClient } from './client.ts'
+import { createClient } from './client/client.ts'
 import { decodeText, dial } from '@drover/protocol/node'
 import type { Io } from './io.ts'
-import { readProfile, writeProfile } from './profile.ts'
+import { readProfile, writeProfile } from './client/profile.ts'
 import { runCli } from './program.ts'
 
 const MAX_STDIN_BYTES = 1_048_576

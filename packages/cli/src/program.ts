@@ -2,7 +2,7 @@ import { Command, CommanderError, type Option } from 'commander'
 import { CliError } from './cli-error.ts'
 import { COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
-import { renderError } from './render/error.ts'
+import { renderError } from './render/text/error.ts'
 import { VERSION } from './version.ts'
 
 const DEFAULT_HELP_COLUMNS = 100

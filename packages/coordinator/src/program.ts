@@ -10,11 +10,11 @@ import {
   runRecoverCommand,
 } from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
-import { lockDataDir } from './commands/lock-home.ts'
+import { lockDataDir } from './commands/lock-data-dir.ts'
 import { runPromoteCommand } from './commands/promote.ts'
 import { runRestoreCommand, type Terminal } from './commands/restore.ts'
-import { runRotateCommand } from './commands/rotate.ts'
-import { dataDirAt, readSettings } from './home.ts'
+import { runRotateCommand } from './commands/rotate-key.ts'
+import { dataDirAt, readSettings } from './system/data-dir.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
 const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and keeps watch over both.

@@ -4,7 +4,7 @@ import { announceHeadline } from './announce.ts'
 import { App } from './app.tsx'
 import { connect } from './live/session.ts'
 import { createStore } from './live/store.ts'
-import { THEME_STORAGE_KEY } from './parts/bar.tsx'
+import { THEME_STORAGE_KEY } from './parts/nav-bar.tsx'
 
 const currentUrl = (): string => location.pathname + location.search
 const link = location.hash.startsWith('#drvs1_') ? location.hash.slice(1) : ''

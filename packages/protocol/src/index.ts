@@ -26,17 +26,22 @@ export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/s
 export { ClaimSchema, type Claim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
-export { type MessageCode, MessageSchema, type Message } from './said.ts'
-export { isKnownMessageCode, createMessage, formatMessage } from './say/render.ts'
-export { FINDING_REMEDIES, remedyFor } from './say/next-steps.ts'
-export { HOST_CHECKS, type CheckCode, type CheckText } from './say/check-sentences.ts'
-export { type CheckExplanation, explainCheck } from './say/explain-check.ts'
-export { compareNames, formatNameList } from './say/host-names.ts'
-export { type HostsMessage, type MessageGroup, groupSimilar, formatMessageGroup } from './say/alike.ts'
-export { type StepLine, buildStepLines } from './say/step-lines.ts'
-export { lastAttempts } from './say/step-states.ts'
-export { stepRisks } from './say/step-risks.ts'
-export { MESSAGES } from './say/sentences.ts'
+export { type MessageCode, MessageSchema, type Message } from './message.ts'
+export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'
+export { FINDING_REMEDIES, remedyFor } from './messages/remedies.ts'
+export { HOST_CHECKS, type CheckCode, type CheckText } from './messages/catalog/check-messages.ts'
+export { type CheckExplanation, explainCheck } from './messages/explain-check.ts'
+export { compareNames, formatNameList } from './messages/host-names.ts'
+export {
+  type HostsMessage,
+  type MessageGroup,
+  groupSimilar,
+  formatMessageGroup,
+} from './messages/group-similar.ts'
+export { type StepLine, buildStepLines } from './summary/step-lines.ts'
+export { lastAttempts } from './summary/step-states.ts'
+export { stepRisks } from './summary/step-risks.ts'
+export { MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepConsent, type HostChange, type StepDefinition, defineStep } from './step.ts'
 export {
   type Fact,
@@ -118,8 +123,8 @@ export {
   BackupUploadStatusSchema,
   frameIndexAtOffset,
   parseContentRange,
-} from './snapshot-copy.ts'
-export { normalizePastedJson, normalizePastedYaml } from './text/plain-text.ts'
+} from './backup-layout.ts'
+export { normalizePastedJson, normalizePastedYaml } from './text/normalize-pasted-text.ts'
 export {
   type Cidr,
   parseAddress,
@@ -128,7 +133,7 @@ export {
   cidrsOverlap,
   cidrStringsOverlap,
 } from './net/cidr.ts'
-export { suggestNetworkRanges } from './net/usual-ranges.ts'
+export { suggestNetworkRanges } from './net/default-ranges.ts'
 export { canonicalAddress, cidrsBetween, mergeCidrs, renderAddress } from './net/merge-cidrs.ts'
 export {
   type ProxyTarget,
@@ -183,7 +188,7 @@ export {
   ProbeRequestSchema,
   type ProbeReport,
   ProbeReportSchema,
-} from './messages/probe.ts'
+} from './wire-messages/probe.ts'
 export {
   sqliteRollbackPath,
   K3S_LAYOUT,
@@ -254,10 +259,10 @@ export {
   LabelOrTaintSchema,
   LabelsAndTaintsSchema,
   parseLabelOrTaint,
-} from './k3s/node-words.ts'
+} from './k3s/labels-and-taints.ts'
 export { releaseBinaryName, K3S_RELEASES_URL, releaseUrl } from './k3s/releases.ts'
 export { K3sVersionSchema, versionParts, compareVersions } from './k3s/version.ts'
-export { endOfLifeOf } from './k3s/line-end.ts'
+export { endOfLifeOf } from './k3s/end-of-life.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export { INVENTORY_SECTIONS, type SectionName, InventorySchema, type Inventory } from './inventory/index.ts'
 export { HardwareSectionSchema, type HardwareSection } from './inventory/hardware.ts'
@@ -278,8 +283,8 @@ export {
   type LogComponent,
   type LogLine,
   MAX_LOG_LINES,
-} from './messages/component-logs.ts'
-export { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES } from './messages/classes.ts'
+} from './wire-messages/component-logs.ts'
+export { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES } from './wire-messages/classes.ts'
 export {
   HOST_FACTS,
   OWN_FACT_NAMES,
@@ -292,21 +297,21 @@ export {
 } from './facts/index.ts'
 export { type FactDefinition } from './facts/define-fact.ts'
 export { type Frozen } from './frozen.ts'
-export { HostFactsMessageSchema, type HostFactsMessage } from './messages/facts.ts'
+export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/facts.ts'
 export {
   NODES_LIMITS,
   ObservedNodeSchema,
   type ObservedNode,
   NodesMessageSchema,
   type NodesMessage,
-} from './messages/nodes.ts'
-export { OrderReportSchema, type OrderReport } from './messages/order-report.ts'
-export { TO_AGENT_SCHEMAS, type ToAgentName, type ToAgentBody } from './messages/to-agent.ts'
+} from './wire-messages/nodes.ts'
+export { OrderReportSchema, type OrderReport } from './wire-messages/order-report.ts'
+export { TO_AGENT_SCHEMAS, type ToAgentName, type ToAgentBody } from './wire-messages/to-agent.ts'
 export {
   TO_COORDINATOR_SCHEMAS,
   type ToCoordinatorName,
   type ToCoordinatorBody,
-} from './messages/to-coordinator.ts'
+} from './wire-messages/to-coordinator.ts'
 export {
   type ApiTokenResponse,
   type ApiTokenBody,
@@ -326,7 +331,7 @@ export {
   etcdQuotaMb,
   desiredServerCount,
 } from './resources/cluster-spec.ts'
-export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd-shown.ts'
+export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
 export { FirewallSpecSchema, type FirewallSpec } from './resources/firewall-spec.ts'
 export {
   ClusterResponseSchema,
@@ -346,14 +351,14 @@ export {
   FindingResponseSchema,
   PlanSchema,
   type PlanResponse,
-} from './resources/forecast.ts'
+} from './resources/plan.ts'
 export { type CertificatesResponse } from './resources/certificates.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
 export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'
-export { PATH_PROBE_LIMITS } from './messages/paths.ts'
+export { PATH_PROBE_LIMITS } from './wire-messages/network-paths.ts'
 export { type Topology, TopologySchema } from './resources/topology.ts'
 export { type VersionResponse } from './resources/versions.ts'
-export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/firing.ts'
+export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/scheduled-job.ts'
 export { HostResponseSchema, type HostResponse } from './resources/host.ts'
 export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
 export { FieldErrorSchema, type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
@@ -376,7 +381,7 @@ export {
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
 export { type RateClass, type Route } from './routes/route.ts'
 export { ROUTE_NAMES, type RouteName, ROUTES } from './routes/table.ts'
-export { type RouteParamNames } from './routes/places.ts'
+export { type RouteParamNames } from './routes/path-params.ts'
 export { type RouteSubject } from './routes/subject.ts'
 export {
   type FileRoute,
@@ -385,8 +390,8 @@ export {
   type RouteInput,
   type ParsedRouteInput,
   ROUTE_SCHEMAS,
-} from './routes/shapes.ts'
-export { ROUTE_RESPONSES, routeErrorCodes } from './routes/answers.ts'
+} from './routes/schemas.ts'
+export { ROUTE_RESPONSES, routeErrorCodes } from './routes/responses.ts'
 export { routeUrl } from './routes/url-of.ts'
 export {
   type StrictJsonLimits,
@@ -402,8 +407,8 @@ export {
   scheduledJobId,
   parseScheduledJobId,
   formatCompactTime,
-} from './schedule/firing-id.ts'
-export { nextCronTime, previousCronTime, type WallClock } from './schedule/planned-times.ts'
+} from './schedule/scheduled-job-id.ts'
+export { nextCronTime, previousCronTime, type WallClock } from './schedule/cron-times.ts'
 export {
   CronSchema,
   type Schedule,
@@ -426,22 +431,22 @@ export {
   STATIC_CHARTS_DIR,
 } from './k3s/charts.ts'
 export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMarkerPath } from './k3s/packages.ts'
-export { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from './messages/audit-heads.ts'
+export { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from './wire-messages/audit-heads.ts'
 export {
   type AuditEntry,
   AuditEntrySchema,
   type HostAuditHeads,
   type ActivityLogEntry,
 } from './resources/audit.ts'
-export type { Overview, OverviewChange, ClusterOverview, HostOverview } from './resources/live.ts'
-export type { ClusterShape, PlanOutline, SpecText } from './resources/outline.ts'
+export type { Overview, OverviewChange, ClusterOverview, HostOverview } from './resources/overview.ts'
+export type { ClusterShape, PlanOutline, SpecText } from './resources/plan-outline.ts'
 export {
   type NotificationChannelResponse,
   type NotificationChannelBody,
   NotificationChannelBodySchema,
   NOTIFICATION_FORMATS,
   type NotificationFormat,
-} from './resources/receiver.ts'
+} from './resources/notification-channel.ts'
 export type { Recovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { RestorePoint } from './resources/snapshot.ts'

@@ -1,7 +1,7 @@
 import type * as z from 'zod'
 import type { HostId, Ms } from './ids.ts'
 import { once } from './once.ts'
-import type { Message } from './said.ts'
+import type { Message } from './message.ts'
 import type { View, ViewPatch } from './view.ts'
 
 /**

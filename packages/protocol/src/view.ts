@@ -1,7 +1,7 @@
 import type { OwnFacts } from './facts/index.ts'
 import type { HostId, Time } from './ids.ts'
 import type { HostMeasurements } from './inventory/measured.ts'
-import type { Message } from './said.ts'
+import type { Message } from './message.ts'
 
 /**
  * A value and when it was last observed, in ms on the coordinator's clock. A fact that was never observed is

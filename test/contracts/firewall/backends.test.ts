@@ -2,7 +2,7 @@ import { rulesetDigests, type Ruleset, EXAMPLE_RULESET } from '@drover/protocol'
 import { FIREWALL_BACKENDS } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
 import { flushNftRuleset, expireFirewallTrial, powerCycle } from '../../kit/fake-host/fake-host.ts'
-import { captureHostState } from '../step/carry-out.ts'
+import { captureHostState } from '../step/execute-order.ts'
 import { removeHostRoot, fakeHostAt, createHostRoot } from '../step/step-case.ts'
 
 const RULES: Ruleset = EXAMPLE_RULESET

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { Host } from '../../lab/host.ts'
-import { pollUntil } from './until.ts'
+import { pollUntil } from './poll.ts'
 
 const MemberSchema = z.object({
   ID: z.string(),

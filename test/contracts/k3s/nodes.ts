@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Host } from '../../lab/host.ts'
 import { readApi } from './curl.ts'
-import { pollUntil } from './until.ts'
+import { pollUntil } from './poll.ts'
 
 const NodeSchema = z.object({
   metadata: z.object({

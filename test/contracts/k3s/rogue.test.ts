@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type Claim, K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { desiredK3sFiles } from '../../../packages/agent/src/core/k3s/files.ts'
+import { desiredK3sFiles } from '../../../packages/agent/src/core/k3s/install/config-files.ts'
 import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
 import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { renderInstaller } from '../../../packages/coordinator/src/assets.ts'
+import { renderInstaller } from '../../../packages/coordinator/src/system/assets.ts'
 
 // Tests the install scripts up to the point where they become root. A fake `id` reports a non-root user, and
 // a fake `sudo` only records its arguments.

@@ -3,15 +3,18 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId } from '@drover/protocol'
-import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate.ts'
-import { deriveBackupKey, backupDecryptionKeys } from '../../../packages/coordinator/src/copies/copy-keys.ts'
-import { verifyBackupContent } from '../../../packages/coordinator/src/copies/open-copy.ts'
-import { reencryptLegacyBackups } from '../../../packages/coordinator/src/copies/renew-seals.ts'
-import { dataDirAt } from '../../../packages/coordinator/src/home.ts'
-import { callApi } from '../../kit/coordinator/call.ts'
+import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
+import {
+  deriveBackupKey,
+  backupDecryptionKeys,
+} from '../../../packages/coordinator/src/backups/backup-keys.ts'
+import { verifyBackupContent } from '../../../packages/coordinator/src/backups/decrypt-backup.ts'
+import { reencryptLegacyBackups } from '../../../packages/coordinator/src/backups/reencrypt-backups.ts'
+import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
+import { callApi } from '../../kit/coordinator/call-api.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
-import { runClusterLifecycle } from '../../kit/coordinator/whole-life.ts'
+import { runClusterLifecycle } from '../../kit/coordinator/cluster-lifecycle.ts'
 import { RELEASED_FIXTURES_DIR, unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
 
 const DAY_MS = 86_400_000

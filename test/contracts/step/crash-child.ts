@@ -1,6 +1,6 @@
 import process from 'node:process'
 import { interceptMutations } from '@drover/agent'
-import { executeTestOrder } from './carry-out.ts'
+import { executeTestOrder } from './execute-order.ts'
 import { STEP_CASES, fakeHostAt, orderForCase } from './step-case.ts'
 
 /** Returns a function that kills this process with SIGKILL on its n-th call. With 0 it never does. */

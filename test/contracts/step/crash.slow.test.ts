@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createStepCrashHarness } from './crash-lane.ts'
+import { createStepCrashHarness } from './crash-harness.ts'
 import { STEP_CASES } from './step-case.ts'
 
 const harness = createStepCrashHarness()

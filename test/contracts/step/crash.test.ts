@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { k3sLedgerOf, powerCycle } from '../../kit/fake-host/fake-host.ts'
-import { executeTestOrder } from './carry-out.ts'
-import { createStepCrashHarness } from './crash-lane.ts'
+import { executeTestOrder } from './execute-order.ts'
+import { createStepCrashHarness } from './crash-harness.ts'
 import { STEP_CASES, orderForCase } from './step-case.ts'
 
 const harness = createStepCrashHarness()

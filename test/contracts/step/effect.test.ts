@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { readFacts, interceptMutations } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
-import { executeTestOrder, prepareHostForCase } from './carry-out.ts'
+import { executeTestOrder, prepareHostForCase } from './execute-order.ts'
 import {
   STEP_CASES,
   removeHostRoot,

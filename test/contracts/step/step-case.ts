@@ -28,10 +28,10 @@ import { generateSealPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
 import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
-import { writeK3sTokenFiles } from '../../kit/fake-host/own-tokens.ts'
-import { writeDamagedSettings, makeK3sUnmanaged } from '../../kit/fake-host/others-k3s.ts'
+import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
+import { writeDamagedSettings, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
-import { updateHostState } from '../../kit/fake-host/world.ts'
+import { updateHostState } from '../../kit/fake-host/host-state.ts'
 
 /** The host that all cases run on. */
 export const CASE_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')

@@ -8,7 +8,7 @@ import {
   STEPS,
 } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { createHelloFacts } from '../../../packages/agent/src/resident/hello-facts.ts'
+import { createHelloFacts } from '../../../packages/agent/src/resident/reporting/hello-facts.ts'
 import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
 import { parameterPaths } from '../../kit/wire/parameter-paths.ts'
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { startWireCoordinator } from '../../kit/wire/coordinator.ts'
+import { startWireCoordinator } from '../../kit/wire/wire-coordinator.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { verifyKeyOf } from '../../kit/wire/identity.ts'
 import { connectTestHost } from '../../kit/wire/linked-host.ts'

@@ -3,7 +3,7 @@ import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { startRawHandshake, noteFrame, openRawSession } from '../../kit/wire/raw-session.ts'
 import { openRawSocket, rawFrame } from '../../kit/wire/raw-socket.ts'
-import { createWireFixture } from '../../kit/wire/running.ts'
+import { createWireFixture } from '../../kit/wire/wire-fixture.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })

@@ -8,13 +8,13 @@ import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { createReadCluster, type ReadCluster } from '../../../packages/agent/src/facts/read-cluster.ts'
-import { openLinkStore } from '../../../packages/agent/src/resident/link-store.ts'
-import { openNodeKeys } from '../../../packages/agent/src/resident/node-keys.ts'
-import { createPathProber } from '../../../packages/agent/src/resident/paths/path-prober.ts'
+import { openLinkStore } from '../../../packages/agent/src/resident/state/link-store.ts'
+import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
+import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
 import { type Resident, runResident } from '../../../packages/agent/src/resident/run-resident.ts'
 import type { HubHandler, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
-import { patchState } from '../../../packages/coordinator/src/world/patch-world.ts'
-import { buildPlannerView } from '../../../packages/coordinator/src/world/view.ts'
+import { patchState } from '../../../packages/coordinator/src/state/patch-state.ts'
+import { buildPlannerView } from '../../../packages/coordinator/src/state/planner-view.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
 import { loopbackHost } from '../../kit/resident/loopback-host.ts'
@@ -24,7 +24,7 @@ import {
   type TestHubServer,
   type ReceivedMessage,
   startTestHubServer,
-} from '../../kit/resident/coordinator-half.ts'
+} from '../../kit/resident/hub-server.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
 

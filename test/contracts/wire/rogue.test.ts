@@ -22,7 +22,7 @@ import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
 import { connectTestHost, type LinkedHost, type LinkedHostOptions } from '../../kit/wire/linked-host.ts'
 import { rawFrame } from '../../kit/wire/raw-socket.ts'
-import { createTestRegistry } from '../../kit/wire/decide.ts'
+import { createTestRegistry } from '../../kit/wire/registry.ts'
 import { startImpostor, startRecordingTlsServer, type RogueServer } from '../../kit/wire/rogue.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.

@@ -3,7 +3,7 @@ import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost } from '../../kit/wire/identity.ts'
 import { openRawSession, noteFrame } from '../../kit/wire/raw-session.ts'
-import { createWireFixture } from '../../kit/wire/running.ts'
+import { createWireFixture } from '../../kit/wire/wire-fixture.ts'
 import { LinkClosed } from '../../../packages/agent/src/link/index.ts'
 
 // These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.

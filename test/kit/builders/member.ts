@@ -14,12 +14,12 @@ import {
   splitFacts,
   serializeVipConfig,
 } from '@drover/protocol'
-import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/actions/prepared.ts'
-import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/actions/node-words.ts'
-import { hostConfig } from '../../../packages/coordinator/src/core/planner/actions/host-config.ts'
-import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/servers/snapshot-servers.ts'
-import { desiredSchedules } from '../../../packages/coordinator/src/core/planner/actions/wanted-schedules.ts'
-import { desiredVip } from '../../../packages/coordinator/src/core/planner/actions/wanted-vip.ts'
+import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/host-setup/start-prerequisites.ts'
+import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/host-setup/node-labels.ts'
+import { hostConfig } from '../../../packages/coordinator/src/core/planner/host-setup/host-config.ts'
+import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/snapshot-servers.ts'
+import { desiredSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/desired-schedules.ts'
+import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'
 
 const memberOf = ({ settled: resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>
   role === 'server' && resolved.etcd !== undefined ? 'voter' : 'none'

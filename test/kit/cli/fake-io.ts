@@ -10,7 +10,7 @@ import {
   ROUTE_SCHEMAS,
   routeUrl,
 } from '@drover/protocol'
-import type { Client } from '../../../packages/cli/src/client.ts'
+import type { Client } from '../../../packages/cli/src/client/client.ts'
 import { CliError } from '../../../packages/cli/src/cli-error.ts'
 import type { Io } from '../../../packages/cli/src/io.ts'
 

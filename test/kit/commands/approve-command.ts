@@ -1,5 +1,5 @@
 import { startRun, transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
-import { clusterNamed, nextId } from '../loop-world/world.ts'
+import { clusterNamed, nextId } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { type Request, RequestIdSchema, type RequestKind, REQUESTS, STEPS } from '@drover/protocol'
 import { needsApproval } from '../../../packages/coordinator/src/core/planner/requests.ts'
 import { buildRequest } from '../builders/request.ts'
-import { clusterNamed, nextId, type HarnessCluster } from '../loop-world/world.ts'
+import { clusterNamed, nextId, type HarnessCluster } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 import { draftPlan } from './spec-command.ts'
 

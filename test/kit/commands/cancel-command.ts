@@ -1,5 +1,5 @@
 import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
-import { clusterNamed } from '../loop-world/world.ts'
+import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /** Cancels the run. In-flight orders finish, and no new ones are sent. */

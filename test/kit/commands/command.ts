@@ -1,4 +1,4 @@
-import type { PlannerHarness } from '../loop-world/world.ts'
+import type { PlannerHarness } from '../planner-harness/harness.ts'
 
 /** One command in a scenario file: the words of its first line, and the following lines up to the separator. */
 export type ScenarioCall = { readonly words: readonly string[]; readonly body: string }

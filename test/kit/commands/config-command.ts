@@ -1,4 +1,4 @@
-import { hostNamed } from '../loop-world/world.ts'
+import { hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /** Prints the k3s config drop-in that Drover wrote on a host. */

@@ -1,4 +1,4 @@
-import { hostNamed } from '../loop-world/world.ts'
+import { hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /** Sets the host that the coordinator runs on, using port 8443. */

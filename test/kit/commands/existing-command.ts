@@ -1,5 +1,5 @@
 import type { ExistingK3s } from '@drover/protocol'
-import { hostNamed } from '../loop-world/world.ts'
+import { hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>

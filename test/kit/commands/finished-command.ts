@@ -1,5 +1,5 @@
-import { advanceHarness } from '../loop-world/advance.ts'
-import { clusterNamed } from '../loop-world/world.ts'
+import { advanceHarness } from '../planner-harness/advance.ts'
+import { clusterNamed } from '../planner-harness/harness.ts'
 import { applyCommand } from './apply-command.ts'
 import { type ScenarioCommand, takeLog } from './command.ts'
 

@@ -1,7 +1,7 @@
 import type { HostFacts, HostMeasurements, PackageSet } from '@drover/protocol'
 import { BARE_HOST_FACTS, DEFAULT_MEASUREMENTS } from '../builders/host.ts'
 import { hostIdOf } from '../builders/host-id.ts'
-import { hostNamed, type PlannerHarness, type HarnessHost } from '../loop-world/world.ts'
+import { hostNamed, type PlannerHarness, type HarnessHost } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 const NUMBERS = ['cpus', 'memoryMb', 'fsyncP99Us', 'diskFreeMb', 'clockOffsetMs'] as const

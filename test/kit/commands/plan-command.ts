@@ -1,7 +1,7 @@
 import { explainRound, formatExplanation } from '../../../packages/coordinator/src/core/planner/explain.ts'
-import { planRound } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
-import { plannerInputOf } from '../loop-world/observe.ts'
-import { clusterNamed } from '../loop-world/world.ts'
+import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
+import { plannerInputOf } from '../planner-harness/observe.ts'
+import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /** Prints the actions and waits of the approved cluster's next round. */

@@ -1,5 +1,5 @@
-import { replaceHostInSpec } from '../../../packages/coordinator/src/core/spec/with-other-host.ts'
-import { clusterNamed, hostNamed } from '../loop-world/world.ts'
+import { replaceHostInSpec } from '../../../packages/coordinator/src/core/spec/replace-host-in-spec.ts'
+import { clusterNamed, hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 import { draftPlan } from './spec-command.ts'
 

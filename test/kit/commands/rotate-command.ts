@@ -1,8 +1,8 @@
 import { type Request, RequestIdSchema, type Rotation, ROTATIONS } from '@drover/protocol'
-import { checkRotation } from '../../../packages/coordinator/src/core/planner/findings/rotation.ts'
+import { checkRotation } from '../../../packages/coordinator/src/core/planner/rotation/check-rotation.ts'
 import { buildRequest } from '../builders/request.ts'
-import { plannerInputOf, reportHostFacts } from '../loop-world/observe.ts'
-import { clusterNamed, nextId } from '../loop-world/world.ts'
+import { plannerInputOf, reportHostFacts } from '../planner-harness/observe.ts'
+import { clusterNamed, nextId } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 import { draftPlan } from './spec-command.ts'
 

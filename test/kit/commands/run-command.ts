@@ -1,4 +1,4 @@
-import { advanceHarness } from '../loop-world/advance.ts'
+import { advanceHarness } from '../planner-harness/advance.ts'
 import { type ScenarioCommand, takeLog } from './command.ts'
 
 /** Runs the reconcile loop for the given number of seconds (default 900), or until nothing is left to do. */

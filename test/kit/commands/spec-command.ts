@@ -1,17 +1,17 @@
 import { type FieldError, type Finding, formatMessage } from '@drover/protocol'
-import { type ParsedSpec, parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
+import { type ParsedSpec, parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import {
   needsUpstreamLookup,
   chooseRelease,
 } from '../../../packages/coordinator/src/core/spec/release/choose-release.ts'
-import { buildPlan } from '../../../packages/coordinator/src/core/loop/forecast.ts'
-import { resolveConfig } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
-import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/settle/settle-input.ts'
-import { TEST_ARTIFACTS } from '../builders/plan-input.ts'
-import { clusterViewOf, reportHostFacts } from '../loop-world/observe.ts'
-import type { PlannerHarness, HarnessCluster, HarnessHost } from '../loop-world/world.ts'
+import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
+import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
+import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/resolve/resolve-input.ts'
+import { TEST_ARTIFACTS } from '../builders/planner-input.ts'
+import { clusterViewOf, reportHostFacts } from '../planner-harness/observe.ts'
+import type { PlannerHarness, HarnessCluster, HarnessHost } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
-import { formatScenarioPlan } from './forecast-text.ts'
+import { formatScenarioPlan } from './format-plan.ts'
 
 const makeCluster = (name: string, spec: HarnessCluster['spec']): HarnessCluster => ({
   name,

@@ -1,4 +1,4 @@
-import type { PlannerHarness, HarnessHost } from '../loop-world/world.ts'
+import type { PlannerHarness, HarnessHost } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 const textOf = ({ name, online, cluster, facts }: HarnessHost): string => {

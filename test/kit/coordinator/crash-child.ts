@@ -1,7 +1,7 @@
 // Runs a coordinator that kills itself at a crash point. Usage: crash-child.ts FOLDER NUMBER. Each commit has
 // two crash points, before and after.
 import { flushCompileCache } from 'node:module'
-import { runClusterLifecycle } from './whole-life.ts'
+import { runClusterLifecycle } from './cluster-lifecycle.ts'
 
 // Node writes its compile cache at exit, which a killed process never reaches.
 flushCompileCache()

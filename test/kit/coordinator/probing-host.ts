@@ -3,7 +3,7 @@ import {
   createPathProber,
   type PathProber,
   type HostNetworkInfo,
-} from '../../../packages/agent/src/resident/paths/path-prober.ts'
+} from '../../../packages/agent/src/resident/probing/path-prober.ts'
 import { loopbackHost } from '../resident/loopback-host.ts'
 import type { TestCoordinator } from './coordinator.ts'
 

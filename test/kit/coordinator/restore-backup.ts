@@ -2,7 +2,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
 import { runRestoreCommand } from '../../../packages/coordinator/src/commands/restore.ts'
-import { dataDirAt } from '../../../packages/coordinator/src/home.ts'
+import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import type { SiteFixture } from './use-site.ts'
 

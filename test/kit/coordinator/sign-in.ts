@@ -1,4 +1,4 @@
-import { callApi, type TestRequest } from './call.ts'
+import { callApi, type TestRequest } from './call-api.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** Creates a sign-in link for the web page and returns its secret. */

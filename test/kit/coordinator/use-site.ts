@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect } from 'vitest'
-import { callApi, type TestResponse } from './call.ts'
+import { callApi, type TestResponse } from './call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
 import { driveUntil, enrolSite, runStateOf, type ScriptedSite, SMALL_SPEC } from './drive.ts'
 

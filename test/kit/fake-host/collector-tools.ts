@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest'
 import { absolutePath } from '../../../packages/agent/src/host/path.ts'
 import type { CollectorContext } from '../../../packages/agent/src/inventory/collector.ts'
 import { createFakeHost } from './fake-host.ts'
-import { updateHostState, ensureSimUnit } from './world.ts'
+import { updateHostState, ensureSimUnit } from './host-state.ts'
 
 /**
  * Creates inventory collector tools for a fake host with the given files and running units. The host is

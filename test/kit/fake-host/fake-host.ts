@@ -39,7 +39,7 @@ import { expireStagedRules, listSimNft, loadSimNft } from './sim-nft.ts'
 import { addServiceRoute, dropRoutesOf, dropServiceRoute, stopRouteUnit } from './sim-route.ts'
 import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
 import { runSimUfw } from './sim-ufw.ts'
-import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './world.ts'
+import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './host-state.ts'
 
 export type FakeHostOptions = {
   /** The directory that acts as `/`. */

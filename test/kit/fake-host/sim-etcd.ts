@@ -2,7 +2,11 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { DroverError, ETCD_PORTS, K3S_LAYOUT } from '@drover/protocol'
 import type { LoopbackResponse, LoopbackRequest, EtcdSnapshotRequest } from '@drover/agent'
-import { checkPromoteLearner, checkRemoveMember, type LeaderViewMember } from '../etcd-model/changes.ts'
+import {
+  checkPromoteLearner,
+  checkRemoveMember,
+  type LeaderViewMember,
+} from '../etcd-model/membership-changes.ts'
 import {
   memberChangeResponse,
   type GatewayState,
@@ -11,8 +15,8 @@ import {
 } from '../etcd-model/gateway.ts'
 import { type EtcdMember, memberName, votersOf } from '../etcd-model/member.ts'
 import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
-import { readK3sSetting } from './setting-of.ts'
-import { updateHostState, readHostState, type FakeHostState } from './world.ts'
+import { readK3sSetting } from './read-setting.ts'
+import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
 /**
  * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server that appears after

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
-import { startModeOf } from '../etcd-model/begin.ts'
+import { startModeOf } from '../etcd-model/start-mode.ts'
 import { renderKubeconfig } from '../k3s-double/src/server/kubeconfig.ts'
-import { readK3sSetting } from './setting-of.ts'
+import { readK3sSetting } from './read-setting.ts'
 import { initSimEtcd } from './sim-etcd.ts'
-import type { FakeHostState } from './world.ts'
+import type { FakeHostState } from './host-state.ts'
 
 const put = (root: string, path: string, text: string): void => {
   mkdirSync(dirname(`${root}${path}`), { recursive: true })

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import type { LoopbackResponse, RunResult } from '@drover/agent'
 import { DRAINED_LABEL, K3S_LAYOUT } from '@drover/protocol'
 import { mergePatch } from '../k3s-double/src/api/kube-object.ts'
-import { updateHostState, readHostState, type FakeHostState } from './world.ts'
+import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
 const result = (code: number, stdout: string, stderr = ''): RunResult => ({
   code,

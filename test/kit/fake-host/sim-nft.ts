@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Json } from '@drover/protocol'
-import type { FakeHostState } from './world.ts'
+import type { FakeHostState } from './host-state.ts'
 
 /** Drover's nftables table in the simulated kernel. No other table is simulated. */
 export type SimTable = {

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { UnitState } from '@drover/agent'
-import { K3S_ETCD_LOG, missingSnapshotMessage, missingTokenMessage } from '../etcd-model/k3s-says.ts'
-import { UNKNOWN_UNIT_STATE } from './no-unit.ts'
+import { K3S_ETCD_LOG, missingSnapshotMessage, missingTokenMessage } from '../etcd-model/k3s-log-messages.ts'
+import { UNKNOWN_UNIT_STATE } from './unknown-unit.ts'
 import { initSimEtcd } from './sim-etcd.ts'
-import { type SimUnit, type FakeHostState, ensureSimUnit } from './world.ts'
+import { type SimUnit, type FakeHostState, ensureSimUnit } from './host-state.ts'
 
 const DB = `${K3S_LAYOUT.data}/server/db`
 

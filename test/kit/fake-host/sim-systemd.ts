@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from 'node:fs'
 import { DroverError, FALLBACK_ROUTE } from '@drover/protocol'
 import type { UnitState, UnitVerb } from '@drover/agent'
 import { beginK3sStart, interruptEtcdMigration, finishK3sStart, isK3sStartBlocked } from './sim-k3s.ts'
-import { UNKNOWN_UNIT_STATE } from './no-unit.ts'
+import { UNKNOWN_UNIT_STATE } from './unknown-unit.ts'
 import { loadSimNft } from './sim-nft.ts'
 import { isClusterResetUnit, pollClusterResetUnit } from './sim-reset.ts'
 import { startRouteUnit, stopRouteUnit } from './sim-route.ts'
-import { updateHostState, type SimUnit, type FakeHostState, ensureSimUnit } from './world.ts'
+import { updateHostState, type SimUnit, type FakeHostState, ensureSimUnit } from './host-state.ts'
 
 const fileOf = (root: string, name: string): string | null => {
   const path = `${root}/etc/systemd/system/${name}.service`

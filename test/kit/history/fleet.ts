@@ -1,5 +1,5 @@
-import { reconcileCluster } from '../../../packages/coordinator/src/loop/reconcile.ts'
-import { callApi } from '../coordinator/call.ts'
+import { reconcileCluster } from '../../../packages/coordinator/src/reconciler/reconcile-cluster.ts'
+import { callApi } from '../coordinator/call-api.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import {
   enrolHost,

@@ -1,4 +1,4 @@
-import type { HostNetworkInfo } from '../../../packages/agent/src/resident/paths/path-prober.ts'
+import type { HostNetworkInfo } from '../../../packages/agent/src/resident/probing/path-prober.ts'
 
 /** A host without k3s and with one loopback address, for network path probes. */
 export const loopbackHost = (ip = '127.0.0.1', change: Partial<HostNetworkInfo> = {}): HostNetworkInfo => ({

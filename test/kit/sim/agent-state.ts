@@ -3,7 +3,7 @@ import type { VerifyKey } from '@drover/protocol/node'
 import type { TestHost } from '../wire/identity.ts'
 import { type SimFrame, type SimLink, sendFrame } from './link.ts'
 import type { SimTask } from './timeline.ts'
-import type { SimMachine, Simulation } from './world.ts'
+import type { SimMachine, Simulation } from './simulation.ts'
 
 /** An injected crash that kills the process or cuts the power after `left` more journal hook calls. */
 export type CrashTrap = { left: number; readonly what: 'process' | 'power' }

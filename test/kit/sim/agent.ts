@@ -15,13 +15,13 @@ import type { ToAgentBody, OrderReport } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import { scriptedInventoryOf } from '../coordinator/scripted-host.ts'
 import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
-import { detectExistingK3s } from './found-on.ts'
+import { detectExistingK3s } from './detect-existing-k3s.ts'
 import { createSimHost } from './host.ts'
 import { startHeartbeat, type SimFrame, hangUp, type SimLink, createLinkEndpoint } from './link.ts'
 import { bootMachine, cutPower } from './systemd.ts'
-import { scheduleFactsReport } from './tell-facts.ts'
+import { scheduleFactsReport } from './report-facts.ts'
 import type { SimTask } from './timeline.ts'
-import { randomBetween, COORDINATOR_NAME, canSend } from './world.ts'
+import { randomBetween, COORDINATOR_NAME, canSend } from './simulation.ts'
 
 class Killed extends Error {}
 

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { K3S_LAYOUT } from '@drover/protocol'
-import { toShortToken } from '../../../packages/agent/src/core/k3s/token.ts'
-import { readK3sSetting } from '../fake-host/setting-of.ts'
+import { toShortToken } from '../../../packages/agent/src/core/k3s/install/token.ts'
+import { readK3sSetting } from '../fake-host/read-setting.ts'
 import { readDiskText } from './disk.ts'
-import type { SimMachine, SimStore, Simulation } from './world.ts'
+import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
 export const SERVER_DIR = `${K3S_LAYOUT.data}/server`
 /** The file that records a server's etcd membership. It exists once etcd has been initialized. */

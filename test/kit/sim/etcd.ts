@@ -3,7 +3,7 @@ import {
   checkPromoteLearner,
   checkRemoveMember,
   type LeaderViewMember,
-} from '../etcd-model/changes.ts'
+} from '../etcd-model/membership-changes.ts'
 import { decideLearnerAction, LEARNER_CHECK_INTERVAL_MS } from '../etcd-model/learners.ts'
 import { peerUrl, quorumOf, votersOf } from '../etcd-model/member.ts'
 import type { EtcdRefusal } from '../etcd-model/refusals.ts'
@@ -15,7 +15,7 @@ import {
   type SimMember,
   type SimStore,
   type Simulation,
-} from './world.ts'
+} from './simulation.ts'
 
 const ELECTION_MS = 1_500
 /** How long a learner takes to catch up. */

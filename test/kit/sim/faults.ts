@@ -2,7 +2,7 @@ import { killChildren, killResident, powerOffHost } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { killK3s } from './systemd.ts'
-import { randomBetween, COORDINATOR_NAME, type Simulation } from './world.ts'
+import { randomBetween, COORDINATOR_NAME, type Simulation } from './simulation.ts'
 
 /**
  * The parts of a simulation that faults act on. `trapCommit` kills the coordinator at its n-th commit hook

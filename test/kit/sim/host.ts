@@ -26,7 +26,7 @@ import { createSimUploads } from './net.ts'
 import { startResetUnit, serializeSnapshot } from './reset.ts'
 import { daemonReload, showUnit, runSystemctl } from './systemd.ts'
 import type { SimTask } from './timeline.ts'
-import { randomBetween, type SimMachine, type Simulation } from './world.ts'
+import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
 /**
  * The process that accesses a host. Its calls only complete while `work` is alive, and `by` is the ID of the

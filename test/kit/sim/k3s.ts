@@ -1,14 +1,18 @@
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
-import { hasDroverHeader } from '../../../packages/agent/src/core/k3s/unit.ts'
-import { toShortToken, tokenCaHash, toSecureToken } from '../../../packages/agent/src/core/k3s/token.ts'
-import { type ServerStartMode, startModeOf } from '../etcd-model/begin.ts'
+import { hasDroverHeader } from '../../../packages/agent/src/core/k3s/install/unit.ts'
+import {
+  toShortToken,
+  tokenCaHash,
+  toSecureToken,
+} from '../../../packages/agent/src/core/k3s/install/token.ts'
+import { type ServerStartMode, startModeOf } from '../etcd-model/start-mode.ts'
 import { classifyJoin } from '../etcd-model/join.ts'
 import {
   bootstrapFailedMessage,
   joinFailedMessage,
   K3S_ETCD_LOG,
   joinWaitingMessage,
-} from '../etcd-model/k3s-says.ts'
+} from '../etcd-model/k3s-log-messages.ts'
 import { memberName as nameFor } from '../etcd-model/member.ts'
 import {
   caHashOfServer,
@@ -38,7 +42,7 @@ import {
   type SimK3s,
   type SimStore,
   type Simulation,
-} from './world.ts'
+} from './simulation.ts'
 
 const BALANCER = `${K3S_LAYOUT.data}/agent/etc/k3s-agent-load-balancer.json`
 

@@ -2,7 +2,7 @@ import type { LoopbackResponse, RunResult } from '@drover/agent'
 import { DRAINED_LABEL } from '@drover/protocol'
 import { removeMember } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
-import type { SimMachine, SimNode, SimStore, Simulation } from './world.ts'
+import type { SimMachine, SimNode, SimStore, Simulation } from './simulation.ts'
 
 type Answer = LoopbackResponse | null
 

@@ -1,4 +1,4 @@
-import { randomBetween, COORDINATOR_NAME, canSend, type Simulation } from './world.ts'
+import { randomBetween, COORDINATOR_NAME, canSend, type Simulation } from './simulation.ts'
 
 /** A decoded message in transit. */
 export type SimFrame = { readonly t: string; readonly body: unknown }

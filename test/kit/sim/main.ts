@@ -1,7 +1,7 @@
 // Replays one story and prints its trace: node test/kit/sim/main.ts STORY SEED [dice|gone|calm]
 import { rmSync } from 'node:fs'
 import process from 'node:process'
-import { RANDOM_FAULTS, type Disturbance, RANDOM_FAULTS_WITH_LOST_HOST, runStory } from './run.ts'
+import { RANDOM_FAULTS, type Disturbance, RANDOM_FAULTS_WITH_LOST_HOST, runStory } from './run-story.ts'
 import { createSimTemplate } from './site.ts'
 import { SIM_STORIES } from './stories.ts'
 

@@ -1,13 +1,19 @@
 import { Readable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import type { NetWriter, UploadTarget } from '../../../packages/agent/src/host/net.ts'
-import type { Context } from '../../../packages/coordinator/src/context.ts'
-import { receiveBackupUpload, uploadProgressOf } from '../../../packages/coordinator/src/copies/receive.ts'
-import { verifyTransferTicket, type TransferTicket } from '../../../packages/coordinator/src/copies/ticket.ts'
-import { sealBackup } from '../coordinator/copy-order.ts'
+import type { Context } from '../../../packages/coordinator/src/context/context.ts'
+import {
+  receiveBackupUpload,
+  uploadProgressOf,
+} from '../../../packages/coordinator/src/backups/receive-upload.ts'
+import {
+  verifyTransferTicket,
+  type TransferTicket,
+} from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
+import { sealBackup } from '../coordinator/backup-order.ts'
 import { readDiskText } from './disk.ts'
 import type { SimHost } from './host.ts'
-import { COORDINATOR_NAME, canSend } from './world.ts'
+import { COORDINATOR_NAME, canSend } from './simulation.ts'
 
 /** Long enough for a fault to hit an upload. */
 const UPLOAD_MS = 3_000

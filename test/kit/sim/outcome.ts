@@ -3,10 +3,10 @@ import { votersOf } from '../etcd-model/member.ts'
 import { readDiskText } from './disk.ts'
 import { etcdLeaderOf } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
-import { POST_SNAPSHOT_OBJECT } from './go-back.ts'
+import { POST_SNAPSHOT_OBJECT } from './restore.ts'
 import type { SimSite } from './site.ts'
 import { UPGRADED_K3S_VERSION, type SimStory, INITIAL_K3S_VERSION } from './stories.ts'
-import type { SimMachine, SimStore, Simulation } from './world.ts'
+import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
 const isServer = ({ name }: SimMachine): boolean => name.startsWith('s')
 

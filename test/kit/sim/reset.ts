@@ -1,4 +1,4 @@
-import { missingSnapshotMessage } from '../etcd-model/k3s-says.ts'
+import { missingSnapshotMessage } from '../etcd-model/k3s-log-messages.ts'
 import {
   readSimK3sConfig,
   SimK3sFatal,
@@ -17,7 +17,7 @@ import {
   type SimStore,
   type SimUnit,
   type Simulation,
-} from './world.ts'
+} from './simulation.ts'
 
 /** A `k3s server --cluster-reset` process in a transient unit. */
 type Reset = {

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { RANDOM_FAULTS } from './run.ts'
+import { RANDOM_FAULTS } from './run-story.ts'
 import { createSimTemplate } from './site.ts'
-import { SEEDS_PER_SHARD, runShard } from './tell-shard.ts'
+import { SEEDS_PER_SHARD, runShard } from './run-shard.ts'
 
 const fixture = { template: '' }
 beforeAll(async () => {

@@ -10,7 +10,7 @@ import {
   type Disturbance,
   type StoryResult,
   runStory,
-} from './run.ts'
+} from './run-story.ts'
 import { createSimTemplate } from './site.ts'
 import { SIM_STORIES } from './stories.ts'
 

@@ -1,10 +1,10 @@
 import { DroverError } from '@drover/protocol'
 import type { UnitState, UnitVerb } from '@drover/agent'
-import { UNKNOWN_UNIT_STATE } from '../fake-host/no-unit.ts'
+import { UNKNOWN_UNIT_STATE } from '../fake-host/unknown-unit.ts'
 import { removeTree, readDiskText } from './disk.ts'
 import { runSimK3s } from './k3s.ts'
 import { stopResetUnit } from './reset.ts'
-import type { K3sUnit, SimMachine, SimUnit, Simulation } from './world.ts'
+import type { K3sUnit, SimMachine, SimUnit, Simulation } from './simulation.ts'
 
 const UNITS: readonly K3sUnit[] = ['k3s', 'k3s-agent']
 const RESTART_DELAY_MS = 5_000

@@ -1,4 +1,4 @@
-import { makeCertificate } from '../../../packages/coordinator/src/hub/certificate.ts'
+import { makeCertificate } from '../../../packages/coordinator/src/system/tls-certificate.ts'
 
 /**
  * A fresh key, its self-signed certificate for 127.0.0.1 and ::1 (both PEM), and the SHA-256 of its public

@@ -7,7 +7,7 @@ import {
   type LinkState,
   type LinkTimeouts,
 } from '../../../packages/agent/src/link/index.ts'
-import type { CoordinatorIdentityStore } from '../../../packages/agent/src/resident/followed-coordinator.ts'
+import type { CoordinatorIdentityStore } from '../../../packages/agent/src/resident/state/coordinator-identity.ts'
 import { createTestHost, type TestHost } from './identity.ts'
 
 /** The in-memory replacement for a real host's enrolment files. */

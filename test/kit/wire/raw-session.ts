@@ -9,7 +9,7 @@ import {
   type FrameChannel,
   type FrameContent,
 } from '@drover/protocol/node'
-import type { WireCoordinator } from './coordinator.ts'
+import type { WireCoordinator } from './wire-coordinator.ts'
 import { createTestHost, verifyKeyOf, type TestHost } from './identity.ts'
 import { openRawSocket, rawFrame, type RawSocket } from './raw-socket.ts'
 

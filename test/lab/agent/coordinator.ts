@@ -6,7 +6,7 @@ import process from 'node:process'
 import { createInterface } from 'node:readline'
 import type { ToAgentName } from '@drover/protocol'
 import { formatToken } from '@drover/protocol/node'
-import { startTestHubServer, type HubServerIdentity } from '../../kit/resident/coordinator-half.ts'
+import { startTestHubServer, type HubServerIdentity } from '../../kit/resident/hub-server.ts'
 
 const printJson = (value: unknown): void => {
   process.stdout.write(`${JSON.stringify(value)}\n`)

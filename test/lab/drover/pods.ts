@@ -1,6 +1,6 @@
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
-import type { CommandRunner } from './reach.ts'
+import type { CommandRunner } from './port-probes.ts'
 
 /** A test pod that is reachable through host ports. Commands can run in its network namespace. */
 export type TestPod = CommandRunner & { readonly ip: string }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildCompressedTar } from '../../../scripts/package/archive.ts'
 import { nativeArch } from '../../../scripts/package/runtime.ts'
-import { renderInstaller } from '../../../packages/coordinator/src/assets.ts'
+import { renderInstaller } from '../../../packages/coordinator/src/system/assets.ts'
 import type { Lab } from '../lab.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))

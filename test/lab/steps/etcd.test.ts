@@ -25,7 +25,7 @@ import {
   writeSignedOrder,
   readOrderRecords,
   stepCommand,
-} from './order-site.ts'
+} from './order-host.ts'
 
 const CLUSTER: ClusterName = ClusterNameSchema.parse('home')
 /** Disables everything that runs pods, because the lab has no images. */

@@ -7,7 +7,7 @@ import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import { dialFromVantage } from './dial.ts'
-import { stageAndCommitRules, runStep, testRulesetFor, stageRules } from './firewall-site.ts'
+import { stageAndCommitRules, runStep, testRulesetFor, stageRules } from './firewall-fixture.ts'
 import {
   bundleStepRunner,
   executeOrder,
@@ -16,7 +16,7 @@ import {
   prepareOrderHost,
   writeSignedOrder,
   stepCommand,
-} from './order-site.ts'
+} from './order-host.ts'
 import { startResidentAgent } from './resident-agent.ts'
 
 describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', () => {

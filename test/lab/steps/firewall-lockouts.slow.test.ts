@@ -6,8 +6,8 @@ import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import { dialFromVantage, dialFromHost } from './dial.ts'
-import { measureFlushRecovery, stageAndCommitRules, testRulesetFor, stageRules } from './firewall-site.ts'
-import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrderHost } from './order-site.ts'
+import { measureFlushRecovery, stageAndCommitRules, testRulesetFor, stageRules } from './firewall-fixture.ts'
+import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrderHost } from './order-host.ts'
 import { startResidentAgent } from './resident-agent.ts'
 
 const WINDOW_MS = 5_000

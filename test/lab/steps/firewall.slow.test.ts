@@ -13,8 +13,8 @@ import {
   POD_IP,
   testRulesetFor,
   stageRules,
-} from './firewall-site.ts'
-import type { OrderHost } from './order-site.ts'
+} from './firewall-fixture.ts'
+import type { OrderHost } from './order-host.ts'
 
 describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   let lab: Lab

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
 import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
-import type { OrderHost } from './order-site.ts'
+import type { OrderHost } from './order-host.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 

@@ -28,7 +28,7 @@ import {
   writeSignedOrder,
   readOrderRecords,
   stepCommand,
-} from './order-site.ts'
+} from './order-host.ts'
 
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')

@@ -16,7 +16,7 @@ import {
   prepareOrderHost,
   writeSignedOrder,
   stepCommand,
-} from './order-site.ts'
+} from './order-host.ts'
 
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')

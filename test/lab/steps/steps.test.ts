@@ -17,7 +17,7 @@ import {
   prepareOrderHost,
   writeSignedOrder,
   stepCommand,
-} from './order-site.ts'
+} from './order-host.ts'
 
 /** Polls until the condition is true. Only the test's own timeout stops it. */
 const until = async (isTrue: () => Promise<boolean>): Promise<void> => {

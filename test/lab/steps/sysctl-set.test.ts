@@ -9,7 +9,7 @@ import {
   type OrderHost,
   prepareOrderHost,
   writeSignedOrder,
-} from './order-site.ts'
+} from './order-host.ts'
 
 /**
  * Initial sysctls that differ from the kubelet's, so that the step has something to set and restore. The lab
@@ -93,7 +93,8 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
 
   it('the k3s-uninstall.sh script also restores the previous sysctls', async () => {
     expect(await set()).toMatchObject({ type: 'DONE' })
-    const { renderUninstallScript } = await import('../../../packages/agent/src/core/k3s/uninstall-script.ts')
+    const { renderUninstallScript } =
+      await import('../../../packages/agent/src/core/k3s/install/uninstall-script.ts')
     await one.host.writeFile('/usr/local/bin/k3s-uninstall.sh', renderUninstallScript('server'), 0o755)
     await one.host.must('k3s-uninstall.sh')
     expect(await values()).toEqual(INITIAL_SYSCTLS)

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { Agent, request } from 'node:https'
 import { DRAINED_LABEL, type ObservedNode } from '@drover/protocol'
-import { parseNodeList } from '../core/parse/node-list.ts'
-import { TABLE_ACCEPT_HEADER } from '../core/parse/table.ts'
-import { parseVoterConditions } from '../core/parse/voter-conditions.ts'
-import { createAddManagedLabels } from './read-given.ts'
+import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
+import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
+import { parseVoterConditions } from '../core/parse/kubernetes/voter-conditions.ts'
+import { createAddManagedLabels } from './read-managed-labels.ts'
 
 /** Without includeObject=None, each Table row carries several kB of Node metadata. */
 const NODES_PATH = '/api/v1/nodes?includeObject=None'

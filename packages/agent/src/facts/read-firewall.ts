@@ -1,7 +1,7 @@
 import { DroverError, type FirewallFact, MAX_REPORTED_SSH_SESSIONS, NO_FIREWALL } from '@drover/protocol'
 import type { FirewallState } from '../core/firewall/state.ts'
-import { FIREWALL_PATHS } from '../host/firewall/at.ts'
-import type { OtherFirewallInfo } from '../host/firewall/read-in-charge.ts'
+import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
+import type { OtherFirewallInfo } from '../host/firewall/detect-other-firewall.ts'
 import { readSshPorts, readSshSessions } from '../host/read/ssh-sessions.ts'
 import type { HostReader } from '../host/host.ts'
 

@@ -1,4 +1,4 @@
-import { firstArgument, type HostSubsystem } from './part.ts'
+import { firstArgument, type HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
 /** File metadata, without following symlinks. `modifiedMs` is Unix time. */

@@ -2,7 +2,7 @@ import { DroverError, type FrontEndName, type FirewallMembers, type Ruleset } fr
 import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
 import type { FirewallBackend, StageRequest } from './firewall/backend.ts'
 import { FIREWALL_BACKENDS } from './firewall/backends/index.ts'
-import { disarmRollbackTimer } from './firewall/dead-man.ts'
+import { disarmRollbackTimer } from './firewall/rollback-timer.ts'
 import {
   syncFrontEnds,
   compareFrontEnds,
@@ -10,9 +10,9 @@ import {
   openFrontEnds,
   readReplacedFrontEnd,
   setFrontEndState,
-} from './firewall/merge.ts'
-import { type OtherFirewallInfo, detectOtherFirewall } from './firewall/read-in-charge.ts'
-import type { BaseHostReader, BaseHostWriter } from './parts.ts'
+} from './firewall/sync-front-ends.ts'
+import { type OtherFirewallInfo, detectOtherFirewall } from './firewall/detect-other-firewall.ts'
+import type { BaseHostReader, BaseHostWriter } from './subsystems.ts'
 
 /** Read-only access to Drover's firewall rules on this host, independent of the backend. */
 export type FirewallReader = {

@@ -1,5 +1,5 @@
 import { createHostFirewall, type FirewallReader, type FirewallWriter } from './firewall.ts'
-import type { BaseHostReader, BaseHostWriter } from './parts.ts'
+import type { BaseHostReader, BaseHostWriter } from './subsystems.ts'
 
 /** Read-only access to a host. A step can't change anything through it. */
 export type HostReader = BaseHostReader & { readonly firewall: FirewallReader }

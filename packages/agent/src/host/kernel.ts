@@ -1,5 +1,5 @@
 import type { SysctlName } from '@drover/protocol'
-import { firstArgument, type HostSubsystem } from './part.ts'
+import { firstArgument, type HostSubsystem } from './subsystem.ts'
 
 /** A process on the host. `exe` is empty if the executable's path can't be read. */
 export type HostProcess = {

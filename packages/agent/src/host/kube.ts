@@ -1,7 +1,7 @@
 import { DRAINED_LABEL, K3S_LAYOUT, type Role } from '@drover/protocol'
-import { TABLE_ACCEPT_HEADER } from '../core/parse/table.ts'
+import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
-import { type HostSubsystem } from './part.ts'
+import { type HostSubsystem } from './subsystem.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
 

@@ -1,6 +1,6 @@
 import type { BackupUploadStatus } from '@drover/protocol'
 import type { BackupEncryptor } from '@drover/protocol/node'
-import type { HostSubsystem } from './part.ts'
+import type { HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { HostSubsystem } from './part.ts'
+import type { HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**

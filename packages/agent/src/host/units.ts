@@ -1,4 +1,4 @@
-import { firstArgument, type HostSubsystem } from './part.ts'
+import { firstArgument, type HostSubsystem } from './subsystem.ts'
 
 /** A unit's state as reported by `systemctl show`. */
 export type UnitState = {

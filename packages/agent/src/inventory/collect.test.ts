@@ -9,7 +9,7 @@ import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from './collect.ts'
 import type { CollectorContext } from './collector.ts'
 import { saveFsyncResult, probeFsync, readFsyncResult } from './fsync-probe.ts'
-import { withTimeoutOrNull } from './in-time.ts'
+import { withTimeoutOrNull } from './with-timeout.ts'
 import { readText } from './read-text.ts'
 import { findSocketOwners } from './socket-owners.ts'
 

@@ -1,7 +1,7 @@
 import { INVENTORY_SECTIONS, type SectionName } from '@drover/protocol'
 import { INVENTORY_COLLECTORS } from './collectors/index.ts'
 import type { CollectorContext } from './collector.ts'
-import { type InventoryOutput, InventoryOutputSchema } from './inventory-line.ts'
+import { type InventoryOutput, InventoryOutputSchema } from './inventory-output.ts'
 
 /** Returns true if the name is that of an inventory section. */
 export const isSectionName = (name: string): name is SectionName => Object.hasOwn(INVENTORY_SECTIONS, name)

@@ -2,7 +2,7 @@ import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import { readText } from './read-text.ts'
-import { listK3sConfigFiles } from './settings-files.ts'
+import { listK3sConfigFiles } from './k3s-config-files.ts'
 
 /** Matches a token in a command line or environment, but not the path of a token file. */
 const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m

@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { HostStateSection } from '@drover/protocol'
-import { findMountOfPath } from '../core/parse/mount-info.ts'
+import { findMountOfPath } from '../core/parse/linux/mount-info.ts'
 import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { saveFsyncResult, probeFsync, readFsyncResult } from './fsync-probe.ts'
 import { readText } from './read-text.ts'
-import { MIB } from '../core/space.ts'
+import { MIB } from '../core/disk-space.ts'
 
 /**
  * Reads the file system type, free space and fsync p99 of the disk that holds or will hold k3s's data. It

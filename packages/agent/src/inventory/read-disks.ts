@@ -1,7 +1,7 @@
 import type { HardwareSection } from '@drover/protocol'
 import { blockDevices, diskLayout, type Systeminformation } from 'systeminformation'
-import { withTimeoutOrNull } from './in-time.ts'
-import { MIB } from '../core/space.ts'
+import { withTimeoutOrNull } from './with-timeout.ts'
+import { MIB } from '../core/disk-space.ts'
 
 type Disk = HardwareSection['disks'][number]
 const PSEUDO_DISK_PATTERN = /^(?:loop|ram|zram|fd|sr|nbd)\d/

@@ -2,7 +2,7 @@ import { hostname, release } from 'node:os'
 import process from 'node:process'
 import type { HardwareSection } from '@drover/protocol'
 import { bios, osInfo, system, type Systeminformation } from 'systeminformation'
-import { withTimeoutOrNull } from './in-time.ts'
+import { withTimeoutOrNull } from './with-timeout.ts'
 
 /**
  * Reads system, BIOS and OS details with systeminformation. The architecture is that of the running Node.js,

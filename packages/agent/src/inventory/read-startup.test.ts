@@ -1,6 +1,6 @@
 import { filesInMemory } from '@drover/test/kit/builders/files-in-memory.ts'
 import { expect, it } from 'vitest'
-import { renderK3sUnit } from '../core/k3s/unit.ts'
+import { renderK3sUnit } from '../core/k3s/install/unit.ts'
 import { readStartupDifferences } from './read-startup.ts'
 
 const UNIT = '/etc/systemd/system/k3s.service'

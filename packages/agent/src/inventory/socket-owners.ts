@@ -1,6 +1,6 @@
 import { readdir, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'
-import type { SocketOwner } from '../core/inventory/used-ports.ts'
+import type { SocketOwner } from '../core/inventory/port-conflicts.ts'
 import { readText } from './read-text.ts'
 
 /** The cgroups of k3s and its pods. */

@@ -1,6 +1,6 @@
 import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { BACKOFF, backoffMs, refusalBackoffMs } from '../core/backoff.ts'
-import { attemptConnection } from './attempt.ts'
+import { attemptConnection } from './connection-attempt.ts'
 import { createServerClock, type ServerClock } from './server-clock.ts'
 import { runSession, type AgentSession } from './session.ts'
 import type { HandshakeResult } from './handshake.ts'

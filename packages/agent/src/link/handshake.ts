@@ -10,7 +10,7 @@ import {
 import { WebSocket, type RawData } from 'ws'
 import { createClientSocket } from './client-socket.ts'
 import type { DisconnectCause, LinkCoordinator, LinkKeys, LinkTimeouts } from './types.ts'
-import { upgradeToWebSocket } from './upgrade.ts'
+import { upgradeToWebSocket } from './websocket-upgrade.ts'
 
 /**
  * A connection with a verified ACCEPT, or the cause of the failure. A refusal includes the delay before the

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 import { rawDataToBytes, type HandshakeResult } from './handshake.ts'
-import { createWriteLimiter, type WriteLimiter } from './pacer.ts'
+import { createWriteLimiter, type WriteLimiter } from './write-limiter.ts'
 import {
   LinkClosed,
   type LinkMessage,

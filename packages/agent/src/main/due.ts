@@ -2,7 +2,7 @@ import process from 'node:process'
 import { HostIdSchema, wallClockOf } from '@drover/protocol'
 import { findDueJobs as decide } from '../core/schedule/due.ts'
 import { createRealHost } from '../host/real/real-host.ts'
-import { readLastRunTimes } from '../schedule/fired-file.ts'
+import { readLastRunTimes } from '../schedule/last-run-file.ts'
 import { readSchedules } from '../schedule/schedule-file.ts'
 
 /**

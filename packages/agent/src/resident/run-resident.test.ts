@@ -8,7 +8,7 @@ import {
   type TestHubServer,
   type ReceivedMessage,
   startTestHubServer,
-} from '../../../../test/kit/resident/coordinator-half.ts'
+} from '../../../../test/kit/resident/hub-server.ts'
 import { startProxy } from '../../../../test/kit/proxy/start-proxy.ts'
 import { loopbackHost } from '../../../../test/kit/resident/loopback-host.ts'
 import { DEFAULT_HELLO_FACTS } from '../../../../test/kit/wire/identity.ts'
@@ -16,10 +16,10 @@ import { eventually } from '../../../../test/kit/wire/eventually.ts'
 import { readAgentConfig } from '../config.ts'
 import type { LinkState } from '../link/index.ts'
 import type { Orders } from '../runner/executor.ts'
-import { openAuditHeadStore } from './audit-heads.ts'
-import { openLinkStore } from './link-store.ts'
-import { openNodeKeys } from './node-keys.ts'
-import { createPathProber } from './paths/path-prober.ts'
+import { openAuditHeadStore } from './state/audit-heads.ts'
+import { openLinkStore } from './state/link-store.ts'
+import { openNodeKeys } from './state/node-keys.ts'
+import { createPathProber } from './probing/path-prober.ts'
 import { type ExecutorCallbacks, type Resident, runResident } from './run-resident.ts'
 
 const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }

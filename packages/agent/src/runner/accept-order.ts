@@ -9,9 +9,9 @@ import {
 import type { SignedOrderText } from '@drover/protocol/wire'
 import { verifySignedOrder, type VerifyKey } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { fenceFault, raiseFences, readFences } from './fences.ts'
-import { checkOrderPolicy } from './gate.ts'
+import { checkOrderPolicy } from './policy-gate.ts'
 
 /**
  * The coordinator's signing key, or all keys it has had, since orders in flight may carry an older signature.

@@ -9,13 +9,13 @@ import {
   CASE_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
 import { journalName, openJournal, readJournal } from './journal.ts'
-import type { Launcher } from './launch.ts'
+import type { Launcher } from './launcher.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
 const keys = newOrderKeys()

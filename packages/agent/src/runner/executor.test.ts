@@ -15,7 +15,7 @@ import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
 import { journalName, readJournal } from './journal.ts'
-import type { Launcher } from './launch.ts'
+import type { Launcher } from './launcher.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
 const keys = newOrderKeys()

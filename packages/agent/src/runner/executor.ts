@@ -8,14 +8,19 @@ import {
 import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
-import { type Supervisor, superviseAttempt, type SupervisorOptions, reportAndBackOff } from './carry-out.ts'
-import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-order.ts'
-import { journalScheduledJob, jobAttemptsOf } from './fire.ts'
+import {
+  type Supervisor,
+  superviseAttempt,
+  type SupervisorOptions,
+  reportAndBackOff,
+} from './supervise-attempt.ts'
+import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-helpers.ts'
+import { journalScheduledJob, jobAttemptsOf } from './scheduled-jobs.ts'
 import { advanceJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
-import { finalReportOf, type AttemptEntry, openJournalStore, type JournalStore } from './order-book.ts'
+import { finalReportOf, type AttemptEntry, openJournalStore, type JournalStore } from './journal-store.ts'
 import { type AttemptQueue, createAttemptQueue } from './queue.ts'
-import { sweepRollbackCopies } from './sweep-undo.ts'
+import { sweepRollbackCopies } from './sweep-rollback-copies.ts'
 
 /** Dependencies for accepting and executing orders in the resident process. */
 export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions

@@ -15,7 +15,7 @@ import { OrderIdSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { parseJournalName, journalName, openJournal, readJournal } from './journal.ts'
-import { encodeRecord, decodeRecords } from './journal-bytes.ts'
+import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
 const fixture = { folder: '' }
 const ID = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 2 }

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { encodeRecord, decodeRecords } from './journal-bytes.ts'
+import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
 /** Called before a record is written and after it is durable. Tests use it to simulate power cuts. */
 export type AppendHook = (when: 'before' | 'after', record: JournalRecord) => void

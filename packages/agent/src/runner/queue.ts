@@ -1,4 +1,4 @@
-import { attemptKey } from './entry-order.ts'
+import { attemptKey } from './entry-helpers.ts'
 import type { AttemptId } from './journal.ts'
 
 /** Callbacks that the queue runs for each attempt. */

@@ -8,20 +8,20 @@ import {
   DEFAULT_RELEASE_URL,
 } from '../core/agent-settings.ts'
 import { PROXY_FILE, parseProxyFile } from '../core/proxy-file.ts'
-import { checkJobClaim } from '../core/schedule/firing-order.ts'
+import { checkJobClaim } from '../core/schedule/job-order.ts'
 import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { stepModuleOf } from '../steps/index.ts'
-import { undoDirOf } from '../steps/pieces/set-aside.ts'
+import { undoDirOf } from '../steps/shared/rollback-copies.ts'
 import type { OrderKeys } from './accept-order.ts'
-import { checkOrderPolicy } from './gate.ts'
+import { checkOrderPolicy } from './policy-gate.ts'
 import { type AppendHook, type AttemptId, openJournal } from './journal.ts'
 import { openSecrets } from './open-secrets.ts'
-import { readJournaledOrder } from './order-in.ts'
-import { progressPath } from './order-book.ts'
-import { runStepPhases, type StepClock } from './run-verbs.ts'
+import { readJournaledOrder } from './journaled-order.ts'
+import { progressPath } from './journal-store.ts'
+import { runStepPhases, type StepClock } from './run-step-phases.ts'
 
 /** Dependencies of the child process that executes one order. */
 export type StepProcessOptions = {

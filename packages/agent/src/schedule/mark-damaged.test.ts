@@ -1,6 +1,6 @@
 import { statSync, writeFileSync } from 'node:fs'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { readSnapshots } from '../host/read/snapshots.ts'

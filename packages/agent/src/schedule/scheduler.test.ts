@@ -14,11 +14,11 @@ import {
   fakeHostAt,
   createHostRoot,
 } from '@drover/test/contracts/step/step-case.ts'
-import { updateHostState, ensureSimUnit } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, ensureSimUnit } from '@drover/test/kit/fake-host/host-state.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { type DueJobs, findDueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { readLastRunTimes, writeLastRunTimes } from './fired-file.ts'
+import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
 import { readSchedules, renderSchedules } from './schedule-file.ts'
 import { createScheduler, type Scheduler } from './scheduler.ts'
 

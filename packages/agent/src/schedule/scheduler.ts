@@ -8,15 +8,15 @@ import {
 } from '@drover/protocol'
 import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { selectPruneJobs } from '../core/schedule/to-prune.ts'
+import { selectPruneJobs } from '../core/schedule/prune-snapshots.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { readAllSnapshots } from '../host/read/snapshots.ts'
-import { readLastRunTimes, writeLastRunTimes } from './fired-file.ts'
+import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
 import { markDamagedSnapshots } from './mark-damaged.ts'
 import { createJobRetries, type JobRetries } from './retries.ts'
 import { readSchedules, SCHEDULES_FILE, type ScheduleFile } from './schedule-file.ts'
-import { nextCleanupJob } from './tidy-firing.ts'
+import { nextCleanupJob } from './cleanup-job.ts'
 
 /** Dependencies of the scheduler. */
 export type SchedulerOptions = {

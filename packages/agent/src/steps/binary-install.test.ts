@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost, fakeBinary, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
 import type { HostWriter } from '../host/host.ts'
-import { interceptMutations } from '../host/wrap.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'binary.install'>> = {}, place = 0): TypedOrder =>

@@ -1,20 +1,20 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, releaseBinaryName, k3sUnitFileOf } from '@drover/protocol'
-import { type InstalledMarker, renderMarker } from '../core/k3s/marks.ts'
-import { parseK3sVersionOutput } from '../core/k3s/release.ts'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
-import { MIB, describeSpaceShortage } from '../core/space.ts'
+import { type InstalledMarker, renderMarker } from '../core/k3s/install/markers.ts'
+import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
+import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
   latestBinaryPath,
   recordedBinaryHash,
   readInstalledMarker,
-} from '../host/read/k3s-marks.ts'
+} from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { fetchReleaseFile } from './pieces/fetch-file.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { K3S_CURRENT_LINK, removePreUnpacked, preUnpackK3s, K3S_UNPACK_DIR } from './pieces/unpack-ahead.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { fetchReleaseFile } from './download/fetch-release-file.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { K3S_CURRENT_LINK, removePreUnpacked, preUnpackK3s, K3S_UNPACK_DIR } from './k3s/pre-unpack.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'binary.install'>
 

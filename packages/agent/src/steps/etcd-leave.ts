@@ -1,17 +1,17 @@
 import { canonicalAddress, DroverError, K3S_LAYOUT } from '@drover/protocol'
-import { parseIpAddr } from '../core/parse/ip-addr.ts'
+import { parseIpAddr } from '../core/parse/linux/ip-addr.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS } from '../host/read/k3s-marks.ts'
-import { matchClaim } from './pieces/against-claim.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { matchClaim } from './preconditions/claim.ts'
 import {
   captureServerState,
   restoreServerState,
   SavedServerStateSchema,
   stopAndDisableServer,
-} from './pieces/stop-server.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+} from './restore/server-state.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 const MOVED_DATA_DIR = absolutePath(K3S_LAYOUT.movedData)
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import {
   fakeHostAt,
   JOINING_MEMBER,
@@ -11,13 +11,13 @@ import {
 import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { HostWriter } from '../host/host.ts'
 import { etcdPromote } from './etcd-promote.ts'
-import type { StepContext } from './step.ts'
+import type { StepContext } from './shared/step.ts'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'etcd.promote'>> = {}, place = 0): TypedOrder<'etcd.promote'> =>

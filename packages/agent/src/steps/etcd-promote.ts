@@ -1,11 +1,11 @@
 import { DroverError } from '@drover/protocol'
-import { type MemberLookup, findEtcdMember } from '../core/k3s/find-member.ts'
-import { notVotingReason } from '../core/k3s/not-voting.ts'
-import { etcdErrorMessage } from '../core/parse/etcd-gateway.ts'
+import { type MemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
+import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
+import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import { readEtcd } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { matchClaim } from './pieces/against-claim.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { matchClaim } from './preconditions/claim.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'etcd.promote'>
 

@@ -1,6 +1,6 @@
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import {
   fakeHostAt,
   JOINING_MEMBER,
@@ -10,8 +10,8 @@ import {
 import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()

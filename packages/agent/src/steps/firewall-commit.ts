@@ -3,10 +3,10 @@ import {
   isFirewallEnabledAtBoot,
   saveFirewallBootState,
   restoreFirewallBootState,
-} from './pieces/firewall-boot.ts'
+} from './network/firewall-boot.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { undoDirOf } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { undoDirOf } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'firewall.commit'>
 

@@ -1,8 +1,8 @@
 import { DroverError, verifiedMemberList, membersDigest, findMemberListProblem } from '@drover/protocol'
-import { FIREWALL_PATHS } from '../host/firewall/at.ts'
+import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import type { HostReader } from '../host/host.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'firewall.members'>
 

@@ -1,10 +1,10 @@
 import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
 import { NO_TABLE } from '../core/firewall/state.ts'
-import { FIREWALL_PATHS } from '../host/firewall/at.ts'
-import { saveFirewallBootState, restoreFirewallBootState } from './pieces/firewall-boot.ts'
+import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
+import { saveFirewallBootState, restoreFirewallBootState } from './network/firewall-boot.ts'
 import type { HostReader } from '../host/host.ts'
-import { undoDirOf } from './pieces/set-aside.ts'
-import type { StepModule } from './step.ts'
+import { undoDirOf } from './shared/rollback-copies.ts'
+import type { StepModule } from './shared/step.ts'
 
 /** Lists the parts of Drover's firewall that are still on the host. */
 const findLeftovers = async (host: HostReader): Promise<readonly string[]> => {

@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 const check = async (
   host: HostReader,

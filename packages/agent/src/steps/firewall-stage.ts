@@ -9,10 +9,10 @@ import {
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { FirewallState } from '../core/firewall/state.ts'
-import { findFirewallLockout } from './pieces/would-cut-off.ts'
+import { findFirewallLockout } from './network/firewall-lockout.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'firewall.stage'>
 

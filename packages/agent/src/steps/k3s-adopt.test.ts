@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()

@@ -7,12 +7,12 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
-import { desiredK3sFiles, type DesiredFile } from '../core/k3s/files.ts'
-import { renderMarker } from '../core/k3s/marks.ts'
-import { toShortToken } from '../core/k3s/token.ts'
+import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
+import { renderMarker } from '../core/k3s/install/markers.ts'
+import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { readRollbackCopies } from '../host/read/asides.ts'
+import { readRollbackCopies } from '../host/read/rollback-copies.ts'
 import { K3S_SERVER_FOLDER, readDatastore } from '../host/read/datastore.ts'
 import {
   HOST_PATHS,
@@ -20,18 +20,18 @@ import {
   readInstalledMarker,
   readStartedMarker,
   settingsDigest,
-} from '../host/read/k3s-marks.ts'
+} from '../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
-import { isK3sUp } from '../host/read/unit-is-up.ts'
-import { checkAdoptionSettings } from './pieces/settings-obstacle.ts'
+import { isK3sUp } from '../host/read/is-k3s-up.ts'
+import { checkAdoptionSettings } from './preconditions/adoption-settings.ts'
 import {
   clearOriginalConfig,
   backUpOriginalConfig,
   originalBackupPath,
   listOriginalConfigFiles,
-} from './pieces/k3s-sources.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+} from './k3s/adoption-files.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'k3s.adopt'>
 

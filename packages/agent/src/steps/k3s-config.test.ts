@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 import { readK3s } from '../facts/readers/k3s.ts'
-import { settingsDigests } from '../host/read/k3s-marks.ts'
-import { interceptMutations } from '../host/wrap.ts'
+import { settingsDigests } from '../host/read/k3s-markers.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const P = CASE_PARAMS['k3s.config']

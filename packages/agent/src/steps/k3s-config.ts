@@ -6,9 +6,9 @@ import {
   k3sUnitFileOf,
   k3sUnitOf,
 } from '@drover/protocol'
-import { desiredK3sFiles, type DesiredFile } from '../core/k3s/files.ts'
-import { renderMarker } from '../core/k3s/marks.ts'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
+import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
+import { renderMarker } from '../core/k3s/install/markers.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
@@ -16,17 +16,17 @@ import {
   readInstalledMarker,
   readStartedMarker,
   settingsDigests,
-} from '../host/read/k3s-marks.ts'
+} from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
-import { hasK3sRun } from './pieces/against-first.ts'
-import { earlierTokenFingerprints } from './pieces/earlier-tokens.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { desiredProxyEnvFiles } from './pieces/proxy-env.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
-import { checkTokenOverwrite } from './pieces/token-guard.ts'
-import { removeTokenList } from './pieces/token-list.ts'
-import { checkUnplannedEtcdMigration } from './pieces/uncopied.ts'
+import { hasK3sRun } from './preconditions/first-server.ts'
+import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { desiredProxyEnvFiles } from './k3s/proxy-env.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkTokenOverwrite } from './preconditions/token-guard.ts'
+import { removeTokenList } from './k3s/token-list.ts'
+import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 
 type Context = StepContext<'k3s.config'>
 

@@ -1,14 +1,14 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
-import type { DesiredFile } from '../core/k3s/files.ts'
-import { renderReleasedConfig, releasedK3sFiles } from '../core/k3s/released-files.ts'
-import { K3S_MARKER_FILES } from '../core/k3s/remains.ts'
-import { DROVER_FILE_HEADER } from '../core/k3s/unit.ts'
+import type { DesiredFile } from '../core/k3s/install/config-files.ts'
+import { renderReleasedConfig, releasedK3sFiles } from '../core/k3s/install/released-files.ts'
+import { K3S_MARKER_FILES } from '../core/k3s/install/leftovers.ts'
+import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { HOST_PATHS, readClaimFile } from '../host/read/k3s-marks.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { removePreUnpacked } from './pieces/unpack-ahead.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { removePreUnpacked } from './k3s/pre-unpack.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'k3s.release'>
 

@@ -1,11 +1,11 @@
 import { DroverError, K3S_LAYOUT } from '@drover/protocol'
-import { applyAdoptedConfigFixes } from '../core/k3s/settings/damage.ts'
+import { applyAdoptedConfigFixes } from '../core/k3s/settings/adopted-config-repair.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { fileSourceOf, readAdoptedConfigDamage } from '../host/read/k3s-settings.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'k3s.repair-settings'>
 

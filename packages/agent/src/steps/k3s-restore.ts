@@ -6,32 +6,32 @@ import {
   k3sUnitFileOf,
   k3sUnitOf,
 } from '@drover/protocol'
-import { MIB, describeSpaceShortage } from '../core/space.ts'
+import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
-import { rollbackCopyPath } from '../host/read/asides.ts'
+import { rollbackCopyPath } from '../host/read/rollback-copies.ts'
 import { readSnapshot, snapshotFile, currentTokenFingerprint } from '../host/read/snapshots.ts'
-import { matchClaimOrEarlier, matchClaim } from './pieces/against-claim.ts'
-import { restoreRollbackCopy } from './pieces/bootstrap-files.ts'
-import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './pieces/put-etcd-back.ts'
-import { isSqliteUntouched, restoreSqliteSnapshot, restoreStagingDir } from './pieces/put-sqlite-back.ts'
+import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
+import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
+import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
+import { isSqliteUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
 import {
   type BlockedCheck,
   blocked,
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
+} from './shared/step.ts'
 import {
   captureServerState,
   restoreServerState,
   SavedServerStateSchema,
   stopAndDisableServer,
   writeClaim,
-} from './pieces/stop-server.ts'
+} from './restore/server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
 

@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { newAuthority } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
 import { describe, expect, it } from 'vitest'
 import type { SupervisorCall } from '../host/kube.ts'
 import type { HostWriter } from '../host/host.ts'
-import { interceptMutations } from '../host/wrap.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const order = orderForCase('k3s.rotate')

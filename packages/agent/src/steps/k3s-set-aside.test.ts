@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { describe, expect, it } from 'vitest'
-import { interceptMutations } from '../host/wrap.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const P = CASE_PARAMS['k3s.set-aside']

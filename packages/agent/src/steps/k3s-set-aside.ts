@@ -1,19 +1,19 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
-import { rollbackCopyPath } from '../host/read/asides.ts'
-import { matchClaimOrEarlier, matchClaim } from './pieces/against-claim.ts'
-import { stashBootstrapFiles, restoreRollbackCopy } from './pieces/bootstrap-files.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { rollbackCopyPath } from '../host/read/rollback-copies.ts'
+import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
+import { stashBootstrapFiles, restoreRollbackCopy } from './restore/bootstrap-files.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import {
   captureServerState,
   restoreServerState,
   SavedServerStateSchema,
   stopAndDisableServer,
   writeClaim,
-} from './pieces/stop-server.ts'
+} from './restore/server-state.ts'
 
 type Context = StepContext<'k3s.set-aside'>
 

@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { HostIdSchema, K3S_LAYOUT, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { CASE_HOST_ID, fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { readEtcd } from '../facts/readers/etcd.ts'
-import { interceptMutations } from '../host/wrap.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'k3s.start'>> = {}, place = 0): TypedOrder =>

@@ -1,48 +1,48 @@
 import { DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
-import { isK3sStartCurrent } from '../core/k3s/marks.ts'
-import { requiredK3sPorts } from '../core/k3s/own-ports.ts'
+import { isK3sStartCurrent } from '../core/k3s/install/markers.ts'
+import { requiredK3sPorts } from '../core/k3s/required-ports.ts'
 import { withStartProgress } from '../core/k3s/start-progress.ts'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
-import { isK3sUp } from '../host/read/unit-is-up.ts'
+import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import type { UnitState } from '../host/units.ts'
-import { matchClaim } from './pieces/against-claim.ts'
-import { checkEtcdSpaceForRestart } from './pieces/against-full.ts'
-import { checkFirstServerStart, hasJoinServer } from './pieces/against-first.ts'
-import { checkQuorumForRestart } from './pieces/against-quorum.ts'
-import { waitUntilK3sUp, openStartLog } from './pieces/await-active.ts'
-import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './pieces/clear-flannel.ts'
+import { matchClaim } from './preconditions/claim.ts'
+import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
+import { checkFirstServerStart, hasJoinServer } from './preconditions/first-server.ts'
+import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
+import { waitUntilK3sUp, openStartLog } from './k3s/wait-until-up.ts'
+import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './k3s/flannel-cleanup.ts'
 import {
   resetFirstStart,
   wasFirstStartResetInterrupted,
   canResetFirstStart,
   wasFirstStartReset,
-} from './pieces/cure-first-start.ts'
-import { k3sNotReadyReason } from './pieces/not-up.ts'
-import { pinTokens } from './pieces/pin-tokens.ts'
-import { hasOldCertificates, renewCertificates } from './pieces/renew-certificates.ts'
-import { isUnitRunning, type K3sStartOptions, startK3sIfNeeded } from './pieces/start-once.ts'
+} from './k3s/first-start-recovery.ts'
+import { k3sNotReadyReason } from './k3s/readiness.ts'
+import { pinTokens } from './k3s/pin-tokens.ts'
+import { hasOldCertificates, renewCertificates } from './rotation/renew-certificates.ts'
+import { isUnitRunning, type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
   type BlockedCheck,
   blocked,
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
+} from './shared/step.ts'
 import {
   removeNewerCredentials,
   isTokenListUnsaved,
   isNewerCredentialsError,
   saveTokenList,
-} from './pieces/token-list.ts'
-import { checkUnplannedEtcdMigration } from './pieces/uncopied.ts'
+} from './k3s/token-list.ts'
+import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 
 type Context = StepContext<'k3s.start'>
 

@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { ClusterNameSchema, renderK3sConfig, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { CASE_HOST_ID, fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf, powerCycle, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { type HostOverrides, withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { type HostOverrides, withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { createUnitActions } from '../host/units.ts'
-import { type HostMutationName, interceptMutations } from '../host/wrap.ts'
+import { type HostMutationName, interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const P = CASE_PARAMS['k3s.to-etcd']

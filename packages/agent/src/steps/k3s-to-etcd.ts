@@ -7,17 +7,17 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import * as z from 'zod'
-import { isK3sStartCurrent } from '../core/k3s/marks.ts'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
-import { MIB, describeSpaceShortage } from '../core/space.ts'
+import { isK3sStartCurrent } from '../core/k3s/install/markers.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
+import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS, readDatastore, sqliteBytes } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { matchClaim } from './pieces/against-claim.ts'
-import { waitForEtcdMigration } from './pieces/await-migrated.ts'
+import { matchClaim } from './preconditions/claim.ts'
+import { waitForEtcdMigration } from './k3s/wait-for-etcd-migration.ts'
 import {
   beginMigrationBackup,
   migrationBackupDatabase,
@@ -26,19 +26,19 @@ import {
   restoreMigrationBackup,
   hasMigrationBackup,
   isMigrationBackupStarted,
-} from './pieces/cold-copy.ts'
-import { type MigrationCounts, verifyMigratedObjects } from './pieces/compare-objects.ts'
-import { k3sNotReadyReason } from './pieces/not-up.ts'
-import { disableAutoStart, isAutoStartDisabled, restoreAutoStart } from './pieces/once-only.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { isUnitRunning, startK3sIfNeeded } from './pieces/start-once.ts'
+} from './k3s/migration-backup.ts'
+import { type MigrationCounts, verifyMigratedObjects } from './k3s/verify-etcd-migration.ts'
+import { k3sNotReadyReason } from './k3s/readiness.ts'
+import { disableAutoStart, isAutoStartDisabled, restoreAutoStart } from './k3s/auto-restart.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { isUnitRunning, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
   type BlockedCheck,
   blocked,
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
+} from './shared/step.ts'
 
 type Context = StepContext<'k3s.to-etcd'>
 

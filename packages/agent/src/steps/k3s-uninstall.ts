@@ -5,29 +5,29 @@ import {
   K3S_MARKER_FILES,
   SHARED_FOLDERS,
   type RealFolderPaths,
-} from '../core/k3s/remains.ts'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
+} from '../core/k3s/install/leftovers.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readClaimFile, readInstalledMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readClaimFile, readInstalledMarker } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
-import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './pieces/k3s-files.ts'
+import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './k3s/k3s-files.ts'
 import {
   findK3sLeftovers,
   listNetworkLinks,
   MANAGED_UNITS,
   findK3sProcessesAndMounts,
-} from './pieces/k3s-leftovers.ts'
-import { removeK3sPacketRules } from './pieces/packet-rules.ts'
-import { removePodRoutes } from './pieces/pod-routes.ts'
-import { restoreSysctls } from './pieces/put-back-sysctls.ts'
+} from './k3s/k3s-leftovers.ts'
+import { removeK3sPacketRules } from './network/packet-rules.ts'
+import { removePodRoutes } from './network/pod-routes.ts'
+import { restoreSysctls } from './shared/restore-sysctls.ts'
 import {
   type BlockedCheck,
   blocked,
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
+} from './shared/step.ts'
 
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']

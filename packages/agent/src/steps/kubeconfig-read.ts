@@ -2,8 +2,8 @@ import { responseSealContextOf, DroverError } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { type AdminKubeconfig, parseAdminKubeconfig, renderKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
-import { HOST_PATHS } from '../host/read/k3s-marks.ts'
-import type { StepContext, StepModule } from './step.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'kubeconfig.read'>
 

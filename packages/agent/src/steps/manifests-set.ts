@@ -7,12 +7,12 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { coordinatorSources, downloadVerified } from './pieces/download-from.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { chartPath, olderCharts } from './pieces/static-charts.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { coordinatorSources, downloadVerified } from './download/download-verified.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { chartPath, olderCharts } from './k3s/static-charts.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'manifests.set'>
 type ManifestFile = Context['params']['files'][number]

@@ -1,10 +1,10 @@
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { CASE_HOST_ID, fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import type { TypedOrder } from '@drover/protocol'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()

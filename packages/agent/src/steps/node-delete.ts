@@ -1,9 +1,9 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../core/parse/json-as.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { checkNode } from './pieces/check-node.ts'
-import { blocked, type StepContext, type StepModule } from './step.ts'
+import { checkNode } from './nodes/check-node.ts'
+import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.delete'>
 

@@ -1,13 +1,13 @@
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import { describe, expect, it } from 'vitest'
 import { nodeDrain } from './node-drain.ts'
-import type { StepContext } from './step.ts'
+import type { StepContext } from './shared/step.ts'
 
 const fresh = createPreparedHostFactory()
 const BLOCKED_BY_PDB =

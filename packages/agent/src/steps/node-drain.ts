@@ -1,23 +1,23 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { parseDrainOutput } from '../core/k3s/drain-words.ts'
+import { parseDrainOutput } from '../core/k3s/nodes/drain-output.ts'
 import {
   DRAIN_QUERIES,
   parseExhaustedBudgets,
   parseEvictedPods,
   describeForcedDrain,
   describeBlockedPods,
-} from '../core/k3s/held-pods.ts'
+} from '../core/k3s/nodes/drain-blockers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
-import { checkNode } from './pieces/check-node.ts'
+import { checkNode } from './nodes/check-node.ts'
 import {
   endLonghornEviction,
   evictLonghornReplicas,
   readLastReplicaVolumes,
-} from './pieces/evict-replicas.ts'
-import { addDrainLabel, uncordonAndUnlabel } from './pieces/node-mark.ts'
-import type { StepContext, StepModule } from './step.ts'
+} from './nodes/longhorn-eviction.ts'
+import { addDrainLabel, uncordonAndUnlabel } from './nodes/drain-label.ts'
+import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.drain'>
 

@@ -4,11 +4,11 @@ import {
   type LabelledNode,
   LabelledNodeSchema,
   buildLabelsPatch,
-} from '../core/k3s/given-words.ts'
-import { parseJsonAs } from '../core/parse/json-as.ts'
+} from '../core/k3s/nodes/managed-labels.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { checkNode } from './pieces/check-node.ts'
-import type { StepCheckResult, StepContext, StepModule } from './step.ts'
+import { checkNode } from './nodes/check-node.ts'
+import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.label'>
 

@@ -1,7 +1,7 @@
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { orderForCase } from '@drover/test/contracts/step/step-case.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()

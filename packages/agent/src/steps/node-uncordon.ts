@@ -1,8 +1,8 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { checkNode } from './pieces/check-node.ts'
-import { uncordonAndUnlabel } from './pieces/node-mark.ts'
-import type { StepCheckResult, StepContext, StepModule } from './step.ts'
+import { checkNode } from './nodes/check-node.ts'
+import { uncordonAndUnlabel } from './nodes/drain-label.ts'
+import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.uncordon'>
 

@@ -1,12 +1,12 @@
 import { DroverError, PACKAGE_SETS, type PackageManager, packagesMarkerPath } from '@drover/protocol'
-import { DROVER_FILE_HEADER } from '../core/k3s/unit.ts'
+import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import { packageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
 import { isUnitStopped } from '../host/units.ts'
-import type { StepContext, StepModule } from './step.ts'
+import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'packages.install'>
 

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type StepKind, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { updateHostState, readHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
 

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { addRoute, SYSTEM_DEFAULT_ROUTE } from '@drover/test/kit/fake-host/sim-route.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { renderRouteUnit } from '../core/route/unit.ts'
-import { interceptMutations } from '../host/wrap.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const order = orderForCase('route.keep')

@@ -1,12 +1,12 @@
 import { DroverError, FALLBACK_ROUTE } from '@drover/protocol'
 import * as z from 'zod'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { isDummyDefaultRoute, defaultRouteState, findConflictingRoute } from '../core/route/state.ts'
 import { renderRouteUnit } from '../core/route/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/routes.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'route.keep'>
 

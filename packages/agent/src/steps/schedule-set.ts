@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { DroverError, type Schedule, serializeSchedules, wallClockOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
-import { LAST_RUN_FILE } from '../schedule/fired-file.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
+import { LAST_RUN_FILE } from '../schedule/last-run-file.ts'
 import { readSchedules, renderSchedules, SCHEDULES_FILE } from '../schedule/schedule-file.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'schedule.set'>
 

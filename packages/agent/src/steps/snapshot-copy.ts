@@ -1,12 +1,12 @@
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import { createBackupEncryptor, type BackupEncryptor, fromBase64Url } from '@drover/protocol/node'
-import { MIB } from '../core/space.ts'
-import { throttleProgress } from './pieces/now-and-then.ts'
+import { MIB } from '../core/disk-space.ts'
+import { throttleProgress } from './shared/throttle-progress.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { UploadTarget } from '../host/net.ts'
 import { snapshotMetaFile, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
-import { sendBackupRequest } from './pieces/at-coordinator.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { sendBackupRequest } from './snapshots/backup-request.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'snapshot.copy'>
 

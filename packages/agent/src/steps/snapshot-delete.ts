@@ -2,8 +2,8 @@ import { DroverError, type Snapshot } from '@drover/protocol'
 import { goodSnapshotsOf } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { isSnapshotIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
-import { removeSnapshot } from './pieces/remove-snapshot.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { removeSnapshot } from './snapshots/remove-snapshot.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'snapshot.delete'>
 

@@ -1,9 +1,9 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
-import { MIB, describeSpaceShortage } from '../core/space.ts'
+import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readClaimFile } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
 import {
   snapshotDamageMarker,
   isSnapshotIntact,
@@ -13,14 +13,14 @@ import {
   snapshotFolder,
   currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
-import { sendBackupRequest } from './pieces/at-coordinator.ts'
+import { sendBackupRequest } from './snapshots/backup-request.ts'
 import {
   type BlockedCheck,
   blocked,
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
+} from './shared/step.ts'
 
 type Context = StepContext<'snapshot.fetch'>
 

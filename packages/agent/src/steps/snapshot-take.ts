@@ -1,9 +1,9 @@
 import { type Datastore, DroverError, type Snapshot, k3sUnitFileOf } from '@drover/protocol'
 import * as z from 'zod'
 import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
-import { MIB, describeSpaceShortage } from '../core/space.ts'
+import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import {
   snapshotMetaFile,
@@ -21,11 +21,11 @@ import {
   type StepCheckResult,
   type StepContext,
   type StepModule,
-} from './step.ts'
-import { matchClaim } from './pieces/against-claim.ts'
-import { etcdSnapshotter } from './pieces/take-etcd.ts'
-import { sqliteSnapshotter } from './pieces/take-sqlite.ts'
-import type { SnapshotDetails, Snapshotter } from './pieces/taker.ts'
+} from './shared/step.ts'
+import { matchClaim } from './preconditions/claim.ts'
+import { etcdSnapshotter } from './snapshots/etcd-snapshotter.ts'
+import { sqliteSnapshotter } from './snapshots/sqlite-snapshotter.ts'
+import type { SnapshotDetails, Snapshotter } from './snapshots/snapshotter.ts'
 
 type Context = StepContext<'snapshot.take'>
 

@@ -1,16 +1,16 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { isInsideFolder } from '../core/k3s/remains.ts'
-import { type CleanupSelection, selectCleanup } from '../core/snapshots/to-tidy.ts'
+import { isInsideFolder } from '../core/k3s/install/leftovers.ts'
+import { type CleanupSelection, selectCleanup } from '../core/snapshots/select-cleanup.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
-import { readRollbackCopies } from '../host/read/asides.ts'
+import { readRollbackCopies } from '../host/read/rollback-copies.ts'
 import { readAllSnapshots, snapshotBytes, snapshotFolder } from '../host/read/snapshots.ts'
-import { removeK3sFiles } from './pieces/k3s-files.ts'
-import { removeSnapshot } from './pieces/remove-snapshot.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { removeK3sFiles } from './k3s/k3s-files.ts'
+import { removeSnapshot } from './snapshots/remove-snapshot.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'snapshot.tidy'>
 

@@ -11,9 +11,9 @@ import { renderSysctlFile } from '../core/sysctl/sysctl-file.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { readSysctls, readCurrentSysctls } from '../host/read/sysctls.ts'
-import { setSysctls } from './pieces/set-sysctls.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { setSysctls } from './shared/set-sysctls.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'sysctl.set'>
 

@@ -1,12 +1,12 @@
 import { DroverError, K3S_LAYOUT, tokensSealContextOf, k3sUnitOf } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
-import { toShortToken } from '../core/k3s/token.ts'
+import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader } from '../host/host.ts'
-import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-marks.ts'
+import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-markers.ts'
 import { readClusterTokens } from '../host/read/tokens.ts'
-import { matchClaim } from './pieces/against-claim.ts'
-import { readServerToken } from './pieces/token-list.ts'
-import { blocked, type StepModule } from './step.ts'
+import { matchClaim } from './preconditions/claim.ts'
+import { readServerToken } from './k3s/token-list.ts'
+import { blocked, type StepModule } from './shared/step.ts'
 
 /**
  * The tokens of this server, if they work. k3s writes server/token only after the token has opened the

@@ -1,13 +1,13 @@
 import { DroverError, VIP_SETTINGS, type VipConfig, serializeVipConfig } from '@drover/protocol'
 import * as z from 'zod'
-import { hasDroverHeader } from '../core/k3s/unit.ts'
+import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { renderKeepalivedConfig, renderVipUnit } from '../core/vip/keepalived.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-marks.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { isVipConfigured, missingVipTools, readVipMarker, VIP_PATHS } from '../host/read/vip.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './pieces/set-aside.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './step.ts'
+import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'vip.set'>
 

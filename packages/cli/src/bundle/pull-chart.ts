@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { k3sAddonName, type AddonSpec, type Chart } from '@drover/protocol'
-import { findImages } from './images-in.ts'
+import { findImages } from './find-images.ts'
 import { runTool } from './run-tool.ts'
 
 const sourceOf = ({ chart, version }: AddonSpec, known: Chart): readonly string[] => {

@@ -1,9 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { readSpec } from '../read-spec.ts'
-import { STEPS_OPTION } from '../show-plan.ts'
+import { readSpec } from '../input/read-spec.ts'
+import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }

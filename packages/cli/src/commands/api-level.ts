@@ -1,10 +1,10 @@
 import { Option } from 'commander'
 import { API_LEVEL, type ApiLevels } from '@drover/protocol'
-import { sanitizeText } from '../clean-text.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/machine.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
 
 type Options = { readonly forToken?: string; readonly output: 'text' | 'json' }
 

@@ -6,13 +6,13 @@ import {
   throwOnPlanErrors,
   WAIT_OPTION,
   YES_OPTION,
-} from '../carry-out.ts'
+} from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
-import { readManifestFiles } from '../files-beside.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
-import { readSpec } from '../read-spec.ts'
-import { jsonText } from '../render/machine.ts'
-import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../show-plan.ts'
+import { readSpec } from '../input/read-spec.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 
 /** The spec file to plan. `upgrade` resolves a version such as `stable` or `1.36` to its newest release. */
 type SpecOptions = { readonly file: string; readonly upgrade?: true }

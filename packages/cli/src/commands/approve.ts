@@ -1,8 +1,8 @@
-import { approvePlan } from '../approve-forecast.ts'
+import { approvePlan } from '../actions/approve-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow.ts'
-import { printPlan } from '../show-plan.ts'
+import { followRun } from '../follow/follow-run.ts'
+import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 
 /** `drover approve PLAN` and `drover approve host NAME` */

@@ -2,11 +2,11 @@ import { type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Option } from 'commander'
 import { K3sVersionSchema } from '@drover/protocol'
-import type { ArtifactFile } from '../artifact-fault.ts'
+import type { ArtifactFile } from '../input/validate-artifact.ts'
 import { readBundle, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { importArtifact } from '../import-artifact.ts'
+import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>

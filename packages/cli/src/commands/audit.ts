@@ -10,9 +10,9 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { readAudit } from '../read-audit.ts'
-import { jsonLine } from '../render/machine.ts'
-import { parseDurationMinutes } from './install-line.ts'
+import { readAudit } from '../queries/audit.ts'
+import { jsonLine } from '../render/text/json-yaml.ts'
+import { parseDurationMinutes } from './join-command.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 

@@ -13,9 +13,9 @@ import {
   type ReleaseFile,
 } from '../bundle/release-files.ts'
 import type { CliCommand } from '../command.ts'
-import { readManifestFiles } from '../files-beside.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
-import { readSpec } from '../read-spec.ts'
+import { readSpec } from '../input/read-spec.ts'
 
 type Options = {
   readonly file: string

@@ -1,6 +1,6 @@
 import { Argument } from 'commander'
-import { sanitizeLine } from '../clean-text.ts'
-import type { Client } from '../client.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+import type { Client } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import { completeCommandLine, type NameSource } from '../completion/complete.ts'
 import { COMPLETION_SCRIPTS } from '../completion/scripts.ts'

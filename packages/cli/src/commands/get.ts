@@ -2,13 +2,13 @@ import { Argument, type Command, Option } from 'commander'
 import type { Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { probePorts, contradictsFirewallRules } from '../dial-ports.ts'
+import { probePorts, contradictsFirewallRules } from '../queries/probe-ports.ts'
 import type { Io } from '../io.ts'
-import { readAuditedRequests } from '../read-audit.ts'
-import { AUDIT_LISTING } from '../render/audit.ts'
-import { certificateListing, certificateRows } from '../render/certificates.ts'
-import { renderEtcdMembers } from '../render/etcd.ts'
-import { scheduledJobListing } from '../render/firings.ts'
+import { readAuditedRequests } from '../queries/audit.ts'
+import { AUDIT_LISTING } from '../render/resources/audit.ts'
+import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
+import { renderEtcdMembers } from '../render/resources/etcd.ts'
+import { scheduledJobListing } from '../render/resources/scheduled-jobs.ts'
 import {
   artifactListing,
   clusterListing,
@@ -17,16 +17,16 @@ import {
   snapshotListing,
   tokenListing,
   type TokenWithOwner,
-} from '../render/listings.ts'
-import { renderList, type OutputFormat, OUTPUT_FORMATS } from '../render/output.ts'
-import { PROBED_PORT_LISTING, renderPorts } from '../render/ports.ts'
-import { notificationChannelListing } from '../render/receivers.ts'
-import { taskListing } from '../render/tasks.ts'
-import { renderTopology } from '../render/topology.ts'
-import { renderTopologySvg } from '../render/topology-svg.ts'
-import { versionListing } from '../render/versions.ts'
+} from '../render/resources/listings.ts'
+import { renderList, type OutputFormat, OUTPUT_FORMATS } from '../render/text/list-output.ts'
+import { PROBED_PORT_LISTING, renderPorts } from '../render/resources/ports.ts'
+import { notificationChannelListing } from '../render/resources/notification-channels.ts'
+import { taskListing } from '../render/resources/tasks.ts'
+import { renderTopology } from '../render/resources/topology.ts'
+import { renderTopologySvg } from '../render/resources/topology-svg.ts'
+import { versionListing } from '../render/resources/versions.ts'
 import { nameArgument } from './describe.ts'
-import { parseDurationMinutes } from './install-line.ts'
+import { parseDurationMinutes } from './join-command.ts'
 
 /** Optional filters for a list: cluster, source address and time. */
 type ListFilters = {

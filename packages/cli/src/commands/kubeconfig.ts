@@ -1,12 +1,12 @@
 import { responseSealContextOf, type ClusterName, type RequestId } from '@drover/protocol'
-import { isApiEndpoint } from '@drover/protocol/say'
+import { isApiEndpoint } from '@drover/protocol/summary'
 import { fromBase64Url, fromUtf8, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
-import { sanitizeText } from '../clean-text.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { kubeconfigExpiresAt } from '../kubeconfig-end.ts'
-import { formatUtcDate } from '../render/certificates.ts'
+import { kubeconfigExpiresAt } from '../input/kubeconfig-expiry.ts'
+import { formatUtcDate } from '../render/resources/certificates.ts'
 import { nameArgument } from './describe.ts'
 
 const POLL_INTERVAL_MS = 250

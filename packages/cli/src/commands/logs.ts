@@ -1,11 +1,11 @@
 import { Option } from 'commander'
 import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/protocol'
-import { sanitizeText } from '../clean-text.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { isNotFoundError, nullIfNotFound } from '../read-component-logs.ts'
-import { type LogOptions, printComponentLogs } from '../show-component-logs.ts'
+import { isNotFoundError, nullIfNotFound } from '../queries/component-logs.ts'
+import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument } from './describe.ts'
 
 const linesArgument = (text: string): string => {

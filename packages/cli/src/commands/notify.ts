@@ -4,7 +4,7 @@ import {
   type NotificationChannelBody,
   NotificationChannelBodySchema,
 } from '@drover/protocol'
-import { sanitizeLine } from '../clean-text.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'

@@ -1,6 +1,6 @@
 import { Option } from 'commander'
 import type { CliCommand } from '../command.ts'
-import { jsonText } from '../render/machine.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
 
 /** `drover open [--wall]` */
 export const open: CliCommand = (program, io) => {

@@ -3,8 +3,8 @@ import type { Recovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/machine.ts'
-import { renderRecoveryReport } from '../render/recovery.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import { renderRecoveryReport } from '../render/resources/recovery.ts'
 
 type Options = { readonly yes?: boolean; readonly output: string }
 

@@ -1,12 +1,12 @@
 import { Argument } from 'commander'
-import { approvePlan } from '../approve-forecast.ts'
-import { sanitizeLine } from '../clean-text.ts'
+import { approvePlan } from '../actions/approve-plan.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow.ts'
+import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { confirmByTypingName } from '../typed-name.ts'
-import { printPlan } from '../show-plan.ts'
+import { confirmByTypingName } from '../input/confirm-name.ts'
+import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 
 const WARNING = "This can't be undone."

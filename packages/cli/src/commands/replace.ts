@@ -1,7 +1,7 @@
 import { Argument } from 'commander'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
-import { STEPS_OPTION } from '../show-plan.ts'
+import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 
 /** `drover replace host NAME [--with HOST]` */

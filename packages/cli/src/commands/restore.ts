@@ -1,9 +1,9 @@
-import { approvePlan } from '../approve-forecast.ts'
+import { approvePlan } from '../actions/approve-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow.ts'
-import { confirmByTypingName } from '../typed-name.ts'
-import { printPlan } from '../show-plan.ts'
+import { followRun } from '../follow/follow-run.ts'
+import { confirmByTypingName } from '../input/confirm-name.ts'
+import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 import { snapshotArgument } from './snapshot.ts'
 

@@ -1,11 +1,11 @@
 import { Argument } from 'commander'
 import { type Rotation, ROTATIONS } from '@drover/protocol'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../carry-out.ts'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { rotateToken } from '../rotate-token.ts'
-import { STEPS_OPTION } from '../show-plan.ts'
+import { rotateToken } from '../actions/rotate-token.ts'
+import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */

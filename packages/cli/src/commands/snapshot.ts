@@ -1,15 +1,15 @@
 import { Argument } from 'commander'
 import { RequestIdSchema, SnapshotNameSchema, snapshotNameForRequest } from '@drover/protocol'
-import { approvePlan } from '../approve-forecast.ts'
+import { approvePlan } from '../actions/approve-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow.ts'
+import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { formatSize } from '../render/listings.ts'
-import { confirmByTypingName } from '../typed-name.ts'
-import { printPlan } from '../show-plan.ts'
+import { formatSize } from '../render/resources/listings.ts'
+import { confirmByTypingName } from '../input/confirm-name.ts'
+import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument } from './describe.ts'
-import { downloadSnapshot } from './download-snapshot.ts'
+import { downloadSnapshot } from '../actions/download-snapshot.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000

@@ -9,10 +9,10 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { formatAccess, fetchCurrentAccess, formatWhoAmI } from '../own-access.ts'
-import { jsonText } from '../render/machine.ts'
+import { formatAccess, fetchCurrentAccess, formatWhoAmI } from '../queries/current-token.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
 import { nameArgument } from './describe.ts'
-import { parseDurationMinutes } from './install-line.ts'
+import { parseDurationMinutes } from './join-command.ts'
 
 type TokenOptions = {
   readonly role?: ApiRole

@@ -4,7 +4,7 @@ import { createConverterCompiler } from './converter.ts'
 import { LEVEL_1 } from './level-1.ts'
 import { LEVEL_2 } from './level-2.ts'
 import type { Shape } from './shape.ts'
-import { withMessageTexts } from './with-texts.ts'
+import { withMessageTexts } from './message-texts.ts'
 
 const STATE: Shape = { kind: 'enum', values: ['done', 'failed'] }
 const NAME: Shape = { kind: 'text', pattern: '^[a-z]+$' }

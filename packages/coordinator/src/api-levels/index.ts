@@ -1,11 +1,11 @@
 // The only place where responses are converted to a client's API level. Handlers know only the current API.
 import { once, type Route } from '@drover/protocol'
-import { memoizeByIdentity } from '../once-for.ts'
+import { memoizeByIdentity } from '../system/memoize.ts'
 import { type LevelConverter, createConverterCompiler } from './converter.ts'
 import { LEVEL_1 } from './level-1.ts'
 import { LEVEL_2 } from './level-2.ts'
 import { type ClosedLevel, routeKey, type Shape } from './shape.ts'
-import { withMessageTexts } from './with-texts.ts'
+import { withMessageTexts } from './message-texts.ts'
 
 /** The API levels whose clients reject unknown fields and values, oldest first. */
 export const CLOSED_LEVELS: readonly ClosedLevel[] = [LEVEL_1, LEVEL_2]

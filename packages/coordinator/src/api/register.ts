@@ -8,13 +8,13 @@ import {
   ROUTES,
   ROUTE_SCHEMAS,
 } from '@drover/protocol'
-import type { Context } from '../context.ts'
-import { createResponseSender } from './answer-sender.ts'
+import type { Context } from '../context/context.ts'
+import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
-import { createQueryCheck, applyListLimit } from './query.ts'
-import { adaptRemedies } from './remedy.ts'
+import { createQueryCheck, applyListLimit } from './middleware/query.ts'
+import { adaptRemedies } from './responses/remedy.ts'
 import type { Api } from './types.ts'
-import { filterToClusterScope } from './within.ts'
+import { filterToClusterScope } from './middleware/cluster-scope.ts'
 
 /**
  * Registers every route of the route table. File upload routes get their own scope with a streaming body

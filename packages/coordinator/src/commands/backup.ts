@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { DroverError } from '@drover/protocol'
-import { openDatabase } from '../open-database.ts'
+import { openDatabase } from '../startup/open-database.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { CommandTarget } from './init.ts'
 

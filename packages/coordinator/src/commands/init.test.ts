@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { dataDirAt, readSettings } from '../home.ts'
+import { dataDirAt, readSettings } from '../system/data-dir.ts'
 import { runInitCommand } from './init.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-init-'))

@@ -2,10 +2,17 @@ import { chownSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs
 import { join } from 'node:path'
 import { API_ROLES, type ApiRole, DroverError } from '@drover/protocol'
 import { generateToken, formatToken } from '@drover/protocol/node'
-import { tokenDigest } from '../api/authorize.ts'
-import { type DataDir, initDataDir, readKeys, readSettings, type Settings, SettingsSchema } from '../home.ts'
-import { openDatabase } from '../open-database.ts'
-import { loginDetailsOf } from '../place-of-login.ts'
+import { tokenDigest } from '../api/middleware/authenticate.ts'
+import {
+  type DataDir,
+  initDataDir,
+  readKeys,
+  readSettings,
+  type Settings,
+  SettingsSchema,
+} from '../system/data-dir.ts'
+import { openDatabase } from '../startup/open-database.ts'
+import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
 import { parseCommandArguments } from './arguments.ts'
 

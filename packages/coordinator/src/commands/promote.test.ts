@@ -1,11 +1,11 @@
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readSetting } from '../store/settings.ts'
 import { runPromoteCommand } from './promote.ts'
-import { patchState } from '../world/patch-world.ts'
+import { patchState } from '../state/patch-state.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; host: TestHost }
 

@@ -1,6 +1,6 @@
-import { EPOCH_SEEN_SETTING } from '../enrol/note-epoch.ts'
+import { EPOCH_SEEN_SETTING } from '../enrolment/record-newer-epoch.ts'
 import { readSetting, writeSetting } from '../store/settings.ts'
-import { openDatabase } from '../open-database.ts'
+import { openDatabase } from '../startup/open-database.ts'
 import { transact } from '../store/transact.ts'
 import type { CommandTarget } from './init.ts'
 

@@ -1,17 +1,17 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
 import { decryptAtRest } from '@drover/protocol/node'
-import { freeDiskBytes, describeSpaceShortage } from '../free-space.ts'
-import { readKek } from '../home.ts'
+import { freeDiskBytes, describeSpaceShortage } from '../system/free-space.ts'
+import { readKek } from '../system/data-dir.ts'
 import {
   type DatabaseBackupSummary,
   swapInDatabaseBackup,
   inspectDatabaseBackup,
-} from '../store/sqlite/put-back.ts'
+} from '../store/sqlite/restore-database.ts'
 import { parseCommandArguments } from './arguments.ts'
 import { runAsOwnerOf } from './as-owner.ts'
 import type { CommandTarget } from './init.ts'
-import { lockDataDir } from './lock-home.ts'
+import { lockDataDir } from './lock-data-dir.ts'
 import { findProcessUsing, serviceState, controlService } from './service.ts'
 
 /** Terminal output and prompting. `ask` resolves with null if there is no user to answer. */

@@ -1,7 +1,7 @@
 import type { RawData, WebSocket } from 'ws'
 import { CLOSE_CODES } from '@drover/protocol/wire'
 import type { AdmittedHost } from '@drover/protocol/node'
-import { startHandshake, type HandshakeContext } from './greeting.ts'
+import { startHandshake, type HandshakeContext } from './handshake.ts'
 import { createSession, type OpenSession, type SessionContext } from './session.ts'
 
 /**

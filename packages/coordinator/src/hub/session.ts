@@ -9,11 +9,11 @@ import {
 import { WebSocket } from 'ws'
 import { createAcknowledger } from './acknowledger.ts'
 import { createInbox } from './inbox.ts'
-import { createFrameQueue } from './listener.ts'
+import { createFrameQueue } from './frame-queue.ts'
 import { createFrameWriter } from './outgoing.ts'
 import { bodyLimitOf, type HubPolicy } from './policy.ts'
 import { createHostRateLimits, type HostRateLimits } from './rates.ts'
-import type { Batcher } from './rounds.ts'
+import type { Batcher } from './batcher.ts'
 import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
 
 /**

@@ -1,11 +1,16 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
-import { hasK3sFailed, describeUnreachableHost, isHostUnreachable, spareVoters } from '@drover/protocol/say'
-import type { Context } from '../context.ts'
-import { listRestoreCandidates } from '../loop/judge-snapshots.ts'
-import { certificatesView } from '../show/certificates.ts'
+import {
+  hasK3sFailed,
+  describeUnreachableHost,
+  isHostUnreachable,
+  spareVoters,
+} from '@drover/protocol/summary'
+import type { Context } from '../context/context.ts'
+import { listRestoreCandidates } from '../backups/restore-candidates.ts'
+import { certificatesView } from '../views/certificates.ts'
 import type { HostRow } from '../store/hosts.ts'
-import type { TaskStatus } from '../world/tasks.ts'
-import { memberHostsOf } from '../world/world.ts'
+import type { TaskStatus } from '../state/tasks.ts'
+import { memberHostsOf } from '../state/fleet-state.ts'
 
 type Source = {
   readonly context: Context

@@ -1,7 +1,7 @@
 import { Gauge, Registry } from 'prom-client'
-import type { Context } from '../context.ts'
-import { overviewFeedOf } from '../live/feed.ts'
-import { readNotificationChannels } from '../store/receivers.ts'
+import type { Context } from '../context/context.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
+import { readNotificationChannels } from '../store/notification-channels.ts'
 import { GAUGES } from './gauges.ts'
 
 /**

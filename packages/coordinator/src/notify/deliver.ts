@@ -3,13 +3,13 @@ import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
 import { proxySettingsFromEnv } from '@drover/protocol'
 import { sendHttpRequest } from '@drover/protocol/node'
-import type { Context } from '../context.ts'
-import { type FormattedAlert, ALERT_FORMATTERS, type AlertPayload } from '../core/notify/forms.ts'
+import type { Context } from '../context/context.ts'
+import { type FormattedAlert, ALERT_FORMATTERS, type AlertPayload } from '../core/notify/alert-formats.ts'
 import {
   type ChannelAddress,
   decryptChannelAddress,
   type NotificationChannelRow,
-} from '../store/receivers.ts'
+} from '../store/notification-channels.ts'
 
 const TIMEOUT_MS = 10_000
 

@@ -1,5 +1,5 @@
 import type { Event } from '@drover/protocol'
-import type { CachedBackup } from '../core/copies/choose-copies.ts'
+import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import { type ApiTokenRow, writeApiToken } from './api-tokens.ts'
 import { type ClusterRow, deleteCluster, writeCluster } from './clusters.ts'
 import {
@@ -8,12 +8,12 @@ import {
   deleteEarlierBackupRow,
   type EarlierClusterBackup,
   writeBackupRow,
-} from './copies.ts'
+} from './backups.ts'
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
-import { insertScheduledJob } from './firings.ts'
-import { type PlanDiscard, markPlanDiscarded } from './forecast-notes.ts'
-import { type PlanApproval, markPlanApproved } from './forecasts.ts'
+import { insertScheduledJob } from './scheduled-jobs.ts'
+import { type PlanDiscard, markPlanDiscarded } from './plan-notes.ts'
+import { type PlanApproval, markPlanApproved } from './plans.ts'
 import { type HostRow, writeHost } from './hosts.ts'
 import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
 import { type OrderRow, writeOrder } from './orders.ts'

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { NO_FIREWALL } from '@drover/protocol'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
-import { flushHostReports } from '../store-told.ts'
+import { flushHostReports } from '../context/host-reports.ts'
 import type { Db } from './db.ts'
 
 const fixture = {} as { coordinator: TestCoordinator }

@@ -2,7 +2,7 @@ import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import type { ClusterSpec, ResolvedConfig } from '@drover/protocol'
 import { type ClusterRow, writeCluster } from './clusters.ts'
-import { markPlanApproved, insertPlan, readPlanRow, readPendingPlans } from './forecasts.ts'
+import { markPlanApproved, insertPlan, readPlanRow, readPendingPlans } from './plans.ts'
 import { JSON_VERSION } from './json/index.ts'
 import { readLastRuns, readRun, readRuns, type RunRow, writeRun } from './runs.ts'
 

@@ -1,7 +1,7 @@
-import { catchUpSkippedHosts, isCatchUpDue } from '../loop/catch-up.ts'
-import { isCertificateRenewalDue, renewCertificates } from '../loop/renew-certificates.ts'
-import { isRepairDue, repairCluster } from '../loop/repair.ts'
-import type { PolicyTask } from '../world/tasks.ts'
+import { catchUpSkippedHosts, isCatchUpDue } from '../operations/policies/catch-up.ts'
+import { isCertificateRenewalDue, renewCertificates } from '../operations/policies/renew-certificates.ts'
+import { isRepairDue, repairCluster } from '../operations/policies/auto-repair.ts'
+import type { PolicyTask } from '../state/tasks.ts'
 import type { Task } from './task.ts'
 
 const policy = (

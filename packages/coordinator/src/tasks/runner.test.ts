@@ -1,9 +1,9 @@
 import { DroverError } from '@drover/protocol'
-import { callApi } from '@drover/test/kit/coordinator/call.ts'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { patchState } from '../world/patch-world.ts'
-import { wakeTask } from '../world/tasks.ts'
+import { patchState } from '../state/patch-state.ts'
+import { wakeTask } from '../state/tasks.ts'
 import { runTask, startTasks } from './runner.ts'
 import type { Task } from './task.ts'
 

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
-import type { Context } from '../context.ts'
-import { isHeldAfterRestore } from '../world/recovery.ts'
-import type { TaskFailure, TaskStatus } from '../world/tasks.ts'
+import type { Context } from '../context/context.ts'
+import { isHeldAfterRestore } from '../state/recovery.ts'
+import type { TaskFailure, TaskStatus } from '../state/tasks.ts'
 import type { Task } from './task.ts'
 
 const TICK_MS = 1_000

@@ -1,4 +1,4 @@
-import type { Context } from '../context.ts'
+import type { Context } from '../context/context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
 type GlobalWork = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }

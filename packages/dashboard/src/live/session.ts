@@ -1,5 +1,5 @@
 import { type Api, createApi, SESSION_STORAGE_KEY, RequestError } from './api.ts'
-import { type SharedStream, shareOverviewStream } from './share.ts'
+import { type SharedStream, shareOverviewStream } from './shared-stream.ts'
 import { elapsedMs, readClocks, type Store } from './store.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { Overview, OverviewChange } from '@drover/protocol'
-import { parseOverviewChanges } from '@drover/protocol/say'
+import { parseOverviewChanges } from '@drover/protocol/summary'
 import { type Api, RequestError } from './api.ts'
 import { elapsedMs, STALE_AFTER_MS, readClocks } from './store.ts'
 

@@ -1,7 +1,7 @@
 import type { ClusterOverview } from '@drover/protocol'
-import { ensureFullStop, groupSimilar, formatMessageGroup } from '@drover/protocol/say'
-import { useRemedy } from '../live/page.ts'
-import { StatusIcon } from './mark.tsx'
+import { ensureFullStop, groupSimilar, formatMessageGroup } from '@drover/protocol/summary'
+import { useRemedy } from '../live/page-context.ts'
+import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
 
 type FindingList = ClusterOverview['findings']

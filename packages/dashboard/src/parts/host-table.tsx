@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
-import { compareNames, pluralize } from '@drover/protocol/say'
-import { usePage } from '../live/page.ts'
-import { formatHardware, formatMegabytes, type HostStatusLabel, hostStatusLabel } from '../words.ts'
-import { StatusIcon } from './mark.tsx'
+import { compareNames, pluralize } from '@drover/protocol/summary'
+import { usePage } from '../live/page-context.ts'
+import { formatHardware, formatMegabytes, type HostStatusLabel, hostStatusLabel } from '../format.ts'
+import { StatusIcon } from './status-icon.tsx'
 import { type TableRow, Table } from './table.tsx'
 
 /** Idle agents are collapsed when the table has more rows than this. */

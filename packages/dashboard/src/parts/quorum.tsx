@@ -5,10 +5,10 @@ import {
   describeFailureImpact,
   formatDuration,
   spareVoters,
-} from '@drover/protocol/say'
-import { usePage } from '../live/page.ts'
-import { withQuery } from '../route-of.ts'
-import { hostStatusLabel } from '../words.ts'
+} from '@drover/protocol/summary'
+import { usePage } from '../live/page-context.ts'
+import { withQuery } from '../page-location.ts'
+import { hostStatusLabel } from '../format.ts'
 import { FormattedText } from './text.tsx'
 import { useSlide } from './use-slide.ts'
 

@@ -2,9 +2,9 @@ import { useRef, useState } from 'preact/hooks'
 import type { FieldError, SpecText } from '@drover/protocol'
 import { clusterNameFromSpec, nameConflict } from '../cluster-names.ts'
 import type { RequestError } from '../live/api.ts'
-import { ActionButton, useHasRight } from './act.tsx'
+import { ActionButton, useHasRight } from './action-button.tsx'
 import { Checkbox, useField } from './field.tsx'
-import { StatusIcon } from './mark.tsx'
+import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
 
 type Props = {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
-import { compareNames, formatDuration } from '@drover/protocol/say'
-import { usePage } from '../live/page.ts'
-import { formatDateTime } from '../words.ts'
+import { compareNames, formatDuration } from '@drover/protocol/summary'
+import { usePage } from '../live/page-context.ts'
+import { formatDateTime } from '../format.ts'
 
 const renderSegment = (text: string, at: number): ComponentChildren => {
   if (at % 2 === 0) return text

@@ -7,15 +7,15 @@ import {
   formatMessage,
   type StepLine,
   stepRisks,
-} from '@drover/protocol/say'
+} from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
-import { useQuery, usePage } from '../live/page.ts'
-import { ActionButton, useHasRight } from '../parts/act.tsx'
-import { StatusHeadline } from '../parts/answer.tsx'
-import { describePlanActions } from '../parts/changes.tsx'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { StatusHeadline } from '../parts/headline.tsx'
+import { describePlanActions } from '../parts/plan-history.tsx'
 import { Checkbox, useField } from '../parts/field.tsx'
 import { Findings, useFindingTexts } from '../parts/findings.tsx'
-import { capitalize, formatDateTime } from '../words.ts'
+import { capitalize, formatDateTime } from '../format.ts'
 
 /** A plan that is not approved yet. `again` refetches its state. */
 export type ApprovalProps = {

@@ -8,18 +8,18 @@ import {
   describeUnreachableHost,
   isHostUnreachable,
   spareVoters,
-} from '@drover/protocol/say'
-import { compareHosts } from '../differences.ts'
-import { type PageContextValue, useQuery, usePage } from '../live/page.ts'
-import { useHasRight } from '../parts/act.tsx'
-import { SummaryList, useSummaries } from '../parts/answer.tsx'
+} from '@drover/protocol/summary'
+import { compareHosts } from '../host-differences.ts'
+import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { useHasRight } from '../parts/action-button.tsx'
+import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
-import { Section } from '../parts/part.tsx'
+import { Section } from '../parts/section.tsx'
 import { VoterBars } from '../parts/quorum.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { HostLinks, FormattedText } from '../parts/text.tsx'
-import { formatDateTime } from '../words.ts'
+import { formatDateTime } from '../format.ts'
 
 const DISPLAY_LIMITS = { hosts: 12, clusters: 20, differences: 8 } as const
 

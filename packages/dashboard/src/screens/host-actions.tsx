@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
-import { usePage } from '../live/page.ts'
-import { ActionButton, useHasRight } from '../parts/act.tsx'
+import { usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
 
 type Props = { readonly host: HostOverview }

@@ -1,7 +1,7 @@
 import type { HostResponse, HostOverview } from '@drover/protocol'
-import { DefinitionList, Section } from '../parts/part.tsx'
+import { DefinitionList, Section } from '../parts/section.tsx'
 import { Time } from '../parts/text.tsx'
-import { formatHardware, formatMegabytes } from '../words.ts'
+import { formatHardware, formatMegabytes } from '../format.ts'
 
 type Props = { readonly host: HostOverview; readonly details: HostResponse }
 

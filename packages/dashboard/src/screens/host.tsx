@@ -1,11 +1,16 @@
 import type { ClusterResponse, HostOverview } from '@drover/protocol'
-import { ensureFullStop, describeFailureImpact, type StatusMark, formatMessage } from '@drover/protocol/say'
-import { type PageContextValue, useQuery, usePage } from '../live/page.ts'
-import { StatusHeadline } from '../parts/answer.tsx'
+import {
+  ensureFullStop,
+  describeFailureImpact,
+  type StatusMark,
+  formatMessage,
+} from '@drover/protocol/summary'
+import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { StatusHeadline } from '../parts/headline.tsx'
 import { useFindingTexts } from '../parts/findings.tsx'
-import { Section } from '../parts/part.tsx'
-import { withQuery } from '../route-of.ts'
-import { hostStatusLabel } from '../words.ts'
+import { Section } from '../parts/section.tsx'
+import { withQuery } from '../page-location.ts'
+import { hostStatusLabel } from '../format.ts'
 import { HostActions } from './host-actions.tsx'
 import { HostDetails } from './host-facts.tsx'
 

@@ -1,10 +1,10 @@
 import type { HostOverview } from '@drover/protocol'
-import { pluralize, hasK3sFailed } from '@drover/protocol/say'
-import { compareHosts } from '../differences.ts'
-import { type PageContextValue, usePage } from '../live/page.ts'
-import { StatusHeadline } from '../parts/answer.tsx'
+import { pluralize, hasK3sFailed } from '@drover/protocol/summary'
+import { compareHosts } from '../host-differences.ts'
+import { type PageContextValue, usePage } from '../live/page-context.ts'
+import { StatusHeadline } from '../parts/headline.tsx'
 import { HostTable } from '../parts/host-table.tsx'
-import { Section } from '../parts/part.tsx'
+import { Section } from '../parts/section.tsx'
 
 const STATE_FILTERS = new Map<string, (host: HostOverview) => boolean>([
   ['silent', ({ silentSince }) => silentSince !== null],

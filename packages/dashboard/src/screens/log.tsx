@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks'
 import type { ActivityLogEntry } from '@drover/protocol'
-import { pluralize } from '@drover/protocol/say'
-import { useQuery, usePage } from '../live/page.ts'
-import { ActionButton } from '../parts/act.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/answer.tsx'
-import { StatusIcon } from '../parts/mark.tsx'
-import { Section } from '../parts/part.tsx'
+import { pluralize } from '@drover/protocol/summary'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton } from '../parts/action-button.tsx'
+import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { StatusIcon } from '../parts/status-icon.tsx'
+import { Section } from '../parts/section.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
-import { withQuery } from '../route-of.ts'
-import { formatDay, formatTimeOfDay } from '../words.ts'
+import { withQuery } from '../page-location.ts'
+import { formatDay, formatTimeOfDay } from '../format.ts'
 
 const TABS = [
   ['people', 'People'],

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
-import { compareNames } from '@drover/protocol/say'
+import { compareNames } from '@drover/protocol/summary'
 import { clusterNameFromSpec, nameConflict, suggestClusterName } from '../cluster-names.ts'
-import { useQuery, usePage } from '../live/page.ts'
-import { ActionButton } from '../parts/act.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/answer.tsx'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton } from '../parts/action-button.tsx'
+import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
-import { Section } from '../parts/part.tsx'
+import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 
 const starterSpec = (name: string, free: readonly string[]): string => {

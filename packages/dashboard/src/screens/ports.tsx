@@ -1,17 +1,22 @@
 import { useState } from 'preact/hooks'
 import type { ClusterOverview, NetworkCheck, PortsResponse } from '@drover/protocol'
-import { compareNames, pluralize } from '@drover/protocol/say'
-import { useQuery, usePage } from '../live/page.ts'
-import { ActionButton, useHasRight } from '../parts/act.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/answer.tsx'
+import { compareNames, pluralize } from '@drover/protocol/summary'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
 import { Findings } from '../parts/findings.tsx'
-import { StatusIcon } from '../parts/mark.tsx'
-import { Section } from '../parts/part.tsx'
+import { StatusIcon } from '../parts/status-icon.tsx'
+import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 import { FormattedText } from '../parts/text.tsx'
-import { formatOpeningPorts, summarizePublicPorts, checkReachability, SOURCE_LABELS } from '../reach.ts'
-import { capitalize } from '../words.ts'
+import {
+  formatOpeningPorts,
+  summarizePublicPorts,
+  checkReachability,
+  SOURCE_LABELS,
+} from '../port-reachability.ts'
+import { capitalize } from '../format.ts'
 
 type Props = { readonly ports: PortsResponse }
 

@@ -13,12 +13,12 @@ import {
   countTotalSteps,
   informativeWaits,
   formatWait,
-} from '@drover/protocol/say'
-import { usePage, useRemedy } from '../live/page.ts'
-import { ActionButton } from '../parts/act.tsx'
-import { StatusHeadline } from '../parts/answer.tsx'
-import { describePlanActions } from '../parts/changes.tsx'
-import { formatDateTime } from '../words.ts'
+} from '@drover/protocol/summary'
+import { usePage, useRemedy } from '../live/page-context.ts'
+import { ActionButton } from '../parts/action-button.tsx'
+import { StatusHeadline } from '../parts/headline.tsx'
+import { describePlanActions } from '../parts/plan-history.tsx'
+import { formatDateTime } from '../format.ts'
 
 type Props = { readonly run: RunResponse; readonly outline: PlanOutline; readonly again: () => void }
 type ProgressSummary = readonly [StatusMark, string, ...string[]]

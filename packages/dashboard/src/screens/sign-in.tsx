@@ -1,6 +1,6 @@
-import { Headline } from '../parts/answer.tsx'
+import { Headline } from '../parts/headline.tsx'
 import { CopyableCommand } from '../parts/command.tsx'
-import { capitalize } from '../words.ts'
+import { capitalize } from '../format.ts'
 
 /** Explains how to sign in with `drover open`. */
 export const SignInScreen = ({ fault }: { readonly fault: string }) => (

@@ -6,16 +6,16 @@ import {
   formatList,
   formatNameList,
   formatDuration,
-} from '@drover/protocol/say'
-import { type PageContextValue, useQuery, usePage } from '../live/page.ts'
-import { ActionButton, useHasRight } from '../parts/act.tsx'
-import { StatusHeadline } from '../parts/answer.tsx'
+} from '@drover/protocol/summary'
+import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { StatusHeadline } from '../parts/headline.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
-import { StatusIcon } from '../parts/mark.tsx'
-import { Section } from '../parts/part.tsx'
+import { StatusIcon } from '../parts/status-icon.tsx'
+import { Section } from '../parts/section.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
-import { formatDay, formatDateTime } from '../words.ts'
+import { formatDay, formatDateTime } from '../format.ts'
 
 type Props = { readonly cluster: ClusterOverview }
 type RestoreOptions = { readonly without: string[]; readonly onto?: string; readonly withK3s: boolean }

@@ -1,11 +1,11 @@
 import type { ClusterOverview, Rotation } from '@drover/protocol'
-import { isHostUnreachable, formatNameList } from '@drover/protocol/say'
-import { useQuery, usePage } from '../live/page.ts'
-import { ActionButton, useHasRight } from '../parts/act.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/answer.tsx'
-import { PlanHistory } from '../parts/changes.tsx'
+import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { PlanHistory } from '../parts/plan-history.tsx'
 import { Select, useField } from '../parts/field.tsx'
-import { Section } from '../parts/part.tsx'
+import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 
 type Props = { readonly cluster: ClusterOverview }

@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import type { ProbeReport } from '../messages/probe.ts'
+import type { ProbeReport } from '../wire-messages/probe.ts'
 
 /**
  * The outcome of a TCP connection attempt and its latency in microseconds, which is null if there was no

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { sendHttpRequest, type HttpRequestOptions } from './ask-for.ts'
+import { sendHttpRequest, type HttpRequestOptions } from './http-request.ts'
 
 const MAX_REDIRECTS = 5
 

@@ -1,4 +1,4 @@
-import type { FrameDirection } from '../wire/frame-head.ts'
+import type { FrameDirection } from '../wire/frame-layout.ts'
 import { decodeFrame, encodeFrame, type FrameContent, type FrameResult } from './frame.ts'
 import type { SigningKey, VerifyKey } from './sign.ts'
 

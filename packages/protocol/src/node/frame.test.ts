@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CLOSE_CODES } from '../wire/close-codes.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { FRAME_OFFSETS } from '../wire/frame-head.ts'
+import { FRAME_OFFSETS } from '../wire/frame-layout.ts'
 import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 import { createFrameChannel } from './frame-channel.ts'
 import { decodeFrame, encodeFrame, type FrameContent } from './frame.ts'

@@ -10,7 +10,7 @@ import {
   type FrameDirection,
   type FrameHeader,
   type FrameKind,
-} from '../wire/frame-head.ts'
+} from '../wire/frame-layout.ts'
 import { WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'

@@ -8,7 +8,7 @@ import type {
   SignedEnrolment,
 } from '../wire/handshake.ts'
 import { PROTOCOL_VERSION, PROTOCOL_VERSIONS } from '../wire/limits.ts'
-import { readHandshakeReply, readChallenge } from './answer-bytes.ts'
+import { readHandshakeReply, readChallenge } from './handshake-replies.ts'
 import { concatBytes, equalBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { verifyEnrolment } from './enrolment.ts'
 import { encodeHello } from './hello-bytes.ts'

@@ -8,9 +8,9 @@ import {
   type RefuseCode,
 } from '../wire/handshake.ts'
 import { PROTOCOL_VERSIONS } from '../wire/limits.ts'
-import { encodeAccept, encodeChallenge, encodeRefuse } from './answer-bytes.ts'
+import { encodeAccept, encodeChallenge, encodeRefuse } from './handshake-replies.ts'
 import { equalBytes, toBase64Url } from './bytes.ts'
-import type { AdmissionPolicy, AdmissionDecision } from './decide.ts'
+import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
 import { verifyEnrolment, signEnrolment } from './enrolment.ts'
 import { splitHello, type HelloParts } from './hello-bytes.ts'
 import { readJsonAs } from './json-bytes.ts'

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { CLOSE_CODES } from '../wire/close-codes.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { HELLO_OFFSETS } from '../wire/hello-layout.ts'
-import { encodeAccept, encodeRefuse } from './answer-bytes.ts'
+import { encodeAccept, encodeRefuse } from './handshake-replies.ts'
 import { toBase32 } from './base32.ts'
 import { concatBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
-import type { AdmissionPolicy, AdmissionDecision } from './decide.ts'
+import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
 import { signEnrolment } from './enrolment.ts'
 import {
   createClientHandshake,

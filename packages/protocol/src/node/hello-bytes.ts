@@ -1,5 +1,5 @@
 import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-head.ts'
+import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
 import {
   HANDSHAKE_MAGIC,
   HELLO_MODES,

@@ -43,7 +43,7 @@ export {
 } from './token.ts'
 export { dial, makeDial, type Dial, type DialResult } from './dial.ts'
 export { tunnelIfProxied } from './tunnel.ts'
-export { sendHttpRequest, type HttpRequestOptions } from './ask-for.ts'
+export { sendHttpRequest, type HttpRequestOptions } from './http-request.ts'
 export { followRedirects, isInsecureUrl } from './follow-redirects.ts'
 export {
   encodeBackupHeader,
@@ -53,7 +53,7 @@ export {
   parseBackupHeader,
   type BackupDecryptor,
   type BackupEncryptor,
-} from './copy-seal.ts'
+} from './backup-encryption.ts'
 export { encryptAtRest, decryptAtRest, openSealed, sealSecret, type UnsealResult } from './seal.ts'
 export { verifySignedOrder, signOrder, type VerifiedOrderResult } from './order.ts'
 export { verifyEnrolment, signEnrolment } from './enrolment.ts'
@@ -64,7 +64,7 @@ export {
   signSuccession,
   type PinnedIdentity,
 } from './succession.ts'
-export { fetchSuccession } from './ask-succession.ts'
+export { fetchSuccession } from './fetch-succession.ts'
 export { decodeFrame, encodeFrame, type FrameContent, type FrameResult, type FrameSession } from './frame.ts'
 export { createFrameChannel, type FrameChannel, type FrameChannelOptions } from './frame-channel.ts'
 export { sessionIdOf, transcriptHash } from './transcript.ts'
@@ -76,14 +76,14 @@ export {
   readHandshakeReply,
   readChallenge,
   type HandshakeReply,
-} from './answer-bytes.ts'
+} from './handshake-replies.ts'
 export type {
   AdmissionPolicy,
   AdmissionDecision,
   EnrolHello,
   AuthenticatedHello,
   ResumeHello,
-} from './decide.ts'
+} from './admission.ts'
 export {
   createClientHandshake,
   type ClientFault,
@@ -101,4 +101,4 @@ export {
   type ServerHandshakeStep,
   type SessionOffer,
 } from './handshake-server.ts'
-export { serverTokenFingerprint } from './token-print.ts'
+export { serverTokenFingerprint } from './token-fingerprint.ts'

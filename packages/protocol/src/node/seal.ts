@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
-import { base64UrlUpTo } from '../wire/bytes-text.ts'
+import { base64UrlUpTo } from '../wire/encoded-schemas.ts'
 import { MAX_SEALED_SECRET_BYTES, sealContextSchema, type SealContext } from '../wire/signed-bytes.ts'
 import { concatBytes, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'

@@ -1,5 +1,5 @@
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-head.ts'
+import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
 import { successionRecordSchema, type SuccessionRecord } from '../wire/handshake.ts'
 import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'

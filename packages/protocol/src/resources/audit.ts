@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
-import { AuditHeadsSchema } from '../messages/audit-heads.ts'
+import { AuditHeadsSchema } from '../wire-messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
 

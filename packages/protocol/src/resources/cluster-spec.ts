@@ -5,7 +5,7 @@ import { ConfigValueSchema } from '../k3s/config.ts'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
 import { WindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { DEFAULT_NETWORK_RANGES } from '../net/usual-ranges.ts'
+import { DEFAULT_NETWORK_RANGES } from '../net/default-ranges.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
 

@@ -3,10 +3,10 @@ import { ClusterNameSchema, PlanIdSchema, NameSchema, RunIdSchema, TimeSchema } 
 import { Key32Schema } from '../order.ts'
 import { type RequestKind, REQUESTS } from '../requests/index.ts'
 import { ROTATIONS } from '../rotation.ts'
-import { MessageSchema } from '../said.ts'
+import { MessageSchema } from '../message.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
-import { EtcdResponseSchema } from './etcd-shown.ts'
-import { FindingResponseSchema, WaitResponseSchema } from './forecast.ts'
+import { EtcdResponseSchema } from './etcd.ts'
+import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS } from './addon-spec.ts'
 
 export const ClusterResponseSchema = z

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
-import { LOG_COMPONENTS, MAX_LOG_LINES } from '../messages/component-logs.ts'
-import { MessageSchema } from '../said.ts'
+import { LOG_COMPONENTS, MAX_LOG_LINES } from '../wire-messages/component-logs.ts'
+import { MessageSchema } from '../message.ts'
 
 /** The component that is named in the path of …/logs/:component. */
 export const LogComponentSchema = z.enum(LOG_COMPONENTS)

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
-import { MessageSchema } from '../said.ts'
+import { MessageSchema } from '../message.ts'
 
 /**
  * An entry in the event stream. It is sent as a server-sent event with `seq` as its id, so that a client can

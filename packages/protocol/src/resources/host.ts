@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { HostIdSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
 import { LabelsSchema } from './cluster-spec.ts'
-import { MessageSchema } from '../said.ts'
+import { MessageSchema } from '../message.ts'
 
 const FirewallResponseSchema = z.strictObject({
   state: z

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
-import { FindingResponseSchema } from './forecast.ts'
+import { FindingResponseSchema } from './plan.ts'
 
 const FlowSchema = z.strictObject({
   sent: z.int(),

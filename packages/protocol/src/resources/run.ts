@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { PlanIdSchema, HostIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
-import { MessageSchema } from '../said.ts'
-import { WaitResponseSchema } from './forecast.ts'
+import { MessageSchema } from '../message.ts'
+import { WaitResponseSchema } from './plan.ts'
 
 const OrderResponseSchema = z.strictObject({
   id: z.string(),

@@ -1,5 +1,5 @@
 import { fillPath, type UrlParts } from './fill-path.ts'
-import type { RouteInput } from './shapes.ts'
+import type { RouteInput } from './schemas.ts'
 import { type RouteName, ROUTES } from './table.ts'
 
 /** Builds the percent-encoded path and query for an API call. The caller sends the body separately. */

@@ -1,4 +1,4 @@
-import type { WallClock } from './planned-times.ts'
+import type { WallClock } from './cron-times.ts'
 
 const FIELDS = {
   year: 'numeric',

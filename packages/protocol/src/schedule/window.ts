@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Time } from '../ids.ts'
 import { type Cron, parseCron } from './cron.ts'
-import { nextCronTime, previousCronTime, type WallClock } from './planned-times.ts'
+import { nextCronTime, previousCronTime, type WallClock } from './cron-times.ts'
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const
 const DAY = `(?:${DAYS.join('|')})`

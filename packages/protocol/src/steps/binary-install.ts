@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 const ImageSchema = z.strictObject({

@@ -3,7 +3,7 @@ import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Makes the staged firewall rules permanent, and loads them before k3s at every boot. */

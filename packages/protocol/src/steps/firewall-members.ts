@@ -5,7 +5,7 @@ import { EXAMPLE_RULESET } from '../firewall/example.ts'
 import { MEMBER_PARAMS, toMembersRef } from '../firewall/members-ref.ts'
 import { RulesetDigestsSchema, rulesDigest } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Adds and removes individual member addresses in the firewall, without changing the rules. */

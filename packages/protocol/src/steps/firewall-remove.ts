@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes Drover's firewall completely, leaving every port as it was before. */

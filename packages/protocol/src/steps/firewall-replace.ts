@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Disables ufw or firewalld on a host that has Drover's committed rules, or enables it again. */

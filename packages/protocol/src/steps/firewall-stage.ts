@@ -4,7 +4,7 @@ import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
 import { MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
 import { RulesetDigestsSchema, rulesDigest, FirewallRulesSchema } from '../firewall/ruleset.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time. */

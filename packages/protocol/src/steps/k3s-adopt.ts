@@ -5,7 +5,7 @@ import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */

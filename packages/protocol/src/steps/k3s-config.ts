@@ -15,7 +15,7 @@ import {
   CredentialGenerationsSchema,
   hasCredentialGenerations,
 } from '../rotation.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
 

@@ -3,7 +3,7 @@ import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
 import { NO_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /**

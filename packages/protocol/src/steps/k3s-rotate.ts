@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { KEY_ROTATION_STAGES } from '../rotation.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 const MESSAGE_CODES = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import type { OwnFacts } from '../facts/index.ts'
 import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** The params that determine the state of the running unit. */

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { sqliteRollbackPath, K3S_LAYOUT } from '../k3s/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts. */

@@ -5,7 +5,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../
 import { VIP_SETTINGS } from '../k3s/vip.ts'
 import { FALLBACK_ROUTE } from '../k3s/route.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Uninstalls k3s and verifies that nothing is left behind. */

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { RequestIdSchema } from '../ids.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the key given in the order. */

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { chartFileName, STATIC_CHARTS_DIR } from '../k3s/charts.ts'
 import { EMPTY_MANIFEST, manifestPath } from '../k3s/manifest.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import { textDigest } from '../text/text-digest.ts'
 

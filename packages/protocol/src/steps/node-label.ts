@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
-import { LabelsAndTaintsSchema } from '../k3s/node-words.ts'
-import { createMessage } from '../say/render.ts'
+import { LabelsAndTaintsSchema } from '../k3s/labels-and-taints.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /**

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { PACKAGE_SETS, PackageSetSchema, packagesMarkerPath } from '../k3s/packages.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Installs the OS packages that an add-on needs. */

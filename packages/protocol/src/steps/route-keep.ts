@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { FALLBACK_ROUTE } from '../k3s/route.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /**

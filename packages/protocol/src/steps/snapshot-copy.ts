@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 

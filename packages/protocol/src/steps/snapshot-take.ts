@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { DatastoreSchema } from '../datastore.ts'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 

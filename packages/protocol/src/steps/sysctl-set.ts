@@ -7,7 +7,7 @@ import {
   SysctlValuesSchema,
 } from '../k3s/kubelet-sysctls.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Sets the sysctls that the kubelet requires, now and at every boot. */

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { CredentialGenerationsSchema } from '../rotation.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a coordinator that was restored from an older backup the tokens that a running server uses. */

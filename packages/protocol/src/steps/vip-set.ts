@@ -3,7 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { VIP_SETTINGS, VipConfigSchema, serializeVipConfig } from '../k3s/vip.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
-import { createMessage } from '../say/render.ts'
+import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Configures or removes the virtual IP service on a server. */

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { base64UrlOfLength, base64UrlUpTo, tlsPinSchema, sha256HexSchema } from './bytes-text.ts'
+import { base64UrlOfLength, base64UrlUpTo, tlsPinSchema, sha256HexSchema } from './encoded-schemas.ts'
 
 const natural = z.int().min(0)
 const version = z.int().min(1).max(255)

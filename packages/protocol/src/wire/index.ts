@@ -23,7 +23,7 @@ export {
   type FrameDirection,
   type FrameHeader,
   type FrameKind,
-} from './frame-head.ts'
+} from './frame-layout.ts'
 export {
   HANDSHAKE_MAGIC,
   HELLO_MODES,
@@ -32,7 +32,7 @@ export {
   TOKEN_ID_LENGTH,
   type HelloMode,
 } from './hello-layout.ts'
-export { base64UrlUpTo, base64UrlOfLength, tlsPinSchema, sha256HexSchema } from './bytes-text.ts'
+export { base64UrlUpTo, base64UrlOfLength, tlsPinSchema, sha256HexSchema } from './encoded-schemas.ts'
 export {
   acceptSchema,
   challengeSchema,

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { base64UrlUpTo, base64UrlOfLength } from './bytes-text.ts'
+import { base64UrlUpTo, base64UrlOfLength } from './encoded-schemas.ts'
 
 /** An order on the wire: its exact JSON bytes and the coordinator's signature under the order domain. */
 export const signedOrderSchema = z.strictObject({

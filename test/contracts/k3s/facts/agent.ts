@@ -1,10 +1,10 @@
 import { expect } from 'vitest'
 import { curl } from '../curl.ts'
-import { findInOrder } from '../in-order.ts'
+import { findInOrder } from '../find-in-order.ts'
 import { configureAgent } from '../install.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
 import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
-import { assertNeverHappens, pollUntil } from '../until.ts'
+import { assertNeverHappens, pollUntil } from '../poll.ts'
 
 const joined: K3sFact = {
   name: 'systemctl start returns when the agent is up; its Node is registered then and Ready soon',

@@ -1,16 +1,16 @@
 import { expect } from 'vitest'
-import { parseDrainOutput } from '../../../../packages/agent/src/core/k3s/drain-words.ts'
+import { parseDrainOutput } from '../../../../packages/agent/src/core/k3s/nodes/drain-output.ts'
 import {
   DRAIN_QUERIES,
   parseExhaustedBudgets,
   parseEvictedPods,
   describeForcedDrain,
   describeBlockedPods,
-} from '../../../../packages/agent/src/core/k3s/held-pods.ts'
-import { podWithDisruptionBudget } from '../../../kit/builders/guarded-pod.ts'
+} from '../../../../packages/agent/src/core/k3s/nodes/drain-blockers.ts'
+import { podWithDisruptionBudget } from '../../../kit/builders/pod-with-budget.ts'
 import type { Host } from '../../../lab/host.ts'
 import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 
 const kubectl = (server: Host, args: readonly string[], stdin?: string): ReturnType<Host['exec']> =>
   server.exec(['/usr/local/bin/k3s', 'kubectl', ...args], stdin === undefined ? {} : { stdin })

@@ -15,11 +15,11 @@ import {
   type EtcdFact,
   type EtcdSite,
 } from '../etcd-site.ts'
-import { findInOrder } from '../in-order.ts'
+import { findInOrder } from '../find-in-order.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
 import { SECRETS } from '../site.ts'
-import { resetK3sHost, journalOf } from '../trial.ts'
-import { pollUntil } from '../until.ts'
+import { resetK3sHost, journalOf } from '../run-k3s-once.ts'
+import { pollUntil } from '../poll.ts'
 
 const DB = '/var/lib/rancher/k3s/server/db'
 

@@ -1,10 +1,10 @@
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
 import { standaloneConfig, k3sUnitText, writeConfig } from '../install.ts'
-import { findInOrder } from '../in-order.ts'
+import { findInOrder } from '../find-in-order.ts'
 import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
-import { resetK3sHost, journalOf } from '../trial.ts'
-import { pollUntil } from '../until.ts'
+import { resetK3sHost, journalOf } from '../run-k3s-once.ts'
+import { pollUntil } from '../poll.ts'
 
 const isActive = async (host: Host): Promise<boolean> =>
   (await host.exec(['systemctl', 'is-active', 'k3s'])).stdout === 'active\n'

@@ -4,7 +4,7 @@ import {
   checkPromoteLearner,
   checkRemoveMember,
   type LeaderViewMember,
-} from '../../../kit/etcd-model/changes.ts'
+} from '../../../kit/etcd-model/membership-changes.ts'
 import type { EtcdRefusal } from '../../../kit/etcd-model/refusals.ts'
 import {
   callEtcdGateway,
@@ -24,12 +24,12 @@ import {
   type EtcdSite,
   joinConfigFor,
 } from '../etcd-site.ts'
-import { findInOrder } from '../in-order.ts'
+import { findInOrder } from '../find-in-order.ts'
 import { k3sUnitText, writeConfig } from '../install.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
 import { SECRETS } from '../site.ts'
-import { resetK3sHost, runK3sOnce } from '../trial.ts'
-import { pollUntil } from '../until.ts'
+import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
+import { pollUntil } from '../poll.ts'
 
 const TIMEOUT_MS = 180_000
 const waitUntilActive = (host: EtcdSite['first']) =>

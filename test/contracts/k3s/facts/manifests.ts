@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
 import type { K3sChapter } from '../site.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 
 const FOLDER = '/var/lib/rancher/k3s/server/manifests'
 const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { writeConfig } from '../install.ts'
 import type { K3sChapter, K3sContractSite } from '../site.ts'
-import { resetK3sHost, runK3sOnce } from '../trial.ts'
+import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
 
 /** Removes the spare host's default route, calls `run`, and restores the route. */
 const withoutDefaultRoute = async ({ spare }: K3sContractSite, run: () => Promise<void>): Promise<void> => {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { findHostMember, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
 import { readK3sActiveState, type EtcdChapter, type EtcdFact } from '../etcd-site.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 
 const TIMEOUT_MS = 180_000
 const FOLDER = '/var/lib/rancher/k3s/server/db/etcd'

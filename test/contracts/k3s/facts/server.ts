@@ -1,12 +1,12 @@
 import { expect } from 'vitest'
 import { CERTIFICATE_FILES } from '../../../../packages/agent/src/core/k3s/certificates.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 import { configureServer, writeStaticPod } from '../install.ts'
 import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
 import { SECRETS } from '../site.ts'
 import { curl } from '../curl.ts'
-import { findInOrder } from '../in-order.ts'
+import { findInOrder } from '../find-in-order.ts'
 import { createHash } from 'node:crypto'
 
 const MODES: readonly (readonly [mode: string, path: string])[] = [

@@ -2,7 +2,7 @@ import { expect } from 'vitest'
 import { curl } from '../curl.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
 import type { K3sChapter, K3sFact } from '../site.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 
 const SHIMS = "ps -e -o args= | grep -c '^/var/lib/rancher/k3s/data/[^/]*/bin/containerd-shim' || :"
 

@@ -4,7 +4,7 @@ import { curl } from '../curl.ts'
 import { configureAgent, writeConfig } from '../install.ts'
 import { waitForReadyNode } from '../nodes.ts'
 import { type K3sChapter, type K3sFact, SECRETS, type K3sContractSite } from '../site.ts'
-import { pollUntil } from '../until.ts'
+import { pollUntil } from '../poll.ts'
 
 const SERVER_DIR = '/var/lib/rancher/k3s/server'
 const WRONG_CA_HASH = `K10${'a'.repeat(64)}`

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import type { Invocation } from './cli/run-node.ts'
 import { printHelp, unknownCommand } from './cli/help.ts'
 import { FatalError, makeLog } from './log.ts'
-import { longVersion } from './world.ts'
+import { longVersion } from './context.ts'
 
 declare const K3S_DOUBLE_VERSION: string
 

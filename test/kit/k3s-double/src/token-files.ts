@@ -1,7 +1,7 @@
 import type { K3sOptions } from './config/options.ts'
 import { readText } from './files.ts'
 import { FatalError } from './log.ts'
-import { pause, type StandInContext } from './world.ts'
+import { pause, type StandInContext } from './context.ts'
 
 const LIMIT_MS = 240_000
 

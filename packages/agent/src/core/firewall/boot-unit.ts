@@ -1,5 +1,5 @@
 import { FIREWALL_LAYOUT } from '@drover/protocol'
-import { DROVER_FILE_HEADER } from '../k3s/unit.ts'
+import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 
 /**
  * Renders the systemd unit that loads the saved firewall rules at boot, before the network and k3s, and again

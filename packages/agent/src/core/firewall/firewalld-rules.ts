@@ -1,4 +1,4 @@
-import type { FirewallAllowance } from './passes.ts'
+import type { FirewallAllowance } from './allowances.ts'
 
 /**
  * Drover's firewalld policies with their egress zones: HOST for traffic to the host, and ANY for forwarded

@@ -22,7 +22,7 @@ import {
   operandPorts,
   operandValues,
   operandStrings,
-} from './normal.ts'
+} from './normalize-rule.ts'
 import type { NftTable } from './table.ts'
 
 type Match = { readonly field: string; readonly protocol: string; readonly right: Json | undefined }

@@ -2,7 +2,7 @@ import { type RulesetDigests, rulesetDigests, type Ruleset } from '@drover/proto
 import { trialGotoExpr } from './commands.ts'
 import { generationChainName } from './generation.ts'
 import { ARMED_SET, BASE_CHAIN, type NftExpr, nftGoto } from './nft.ts'
-import { jsonField, normalizeNftRule } from './normal.ts'
+import { jsonField, normalizeNftRule } from './normalize-rule.ts'
 import { reconstructRuleset } from './read-ruleset.ts'
 import type { NftTable } from './table.ts'
 

@@ -1,6 +1,6 @@
 import type { Json } from '@drover/protocol'
 import type { NftExpr } from './nft.ts'
-import { jsonField, jsonArray } from './normal.ts'
+import { jsonField, jsonArray } from './normalize-rule.ts'
 
 /** An nftables table, parsed from the kernel's listing or from a command file. */
 export type NftTable = {

@@ -1,4 +1,4 @@
-import type { FirewallAllowance } from './passes.ts'
+import type { FirewallAllowance } from './allowances.ts'
 
 const COMMENT = 'drover'
 /** The comment in hex, which is how ufw stores it. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { parseIpAddr, type IpLink } from '../parse/ip-addr.ts'
-import { parseIpRoute, type IpRoute } from '../parse/ip-route.ts'
+import { parseIpAddr, type IpLink } from '../parse/linux/ip-addr.ts'
+import { parseIpRoute, type IpRoute } from '../parse/linux/ip-route.ts'
 import { chooseDefaultRoute } from './default-route.ts'
 
 const fixture = (name: string): string =>

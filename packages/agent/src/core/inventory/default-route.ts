@@ -1,6 +1,6 @@
 import type { NetworkSection } from '@drover/protocol'
-import type { IpLink } from '../parse/ip-addr.ts'
-import type { IpRoute } from '../parse/ip-route.ts'
+import type { IpLink } from '../parse/linux/ip-addr.ts'
+import type { IpRoute } from '../parse/linux/ip-route.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
 /** The route that the kernel picks for an external address, according to `ip -j route get`. */

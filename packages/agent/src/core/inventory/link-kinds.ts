@@ -1,5 +1,5 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import type { IpLink } from '../parse/ip-addr.ts'
+import type { IpLink } from '../parse/linux/ip-addr.ts'
 
 const CONTAINER_NAMES =
   /^(?:cni0|flannel[.-].*|cali.*|lxc.*|cilium_.*|kube-.*|nodelocaldns|docker0|docker_gwbridge|br-[0-9a-f]{12}|virbr\d.*|podman\d+)$/

@@ -1,8 +1,8 @@
 import type { NetworkSection } from '@drover/protocol'
-import type { IpLink } from '../parse/ip-addr.ts'
-import type { IpRoute } from '../parse/ip-route.ts'
+import type { IpLink } from '../parse/linux/ip-addr.ts'
+import type { IpRoute } from '../parse/linux/ip-route.ts'
 import { chooseDefaultRoute, type KernelRouteLookup } from './default-route.ts'
-import { withSourceRoute } from './kernel-source.ts'
+import { withSourceRoute } from './source-address.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
 /** The input for the inventory's network section. `physical` names the interfaces that are backed by a device. */

@@ -1,6 +1,6 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import type { ProcRoute } from '../parse/proc-route.ts'
+import type { ProcRoute } from '../parse/linux/proc-route.ts'
 import { findRouteFault } from './fault.ts'
 
 const desired = { services: '10.43.0.0/16', iface: 'eth0' }

@@ -1,4 +1,4 @@
-import type { ProcRoute } from '../parse/proc-route.ts'
+import type { ProcRoute } from '../parse/linux/proc-route.ts'
 import { routeCidr, isDummyDefaultRoute, isDroverServiceRoute, defaultRouteState } from './state.ts'
 import type { DesiredServiceRoute } from './unit.ts'
 

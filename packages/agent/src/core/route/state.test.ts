@@ -1,6 +1,6 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import type { ProcRoute } from '../parse/proc-route.ts'
+import type { ProcRoute } from '../parse/linux/proc-route.ts'
 import { routeCidr, isDroverServiceRoute, defaultRouteState, findConflictingRoute } from './state.ts'
 
 const route = (iface: string, more: Partial<ProcRoute> = {}): ProcRoute => ({

@@ -1,5 +1,5 @@
 import { type HostFacts, FALLBACK_ROUTE } from '@drover/protocol'
-import type { ProcRoute } from '../parse/proc-route.ts'
+import type { ProcRoute } from '../parse/linux/proc-route.ts'
 
 const isDefault = (route: ProcRoute): boolean => route.mask === 0
 

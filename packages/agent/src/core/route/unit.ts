@@ -1,5 +1,5 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import { DROVER_FILE_HEADER } from '../k3s/unit.ts'
+import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 
 /** The service CIDR, and the interface with the node IP that it should be routed through. */
 export type DesiredServiceRoute = { readonly services: string; readonly iface: string }

@@ -1,5 +1,5 @@
 import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
-import { DROVER_FILE_HEADER } from '../k3s/unit.ts'
+import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 
 const TLS = `${K3S_LAYOUT.data}/server/tls`
 

@@ -1,4 +1,4 @@
-import { latestBinaryPath, readInstalledMarker } from '../../host/read/k3s-marks.ts'
+import { latestBinaryPath, readInstalledMarker } from '../../host/read/k3s-markers.ts'
 import type { FactReader } from './reader.ts'
 
 /**

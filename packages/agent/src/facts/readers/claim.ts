@@ -1,4 +1,4 @@
-import { readClaimFile } from '../../host/read/k3s-marks.ts'
+import { readClaimFile } from '../../host/read/k3s-markers.ts'
 import type { FactReader } from './reader.ts'
 
 /** Reads the host's cluster claim, treating a corrupt file as missing. */

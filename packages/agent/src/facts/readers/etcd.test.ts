@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs'
 import { HOST_FACTS } from '@drover/protocol'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
-import { updateHostState } from '@drover/test/kit/fake-host/world.ts'
+import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { expect, it } from 'vitest'
 import { readEtcd } from './etcd.ts'
 

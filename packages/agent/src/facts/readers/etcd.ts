@@ -1,6 +1,6 @@
 import type { EtcdFact } from '@drover/protocol'
-import type { EtcdSpace } from '../../core/parse/etcd-status.ts'
-import { MIB } from '../../core/space.ts'
+import type { EtcdSpace } from '../../core/parse/etcd/status.ts'
+import { MIB } from '../../core/disk-space.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
 

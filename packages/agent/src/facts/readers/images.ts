@@ -1,4 +1,4 @@
-import { readInstalledMarker } from '../../host/read/k3s-marks.ts'
+import { readInstalledMarker } from '../../host/read/k3s-markers.ts'
 import type { FactReader } from './reader.ts'
 
 /** Reads the image archives listed in the marker that the `binary.install` step writes. */

@@ -1,6 +1,6 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/carry-out.ts'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { newAuthority, signLeaf } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '@drover/test/kit/k3s-double/src/pki/keys.ts'
@@ -8,7 +8,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { HostWriter } from '../../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../../host/kube.ts'
 import { absolutePath } from '../../host/path.ts'
-import { startK3sIfNeeded } from '../../steps/pieces/start-once.ts'
+import { startK3sIfNeeded } from '../../steps/k3s/start-k3s.ts'
 import { readLatePods, watchLatePods } from './late-pods.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { MAX_REPORTED_LATE_PODS } from '@drover/protocol'
-import { truncateText } from '../../core/parse/short-text.ts'
-import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-marks.ts'
-import { readLocalPods } from '../../host/read/own-pods.ts'
+import { truncateText } from '../../core/parse/truncate-text.ts'
+import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { readLocalPods } from '../../host/read/local-pods.ts'
 import { readRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { EMPTY_MANIFEST, manifestPath, MANIFESTS_DIR, textDigest, renderManifest } from '@drover/protocol'
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import { watchManifests } from './manifests.ts'

@@ -1,6 +1,6 @@
-import { createPreparedHostFactory } from '@drover/test/contracts/step/models.ts'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
-import { withHostOverrides } from '@drover/test/kit/fake-host/stand-in.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { expect, it } from 'vitest'
 import { readPeers } from './peers.ts'
 

@@ -1,5 +1,5 @@
 import { serializeSchedules } from '@drover/protocol'
-import { readLastRunTimes } from '../../schedule/fired-file.ts'
+import { readLastRunTimes } from '../../schedule/last-run-file.ts'
 import { readSchedules } from '../../schedule/schedule-file.ts'
 import type { FactReader } from './reader.ts'
 

@@ -1,6 +1,6 @@
 import type { FirewallMembers, Ruleset } from '@drover/protocol'
 import type { FirewallState } from '../../core/firewall/state.ts'
-import type { BaseHostReader, BaseHostWriter } from '../parts.ts'
+import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 
 /** A ruleset to put on trial, and how long it applies without a commit. */
 export type StageRequest = { readonly ruleset: Ruleset; readonly windowMs: number }

@@ -1,6 +1,6 @@
 import type { FrontEndName } from '@drover/protocol'
-import type { FirewallAllowance } from '../../core/firewall/passes.ts'
-import type { BaseHostReader, BaseHostWriter } from '../parts.ts'
+import type { FirewallAllowance } from '../../core/firewall/allowances.ts'
+import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 
 /** The rules that a firewall front end is missing or no longer needs, in its own syntax. */
 export type FrontEndDiff = { readonly lacking: readonly string[]; readonly surplus: readonly string[] }

@@ -1,5 +1,5 @@
 import type { HostReader } from '../host.ts'
-import { HOST_PATHS } from './k3s-marks.ts'
+import { HOST_PATHS } from './k3s-markers.ts'
 import { joinPath } from '../path.ts'
 
 export const K3S_SERVER_FOLDER = joinPath(HOST_PATHS.data, 'server')

@@ -1,10 +1,10 @@
 import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
-import { type NodeSettings, parseNodeSettings } from '../../core/k3s/node-settings.ts'
+import { type NodeSettings, parseNodeSettings } from '../../core/k3s/settings/node-settings.ts'
 import {
   type AdoptedConfigDamage,
   findAdoptedConfigDamage,
   mayBeDamagedConfig,
-} from '../../core/k3s/settings/damage.ts'
+} from '../../core/k3s/settings/adopted-config-repair.ts'
 import { parseK3sCommand } from '../../core/k3s/settings/flags.ts'
 import {
   k3sArgumentsOf,

@@ -1,4 +1,4 @@
-import { parseProcSockets } from '../../core/parse/proc-sockets.ts'
+import { parseProcSockets } from '../../core/parse/linux/proc-sockets.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 

@@ -1,5 +1,5 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import { parseProcRoute, type ProcRoute } from '../../core/parse/proc-route.ts'
+import { parseProcRoute, type ProcRoute } from '../../core/parse/linux/proc-route.ts'
 import { parseRouteUnit, type DesiredServiceRoute } from '../../core/route/unit.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'

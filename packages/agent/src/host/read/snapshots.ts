@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { newestFirst, parseSnapshotMeta } from '../../core/snapshots/meta.ts'
 import type { HostReader } from '../host.ts'
-import { HOST_PATHS, readCredentialsMarker } from './k3s-marks.ts'
+import { HOST_PATHS, readCredentialsMarker } from './k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
 

@@ -7,7 +7,7 @@ import {
   SysctlValuesSchema,
 } from '@drover/protocol'
 import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { laterSysctlFiles, findSysctlOverrides, SYSCTL_FOLDERS } from '../../core/sysctl/later-values.ts'
+import { laterSysctlFiles, findSysctlOverrides, SYSCTL_FOLDERS } from '../../core/sysctl/overrides.ts'
 import { parseSysctlFile } from '../../core/sysctl/sysctl-file.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'

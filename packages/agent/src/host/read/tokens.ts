@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
-import { toShortToken, tokenCaHash, type TokenUser } from '../../core/k3s/token.ts'
+import { toShortToken, tokenCaHash, type TokenUser } from '../../core/k3s/install/token.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 

@@ -8,7 +8,7 @@ import {
   serializeVipConfig,
 } from '@drover/protocol'
 import { renderKeepalivedConfig, renderVipUnit, VIP_TOOLS } from '../../core/vip/keepalived.ts'
-import { parseJsonAs } from '../../core/parse/json-as.ts'
+import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { isUnitStopped } from '../units.ts'

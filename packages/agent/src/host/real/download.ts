@@ -13,8 +13,8 @@ import {
   DownloadStatusError,
   parseRetryAfter,
   PermanentDownloadError,
-} from './origin-answer.ts'
-import { connectPinned } from './pinned.ts'
+} from './download-errors.ts'
+import { connectPinned } from './pinned-tls.ts'
 
 const MAX_REDIRECTS = 5
 const MAX_ATTEMPTS = 3

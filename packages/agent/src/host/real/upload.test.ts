@@ -11,7 +11,7 @@ import {
   orderBackupUpload,
   sealBackup,
   snapshotOfBytes,
-} from '@drover/test/kit/coordinator/copy-order.ts'
+} from '@drover/test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { absolutePath } from '../path.ts'
 import { getUploadStatus, uploadFile } from './upload.ts'

@@ -13,7 +13,7 @@ import {
 } from '@drover/protocol'
 import { type BackupEncryptor, freeBytes } from '@drover/protocol/node'
 import type { UploadRequest, UploadTarget } from '../net.ts'
-import { connectPinned } from './pinned.ts'
+import { connectPinned } from './pinned-tls.ts'
 
 /** The number of consecutive attempts allowed without any progress. */
 const MAX_ATTEMPTS_WITHOUT_PROGRESS = 3

@@ -3,8 +3,8 @@ import type { HardwareSection } from '@drover/protocol'
 import { cpu, mem } from 'systeminformation'
 import { readDisks } from '../read-disks.ts'
 import { readMachine } from '../read-machine.ts'
-import { withTimeoutOrNull } from '../in-time.ts'
-import { MIB } from '../../core/space.ts'
+import { withTimeoutOrNull } from '../with-timeout.ts'
+import { MIB } from '../../core/disk-space.ts'
 
 /**
  * Collects CPU, memory, disk, BIOS, system and OS details. Values that time out are left empty, except the

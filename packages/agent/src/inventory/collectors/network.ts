@@ -1,9 +1,9 @@
 import { access, readdir } from 'node:fs/promises'
 import type { NetworkSection } from '@drover/protocol'
 import { buildNetworkSection } from '../../core/inventory/network-section.ts'
-import { parseIpAddr } from '../../core/parse/ip-addr.ts'
-import { parseIpRoute, parseRouteGet } from '../../core/parse/ip-route.ts'
-import { parseVpnPorts } from '../../core/parse/vpn-ports.ts'
+import { parseIpAddr } from '../../core/parse/linux/ip-addr.ts'
+import { parseIpRoute, parseRouteGet } from '../../core/parse/linux/ip-route.ts'
+import { parseVpnPorts } from '../../core/parse/linux/vpn-ports.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { CollectorContext } from '../collector.ts'
 

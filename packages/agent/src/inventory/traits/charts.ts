@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json-as.ts'
+import { parseJsonAs } from '../../core/parse/json.ts'
 import type { CollectorContext } from '../collector.ts'
 
 /** The jobs that k3s uses to install Helm charts, including its bundled ones. */

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { type HostTraits, K3S_LAYOUT } from '@drover/protocol'
 import { gpuVendors, parsePageSizeKb } from '../../core/inventory/gpus.ts'
-import { existingPaths } from '../existing.ts'
+import { existingPaths } from '../existing-paths.ts'
 import { readText } from '../read-text.ts'
 
 const DEVICES = '/sys/bus/pci/devices'

@@ -1,7 +1,10 @@
 import type { HostTraits } from '@drover/protocol'
-import { parseCgroupV1Controllers, parseCgroupV2Controllers } from '../../core/inventory/controllers.ts'
+import {
+  parseCgroupV1Controllers,
+  parseCgroupV2Controllers,
+} from '../../core/inventory/cgroup-controllers.ts'
 import { parseSwapMb } from '../../core/inventory/swap.ts'
-import { existingPaths } from '../existing.ts'
+import { existingPaths } from '../existing-paths.ts'
 import { readText } from '../read-text.ts'
 
 export const readCgroupControllers = async (): Promise<string[] | null> => {

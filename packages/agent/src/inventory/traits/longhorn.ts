@@ -1,5 +1,5 @@
 import type { HostTraits } from '@drover/protocol'
-import { longhornVolumes } from '../../core/k3s/longhorn.ts'
+import { longhornVolumes } from '../../core/k3s/nodes/longhorn.ts'
 import { readLonghorn } from '../../host/read/longhorn.ts'
 import type { CollectorContext } from '../collector.ts'
 

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type HostTraits, K3S_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
-import { findMountOfPath } from '../../core/parse/mount-info.ts'
+import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
 import type { CollectorContext } from '../collector.ts'
 import { nearestExistingPath } from '../read-data-disk.ts'
 import { readText } from '../read-text.ts'

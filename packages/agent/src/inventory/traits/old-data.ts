@@ -1,7 +1,7 @@
 import { readdir, readlink, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
-import { MIB } from '../../core/space.ts'
+import { MIB } from '../../core/disk-space.ts'
 import type { CollectorContext } from '../collector.ts'
 import { readText } from '../read-text.ts'
 

@@ -2,8 +2,8 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json-as.ts'
-import { MIB } from '../../core/space.ts'
+import { parseJsonAs } from '../../core/parse/json.ts'
+import { MIB } from '../../core/disk-space.ts'
 import { readText } from '../read-text.ts'
 
 type RunFolder = NonNullable<HostTraits['run']>

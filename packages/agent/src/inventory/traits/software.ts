@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { hostname } from 'node:os'
 import type { HostTraits } from '@drover/protocol'
 import type { CollectorContext } from '../collector.ts'
-import { existingPaths } from '../existing.ts'
+import { existingPaths } from '../existing-paths.ts'
 import { readText } from '../read-text.ts'
 
 /** The locations of k3s's SELinux policy: the packaged file, and the module store of each distribution family. */

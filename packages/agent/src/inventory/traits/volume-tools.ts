@@ -1,8 +1,8 @@
 import type { HostTraits } from '@drover/protocol'
-import { MIB } from '../../core/space.ts'
+import { MIB } from '../../core/disk-space.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { CollectorContext } from '../collector.ts'
-import { existingPaths } from '../existing.ts'
+import { existingPaths } from '../existing-paths.ts'
 
 const NFS_MOUNT_HELPERS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
 

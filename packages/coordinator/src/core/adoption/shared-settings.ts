@@ -1,10 +1,10 @@
 import { type ClusterSpec, ClusterSpecSchema, type ConfigValue } from '@drover/protocol'
 import { checkLabels } from '../spec/checks/labels.ts'
 import { checkOptions } from '../spec/checks/options.ts'
-import type { K3sOption } from '../spec/option.ts'
-import { findOption, appliesToRole } from '../spec/options.ts'
+import type { K3sOption } from '../spec/options/option.ts'
+import { findOption, appliesToRole } from '../spec/options/options.ts'
 import { canonicalFlagValues } from './effective-settings.ts'
-import type { AdoptableHost } from './found-host.ts'
+import type { AdoptableHost } from './adoptable-host.ts'
 
 type LabelsAndTaints = { readonly labels?: Record<string, string>; readonly taints?: readonly object[] }
 type Options = Readonly<Record<string, ConfigValue>>

@@ -1,7 +1,7 @@
 import type { ExistingK3s } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from '../spec/parse-spec.ts'
-import type { AdoptableHost } from './found-host.ts'
+import { parseSpec } from '../spec/parse/parse-spec.ts'
+import type { AdoptableHost } from './adoptable-host.ts'
 import { type AdoptedSpecOptions, writeAdoptedSpec } from './write-spec.ts'
 
 const SHA = 'a'.repeat(64)

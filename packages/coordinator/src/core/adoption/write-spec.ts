@@ -2,7 +2,7 @@ import { type ExistingK3s, mergeCidrs } from '@drover/protocol'
 import { Document, isMap, isScalar, visit } from 'yaml'
 import { isUsableSan } from '../spec/checks/names.ts'
 import { defaultCidrFlags } from './effective-settings.ts'
-import type { AdoptableHost } from './found-host.ts'
+import type { AdoptableHost } from './adoptable-host.ts'
 import { findSharedSettings } from './shared-settings.ts'
 import { snapshotFields } from './snapshot-settings.ts'
 

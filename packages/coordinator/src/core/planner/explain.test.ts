@@ -1,8 +1,8 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
 import { explainRound, formatExplanation } from './explain.ts'
-import { planRound } from './plan-cluster.ts'
+import { planRound } from './plan-round.ts'
 
 describe('explainRound', () => {
   it('returns a message code and a line of text for each action, wait and finding', () => {

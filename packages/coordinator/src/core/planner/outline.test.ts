@@ -1,9 +1,9 @@
 import { type ClusterSpec, formatMessage, type Request } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { buildPlan } from '../loop/forecast.ts'
+import { buildPlan } from '../reconciler/build-plan.ts'
 import { outlinePlan } from './outline.ts'
 
 const hosts = ['one', 'two', 'three'].map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at)}` }))

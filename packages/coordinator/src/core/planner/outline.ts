@@ -10,8 +10,8 @@ import {
   createMessage,
   toleratedFailures,
 } from '@drover/protocol'
-import { pluralize, formatList } from '@drover/protocol/say'
-import { ROTATION_KINDS } from './rotations/index.ts'
+import { pluralize, formatList } from '@drover/protocol/summary'
+import { ROTATION_KINDS } from './rotation/index.ts'
 
 /** A summary of what a plan changes. `isFatal` means that the plan can't be approved. */
 export type PlanChange = Pick<PlanOutline, 'does' | 'before' | 'after' | 'steps' | 'right' | 'isFinal'> & {

@@ -8,9 +8,9 @@ import {
   type RequestOf,
   REQUESTS,
 } from '@drover/protocol'
-import { hasDroverFirewall, hasClusterFiles } from './servers/left-on-host.ts'
-import { membersOf, type Member, firstServerOf } from './servers/members.ts'
-import { hostsSkippedByRestore } from './servers/older-servers.ts'
+import { hasDroverFirewall, hasClusterFiles } from './cluster-state/left-on-host.ts'
+import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
+import { hostsSkippedByRestore } from './restore/old-members.ts'
 
 /** Returns a type guard for requests of one kind. */
 export const isRequestOfKind =

@@ -6,15 +6,15 @@ import {
   type NotificationChannelResponse,
   REQUESTS,
 } from '@drover/protocol'
-import type { Summary } from '@drover/protocol/say'
-import type { TrackedAlert } from '../../core/notify/notices.ts'
+import type { Summary } from '@drover/protocol/summary'
+import type { TrackedAlert } from '../../core/notify/alerts.ts'
 import {
   AnyObjectSchema,
   storedMapSchema,
   StoredMessageSchema,
   storedObjectSchema,
   StringListSchema,
-} from './object-of.ts'
+} from './schema-helpers.ts'
 import {
   STORED_ATTEMPTS,
   STORED_RESOLVED_CONFIG,
@@ -24,7 +24,7 @@ import {
   STORED_SPEC,
 } from './plan-schemas.ts'
 import type { JsonDocument } from './read-json.ts'
-import { lenientSchemaOf } from './shape-of.ts'
+import { lenientSchemaOf } from './lenient-schema.ts'
 
 const [text, number] = [z.string(), z.number()]
 const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]

@@ -20,8 +20,8 @@ import {
   StoredMessageSchema,
   storedObjectSchema,
   StringListSchema,
-} from './object-of.ts'
-import { lenientSchemaOf } from './shape-of.ts'
+} from './schema-helpers.ts'
+import { lenientSchemaOf } from './lenient-schema.ts'
 
 const [text, number] = [z.string(), z.number()]
 const role = z.enum(['server', 'agent'])

@@ -1,4 +1,4 @@
-import { type JsonFields, isObject } from './object-of.ts'
+import { type JsonFields, isObject } from './schema-helpers.ts'
 
 /** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
 export const JSON_VERSION = 2

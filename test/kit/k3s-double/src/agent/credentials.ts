@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText, writeAtomically } from '../files.ts'
-import { pause, type StandInContext } from '../world.ts'
+import { pause, type StandInContext } from '../context.ts'
 import { type ServerAccess, type ClientResponse, statusMessageOf, sendRequest } from './client.ts'
 
 /** Returns the host's node password, generating it on first use. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { writeAtomically } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** How long a server may take to accept before the next one is tried. */
 const CONNECT_MS = 2000

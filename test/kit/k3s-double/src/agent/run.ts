@@ -11,7 +11,7 @@ import { hasStaticPod, prepareNode, startPod, unpackRelease } from '../kubelet/s
 import { FatalError } from '../log.ts'
 import { PACKAGED_ADD_ONS } from '../server/supervisor.ts'
 import { waitForTokenFiles } from '../token-files.ts'
-import { longVersion, pause, type StandInContext } from '../world.ts'
+import { longVersion, pause, type StandInContext } from '../context.ts'
 import { type ServerAccess, sendRequest } from './client.ts'
 import { readKubeletCertificate, waitForCredentials } from './credentials.ts'
 import { type LoadBalancer, startLoadBalancer } from './load-balancer.ts'

@@ -8,7 +8,7 @@ import { notifyReady } from '../notify.ts'
 import { DATA_DIR, makePaths } from '../paths.ts'
 import { runServer } from '../server/run.ts'
 import { readSettings } from '../settings.ts'
-import { createStandInContext, type StandInContext } from '../world.ts'
+import { createStandInContext, type StandInContext } from '../context.ts'
 
 /** The version, arguments, environment and log sink that the process was started with. */
 export type Invocation = {

@@ -1,10 +1,10 @@
 import { createCipheriv, createDecipheriv, createHash, pbkdf2Sync, randomBytes } from 'node:crypto'
 import { existsSync, rmSync, statSync, utimesSync } from 'node:fs'
-import { bootstrapFailedMessage, K3S_ETCD_LOG } from '../../../etcd-model/k3s-says.ts'
+import { bootstrapFailedMessage, K3S_ETCD_LOG } from '../../../etcd-model/k3s-log-messages.ts'
 import { readText, writeAtomically } from '../files.ts'
 import { FatalError } from '../log.ts'
 import { CA_FILES } from '../pki/cluster-pki.ts'
-import { pause, type StandInContext } from '../world.ts'
+import { pause, type StandInContext } from '../context.ts'
 import type { Datastore, DatastoreEntry } from './datastore.ts'
 
 const LOCK_ATTEMPTS = 5

@@ -1,5 +1,5 @@
 import { existsSync, renameSync } from 'node:fs'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 import type { Datastore } from './datastore.ts'
 import { openSqlite } from './sqlite.ts'
 

@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:https'
 import { isJson, type Json } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** An error that etcd returned, as opposed to a transport failure. */
 export class EtcdApiError extends Error {

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import type { K3sOptions } from '../config/options.ts'
 import { makePaths } from '../paths.ts'
-import { createStandInContext } from '../world.ts'
+import { createStandInContext } from '../context.ts'
 import { readSettings } from '../settings.ts'
 import { etcdArguments, ensureMemberName, writeEtcdConfig } from './config.ts'
 

@@ -5,7 +5,7 @@ import { clientUrl, memberName, peerUrl, withPort } from '../../../etcd-model/me
 import type { K3sOptions } from '../config/options.ts'
 import { readText, writeAtomically } from '../files.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /**
  * How an etcd member starts: its initial cluster (`name=url`, including itself) and whether that cluster

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** A running etcd; `ended` resolves with its exit code, or null after a signal. */
 export type EtcdProcess = { readonly ended: Promise<number | null>; readonly stop: () => Promise<void> }

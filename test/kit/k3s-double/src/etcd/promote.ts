@@ -1,4 +1,4 @@
-import { pause } from '../world.ts'
+import { pause } from '../context.ts'
 import { listMembers } from './members.ts'
 import type { EtcdServer } from './server.ts'
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 import { etcdFolder } from './config.ts'
 
 /** A key and value as stored in an etcd member's database file. */

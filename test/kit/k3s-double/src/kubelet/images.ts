@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** Logs an import of every archive in the images directory, as containerd would. Nothing is unpacked. */
 export function importImages(context: StandInContext): void {

@@ -1,7 +1,7 @@
 import { parseObject } from '../api/kube-object.ts'
 import { type ServerAccess, type ClientResponse, sendRequest } from '../agent/client.ts'
 import { ExitError } from '../log.ts'
-import { pause } from '../world.ts'
+import { pause } from '../context.ts'
 import { kernelDefaultErrors, refusedLabels } from './kernel.ts'
 import { buildNode, type LocalNode, nodeStatus, nodeUpdate } from './node-object.ts'
 

@@ -3,7 +3,7 @@ import { cpus, release, totalmem } from 'node:os'
 import { isJson, type Json, type KubeObject, objectAt, objectListAt } from '../api/kube-object.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { readText } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** The data from which the kubelet builds its Node object. */
 export type LocalNode = {

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { readText, writeAtomically } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 import { type Authority, type Leaf, newAuthority, readAuthority, signLeaf } from './certificates.ts'
 import { newKey, readKey } from './keys.ts'
 

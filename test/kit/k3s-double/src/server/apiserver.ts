@@ -11,7 +11,7 @@ import {
 import { parseTarget, RESOURCES, type ApiTarget } from '../api/resources.ts'
 import { objectAt } from '../api/kube-object.ts'
 import { removeMember } from '../etcd/removal.ts'
-import { K3S_COMMIT } from '../world.ts'
+import { K3S_COMMIT } from '../context.ts'
 import { type Identity, inGroup } from './identity.ts'
 import { apiTarget, type ServerState } from './state.ts'
 

@@ -1,9 +1,9 @@
-import { bootstrapFailedMessage } from '../../../etcd-model/k3s-says.ts'
+import { bootstrapFailedMessage } from '../../../etcd-model/k3s-log-messages.ts'
 import { type ServerAccess, sendRequest } from '../agent/client.ts'
 import { parseObjectText } from '../api/kube-object.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { FatalError } from '../log.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /**
  * The options that must match on all servers, with their name in `/v1-k3s/config`, their flag and their

@@ -3,7 +3,7 @@ import type { K3sOptions } from '../config/options.ts'
 import { readText, writeAtomically } from '../files.ts'
 import { withPort } from '../../../etcd-model/member.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 

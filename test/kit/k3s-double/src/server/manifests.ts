@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
 import { type KubeObject, parseObject, objectAt, stringOr } from '../api/kube-object.ts'
 import { RESOURCES, type ApiTarget } from '../api/resources.ts'
-import { pause } from '../world.ts'
+import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
 
 const OWNER = 'objectset.rio.cattle.io/owner-name'

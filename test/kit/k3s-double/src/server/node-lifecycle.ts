@@ -1,6 +1,6 @@
 import { isJson, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
 import { isNodeReady, nodeNameOf } from '../kubelet/node-object.ts'
-import { pause } from '../world.ts'
+import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable'

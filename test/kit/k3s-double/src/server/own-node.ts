@@ -7,7 +7,7 @@ import { importImages } from '../kubelet/images.ts'
 import { startKubelet } from '../kubelet/kubelet.ts'
 import { openNodePorts, openDummyPorts } from '../kubelet/ports.ts'
 import { hasStaticPod, prepareNode, startPod } from '../kubelet/side-effects.ts'
-import { pause } from '../world.ts'
+import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
 import { PACKAGED_ADD_ONS } from './supervisor.ts'
 

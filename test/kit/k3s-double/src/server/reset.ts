@@ -5,7 +5,7 @@ import {
   K3S_ETCD_LOG,
   missingSnapshotMessage,
   missingTokenMessage,
-} from '../../../etcd-model/k3s-says.ts'
+} from '../../../etcd-model/k3s-log-messages.ts'
 import { peerUrl } from '../../../etcd-model/member.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { reconcileBootstrap } from '../datastore/bootstrap.ts'
@@ -17,8 +17,8 @@ import { verifySnapshot, type StoredEntry, readStoredEntries } from '../etcd/sto
 import { writeAtomically } from '../files.ts'
 import { ExitError, FatalError } from '../log.ts'
 import { ensurePki } from '../pki/cluster-pki.ts'
-import { longVersion } from '../world.ts'
-import type { BootstrapInput } from './begin.ts'
+import { longVersion } from '../context.ts'
+import type { BootstrapInput } from './bootstrap-server.ts'
 
 const ALREADY_RESET_MESSAGE =
   'Managed etcd cluster membership was previously reset, please remove the cluster-reset flag and start k3s normally. If you need to perform another cluster reset, you must first manually delete the file at '

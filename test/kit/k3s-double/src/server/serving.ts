@@ -2,7 +2,7 @@ import { signLeaf } from '../pki/certificates.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
 import { newKey } from '../pki/keys.ts'
 import { writeAtomically } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 const FIXED = [
   '10.43.0.1',

@@ -2,7 +2,7 @@ import { chmodSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import type { Datastore } from '../datastore/datastore.ts'
 import { openSqlite } from '../datastore/sqlite.ts'
-import { pause, type StandInContext } from '../world.ts'
+import { pause, type StandInContext } from '../context.ts'
 
 /**
  * Opens `state.db` and the kine socket. If the file is corrupt, logs an error and retries every second until

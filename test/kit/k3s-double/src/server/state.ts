@@ -4,7 +4,7 @@ import type { K3sOptions } from '../config/options.ts'
 import type { Datastore } from '../datastore/datastore.ts'
 import type { EtcdServer } from '../etcd/server.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /** The state of a running server, as route handlers use it. */
 export type ServerState = {

@@ -3,7 +3,7 @@ import { lstatSync, rmSync } from 'node:fs'
 import { caHashOf, formatToken, parseToken, tokenFrom } from '../config/token.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { replaceSymlink, readText, writeAtomically } from '../files.ts'
-import type { StandInContext } from '../world.ts'
+import type { StandInContext } from '../context.ts'
 
 /**
  * A server's token secrets. `given` is true if the server token came from the configuration or an earlier

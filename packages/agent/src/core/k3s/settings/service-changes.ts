@@ -1,6 +1,6 @@
 import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
-import { stripK3sFlagVariables } from '../adopted-env.ts'
-import { renderK3sUnit } from '../unit.ts'
+import { stripK3sFlagVariables } from './adopted-env.ts'
+import { renderK3sUnit } from '../install/unit.ts'
 import { FLAG_VARIABLES } from './flag-table.ts'
 import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
 

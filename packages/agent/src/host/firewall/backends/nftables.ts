@@ -20,12 +20,12 @@ import { generationIdOf } from '../../../core/firewall/generation.ts'
 import { type NftCommand, renderNftTransaction } from '../../../core/firewall/nft.ts'
 import { type FirewallState, NO_TABLE, firewallStateOf } from '../../../core/firewall/state.ts'
 import { parseNftTable } from '../../../core/firewall/table.ts'
-import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { absolutePath } from '../../path.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
-import { FIREWALL_PATHS } from '../at.ts'
+import { FIREWALL_PATHS } from '../paths.ts'
 import type { FirewallBackend, StageRequest } from '../backend.ts'
-import { armRollbackTimer, disarmRollbackTimer } from '../dead-man.ts'
+import { armRollbackTimer, disarmRollbackTimer } from '../rollback-timer.ts'
 
 const LIST = ['-j', 'list', 'table', ...FIREWALL_LAYOUT.table.split(' ')] as const
 

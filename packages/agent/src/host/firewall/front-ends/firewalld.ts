@@ -4,7 +4,7 @@ import {
   FIREWALLD_POLICIES,
   type FirewalldPolicy,
 } from '../../../core/firewall/firewalld-rules.ts'
-import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
 import { type FirewallFrontEnd, listDifference } from '../front-end.ts'

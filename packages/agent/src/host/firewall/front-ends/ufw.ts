@@ -1,6 +1,6 @@
 import { parseUfwRules, ufwArguments, ufwRulesOf } from '../../../core/firewall/ufw-rules.ts'
-import { isUfwEnabled } from '../../../core/firewall/who-is-in-charge.ts'
-import type { BaseHostReader, BaseHostWriter } from '../../parts.ts'
+import { isUfwEnabled } from '../../../core/firewall/other-firewalls.ts'
+import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
 import { type FirewallFrontEnd, listDifference } from '../front-end.ts'

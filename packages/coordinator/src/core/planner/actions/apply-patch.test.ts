@@ -1,7 +1,7 @@
-import { deepFreeze } from '@drover/test/kit/builders/freeze.ts'
+import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildView } from '@drover/test/kit/builders/plan-input.ts'
+import { buildView } from '@drover/test/kit/builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
 import { applyPatch, effectOf } from './apply-patch.ts'
 

@@ -1,11 +1,11 @@
 import { type Action, type PlannerInput, type Message, createMessage } from '@drover/protocol'
 import { makeAction } from './action.ts'
-import { isOnEtcd } from '../servers/datastore.ts'
-import { isSkippableOfflineAgent } from '../servers/away.ts'
-import { certificateRotation, desiredCertificateGeneration } from '../rotations/certificates.ts'
-import { startedServers } from '../servers/in-turn.ts'
-import { joinUrl } from './host-config.ts'
-import type { Member } from '../servers/members.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { certificateRotation, desiredCertificateGeneration } from '../rotation/certificates.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
+import { joinUrl } from '../host-setup/host-config.ts'
+import type { Member } from '../cluster-state/members.ts'
 
 const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {
   const { seed } = input.settled

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import { stringify } from 'yaml'
 import { createTextCache, type TextCache } from '../../spec/text-cache.ts'
-import type { AddonFile } from './part.ts'
+import type { AddonFile } from './addon-file.ts'
 
 const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

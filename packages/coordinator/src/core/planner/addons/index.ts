@@ -5,13 +5,13 @@ import {
   textDigest,
   renderManifest,
 } from '@drover/protocol'
-import { approvedManifest } from '../../spec/manifest-summary.ts'
+import { approvedManifest } from '../../spec/manifests/manifest-summary.ts'
 import { renderCertManager } from './cert-manager.ts'
 import { renderLonghorn } from './longhorn.ts'
-import { renderKubeVip } from './kube-vip.ts'
+import { renderKubeVip } from '../vip/kube-vip.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
-import type { ApprovedConfig, AddonFile, AddonRenderer } from './part.ts'
+import type { ApprovedConfig, AddonFile, AddonRenderer } from './addon-file.ts'
 import { renderTraefik } from './traefik.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { ADDON_CHARTS } from '@drover/protocol'
-import { disabledComponentsOf } from '../../spec/options.ts'
+import { disabledComponentsOf } from '../../spec/options/options.ts'
 import { helmChartFile } from './chart.ts'
-import type { AddonRenderer } from './part.ts'
+import type { AddonRenderer } from './addon-file.ts'
 
 /**
  * The replica count never exceeds the number of schedulable hosts, and more than three are rarely worth the

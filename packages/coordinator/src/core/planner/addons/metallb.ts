@@ -1,6 +1,6 @@
 import { ADDON_CHARTS } from '@drover/protocol'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
-import type { AddonRenderer } from './part.ts'
+import type { AddonRenderer } from './addon-file.ts'
 
 const NAMESPACE = ADDON_CHARTS.metallb.space
 

@@ -1,7 +1,7 @@
 import { k3sAddonName, ADDON_CHARTS } from '@drover/protocol'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
-import { grafanaDashboardOf, prometheusRulesOf } from './cluster-board.ts'
-import type { AddonRenderer } from './part.ts'
+import { grafanaDashboardOf, prometheusRulesOf } from './grafana-dashboard.ts'
+import type { AddonRenderer } from './addon-file.ts'
 
 const VOLUME = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } } }
 

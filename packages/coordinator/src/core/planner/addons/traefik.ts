@@ -1,8 +1,8 @@
 import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
-import { disabledComponentsOf } from '../../spec/options.ts'
+import { disabledComponentsOf } from '../../spec/options/options.ts'
 import { portOpeningsOf } from '../firewall/openings.ts'
 import { helmChartFile } from './chart.ts'
-import type { AddonRenderer } from './part.ts'
+import type { AddonRenderer } from './addon-file.ts'
 
 /** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */
 const hasLoadBalancer = (spec: ClusterSpec): boolean => {

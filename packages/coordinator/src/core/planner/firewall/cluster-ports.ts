@@ -8,8 +8,8 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { knownAddon } from '../../spec/known-addons.ts'
-import { k3sOptionsFor } from '../../spec/options.ts'
-import { podNetworkOf } from '../../spec/overlay.ts'
+import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { podNetworkOf } from '../../spec/pod-network.ts'
 
 /** Ports that the firewall allows, with their purpose. */
 export type PortOpening = AllowRule & { readonly why: Message }

@@ -7,12 +7,12 @@ import {
   quorumOf,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../findings/finding.ts'
+import { finding } from '../preflight/finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
-import { type Member, membersOf } from '../servers/members.ts'
-import { membershipOf } from '../servers/membership.ts'
-import { checkRestoreInvariants } from './older-members.ts'
-import { hostNameOf } from '../servers/name-of.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { membershipOf } from '../cluster-state/membership.ts'
+import { checkRestoreInvariants } from './restore.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Returns the servers that are etcd members or are joining. */
 const membersIn = (input: PlannerInput): readonly Member[] =>

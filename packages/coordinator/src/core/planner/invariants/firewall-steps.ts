@@ -6,8 +6,8 @@ import {
   type PlannerInput,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../findings/finding.ts'
-import { hostNameOf } from '../servers/name-of.ts'
+import { finding } from '../preflight/finding.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Firewall rules are committed only after a probe from outside has succeeded. */
 const checkCommitsProbed = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>

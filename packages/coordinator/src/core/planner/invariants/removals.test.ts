@@ -2,11 +2,11 @@ import { type Action, type HostId, NameSchema, type PlannerInput, formatMessage 
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
-import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { makeAction } from '../actions/action.ts'
-import { checkInvariants } from './check-plan.ts'
+import { checkInvariants } from './check-invariants.ts'
 
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]

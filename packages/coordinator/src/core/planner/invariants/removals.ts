@@ -7,10 +7,10 @@ import {
   quorumOf,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../findings/finding.ts'
+import { finding } from '../preflight/finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
-import { membersOf } from '../servers/members.ts'
-import { hostNameOf } from '../servers/name-of.ts'
+import { membersOf } from '../cluster-state/members.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
 const removedBy = ({ kind, host, params }: Action): HostId | null => {

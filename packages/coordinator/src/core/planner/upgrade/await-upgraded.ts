@@ -1,9 +1,9 @@
 import { type PlannerInput, createMessage, type Wait } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../servers/api-up.ts'
-import { isSkippableOfflineAgent } from '../servers/away.ts'
-import { type Member, firstServerOf, remainingMembersOf } from '../servers/members.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitApi, waitOrder } from '../waits/wait.ts'
-import { hasStartOrder } from '../servers/under-way.ts'
+import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
 export const isUpgraded = ({ spec }: PlannerInput, { own: { k3s } }: Member): boolean =>

@@ -1,8 +1,8 @@
 import type { PlannerInput } from '@drover/protocol'
-import { type Member, remainingMembersOf } from '../servers/members.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { isUpgraded } from './await-upgraded.ts'
 import { hasPendingVersionChange } from './is-upgrade.ts'
-import { drainOrderOf, hasStartOrder } from '../servers/under-way.ts'
+import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** The default is a tenth of the agents, and at least one, so that most of the cluster keeps working. */
 const batchSizeOf = ({ spec: { upgrade } }: PlannerInput, agents: number): number => {

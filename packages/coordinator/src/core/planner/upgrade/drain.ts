@@ -1,11 +1,11 @@
 import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { forceDrainParams } from '../actions/force-of.ts'
-import { startedServers } from '../servers/in-turn.ts'
-import { isReachable } from '../servers/facts.ts'
-import { isLeaving, type Member, remainingMembersOf } from '../servers/members.ts'
+import { forceDrainParams } from '../actions/force-drain.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasPendingVersionChange } from './is-upgrade.ts'
-import { drainOrderOf } from '../servers/under-way.ts'
+import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 
 /**
  * Picks the server that runs kubectl: the first server or another one, and the host itself only as a last

@@ -1,6 +1,6 @@
 import { type PlannerInput, quorumOf, createMessage, type Wait } from '@drover/protocol'
-import { startedServers } from '../servers/in-turn.ts'
-import type { Member } from '../servers/members.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
+import type { Member } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS } from './wait.ts'
 
 /** The members that aren't voting, and the code of the message that explains the wait. */

@@ -1,10 +1,10 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildPlannerInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { type OpenOrder, formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { buildPlan } from '../../loop/forecast.ts'
-import { planRound } from '../plan-cluster.ts'
+import { buildPlan } from '../../reconciler/build-plan.ts'
+import { planRound } from '../plan-round.ts'
 import { expiredWaits, waitOrder } from './wait.ts'
 
 describe('waits', () => {

@@ -11,8 +11,8 @@ import {
   type ViewPatch,
   type Wait,
 } from '@drover/protocol'
-import { hasFreshReport } from '../servers/facts.ts'
-import type { Member } from '../servers/members.ts'
+import { hasFreshReport } from '../cluster-state/freshness.ts'
+import type { Member } from '../cluster-state/members.ts'
 import { stepDefinitionOf } from '../actions/step-of.ts'
 
 const minutes = (count: number): Ms => count * 60_000

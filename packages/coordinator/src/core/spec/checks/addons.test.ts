@@ -1,7 +1,7 @@
-import { specErrorsOf, VALID_SPEC } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, VALID_SPEC } from '@drover/test/kit/builders/spec-errors.ts'
 import { expect, it } from 'vitest'
-import { parseManifestObjects } from '../manifest-objects.ts'
-import { parseSpec } from '../parse-spec.ts'
+import { parseManifestObjects } from '../manifests/manifest-objects.ts'
+import { parseSpec } from '../parse/parse-spec.ts'
 
 const POD = '{ apiVersion: v1, kind: Pod, metadata: { name: web } }'
 const withAddons = (...addons: readonly string[]): string =>

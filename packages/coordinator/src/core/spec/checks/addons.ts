@@ -1,8 +1,8 @@
 import { type AddonSpec, type ClusterSpec, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
 import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
-import { checkedManifest } from '../manifest-summary.ts'
-import { parseAddressPool } from '../pool.ts'
+import { checkedManifest } from '../manifests/manifest-summary.ts'
+import { parseAddressPool } from '../address-pool.ts'
 
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from '../parse-spec.ts'
+import { parseSpec } from '../parse/parse-spec.ts'
 
 const faults = (firewall: string, more = ''): readonly string[] =>
   parseSpec(

@@ -5,9 +5,9 @@ import {
   cidrStringsOverlap,
   parseCidr,
 } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
-import { k3sOptionsFor } from '../options.ts'
-import { flannelBackendPath, podNetworkOf } from '../overlay.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
+import { k3sOptionsFor } from '../options/options.ts'
+import { flannelBackendPath, podNetworkOf } from '../pod-network.ts'
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
 

@@ -1,4 +1,4 @@
-import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-errors.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('host selection in a spec', () => {

@@ -1,5 +1,5 @@
 import { type ClusterSpec, desiredServerCount } from '@drover/protocol'
-import type { SpecPath, SpecIssue } from '../fault.ts'
+import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
 
 const duplicates = (names: readonly string[], path: SpecPath): readonly SpecIssue[] =>
   names.flatMap((name, index) =>

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@drover/protocol'
-import type { SpecPath, SpecIssue } from '../fault.ts'
+import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
 
 /** Of the reserved prefixes the kubelet may set only these on its own Node (NodeRestriction). */
 const ALLOWED =

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@drover/protocol'
 import { cidrStringsOverlap, parseAddress } from '@drover/protocol'
-import type { SpecPath, SpecIssue } from '../fault.ts'
+import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
 
 const UNROUTABLE_RANGES: readonly string[] = [
   '127.0.0.0/8',

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@drover/protocol'
 import { type Cidr, cidrStringsOverlap, parseCidr, suggestNetworkRanges } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
 
 const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
   ['0.0.0.0/8', "isn't a network that hosts can use"],

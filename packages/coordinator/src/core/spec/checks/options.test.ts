@@ -1,6 +1,6 @@
-import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-faults.ts'
+import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-errors.ts'
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from '../parse-spec.ts'
+import { parseSpec } from '../parse/parse-spec.ts'
 
 describe('options', () => {
   const options = (text: string): string => validSpecReplacing('options: { disable: [traefik] }', text)

@@ -1,17 +1,17 @@
 import type { ClusterSpec, ConfigValue } from '@drover/protocol'
 import { cidrStringsOverlap, parseAddress } from '@drover/protocol'
-import type { SpecPath, SpecIssue } from '../fault.ts'
-import type { K3sOption } from '../option.ts'
-import { lockedGateError } from '../feature-gates.ts'
-import { suggestOptionLine } from '../option-line.ts'
+import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
+import type { K3sOption } from '../options/option.ts'
+import { lockedGateError } from '../options/feature-gates.ts'
+import { suggestOptionLine } from '../options/suggest-option.ts'
 import {
   findOption,
   appliesToRole,
   isNewerThanKnown,
   NEWEST_KNOWN_K3S_MINOR,
   optionTable,
-} from '../options.ts'
-import { forbiddenOptionReason } from '../owned-options.ts'
+} from '../options/options.ts'
+import { forbiddenOptionReason } from '../options/managed-options.ts'
 
 const FIELDS = ['options', 'serverOptions', 'agentOptions'] as const
 type Field = (typeof FIELDS)[number]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from '../parse-spec.ts'
+import { parseSpec } from '../parse/parse-spec.ts'
 
 const faultsOf = (snapshots: string): readonly string[] =>
   parseSpec(`cluster: prod\nk3s: { version: v1.36.2+k3s1 }\nservers: {}\n${snapshots}\n`).faults.map(

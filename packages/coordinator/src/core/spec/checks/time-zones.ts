@@ -1,5 +1,5 @@
 import { type ClusterSpec, wallClockOf } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
 
 /** Rejects unknown time zones in the snapshot schedule and the maintenance window. */
 export const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly SpecIssue[] =>

@@ -1,6 +1,6 @@
 import { compareVersions } from '@drover/protocol'
 import type { ClusterSpec } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
 
 /** The oldest k3s version that Drover's option table covers. */
 const MIN_K3S_VERSION = 'v1.32.4+k3s1'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseSpec } from '../parse-spec.ts'
+import { parseSpec } from '../parse/parse-spec.ts'
 
 const read = (vip: string, more = '') =>
   parseSpec(`cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [one] }\nvip: ${vip}\n${more}`)

@@ -1,5 +1,5 @@
 import { type ClusterSpec, cidrContains, cidrStringsOverlap, parseCidr, VIP_SETTINGS } from '@drover/protocol'
-import type { SpecIssue } from '../fault.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
 import { unroutableReason } from './names.ts'
 
 const vipError = ({ network }: ClusterSpec, address: string): string | null => {

@@ -6,7 +6,7 @@ import {
   type ReleaseSources,
   type UpstreamLookup,
 } from './choose-release.ts'
-import type { VersionAliasQuery } from './release-asked.ts'
+import type { VersionAliasQuery } from './version-alias.ts'
 
 const URL = 'https://update.example/stable'
 const unreachable: UpstreamLookup = { url: URL, version: null, failure: 'no answer within 3 s' }

@@ -1,5 +1,5 @@
 import { compareVersions, type Finding, type Message, createMessage } from '@drover/protocol'
-import type { VersionAliasQuery } from './release-asked.ts'
+import type { VersionAliasQuery } from './version-alias.ts'
 
 /** The release that a version alias resolves to, with the note for the plan. */
 export type FoundRelease = { readonly word: string; readonly version: string; readonly note: Finding }

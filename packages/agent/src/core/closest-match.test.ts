@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { findClosestMatch } from './closest-match.ts'
+
+it.each([
+  ['ulrs', 'urls'],
+  ['url', 'urls'],
+  ['Key', 'key'],
+  ['pinn', 'pin'],
+  ['certificate', null],
+  ['', null],
+])('for the typo %j suggests %j', (word, expected) => {
+  expect(findClosestMatch(word, ['urls', 'pin', 'key', 'releaseBase'])).toBe(expected)
+})

@@ -1,0 +1,49 @@
+import { canonicalRuleset, type PortOrRange, type Ruleset, type FirewallSource } from '@drover/protocol'
+import { aggregateCidrs } from './aggregate-cidrs.ts'
+
+/** Traffic that a firewall front end (ufw or firewalld) must allow, so that only Drover's own rules filter it. */
+export type FirewallAllowance = { readonly from: string } & (
+  | { readonly kind: 'tcp' | 'udp'; readonly ports: readonly PortOrRange[] }
+  | { readonly kind: 'vrrp' }
+  /** Traffic from pods to their host, and traffic forwarded to and from pods. */
+  | { readonly kind: 'pods' }
+)
+
+/**
+ * A firewall front end takes about 250 ms per rule. Above this many sources it gets aggregated networks, and
+ * only Drover's table lists the individual addresses.
+ */
+const MAX_SOURCES = 12
+
+/** Cached because the agent needs the result every few seconds, usually for the same ruleset. */
+const CACHE = new WeakMap<Ruleset, readonly FirewallAllowance[]>()
+
+const buildAllowances = ({
+  admit,
+  admins,
+  nodes,
+  servers,
+  overlay,
+  vrrp,
+}: Ruleset): readonly FirewallAllowance[] => {
+  const sources: Readonly<Record<FirewallSource, readonly string[]>> = {
+    anyone: ['0.0.0.0/0', '::/0'],
+    admins: aggregateCidrs(admins, MAX_SOURCES),
+    nodes: aggregateCidrs(nodes, MAX_SOURCES),
+    servers: aggregateCidrs(servers, MAX_SOURCES),
+  }
+  return [
+    ...admit.flatMap(({ from: who, proto, ports }) =>
+      sources[who].map((from) => ({ kind: proto, from, ports })),
+    ),
+    ...(vrrp === true ? sources.servers.map((from) => ({ kind: 'vrrp' as const, from })) : []),
+    ...overlay.map((from) => ({ kind: 'pods' as const, from })),
+  ]
+}
+
+/** Returns the traffic that ufw or firewalld must allow for a ruleset to work. */
+export const firewallAllowancesOf = (ruleset: Ruleset): readonly FirewallAllowance[] => {
+  const allowances = CACHE.get(ruleset) ?? buildAllowances(canonicalRuleset(ruleset))
+  CACHE.set(ruleset, allowances)
+  return allowances
+}

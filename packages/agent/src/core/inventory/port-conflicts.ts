@@ -1,0 +1,37 @@
+import type { ListeningSocket } from '../parse/linux/proc-sockets.ts'
+
+/** Traefik's default ports, which ServiceLB binds on every host. */
+const INGRESS_PORTS = [80, 443]
+
+/**
+ * Ports that a k3s server or agent opens with flannel's VXLAN, per the k3s requirements page, plus its
+ * components' local ports. Ports of optional features are excluded: etcd (2379-2382), WireGuard (51820-51821)
+ * and the registry (5001).
+ */
+const PORTS: Readonly<Record<'tcp' | 'udp', ReadonlySet<number>>> = {
+  tcp: new Set([6443, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...INGRESS_PORTS]),
+  udp: new Set([8472]),
+}
+
+export const socketsOnK3sPorts = (sockets: readonly ListeningSocket[]): readonly ListeningSocket[] =>
+  sockets.filter((socket) => PORTS[socket.proto].has(socket.port))
+
+/** The process that owns a socket. `ours` is true for a k3s that Drover installed. */
+export type SocketOwner = { readonly name: string; readonly ours: boolean }
+
+/**
+ * Lists the k3s ports that other processes use, such as `tcp/6443 (nginx)`. A socket with an unknown owner
+ * only counts while Drover's k3s isn't running.
+ */
+export const findPortConflicts = (
+  sockets: readonly ListeningSocket[],
+  owners: ReadonlyMap<string, SocketOwner>,
+  ourK3sRuns: boolean,
+): readonly string[] => {
+  const conflicts = socketsOnK3sPorts(sockets).flatMap((socket) => {
+    const owner = owners.get(socket.inode)
+    if (owner?.ours === true || (owner === undefined && ourK3sRuns)) return []
+    return [`${socket.proto}/${String(socket.port)}${owner === undefined ? '' : ` (${owner.name})`}`]
+  })
+  return [...new Set(conflicts)].toSorted().slice(0, 256)
+}

@@ -1,0 +1,79 @@
+import {
+  type Claim,
+  DROVER_LAYOUT,
+  type CredentialGenerations,
+  K3S_LAYOUT,
+  type K3sConfig,
+  renderK3sConfig,
+  type Role,
+  uninstallScriptOf,
+  k3sUnitFileOf,
+} from '@drover/protocol'
+import { renderKillallScript } from './killall-script.ts'
+import { renderCredentialsMarker, renderMarker } from './markers.ts'
+import { toSecureToken } from './token.ts'
+import { renderUninstallScript } from './uninstall-script.ts'
+import { renderK3sUnit } from './unit.ts'
+
+/** A file that should exist, with its full contents and mode. */
+export type DesiredFile = { readonly path: string; readonly text: string; readonly mode: number }
+
+/** The input of the `k3s.config` step. */
+export type K3sConfigInput = {
+  readonly role: Role
+  readonly claim: Claim
+  readonly config: K3sConfig
+  /**
+   * The cluster's CA hash in k3s's format. While it is unknown, k3s sends its tokens without verifying the
+   * server.
+   */
+  readonly ca?: string | undefined
+  /** The generation of each cluster token and key that the host gets. Defaults to the first. */
+  readonly held?: CredentialGenerations | undefined
+  /** Hashes of previous server tokens; see `CredentialsMarker`. */
+  readonly earlier?: readonly string[]
+  readonly secrets: Readonly<Record<string, string>>
+}
+
+/**
+ * Returns all k3s files for a role in write order. The claim comes last, because its presence means that the
+ * other files are in place.
+ */
+export const desiredK3sFiles = ({
+  role,
+  claim,
+  config,
+  secrets,
+  ca,
+  held,
+  earlier = [],
+}: K3sConfigInput): readonly DesiredFile[] => [
+  ...(role === 'server'
+    ? [
+        {
+          path: K3S_LAYOUT.serverToken,
+          text: `${toSecureToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
+          mode: 0o600,
+        },
+      ]
+    : []),
+  {
+    path: K3S_LAYOUT.agentToken,
+    text: `${toSecureToken(secrets['agent-token'] ?? '', 'node', ca)}\n`,
+    mode: 0o600,
+  },
+  { path: K3S_LAYOUT.dropIn, text: renderK3sConfig(config), mode: 0o600 },
+  { path: K3S_LAYOUT.killall, text: renderKillallScript(), mode: 0o755 },
+  { path: uninstallScriptOf(role), text: renderUninstallScript(role), mode: 0o755 },
+  { path: k3sUnitFileOf(role), text: renderK3sUnit(role), mode: 0o644 },
+  ...(held === undefined
+    ? []
+    : [
+        {
+          path: DROVER_LAYOUT.held,
+          text: renderCredentialsMarker({ held, earlier: [...earlier] }),
+          mode: 0o600,
+        },
+      ]),
+  { path: DROVER_LAYOUT.claim, text: renderMarker(claim), mode: 0o644 },
+]

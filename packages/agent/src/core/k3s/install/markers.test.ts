@@ -1,0 +1,105 @@
+import { HostIdSchema, ClusterNameSchema } from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import { desiredK3sFiles } from './config-files.ts'
+import {
+  isK3sStartCurrent,
+  parseClaim,
+  parseInstalledMarker,
+  parseStartedMarker,
+  renderMarker,
+  type StartedMarker,
+} from './markers.ts'
+
+const claim = {
+  cluster: ClusterNameSchema.parse('home'),
+  incarnation: 2,
+  seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
+}
+const started: StartedMarker = {
+  binary: 'a'.repeat(64),
+  settings: 'b'.repeat(64),
+  before: 'i1',
+  cursor: 's=1',
+  order: 'ord-a',
+}
+
+describe('k3s marker files', () => {
+  it('round-trips the claim, started and installed markers', () => {
+    const installed = {
+      version: 'v1.36.2+k3s1',
+      sha256: 'c'.repeat(64),
+      bytes: 1,
+      modifiedMs: 2,
+      links: [],
+      images: {},
+    }
+    expect(parseClaim(renderMarker(claim))).toEqual(claim)
+    expect(parseStartedMarker(renderMarker(started))).toEqual(started)
+    expect(parseInstalledMarker(renderMarker(installed))).toEqual(installed)
+  })
+
+  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('parses the corrupt marker %j as null', (text) => {
+    expect([parseClaim(text), parseStartedMarker(text), parseInstalledMarker(text)]).toEqual([
+      null,
+      null,
+      null,
+    ])
+  })
+})
+
+describe('isK3sStartCurrent', () => {
+  const now = {
+    binary: started.binary,
+    settings: started.settings,
+    earlier: ['e'.repeat(64), 'f'.repeat(64)],
+    invocation: 'i2',
+  }
+
+  it('is true once the unit has restarted with the binary and settings on disk', () => {
+    expect(isK3sStartCurrent(started, now)).toBe(true)
+  })
+
+  it('accepts a settings digest computed by an older Drover agent', () => {
+    for (const settings of now.earlier) expect(isK3sStartCurrent({ ...started, settings }, now)).toBe(true)
+  })
+
+  it.each([
+    ['never started', null, now],
+    ['written down, but not started yet', started, { ...now, invocation: 'i1' }],
+    ['other settings', started, { ...now, settings: 'd'.repeat(64) }],
+    ['another binary', started, { ...now, binary: null }],
+  ])('is false when the k3s start is outdated: %s', (_name, mark, onDisk) => {
+    expect(isK3sStartCurrent(mark, onDisk)).toBe(false)
+  })
+})
+
+describe('desiredK3sFiles', () => {
+  const secrets = { 'server-token': 'server-secret', 'agent-token': 'agent-secret' }
+  const of = (role: 'server' | 'agent') =>
+    desiredK3sFiles({ role, claim, config: { 'node-name': 'one' }, secrets })
+
+  it("doesn't write the server token on an agent node", () => {
+    expect(JSON.stringify(of('agent'))).not.toContain('server-secret')
+    expect(JSON.stringify(of('server'))).toContain('server-secret')
+  })
+
+  it("includes the cluster's CA hash in each token when it is known", () => {
+    const ca = 'a'.repeat(64)
+    const files = desiredK3sFiles({ role: 'server', claim, config: {}, secrets, ca })
+    expect(files.slice(0, 2).map(({ text }) => text)).toEqual([
+      `K10${ca}::server:server-secret\n`,
+      `K10${ca}::node:agent-secret\n`,
+    ])
+    expect(
+      of('agent')
+        .slice(0, 1)
+        .map(({ text }) => text),
+    ).toEqual(['agent-secret\n'])
+  })
+
+  it('makes secret files readable only by root, and writes the claim last', () => {
+    const holding = of('server').filter(({ text }) => /-secret/.test(text))
+    expect(holding.map(({ mode }) => mode)).toEqual([0o600, 0o600])
+    expect(of('agent').at(-1)?.path).toBe('/var/lib/drover/claim.json')
+  })
+})

@@ -1,0 +1,122 @@
+import {
+  type Claim,
+  ClaimSchema,
+  type CredentialGenerations,
+  CredentialGenerationsSchema,
+  Sha256Schema,
+} from '@drover/protocol'
+import * as z from 'zod'
+import { parseJsonAs } from '../../parse/json.ts'
+
+const InstalledMarkerSchema = z.strictObject({
+  version: z.string().max(64),
+  sha256: Sha256Schema,
+  bytes: z.int(),
+  modifiedMs: z.int(),
+  links: z.array(z.string().max(200)).max(8),
+  images: z.record(z.string().max(128), Sha256Schema),
+})
+/**
+ * Records the k3s that Drover installed (/var/lib/drover/k3s-installed.json). The hash is valid while the
+ * binary keeps this size and modification time (Unix ms). `links` lists the links that Drover created.
+ */
+export type InstalledMarker = z.infer<typeof InstalledMarkerSchema>
+
+const StartedMarkerSchema = z.strictObject({
+  binary: Sha256Schema,
+  settings: Sha256Schema,
+  before: z.string().max(64),
+  cursor: z.string().max(400),
+  order: z.string().max(64),
+  version: z.string().max(64).optional(),
+  shared: z.int().optional(),
+  certificates: z.int().optional(),
+  pods: z.array(z.string().max(64)).optional(),
+})
+/**
+ * Records what k3s was last started with (/var/lib/drover/k3s-started.json). It is written just before the
+ * start.
+ *
+ * - `before`: systemd's invocation ID at that time. A different ID means that the start happened.
+ * - `cursor`: the end of the unit's log at that time.
+ * - `version`: the binary's version. Older Drover agents omit it.
+ * - `shared`: on a k3s agent, the revision of the settings inherited from the servers. Omitted for the first.
+ * - `certificates`: the number of certificate rotations. Omitted if none.
+ * - `pods`: for an upgrade, the UIDs of the pods that were ready beforehand.
+ */
+export type StartedMarker = z.infer<typeof StartedMarkerSchema>
+
+const CredentialsMarkerSchema = z.strictObject({
+  held: CredentialGenerationsSchema,
+  earlier: z.array(z.string().regex(/^[0-9a-f]{12}$/)).max(64),
+})
+/**
+ * Records which generation of each cluster token and key this host has (/var/lib/drover/k3s-held.json).
+ * `earlier` holds the first 12 hex digits of the SHA-256 of previous server tokens, which older snapshots
+ * need.
+ */
+export type CredentialsMarker = Readonly<z.infer<typeof CredentialsMarkerSchema>>
+
+/**
+ * Parses k3s-held.json. If it is missing or corrupt, the host is assumed to have the first generation of each
+ * credential.
+ */
+export const parseCredentialsMarker = (text: string): CredentialsMarker =>
+  parseJsonAs(CredentialsMarkerSchema, text) ?? { held: {}, earlier: [] }
+
+const sortByKind = (held: CredentialGenerations): CredentialGenerations =>
+  Object.fromEntries(Object.entries(held).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+
+/** Serializes k3s-held.json with sorted keys, so that equal values give identical text. */
+export const renderCredentialsMarker = ({ held, earlier }: CredentialsMarker): string =>
+  `${JSON.stringify({ held: sortByKind(held), earlier })}\n`
+
+/** Parses claim.json. Returns null if it is invalid. */
+export const parseClaim = (text: string): Claim | null => parseJsonAs(ClaimSchema, text)
+/** Parses k3s-installed.json. Returns null if it is corrupt. */
+export const parseInstalledMarker = (text: string): InstalledMarker | null =>
+  parseJsonAs(InstalledMarkerSchema, text)
+/** Parses k3s-started.json. Returns null if it is corrupt. */
+export const parseStartedMarker = (text: string): StartedMarker | null =>
+  parseJsonAs(StartedMarkerSchema, text)
+/** Serializes a marker file as one line of JSON. */
+export const renderMarker = (marker: Claim | InstalledMarker | StartedMarker): string =>
+  `${JSON.stringify(marker)}\n`
+
+/**
+ * The current SHA-256 of the k3s binary and of all settings that need a restart, plus the unit's current
+ * invocation ID. `earlier` holds the settings digests as older Drover agents computed them.
+ */
+export type InstalledK3sState = {
+  readonly binary: string | null
+  readonly settings: string
+  readonly earlier: readonly string[]
+  readonly invocation: string
+}
+
+/**
+ * The minimum revisions of server-provided settings and of certificates that k3s must run with. An omitted
+ * value accepts any revision.
+ */
+export type RequiredRevisions = {
+  readonly shared?: number | undefined
+  readonly certificates?: number | undefined
+}
+
+const hasRevisions = (started: StartedMarker, { shared = 0, certificates = 0 }: RequiredRevisions): boolean =>
+  (started.shared ?? 0) >= shared && (started.certificates ?? 0) >= certificates
+
+/**
+ * Returns true if k3s was last started with the binary and settings now on disk, and with the required
+ * revisions.
+ */
+export const isK3sStartCurrent = (
+  started: StartedMarker | null,
+  now: InstalledK3sState,
+  wanted: RequiredRevisions = {},
+): boolean =>
+  started !== null &&
+  hasRevisions(started, wanted) &&
+  started.binary === now.binary &&
+  [now.settings, ...now.earlier].includes(started.settings) &&
+  started.before !== now.invocation

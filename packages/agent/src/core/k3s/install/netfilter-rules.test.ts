@@ -1,0 +1,30 @@
+import { describe, expect, it } from 'vitest'
+import { isNoopNftTable, hasK3sRules, withoutK3sRules } from './netfilter-rules.ts'
+
+describe('k3s iptables rules', () => {
+  const saved =
+    '# made by kube-\n*nat\n:KUBE-SERVICES - [0:0]\n:MINE - [0:0]\n-A MINE -j ACCEPT\n-A POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG\n-A PREROUTING -j CNI-HOSTPORT-DNAT\nCOMMIT\n'
+
+  it("removes k3s's rules and keeps all others", () => {
+    expect(hasK3sRules(saved)).toBe(true)
+    expect(withoutK3sRules(saved)).toBe('# made by kube-\n*nat\n:MINE - [0:0]\n-A MINE -j ACCEPT\nCOMMIT\n')
+    expect(hasK3sRules(withoutK3sRules(saved))).toBe(false)
+  })
+})
+
+describe('isNoopNftTable', () => {
+  const idle =
+    'table ip nat {\n\tchain PREROUTING {\n\t\ttype nat hook prerouting priority dstnat; policy accept;\n\t}\n}\n'
+
+  it('is true when all chains are empty and have an accept policy', () => {
+    expect(isNoopNftTable(idle)).toBe(true)
+    expect(isNoopNftTable(`# Warning: managed by iptables-nft\n${idle}`)).toBe(true)
+  })
+
+  it.each([
+    ['rule', idle.replace('accept;\n', 'accept;\n\t\tip saddr 10.0.0.1 drop\n')],
+    ['closed chain', idle.replace('policy accept', 'policy drop')],
+    ['set', idle.replace('table ip nat {', 'table ip nat {\n\tset mine {\n\t\ttype ipv4_addr\n\t}')],
+    ['no listing', ''],
+  ])('is false for a table with a %s', (_name, listed) => expect(isNoopNftTable(listed)).toBe(false))
+})

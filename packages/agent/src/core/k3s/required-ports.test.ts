@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest'
+import { requiredK3sPorts } from './required-ports.ts'
+
+const ETCD = [2379, 2380, 2381, 2382]
+
+it.each([
+  ['server', ['cluster-init'], ETCD],
+  ['server', ['server', 'token-file'], ETCD],
+  ['server', ['token-file'], []],
+  ['agent', ['server'], []],
+] as const)('a k3s %s with config keys %j needs the etcd ports %j', (role, keys, etcd) => {
+  expect(requiredK3sPorts(role, keys).filter((port) => port < 3000)).toEqual(etcd)
+  expect(requiredK3sPorts(role, keys)).toContain(10250)
+})
+
+it('omits default ports that the config overrides', () => {
+  expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
+  expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
+})

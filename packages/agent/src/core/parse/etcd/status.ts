@@ -1,0 +1,67 @@
+import * as z from 'zod'
+import { EtcdIdSchema, EtcdNumberSchema } from './gateway.ts'
+import { parseJsonAs } from '../json.ts'
+
+/**
+ * An etcd member's database size in bytes: in use, on disk, and its quota (null if etcd is too old to report
+ * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. It is empty if any
+ * other error is also reported.
+ */
+export type EtcdSpace = {
+  readonly used: number
+  readonly disk: number
+  readonly quota: number | null
+  readonly full: readonly string[]
+}
+
+/**
+ * An etcd member's status. IDs are decimal strings, `leader` is null if the member knows no leader, and
+ * `revision` is that of its data.
+ */
+export type EtcdStatus = {
+  readonly id: string
+  readonly learner: boolean
+  readonly leader: string | null
+  readonly raftIndex: number
+  readonly revision: number
+  readonly space: EtcdSpace
+}
+
+/** etcd's gRPC gateway omits zero, false and empty values. */
+const StatusSchema = z.lazy(() =>
+  z.object({
+    header: z.object({ member_id: EtcdIdSchema, revision: EtcdNumberSchema }),
+    isLearner: z.boolean().default(false),
+    leader: EtcdIdSchema.default('0'),
+    raftIndex: EtcdNumberSchema,
+    dbSize: EtcdNumberSchema,
+    dbSizeInUse: EtcdNumberSchema,
+    dbSizeQuota: EtcdNumberSchema,
+    errors: z.array(z.string()).default([]),
+  }),
+)
+
+/** Returns the member ID if the error is a NOSPACE alarm. */
+const noSpaceAlarmMember = (error: string): readonly string[] =>
+  [/^memberID:([0-9]{1,20}) alarm:NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
+
+/** Parses a /v3/maintenance/status response. Returns null if it is invalid or has a non-string ID. */
+export const parseEtcdStatus = (text: string): EtcdStatus | null => {
+  const read = parseJsonAs(StatusSchema, text)
+  if (read === null) return null
+  const { header, isLearner, leader, raftIndex, dbSize, dbSizeInUse, dbSizeQuota, errors } = read
+  const full = errors.flatMap(noSpaceAlarmMember)
+  return {
+    id: header.member_id,
+    learner: isLearner,
+    leader: leader === '0' ? null : leader,
+    raftIndex,
+    revision: header.revision,
+    space: {
+      used: dbSizeInUse,
+      disk: dbSize,
+      quota: dbSizeQuota === 0 ? null : dbSizeQuota,
+      full: full.length === errors.length ? full : [],
+    },
+  }
+}

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import * as z from 'zod'
+import { parseJsonAs, parseJson } from './json.ts'
+
+const schema = z.object({ a: z.int() })
+
+it('returns JSON that matches the schema, and null otherwise', () => {
+  expect(parseJsonAs(schema, '{"a":1}')).toEqual({ a: 1 })
+  expect(['', '{', 'null', '[]', '{"a":"1"}'].map((text) => parseJsonAs(schema, text))).toEqual([
+    null,
+    null,
+    null,
+    null,
+    null,
+  ])
+  expect([parseJson('[1]'), parseJson('{')]).toEqual([[1], null])
+})

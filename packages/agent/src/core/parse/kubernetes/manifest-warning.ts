@@ -1,0 +1,26 @@
+import * as z from 'zod'
+import { parseJsonAs } from '../json.ts'
+
+const EventsSchema = z.object({
+  items: z.array(
+    z.object({
+      type: z.string().default(''),
+      reason: z.string().default(''),
+      message: z.string().default(''),
+      metadata: z.object({ resourceVersion: z.string().default('0') }),
+    }),
+  ),
+})
+
+/** k3s emits this event at the start of each attempt, before the outcome is known. */
+const APPLY_STARTED_REASON = 'ApplyingManifest'
+const PREFIX = /^\w+ manifest at "[^"]*" failed: /
+
+/** Returns the message of a manifest's latest outcome event if it is a warning, and null otherwise. */
+export const latestManifestWarning = (text: string): string | null => {
+  const events = parseJsonAs(EventsSchema, text)?.items ?? []
+  const newest = events
+    .filter(({ reason }) => reason !== APPLY_STARTED_REASON)
+    .toSorted((a, b) => Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion))[0]
+  return newest?.type === 'Warning' ? newest.message.replace(PREFIX, '') : null
+}

@@ -1,0 +1,56 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { type RulesetDigests, rulesetDigests, DROVER_LAYOUT, EXAMPLE_RULESET } from '@drover/protocol'
+import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { flushNftRuleset } from '@drover/test/kit/fake-host/fake-host.ts'
+import { afterEach, expect, test } from 'vitest'
+import { type FirewallState, NO_TABLE } from '../core/firewall/state.ts'
+import { firewallDriftRepair, detectFirewallDrift } from './firewall.ts'
+import { watchDrift } from './watch-drift.ts'
+
+const roots: string[] = []
+afterEach(() => roots.splice(0).forEach(removeHostRoot))
+const RULES = EXAMPLE_RULESET
+const committed = rulesetDigests(RULES)
+const other: RulesetDigests = { rules: 'a'.repeat(64), members: 'b'.repeat(64) }
+const loaded = (digests: RulesetDigests) => ({ digests, ruleset: null })
+const state = (more: Partial<FirewallState>): FirewallState => ({ ...NO_TABLE, ...more })
+
+test.each([
+  [null, state({ active: loaded(committed) }), committed],
+  ['gone', NO_TABLE, committed],
+  ['differs', state({ active: loaded(other) }), committed],
+  ['differs', state({ active: loaded({ ...committed, members: other.members }) }), committed],
+  [null, NO_TABLE, null],
+  [null, state({ staged: loaded(other) }), null],
+  [null, state({ active: loaded(other), staged: loaded(committed) }), committed],
+  [null, state({ staged: loaded(committed) }), committed],
+  ['expired', state({ active: loaded(committed), expired: true }), committed],
+  ['expired', state({ expired: true }), null],
+  [null, state({ active: loaded(other) }), null],
+])('detects drift %s in firewall state %j', (expected, now, committedDigests) => {
+  expect(detectFirewallDrift(now, committedDigests)).toBe(expected)
+})
+
+test('restores the committed rules after a flush and reports the repair count, unless vetoed', async () => {
+  const root = createHostRoot()
+  roots.push(root)
+  const host = fakeHostAt(root)
+  await host.firewall.commit(RULES)
+  const lines: string[] = []
+  const { read, stop } = watchDrift(firewallDriftRepair)({
+    host,
+    isAtRest: () => false,
+    monitor: () => () => undefined,
+    log: (line) => lines.push(line),
+  })
+  const inForce = { active: rulesetDigests(RULES), staged: null, backend: 'nftables', unread: null }
+  expect(await read()).toMatchObject({ ...inForce, repairs: 0 })
+  flushNftRuleset(root)
+  expect(await read()).toMatchObject({ ...inForce, repairs: 1 })
+  expect(lines).toEqual(['restored the firewall rules: their table was gone'])
+  mkdirSync(`${root}/etc/drover`, { recursive: true })
+  writeFileSync(`${root}${DROVER_LAYOUT.veto}`, '')
+  flushNftRuleset(root)
+  expect(await read()).toMatchObject({ active: null, repairs: 1 })
+  stop()
+})

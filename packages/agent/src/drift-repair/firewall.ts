@@ -1,0 +1,102 @@
+import { type RulesetDigests, rulesetDigests, DROVER_LAYOUT, type Ruleset } from '@drover/protocol'
+import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
+import { createReadFirewall, type FirewallObservation } from '../facts/read-firewall.ts'
+import type { HostReader, HostWriter } from '../host/host.ts'
+import { absolutePath } from '../host/path.ts'
+import { restoreHostPorts, findMissingHostPorts } from './host-ports.ts'
+import type { DriftRepair } from './drift-repair.ts'
+
+/**
+ * The active rules, the committed rules, and any fault outside Drover's table. Null if the host has no
+ * firewall backend.
+ */
+type ObservedFirewall =
+  | (FirewallObservation & { readonly kept: RulesetDigests | null; readonly external: ExternalFault | null })
+  | null
+
+type TableFault = 'gone' | 'differs' | 'expired'
+/** A fault in ufw or firewalld, or in k3s's own rules. */
+type ExternalFault = 'lacking' | 'surplus' | 'unmapped'
+type Fault = TableFault | ExternalFault
+
+/** An operator who vetoes all steps may have removed the rules on purpose. */
+const VETO = absolutePath(DROVER_LAYOUT.veto)
+
+/** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
+const DIGEST_CACHE = new WeakMap<Ruleset, RulesetDigests>()
+
+const committedDigests = (committed: Ruleset): RulesetDigests => {
+  const digests = DIGEST_CACHE.get(committed) ?? rulesetDigests(committed)
+  DIGEST_CACHE.set(committed, digests)
+  return digests
+}
+
+const findExternalFault = async (
+  host: HostReader,
+  rulesets: readonly Ruleset[],
+): Promise<ExternalFault | null> => {
+  const differs = await host.firewall.compare(rulesets)
+  if (differs === 'lacking' || rulesets.length === 0) return differs
+  return (await findMissingHostPorts(host)).length > 0 ? 'unmapped' : differs
+}
+
+const observe = async (host: HostReader): Promise<ObservedFirewall> => {
+  const backend = await host.firewall.backend()
+  if (backend === null) return null
+  const [committed, state] = [await host.firewall.kept(), await host.firewall.state()]
+  const external = await findExternalFault(host, effectiveRulesets(state, committed))
+  return { backend, kept: committed === null ? null : committedDigests(committed), state, external }
+}
+
+const repair = async (host: HostWriter, fault: Fault): Promise<void> => {
+  if (fault === 'lacking') return host.firewall.open()
+  if (fault === 'surplus') return host.firewall.align()
+  return fault === 'unmapped'
+    ? restoreHostPorts(host, await findMissingHostPorts(host))
+    : host.firewall.restore()
+}
+
+const isSame = (a: RulesetDigests, b: RulesetDigests): boolean =>
+  a.rules === b.rules && a.members === b.members
+
+/** Compares the active rules with the committed ones. Staged rules are left to their own rollback timers. */
+export const detectFirewallDrift = (
+  state: FirewallState,
+  committed: RulesetDigests | null,
+): TableFault | null => {
+  if (committed !== null && state.active === null && state.staged === null)
+    return state.expired ? 'expired' : 'gone'
+  if (state.staged !== null) return null
+  if (state.expired) return 'expired'
+  if (committed === null || state.active === null) return null
+  return isSame(state.active.digests, committed) ? null : 'differs'
+}
+
+/** Restores the rules committed by firewall.commit if something else flushes or changes them. */
+export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Fault> = {
+  name: 'the firewall',
+  fact: 'firewall',
+  createFactReader: (host, { observe: see, repairs }) =>
+    createReadFirewall({ host, repairs, monotonic: () => performance.now(), observe: see }),
+  observe,
+  detect: (observed) =>
+    observed === null ? null : (detectFirewallDrift(observed.state, observed.kept) ?? observed.external),
+  repair,
+  logMessages: {
+    gone: 'restored the firewall rules: their table was gone',
+    differs: 'restored the firewall rules: something had changed them',
+    expired: 'restored the firewall rules: a test had ended, and its rules were still in force',
+    lacking: "opened the cluster's ports in ufw or firewalld, which kept them out",
+    surplus: 'took rules that are no longer needed out of ufw or firewalld',
+    unmapped: 'restored the host ports of pods: something had flushed iptables',
+  },
+  isForbidden: (host) => host.files.has(VETO),
+  repairsDuringOrders: true,
+  onlyWhenIdle: ['surplus'],
+  transientFaults: ['differs', 'unmapped'],
+  monitor: {
+    tool: 'nft',
+    args: ['monitor', 'tables'],
+    isManaged: (observed) => observed !== null && observed.kept !== null,
+  },
+}

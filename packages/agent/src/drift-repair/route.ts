@@ -1,0 +1,57 @@
+import { FALLBACK_ROUTE } from '@drover/protocol'
+import type { ProcRoute } from '../core/parse/linux/proc-route.ts'
+import { type RouteFault, findRouteFault } from '../core/route/fault.ts'
+import { defaultRouteState } from '../core/route/state.ts'
+import { type DesiredServiceRoute, serviceRouteArgs } from '../core/route/unit.ts'
+import type { HostWriter } from '../host/host.ts'
+import { readDesiredServiceRoute, readRoutes } from '../host/read/routes.ts'
+import { isUnitStopped } from '../host/units.ts'
+import { checkStepPolicy } from '../runner/policy-gate.ts'
+import type { DriftRepair } from './drift-repair.ts'
+
+type RouteObservation = {
+  readonly routes: readonly ProcRoute[]
+  readonly desired: DesiredServiceRoute | null
+}
+
+/** After starting the unit, poll this many times for the route, so that the fact shows the result. */
+const MAX_POLLS = 20
+
+const createRoute = async (host: HostWriter): Promise<void> => {
+  const { active } = await host.units.state(FALLBACK_ROUTE.unit)
+  if (active !== 'activating')
+    await host.units[active === 'active' ? 'restart' : 'start'](FALLBACK_ROUTE.unit)
+  for (let polls = 0; polls < MAX_POLLS && defaultRouteState(await readRoutes(host)) === 'none'; polls += 1)
+    await host.pause(100)
+}
+
+const removeRoute = async (host: HostWriter, desired: DesiredServiceRoute): Promise<void> => {
+  if (!isUnitStopped(await host.units.state(FALLBACK_ROUTE.unit))) return host.units.stop(FALLBACK_ROUTE.unit)
+  await host.tools.change('ip', serviceRouteArgs('delete', desired))
+  await host.tools.change('ip', ['link', 'delete', 'dev', FALLBACK_ROUTE.link])
+}
+
+/** Keeps the default route from route.keep present exactly while the host has none of its own. */
+export const routeDriftRepair: DriftRepair<'route', RouteObservation, RouteFault> = {
+  name: "Drover's default route",
+  fact: 'route',
+  createFactReader:
+    (_host, { observe: look }) =>
+    async () =>
+      defaultRouteState((await look()).routes),
+  observe: async (host) => ({ routes: await readRoutes(host), desired: await readDesiredServiceRoute(host) }),
+  detect: ({ routes, desired }) => findRouteFault(routes, desired),
+  repair: async (host, fault, { desired }) => {
+    if (fault === 'gone') return createRoute(host)
+    if (desired === null) return
+    if (fault === 'not-needed') return removeRoute(host, desired)
+    await host.tools.change('ip', serviceRouteArgs('replace', desired))
+  },
+  logMessages: {
+    gone: "restored Drover's default route: the host had none",
+    'not-needed': "removed Drover's default route: the host now has one of its own",
+    'service-route-gone': 'restored the route to the service addresses: it was gone',
+  },
+  isForbidden: async (host) => (await checkStepPolicy(host, 'route.keep', 'prepare')) !== null,
+  repairsDuringOrders: false,
+}

@@ -1,0 +1,95 @@
+import type { FrontEndName } from '@drover/protocol'
+import {
+  findIptablesDropAll,
+  chainDropsAll,
+  type ForeignChain,
+  parseForeignChains,
+} from '../../core/firewall/other-firewalls.ts'
+import type { BaseHostReader } from '../subsystems.ts'
+import { absolutePath } from '../path.ts'
+import type { ReadOnlyTool } from '../tools.ts'
+import { enabledFrontEnds } from './sync-front-ends.ts'
+
+/**
+ * Another firewall that filters inbound traffic. `frontEnd` is set if it is a single supported front end, in
+ * which Drover can open ports.
+ */
+export type OtherFirewallInfo = { readonly evidence: string; readonly frontEnd: FrontEndName | null }
+
+/** Returns true if a table name or rule listing belongs to an enabled front end. */
+type BelongsToFrontEnd = (text: string) => boolean
+
+const LEGACY = [
+  ['/proc/net/ip_tables_names', 'iptables-legacy-save'],
+  ['/proc/net/ip6_tables_names', 'ip6tables-legacy-save'],
+] as const
+
+const output = async (host: BaseHostReader, tool: ReadOnlyTool, args: readonly string[]): Promise<string> => {
+  if (!(await host.tools.has(tool))) return ''
+  const ran = await host.tools.read(tool, args)
+  return ran.code === 0 ? ran.stdout : ''
+}
+
+const describeChain = ({ family, table, name }: ForeignChain): string =>
+  `table ${family} ${table}, chain ${name}`
+
+const findInNftChains = async (
+  host: BaseHostReader,
+  belongsToFrontEnd: BelongsToFrontEnd,
+): Promise<string | null> => {
+  const chains = parseForeignChains(await output(host, 'nft', ['-j', 'list', 'chains']))
+  for (const chain of chains.filter(({ table }) => !belongsToFrontEnd(table))) {
+    const listed = await output(host, 'nft', ['-j', 'list', 'chain', chain.family, chain.table, chain.name])
+    if (belongsToFrontEnd(listed)) continue
+    if (chain.policy === 'drop') return `nftables: ${describeChain(chain)} has policy drop`
+    if (chainDropsAll(listed))
+      return `nftables: ${describeChain(chain)} drops everything that reaches its end`
+  }
+  return null
+}
+
+const findInIptablesSave = async (
+  host: BaseHostReader,
+  tool: ReadOnlyTool,
+  belongsToFrontEnd: BelongsToFrontEnd,
+): Promise<string | null> => {
+  const saved = await output(host, tool, tool.includes('legacy') ? [] : ['-t', 'filter'])
+  const line = belongsToFrontEnd(saved) ? null : findIptablesDropAll(saved)
+  return line === null ? null : `${tool}: ${line}`
+}
+
+/** Checks legacy iptables rules, which nft can't see. k3s's own rules don't count as a firewall. */
+const findInLegacyIptables = async (
+  host: BaseHostReader,
+  belongsToFrontEnd: BelongsToFrontEnd,
+): Promise<string | null> => {
+  for (const [names, tool] of LEGACY) {
+    if (((await host.files.text(absolutePath(names))) ?? '').trim() === '') continue
+    if (!(await host.tools.has(tool)))
+      return `legacy iptables: ${names} isn't empty, and reading it needs ${tool}, which is missing`
+    const found = await findInIptablesSave(host, tool, belongsToFrontEnd)
+    if (found !== null) return found
+  }
+  return null
+}
+
+/**
+ * Detects another firewall that filters inbound traffic, or returns null. Runs several programs and takes
+ * about 50 ms.
+ */
+export const detectOtherFirewall = async (host: BaseHostReader): Promise<OtherFirewallInfo | null> => {
+  const enabled = await enabledFrontEnds(host)
+  const belongsToFrontEnd: BelongsToFrontEnd = (text) =>
+    enabled.some(({ rulePattern: mark }) => mark.test(text))
+  const other =
+    (await findInNftChains(host, belongsToFrontEnd)) ??
+    (await findInIptablesSave(host, 'iptables-save', belongsToFrontEnd)) ??
+    (await findInIptablesSave(host, 'ip6tables-save', belongsToFrontEnd)) ??
+    (await findInLegacyIptables(host, belongsToFrontEnd))
+  const all = [...enabled.map(({ name, why }) => `${name}: ${why}`), ...(other === null ? [] : [other])]
+  if (all.length === 0) return null
+  return {
+    evidence: all.join('; and ').slice(0, 400),
+    frontEnd: all.length === 1 ? (enabled[0]?.name ?? null) : null,
+  }
+}

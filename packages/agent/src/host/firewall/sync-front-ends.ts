@@ -1,0 +1,71 @@
+import { FRONT_END_NAMES, type FrontEndName, type Ruleset } from '@drover/protocol'
+import { firewallAllowancesOf } from '../../core/firewall/allowances.ts'
+import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
+import { FIREWALL_PATHS } from './paths.ts'
+import type { FrontEndDiff, FirewallFrontEnd } from './front-end.ts'
+import { FIREWALL_FRONT_ENDS } from './front-ends/index.ts'
+
+/** Returns the enabled firewall front ends, each with the evidence that it is on. */
+export const enabledFrontEnds = async (
+  host: BaseHostReader,
+): Promise<readonly (FirewallFrontEnd & { readonly why: string })[]> => {
+  const all = await Promise.all(
+    Object.values(FIREWALL_FRONT_ENDS).map(async (one) => ({ ...one, why: await one.enabledEvidence(host) })),
+  )
+  return all.flatMap(({ why, ...one }) => (why === null ? [] : [{ ...one, why }]))
+}
+
+/** Compares each enabled front end with the exact rules it needs to allow these rulesets' traffic. */
+export const compareFrontEnds = async (
+  host: BaseHostReader,
+  rulesets: readonly Ruleset[],
+): Promise<readonly (FrontEndDiff & { readonly frontEnd: FirewallFrontEnd })[]> =>
+  Promise.all(
+    (await enabledFrontEnds(host)).map(async (frontEnd) => ({
+      frontEnd,
+      ...(await frontEnd.compare(host, rulesets.flatMap(firewallAllowancesOf))),
+    })),
+  )
+
+/**
+ * Adds the missing rules to each front end. Allowing more traffic can't lock anyone out, so no trial is
+ * needed.
+ */
+export const openFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+  for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
+    if (lacking.length > 0) await frontEnd.add(host, lacking)
+}
+
+/** Adds the missing rules to each front end, and removes Drover's rules that are no longer needed. */
+export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+  for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
+    if (lacking.length > 0) await frontEnd.add(host, lacking)
+    await frontEnd.remove(host, surplus)
+  }
+}
+
+/** Returns the firewall front end that Drover disabled, or null. */
+export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<FrontEndName | null> => {
+  const recorded = (await host.files.text(FIREWALL_PATHS.replaced))?.trim()
+  return FRONT_END_NAMES.find((name) => name === recorded) ?? null
+}
+
+/**
+ * Enables or disables a front end. A marker file exists for as long as Drover may be the reason that it is
+ * off.
+ */
+export const setFrontEndState = async (
+  host: BaseHostWriter,
+  name: FrontEndName,
+  to: 'on' | 'off',
+): Promise<void> => {
+  if (to === 'off') await host.files.write(FIREWALL_PATHS.replaced, `${name}\n`, 0o600)
+  await FIREWALL_FRONT_ENDS[name].turn(host, to)
+  if (to === 'on') await host.files.remove(FIREWALL_PATHS.replaced)
+}
+
+/** Removes all of Drover's rules and files from every front end. */
+export const cleanUpFrontEnds = async (host: BaseHostWriter): Promise<void> => {
+  await syncFrontEnds(host, [])
+  for (const frontEnd of Object.values(FIREWALL_FRONT_ENDS)) await frontEnd.cleanUp(host)
+}

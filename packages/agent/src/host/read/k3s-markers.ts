@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto'
+import {
+  type Claim,
+  DROVER_LAYOUT,
+  K3S_LAYOUT,
+  restartRelevantConfig,
+  type Role,
+  withoutJoinSettings,
+  k3sUnitFileOf,
+  k3sUnitOf,
+} from '@drover/protocol'
+import {
+  type InstalledMarker,
+  type InstalledK3sState,
+  parseClaim,
+  parseInstalledMarker,
+  parseStartedMarker,
+  type CredentialsMarker,
+  parseCredentialsMarker,
+  type StartedMarker,
+} from '../../core/k3s/install/markers.ts'
+import { toOriginalUnitFormat } from '../../core/k3s/install/unit.ts'
+import type { FileStat } from '../files.ts'
+import type { HostReader } from '../host.ts'
+import { type AbsolutePath, absolutePath } from '../path.ts'
+import { tokenHash } from './tokens.ts'
+
+/** The paths of k3s's and Drover's files, as AbsolutePath values. */
+export const HOST_PATHS = {
+  binary: absolutePath(K3S_LAYOUT.binary),
+  nextBinary: absolutePath(K3S_LAYOUT.nextBinary),
+  dropIn: absolutePath(K3S_LAYOUT.dropIn),
+  serverToken: absolutePath(K3S_LAYOUT.serverToken),
+  agentToken: absolutePath(K3S_LAYOUT.agentToken),
+  killall: absolutePath(K3S_LAYOUT.killall),
+  data: absolutePath(K3S_LAYOUT.data),
+  images: absolutePath(K3S_LAYOUT.images),
+  kubeconfig: absolutePath(K3S_LAYOUT.kubeconfig),
+  claim: absolutePath(DROVER_LAYOUT.claim),
+  snapshots: absolutePath(DROVER_LAYOUT.snapshots),
+  installed: absolutePath(DROVER_LAYOUT.installed),
+  started: absolutePath(DROVER_LAYOUT.started),
+  held: absolutePath(DROVER_LAYOUT.held),
+  wasActive: absolutePath(DROVER_LAYOUT.wasActive),
+  state: absolutePath(DROVER_LAYOUT.state),
+} as const
+
+/** Reads the host's cluster claim. Returns `damaged` if the file exists but can't be parsed. */
+export const readClaimFile = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
+  const text = await host.files.text(HOST_PATHS.claim)
+  return text === null ? null : (parseClaim(text) ?? 'damaged')
+}
+
+/** Reads the record of the k3s that Drover installed, or returns null. */
+export const readInstalledMarker = async (host: HostReader): Promise<InstalledMarker | null> =>
+  parseInstalledMarker((await host.files.text(HOST_PATHS.installed)) ?? '')
+/** Reads the record of what k3s was last started with, or returns null. */
+export const readStartedMarker = async (host: HostReader): Promise<StartedMarker | null> =>
+  parseStartedMarker((await host.files.text(HOST_PATHS.started)) ?? '')
+
+/** Reads which generation of each cluster token and key this host has. */
+export const readCredentialsMarker = async (host: HostReader): Promise<CredentialsMarker> =>
+  parseCredentialsMarker((await host.files.text(HOST_PATHS.held)) ?? '')
+
+/**
+ * Returns the most recently installed k3s binary: a staged upgrade awaiting restart, or else the current
+ * binary.
+ */
+export const latestBinaryPath = async (host: HostReader): Promise<AbsolutePath> =>
+  (await host.files.has(HOST_PATHS.nextBinary)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
+
+/** Returns the binary's recorded hash if its size and modification time still match, and null otherwise. */
+export const recordedBinaryHash = (installed: InstalledMarker | null, stat: FileStat | null): string | null =>
+  installed !== null && stat?.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs
+    ? installed.sha256
+    : null
+
+/** Returns the SHA-256 of the binary that k3s will use at its next start. */
+export const binaryHash = async (
+  host: HostReader,
+  installed: InstalledMarker | null,
+): Promise<string | null> => {
+  const path = await latestBinaryPath(host)
+  const stat = await host.files.stat(path)
+  return stat === null ? null : (recordedBinaryHash(installed, stat) ?? host.files.sha256(path))
+}
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
+
+const dropInHashes = async (host: HostReader): Promise<readonly (string | null)[]> => {
+  const text = await host.files.text(HOST_PATHS.dropIn)
+  return [restartRelevantConfig, withoutJoinSettings].map((counts) =>
+    text === null ? null : sha256(counts(text)),
+  )
+}
+
+const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | null> => {
+  const text = await host.files.text(path)
+  return text === null ? null : sha256(toOriginalUnitFormat(text))
+}
+
+/**
+ * Returns one SHA-256 over the Drover-written files whose change needs a k3s restart: the drop-in, tokens,
+ * keys and unit. It excludes the claim, labels, taints, join server and CA.
+ */
+export const settingsDigest = async (host: HostReader, role: Role): Promise<string> =>
+  (await settingsDigests(host, role)).settings
+
+/**
+ * Returns the settings digest, plus the digests that older Drover agents computed over more inputs. This
+ * keeps an agent upgrade from restarting k3s.
+ */
+export const settingsDigests = async (
+  host: HostReader,
+  role: Role,
+): Promise<Pick<InstalledK3sState, 'settings' | 'earlier'>> => {
+  const unit = absolutePath(k3sUnitFileOf(role))
+  const paths = [HOST_PATHS.dropIn, HOST_PATHS.serverToken, HOST_PATHS.agentToken, unit, HOST_PATHS.claim]
+  const hashOf = (path: AbsolutePath): Promise<string | null> => {
+    if (path === unit) return unitHash(host, path)
+    return path === HOST_PATHS.serverToken || path === HOST_PATHS.agentToken
+      ? tokenHash(host, path)
+      : host.files.sha256(path)
+  }
+  const [owns, ...hashes] = await Promise.all([dropInHashes(host), ...paths.map(hashOf)])
+  const held = await host.files.text(HOST_PATHS.held)
+  const lines = hashes.map((hash, index) => `${paths[index] ?? ''} ${hash ?? '-'}\n`)
+  const linesWithoutClaim = lines.slice(0, -1)
+  const [settings = '', withLabels = ''] = owns.map((own) =>
+    sha256(
+      [
+        `${HOST_PATHS.dropIn} ${own ?? '-'}\n`,
+        ...linesWithoutClaim.slice(1),
+        ...(held === null
+          ? []
+          : [`${HOST_PATHS.held} ${JSON.stringify(parseCredentialsMarker(held).held)}\n`]),
+      ].join(''),
+    ),
+  )
+  // The oldest digest formats predate credential rotation, so they only apply to hosts without a credentials
+  // marker.
+  const before = held === null ? [sha256(linesWithoutClaim.join('')), sha256(lines.join(''))] : []
+  return { settings, earlier: [withLabels, ...before] }
+}
+
+/** Reads the current k3s binary hash, settings digests and unit invocation ID. */
+export const readInstalledK3sState = async (host: HostReader, role: Role): Promise<InstalledK3sState> => ({
+  binary: await binaryHash(host, await readInstalledMarker(host)),
+  ...(await settingsDigests(host, role)),
+  invocation: (await host.units.state(k3sUnitOf(role))).invocation,
+})

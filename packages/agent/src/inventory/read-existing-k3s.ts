@@ -1,0 +1,126 @@
+import { X509Certificate } from 'node:crypto'
+import { dirname } from 'node:path'
+import {
+  type ExistingK3s,
+  ExistingK3sSchema,
+  K3S_LAYOUT,
+  type Role,
+  k3sUnitFileOf,
+  k3sUnitOf,
+} from '@drover/protocol'
+import * as z from 'zod'
+import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
+import { fileSourceOf, readRunningSettings } from '../host/read/k3s-settings.ts'
+import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
+import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
+import { absolutePath } from '../host/path.ts'
+import type { CollectorContext } from './collector.ts'
+import { existingPaths } from './existing-paths.ts'
+import { findExposedTokens } from './exposed-tokens.ts'
+import { readStartupDifferences } from './read-startup.ts'
+import { readText } from './read-text.ts'
+
+const AS_ADMIN = { who: 'admin', port: 6443 } as const
+
+/** Returns the role whose unit is running, or null. Only the upstream installer's unit names are checked. */
+const runningRole = async ({ host }: CollectorContext): Promise<Role | null> => {
+  for (const role of ['server', 'agent'] as const) {
+    const { active } = await host.units.state(k3sUnitOf(role))
+    if (active === 'active' || (role === 'agent' && active === 'activating')) return role
+  }
+  return null
+}
+
+/** Reads the settings that k3s records on this host's Node, whose name comes from the kubelet's certificate. */
+const readSettings = async ({ host, data }: CollectorContext, role: Role): Promise<NodeSettings | null> => {
+  const name = nodeNameFromCertificate((await readText(`${data}/agent/client-kubelet.crt`)) ?? '')
+  return name === null ? null : readRunningSettings(host, role, name)
+}
+
+/** The last certificate in the CA file is the root, which stays the same when the intermediates are renewed. */
+const rootCaFingerprint = async (data: string): Promise<string | null> => {
+  const text = (await readText(`${data}/agent/server-ca.crt`)) ?? ''
+  const [last] = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)?.slice(-1) ?? []
+  return last === undefined
+    ? null
+    : new X509Certificate(last).fingerprint256.replaceAll(':', '').toLowerCase()
+}
+
+const PlansSchema = z.object({
+  items: z.array(z.object({ metadata: z.object({ name: z.string(), namespace: z.string().default('') }) })),
+})
+
+const readUpgradePlans = async ({ host }: CollectorContext): Promise<string[]> => {
+  const response = await host.kube.get(AS_ADMIN, '/apis/upgrade.cattle.io/v1/plans')
+  const plans = response?.status === 200 ? parseJsonAs(PlansSchema, response.body) : null
+  return (plans?.items ?? []).map(({ metadata: { namespace, name } }) =>
+    `plan ${namespace}/${name} of the system upgrade controller`.slice(0, 200),
+  )
+}
+
+const RANCHER_AGENT_PATHS = ['/etc/systemd/system/rancher-system-agent.service', '/var/lib/rancher/agent']
+
+/**
+ * Lists other tools that manage this k3s: Rancher's agent on the host, and system-upgrade-controller plans in
+ * the cluster.
+ */
+const readManagers = async (tools: CollectorContext, role: Role): Promise<string[]> => {
+  const rancher = (await existingPaths(RANCHER_AGENT_PATHS)).size > 0 ? ["Rancher's system agent"] : []
+  return [...rancher, ...(role === 'server' ? await readUpgradePlans(tools) : [])].slice(0, 16)
+}
+
+/** Lists other tools that manage the k3s running on this host. Empty if no k3s is running. */
+export const readOtherK3sManagers = async (tools: CollectorContext): Promise<string[]> => {
+  const role = await runningRole(tools)
+  return role === null ? [] : readManagers(tools, role)
+}
+
+/** Reads the details that only a server knows: its datastore and the cluster's Nodes. */
+const readServer = async (
+  { host, data }: CollectorContext,
+  { flags }: NodeSettings,
+): Promise<Pick<ExistingK3s, 'datastore' | 'nodes'>> => {
+  const hasEtcd = (await existingPaths([`${data}/server/db/etcd/member/wal`])).size > 0
+  const own = hasEtcd ? 'etcd' : 'sqlite'
+  const response = await host.kube.get(AS_ADMIN, '/api/v1/nodes?includeObject=None', true)
+  const nodes = response?.status === 200 ? parseNodeList(response.body) : null
+  return {
+    datastore: flags['datastore-endpoint'] === undefined ? own : 'external',
+    ...(nodes === null ? {} : { nodes: nodes.map(({ name }) => name).slice(0, 5000) }),
+  }
+}
+
+const readExposed = async (role: Role): Promise<Pick<ExistingK3s, 'exposed'>> => {
+  const settings = dirname(K3S_LAYOUT.configFile)
+  const environment = `/etc/default/${k3sUnitOf(role)}`
+  const exposed = await findExposedTokens({ unit: k3sUnitFileOf(role), settings, environment })
+  return exposed.length === 0 ? {} : { exposed }
+}
+
+/**
+ * Describes the unmanaged k3s running on this host, for adoption. Returns null if none is running or it
+ * doesn't respond.
+ */
+export const readExistingK3s = async (tools: CollectorContext): Promise<ExistingK3s | null> => {
+  const role = await runningRole(tools)
+  if (role === null) return null
+  const settings = await readSettings(tools, role)
+  const [ca, sha256] = await Promise.all([
+    rootCaFingerprint(tools.data),
+    tools.host.files.sha256(absolutePath(K3S_LAYOUT.binary)),
+  ])
+  if (settings === null || ca === null || sha256 === null) return null
+  const found: ExistingK3s = {
+    ...settings,
+    role,
+    sha256,
+    ca,
+    ...(await readStartupDifferences(fileSourceOf(tools.host), role, settings.flags)),
+    ...(await readExposed(role)),
+    managers: await readManagers(tools, role),
+    ...(role === 'server' ? await readServer(tools, settings) : {}),
+  }
+  // If it has more flags than the schema allows, omit it rather than failing the entire inventory.
+  return ExistingK3sSchema.safeParse(found).success ? found : null
+}

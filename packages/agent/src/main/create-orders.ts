@@ -1,0 +1,72 @@
+import process from 'node:process'
+import type { OrderReport } from '@drover/protocol'
+import { hostIdOf } from '@drover/protocol/node'
+import type { HostWriter } from '../host/host.ts'
+import type { OrderKeys } from '../runner/accept-order.ts'
+import { createExecutor, type Executor, type Orders } from '../runner/executor.ts'
+import { createUnitLauncher } from '../runner/launcher.ts'
+import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
+import { createChildDueJobsQuery } from './spawn-due.ts'
+
+/**
+ * The executor's dependencies from the resident process. `program` is the script whose `run-step` command
+ * executes an order.
+ */
+export type OrdersOptions = {
+  readonly host: HostWriter
+  readonly nodeKey: Uint8Array
+  readonly coordinator: () => OrderKeys
+  readonly journals: string
+  readonly program: string
+  readonly serverNow: () => number | null
+  readonly onReport: (report: OrderReport) => void
+  readonly log: (line: string) => void
+}
+
+const executorOf = (options: OrdersOptions): Executor =>
+  createExecutor({
+    dir: options.journals,
+    host: options.host,
+    hostId: hostIdOf(options.nodeKey),
+    coordinatorKey: options.coordinator,
+    serverNow: options.serverNow,
+    launcher: createUnitLauncher(options.host, [process.execPath, options.program]),
+    onReport: options.onReport,
+    onWarning: options.log,
+  })
+
+const schedulerOf = ({ host, nodeKey, program, log }: OrdersOptions, { fire, tried }: Executor): Scheduler =>
+  createScheduler({
+    host,
+    queryDue: createChildDueJobsQuery(program, hostIdOf(nodeKey)),
+    fire,
+    tried,
+    now: Date.now,
+    onWarning: log,
+  })
+
+const isFinalReport = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
+
+/**
+ * Wires up the executor and the scheduler for the resident process. Each order gets its own journal and runs
+ * in a transient systemd unit. Orders come from the coordinator and from the host's own schedules.
+ */
+export const createOrders = (options: OrdersOptions): Orders => {
+  const onReport = (report: OrderReport): void => {
+    options.onReport(report)
+    if (isFinalReport(report)) scheduler.onOrderEnded(report)
+  }
+  const executor = executorOf({ ...options, onReport })
+  const scheduler = schedulerOf(options, executor)
+  return {
+    ...executor,
+    start: () => {
+      executor.start()
+      scheduler.start()
+    },
+    stop: () => {
+      scheduler.stop()
+      executor.stop()
+    },
+  }
+}

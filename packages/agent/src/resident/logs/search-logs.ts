@@ -1,0 +1,69 @@
+import type { ToAgentBody, ToCoordinatorBody, LogStart, LogLine } from '@drover/protocol'
+import { JOURNAL_ENTRY_FIELDS, type JournalEntry, parseJournalEntry } from '../../core/logs/journal-entry.ts'
+import { createComponentFilter } from '../../core/logs/component-filter.ts'
+import type { LogSources } from '../../host/log-sources.ts'
+import { splitIntoChunks } from '../shared/split-into-chunks.ts'
+import { type LogSearchResult, createLogLineCollector } from './line-collector.ts'
+import { searchContainerd } from './search-containerd.ts'
+
+/**
+ * Returns the last log lines of one k3s component, with secrets masked, in chunks that each fit in a frame.
+ * The last chunk says whether older lines exist.
+ */
+export const searchLogs = async (
+  sources: LogSources,
+  request: ToAgentBody<'logs.search'>,
+  now: number,
+): Promise<readonly ToCoordinatorBody<'logs.found'>[]> => {
+  const since = request.sinceS === null ? 0 : now - request.sinceS * 1000
+  const search = request.component === 'containerd' ? searchContainerd : searchJournal
+  const { lines, ...end } = await search(sources, request, since)
+  return splitIntoChunks(lines).map((part, index, all) => ({
+    re: request.id,
+    lines: [...part],
+    end: index === all.length - 1 ? end : null,
+  }))
+}
+
+const JOURNALCTL_ARGS = ['-q', '--no-pager', '-a', '-o', 'json', `--output-fields=${JOURNAL_ENTRY_FIELDS}`]
+
+const searchJournal = async (
+  sources: LogSources,
+  request: ToAgentBody<'logs.search'>,
+  since: number,
+): Promise<LogSearchResult> => {
+  const newest = createLogLineCollector(request)
+  const sift = createComponentFilter(request.component)
+  const units = ['-u', 'k3s.service', '-u', 'k3s-agent.service']
+  const from = since === 0 ? [] : [`--since=@${String(Math.floor(since / 1000))}`]
+  const { end, stderr } = await sources.lines(
+    'journalctl',
+    [...JOURNALCTL_ARGS, ...units, '-r', ...from],
+    (line) => {
+      const entry = parseJournalEntry(line)
+      return entry === null || sift(entry).every(newest.add)
+    },
+  )
+  if (stderr !== '' && newest.oldestFirst().length === 0) newest.add(stderrLine(stderr))
+  const more = end !== 'whole'
+  return { lines: newest.oldestFirst(), more, begins: more ? null : await findJournalStart(sources, since) }
+}
+
+const stderrLine = (stderr: string): LogLine => ({ at: Date.now(), text: stderr.trim(), kind: 'sure' })
+
+/**
+ * Returns the start of the host's journal if it is later than the start of the requested range, otherwise
+ * null.
+ */
+const findJournalStart = async (sources: LogSources, since: number): Promise<LogStart | null> => {
+  const isPersistent = sources.keepsJournal()
+  if (since === 0 && isPersistent) return null
+  const first: JournalEntry[] = []
+  await sources.lines('journalctl', JOURNALCTL_ARGS, (line) => {
+    const entry = parseJournalEntry(line)
+    if (entry !== null) first.push(entry)
+    return entry === null
+  })
+  const at = first[0]?.at ?? 0
+  return at > since ? { at, why: isPersistent ? 'age' : 'boot' } : null
+}

@@ -1,0 +1,73 @@
+import type { ToAgentBody, ToCoordinatorBody, ToAgentName, ToCoordinatorName } from '@drover/protocol'
+import type { LogSources } from '../host/log-sources.ts'
+import type { Orders } from '../runner/executor.ts'
+import type { AuditHeadStore } from './state/audit-heads.ts'
+import { runMinorGc } from './shared/minor-gc.ts'
+import type { startFactsReporter } from './reporting/facts-reporter.ts'
+import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
+import type { PathProber } from './probing/path-prober.ts'
+import { probeTcpTargets } from './probing/tcp-probe.ts'
+import { readLogs } from './logs/read-logs.ts'
+import { searchLogs } from './logs/search-logs.ts'
+
+/** One handler per coordinator message type. A handler resolves once the message can be acknowledged. */
+export type MessageHandlers = { readonly [T in ToAgentName]: (body: ToAgentBody<T>) => Promise<void> }
+
+type HandlerDependencies = {
+  readonly logs: LogSources
+  readonly paths: PathProber
+  readonly heads: AuditHeadStore
+  readonly orders: Orders
+  readonly facts: ReturnType<typeof startFactsReporter>
+  readonly inventory: ReturnType<typeof startInventoryReporter>
+  readonly send: <T extends ToCoordinatorName>(t: T, body: ToCoordinatorBody<T>) => Promise<void>
+  readonly onError: (error: unknown) => void
+}
+
+export const createMessageHandlers = ({
+  logs,
+  paths,
+  heads,
+  orders,
+  facts,
+  inventory,
+  send,
+  onError,
+}: HandlerDependencies): MessageHandlers => {
+  /**
+   * Responds in the background, because queries are slow and need no persistence. If the connection drops,
+   * the caller asks again.
+   */
+  const respond = async <T extends ToCoordinatorName>(
+    t: T,
+    parts: Promise<readonly ToCoordinatorBody<T>[]>,
+  ): Promise<void> => {
+    const sendAll = async (): Promise<void> => {
+      for (const part of await parts) await send(t, part)
+    }
+    sendAll().catch(onError).finally(runMinorGc)
+  }
+  return {
+    order: (body) => {
+      paths.close() // The order may start k3s, which needs these ports.
+      return orders.submit(body)
+    },
+    observe: async (body) => facts.observe(body),
+    'inventory.refresh': async () => inventory.collect([], true),
+    'logs.read': (body) => respond('logs.chunk', readLogs(logs, body)),
+    'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),
+    probe: (body) => respond('probed', asSingleChunk(probeTcpTargets(body))),
+    'paths.listen': (body) =>
+      respond('paths.listening', asSingleChunk(paths.listen(body, orders.open() === 0))),
+    'paths.probe': (body) => respond('paths.probed', asSingleChunk(paths.probe(body))),
+    // A full disk is no reason to end the session.
+    'audit.keep': (head) => heads.keep(head).catch(onError),
+    'audit.read': ({ id }) =>
+      respond(
+        'audit.heads',
+        heads.read().then((kept) => [{ re: id, heads: kept }]),
+      ),
+  }
+}
+
+const asSingleChunk = async <T>(respond: Promise<T>): Promise<readonly T[]> => [await respond]

@@ -1,0 +1,196 @@
+import { DEFAULT_REPORTED_FACTS, type HostFactsMessage, type NodesMessage } from '@drover/protocol'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import type { HostReading } from '../../facts/read-facts.ts'
+import { type FactsReporter, startFactsReporter } from './facts-reporter.ts'
+
+const none: HostReading & { readonly cluster: null } = { facts: DEFAULT_REPORTED_FACTS, cluster: null }
+const ready = { ...none, cluster: { ready: true, nodes: null } }
+const readingWithNodes = (...names: string[]): HostReading => ({
+  ...none,
+  cluster: {
+    ready: true,
+    nodes: names.map((name) => ({ name, ready: true, cordoned: false, version: '', ip: '' })),
+  },
+})
+
+describe('startFactsReporter', () => {
+  let facts: HostReading
+  let hangs: boolean
+  let parts: NodesMessage[]
+  let failAfterParts: number
+  let isOpen: boolean
+  let reads: number
+  let bypassedCache: boolean[]
+  let finishedReads: number
+  let sent: HostFactsMessage[]
+  let errors: unknown[]
+  let reporter: FactsReporter
+  const advance = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
+
+  beforeEach(async () => {
+    vi.useFakeTimers()
+    bypassedCache = []
+    ;[finishedReads, facts, isOpen, reads, sent, errors, parts, failAfterParts, hangs] = [
+      0,
+      none,
+      true,
+      0,
+      [],
+      [],
+      [],
+      Infinity,
+      false,
+    ]
+    reporter = startFactsReporter({
+      read: async (bypassCache) => {
+        reads += 1
+        bypassedCache.push(bypassCache)
+        return hangs ? new Promise(() => undefined) : facts
+      },
+      send: async (message) => {
+        if (!isOpen) throw new Error('no session')
+        sent.push(message)
+      },
+      sendNodes: async (message) => {
+        if (parts.length >= failAfterParts) throw new Error('no session')
+        parts.push(message)
+      },
+      monotonic: () => performance.now(),
+      onError: (error) => errors.push(error),
+      onRead: () => {
+        finishedReads += 1
+      },
+    })
+    await advance(0)
+  })
+  afterEach(() => {
+    reporter.stop()
+    vi.useRealTimers()
+  })
+
+  it('sends facts at startup, then every 30 s when nothing changes', async () => {
+    expect(sent).toEqual([{ ageMs: 0, ...none }])
+    await advance(15_000)
+    expect([reads, sent.length]).toEqual([2, 1])
+    await advance(45_000)
+    expect([reads, sent.length]).toEqual([5, 3])
+  })
+
+  it('calls onRead after each read, even when sending fails', async () => {
+    expect(finishedReads).toBe(1)
+    isOpen = false
+    facts = ready
+    await advance(15_000)
+    expect([finishedReads, errors.length]).toEqual([2, 1])
+  })
+
+  it('sends changed facts at the next poll', async () => {
+    facts = ready
+    await advance(15_000)
+    expect(sent.at(-1)).toEqual({ ageMs: 0, ...ready })
+  })
+
+  it('sends facts at the requested interval until the observation ends', async () => {
+    reporter.observe({ everyMs: 1_000, forMs: 5_000 })
+    await advance(4_500)
+    expect(sent.length).toBe(6)
+    await advance(11_000)
+    expect([reads, sent.length]).toEqual([7, 6])
+  })
+
+  it('bypasses the cache at startup and on request, but not on regular polls', async () => {
+    reporter.observe({ everyMs: 250, forMs: 60_000 })
+    await advance(500)
+    expect(bypassedCache).toEqual([true, false, false, false])
+    reporter.now()
+    await advance(0)
+    expect(bypassedCache.slice(4)).toEqual([true])
+  })
+
+  it('sends facts on request even when nothing changed', async () => {
+    reporter.now()
+    await advance(0)
+    expect(sent.length).toBe(2)
+  })
+
+  it('reads again when a report is requested during a read', async () => {
+    reporter.observe({ everyMs: 60_000, forMs: 60_000 })
+    reporter.now()
+    await advance(1)
+    expect(reads).toBe(3)
+  })
+
+  it('does not queue unsent facts, and sends on request once the session is back', async () => {
+    isOpen = false
+    await advance(60_000)
+    expect([sent.length, errors.length]).toEqual([1, 3])
+    isOpen = true
+    reporter.now()
+    await advance(0)
+    expect(sent.length).toBe(2)
+  })
+
+  it('keeps polling after a read hangs', async () => {
+    hangs = true
+    await advance(15_000)
+    hangs = false
+    facts = ready
+    await advance(20_000)
+    expect(errors.map(String)).toEqual([expect.stringContaining('took longer than 20 s')])
+    await advance(15_000)
+    expect([reads, sent.at(-1)]).toEqual([3, { ageMs: 0, ...ready }])
+  })
+
+  it('sends the node list before the facts that refer to it, and resends it only on change, on request and every 30 s', async () => {
+    facts = readingWithNodes('one', 'two')
+    reporter.observe({ everyMs: 1_000, forMs: 600_000 })
+    await advance(0)
+    expect(parts).toEqual([{ reading: 1, part: 0, parts: 1, nodes: facts.cluster?.nodes }])
+    expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: 1 })
+    await advance(29_000)
+    expect([parts.length, sent.length]).toEqual([1, 31])
+    facts = readingWithNodes('one')
+    await advance(1_000)
+    expect(parts.slice(1)).toEqual([{ reading: 2, part: 0, parts: 1, nodes: facts.cluster?.nodes }])
+    expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: 2 })
+    reporter.now()
+    await advance(0)
+    expect(parts.slice(2)).toEqual([{ ...parts[1] }])
+    await advance(30_000)
+    expect(parts.length).toBe(4)
+  })
+
+  it('does not refer to a partly sent node list, and resends all of its chunks next time', async () => {
+    facts = readingWithNodes(
+      ...Array.from({ length: 600 }, (_, index) => `${String(index)}-${'x'.repeat(150)}`),
+    )
+    failAfterParts = 1
+    await advance(15_000)
+    expect([parts.length, sent.length, errors.length]).toEqual([1, 1, 1])
+    failAfterParts = Infinity
+    await advance(15_000)
+    const { length } = parts.slice(1)
+    expect(length).toBeGreaterThan(2)
+    expect(parts.slice(1).map(({ reading, part, parts: all }) => [reading, part, all])).toEqual(
+      Array.from({ length }, (_, part) => [1, part, length]),
+    )
+    expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: 1 })
+  })
+
+  it('logs one error when the node list is too large to send, and still reports the other facts', async () => {
+    facts = readingWithNodes(
+      ...Array.from({ length: 20_000 }, (_, index) => `${String(index)}-${'x'.repeat(150)}`),
+    )
+    await advance(60_000)
+    expect(parts).toEqual([])
+    expect(errors.map(String)).toEqual([expect.stringContaining('20000 nodes')])
+    expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: null })
+  })
+
+  it('stops reading facts once stopped', async () => {
+    reporter.stop()
+    reporter.now()
+    await advance(60_000)
+    expect(reads).toBe(1)
+  })
+})

@@ -1,0 +1,135 @@
+import type { ToAgentBody, HostFactsMessage, NodesMessage } from '@drover/protocol'
+import type { HostReading } from '../../facts/read-facts.ts'
+import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
+import { withTimeout } from '../shared/with-timeout.ts'
+
+/**
+ * In ms: the idle polling interval, the longest gap between reports when nothing changes, and the timeout of
+ * one read.
+ */
+export const FACTS_TIMING = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as const
+
+/** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
+export type FactsReporterOptions = {
+  /** Reads the host's facts. With `bypassCache`, everything is read again even if it was read recently. */
+  readonly read: (bypassCache: boolean) => Promise<HostReading>
+  readonly send: (message: HostFactsMessage) => Promise<void>
+  /** Sends one chunk of a server's node list, before the facts that refer to the list. */
+  readonly sendNodes: (message: NodesMessage) => Promise<void>
+  /** A monotonic clock, in milliseconds. */
+  readonly monotonic: () => number
+  readonly onError: (error: unknown) => void
+  /** Called after each read, whether or not the facts were sent. */
+  readonly onRead: () => void
+  readonly restMs?: number
+}
+
+/** Polls and reports this host's facts until stopped. */
+export type FactsReporter = {
+  /** Reads and sends immediately, even if nothing changed. Called when a step ends and when a session opens. */
+  readonly now: () => void
+  /** Reads and sends every `everyMs` for the next `forMs`; 0 ends it. */
+  readonly observe: (request: ToAgentBody<'observe'>) => void
+  readonly stop: () => void
+}
+
+type ReporterState = {
+  readonly reportNodes: NodesReporter
+  everyMs: number
+  until: number
+  sentAt: number
+  sent: string
+  forced: boolean
+  reading: boolean
+  stopped: boolean
+  timer: NodeJS.Timeout | undefined
+}
+
+/**
+ * Starts reporting facts: on change or every 30 s when idle, and at the requested interval while the
+ * coordinator is observing.
+ */
+export const startFactsReporter = (options: FactsReporterOptions): FactsReporter => {
+  const reportNodes = createNodesReporter({
+    send: options.sendNodes,
+    monotonic: options.monotonic,
+    onError: options.onError,
+  })
+  const state: ReporterState = {
+    reportNodes,
+    everyMs: 0,
+    until: 0,
+    sentAt: Number.NEGATIVE_INFINITY,
+    sent: '',
+    forced: true,
+    reading: false,
+    stopped: false,
+    timer: undefined,
+  }
+  const poll = (): void => {
+    clearTimeout(state.timer)
+    if (state.stopped || state.reading) return
+    state.reading = true
+    void report(options, state).finally(() => {
+      state.reading = false
+      options.onRead()
+      if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state))
+    })
+  }
+  poll()
+  return {
+    now: () => {
+      state.forced = true
+      poll()
+    },
+    observe: ({ everyMs, forMs }) => {
+      state.everyMs = everyMs
+      state.until = options.monotonic() + forMs
+      poll()
+    },
+    stop: () => {
+      state.stopped = true
+      clearTimeout(state.timer)
+    },
+  }
+}
+
+const isObserved = (options: FactsReporterOptions, state: ReporterState): boolean =>
+  options.monotonic() < state.until
+
+/** A report requested during the last read starts without delay. */
+const waitMs = (options: FactsReporterOptions, state: ReporterState): number => {
+  if (state.forced) return 0
+  return isObserved(options, state) ? state.everyMs : (options.restMs ?? FACTS_TIMING.restMs)
+}
+
+const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {
+  const forced = state.forced
+  state.forced = false
+  const startedAt = options.monotonic()
+  try {
+    const { facts, cluster } = await withTimeout('reading the facts of this host', FACTS_TIMING.readMs, () =>
+      options.read(forced),
+    )
+    const read = { facts, cluster: cluster === null ? null : await reportCluster(state, cluster, forced) }
+    const text = JSON.stringify(read)
+    const sinceSentMs = options.monotonic() - state.sentAt
+    if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.silentMs && !isObserved(options, state))
+      return
+    await options.send({ ageMs: Math.round(options.monotonic() - startedAt), ...read })
+    state.sent = text
+    state.sentAt = options.monotonic()
+  } catch (error) {
+    options.onError(error)
+  }
+}
+
+/** A changed node list gets a new reading number, so the facts that refer to it change too. */
+const reportCluster = async (
+  state: ReporterState,
+  cluster: NonNullable<HostReading['cluster']>,
+  forceResend: boolean,
+): Promise<HostFactsMessage['cluster']> => ({
+  ready: cluster.ready,
+  nodes: cluster.nodes === null ? null : await state.reportNodes(cluster.nodes, forceResend),
+})

@@ -1,0 +1,56 @@
+import * as z from 'zod'
+import { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from '@drover/protocol'
+import { readJsonFile } from './read-json-file.ts'
+import { readOrQuarantine } from './quarantine.ts'
+import { writeDurable } from './write-durable.ts'
+
+const DAY_MS = 86_400_000
+
+/** `day` comes from the host's own clock, so that a burst of new heads can't evict the older ones. */
+const StoredHeadsSchema = z.strictObject({
+  heads: z
+    .array(AuditHeadSchema.extend({ day: z.int() }))
+    .max(AUDIT_HEAD_RETENTION.newest + AUDIT_HEAD_RETENTION.days),
+})
+type StoredHeads = z.infer<typeof StoredHeadsSchema>['heads']
+
+/** Stores heads of the coordinator's audit log on the host, so that truncation of the log can be detected. */
+export type AuditHeadStore = {
+  readonly keep: (head: AuditHead) => Promise<void>
+  readonly read: () => Promise<AuditHead[]>
+}
+
+const applyRetention = (heads: StoredHeads): StoredHeads => {
+  const firstOfEachDay = heads.filter(({ day }, at) => day !== heads[at - 1]?.day)
+  const kept = new Set([
+    ...firstOfEachDay.slice(-AUDIT_HEAD_RETENTION.days),
+    ...heads.slice(-AUDIT_HEAD_RETENTION.newest),
+  ])
+  return heads.filter((head) => kept.has(head))
+}
+
+/** Opens the file-backed store of audit log heads. Both methods reject on disk errors. */
+export const openAuditHeadStore = (
+  path: string,
+  log: (line: string) => void,
+  now = Date.now,
+): AuditHeadStore => {
+  const read = (): StoredHeads =>
+    readOrQuarantine(
+      path,
+      () => readJsonFile(path, StoredHeadsSchema, { maxBytes: 131_072, secret: false }).heads,
+      {
+        log,
+        instead: 'heads of the audit log are kept from now on',
+      },
+    ) ?? []
+  return {
+    keep: async (head) => {
+      const heads = read()
+      if (heads.some(({ digest }) => digest === head.digest)) return
+      const all = applyRetention([...heads, { ...head, day: Math.floor(now() / DAY_MS) }])
+      writeDurable(path, `${JSON.stringify({ heads: all })}\n`, 0o600)
+    },
+    read: async () => read().map(({ seq, digest, at }) => ({ seq, digest, at })),
+  }
+}

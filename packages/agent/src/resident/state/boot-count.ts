@@ -1,0 +1,50 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import * as z from 'zod'
+import { counterRestartValue } from '../../runner/counter-restart.ts'
+import { readJsonFile } from './read-json-file.ts'
+import { isQuarantined, readOrQuarantine } from './quarantine.ts'
+import { makeFolder, writeDurable } from './write-durable.ts'
+
+const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().min(1) })
+/**
+ * The kernel's boot id and the number of boots this agent has seen. A decreasing count reveals a host that
+ * was rolled back.
+ */
+export type BootInfo = z.infer<typeof BootSchema>
+
+/** Paths of the counter file, a marker file on tmpfs, and the kernel's boot id. */
+export type BootPaths = { readonly count: string; readonly marker: string; readonly kernel?: string }
+
+/**
+ * Increments the boot count once per boot. The marker file disappears at each boot, even in a container,
+ * whose restarts share the kernel's boot id.
+ */
+export const countBoot = (paths: BootPaths, log: (line: string) => void = () => undefined): BootInfo => {
+  const bootId = readFileSync(paths.kernel ?? '/proc/sys/kernel/random/boot_id', 'utf8').trim()
+  const last = readLast(paths.count, log)
+  if (last?.bootId === bootId && existsSync(paths.marker)) return last
+  const boot = { bootId, count: (last?.count ?? 0) + 1 }
+  saveBootCount(paths, boot)
+  return boot
+}
+
+/**
+ * Ignores write errors, because a full disk must not take the agent offline. The next process then computes
+ * the same count.
+ */
+const saveBootCount = (paths: BootPaths, boot: BootInfo): void => {
+  try {
+    writeDurable(paths.count, `${JSON.stringify(boot)}\n`, 0o600)
+    makeFolder(dirname(paths.marker), 0o755)
+    writeFileSync(paths.marker, '')
+  } catch {
+    // The marker is still missing, so the next start retries.
+  }
+}
+
+const readLast = (path: string, log: (line: string) => void): BootInfo | null => {
+  const read = (): BootInfo => readJsonFile(path, BootSchema, { maxBytes: 1_024, secret: false })
+  const last = readOrQuarantine(path, read, { log, instead: 'boots are counted from the time on' })
+  return last === null && isQuarantined(path) ? { bootId: '', count: counterRestartValue() } : last
+}

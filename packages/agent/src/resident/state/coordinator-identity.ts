@@ -1,0 +1,83 @@
+import { rmSync } from 'node:fs'
+import { base64UrlUpTo, tlsPinSchema } from '@drover/protocol/wire'
+import {
+  allSuccessors,
+  equalBytes,
+  followSuccession,
+  type PinnedIdentity,
+  type VerifyKey,
+} from '@drover/protocol/node'
+import * as z from 'zod'
+import { readJsonFile } from './read-json-file.ts'
+import { readOrQuarantine } from './quarantine.ts'
+import { StateFileError } from './state-file-error.ts'
+import { writeDurable } from './write-durable.ts'
+
+/** `pin` is stored for steps, which read it without verifying the signatures again. */
+const StoredSchema = z.strictObject({ pin: tlsPinSchema, succession: z.array(base64UrlUpTo(1_024)).max(64) })
+
+const read = (file: string): z.infer<typeof StoredSchema> =>
+  readJsonFile(file, StoredSchema, { maxBytes: 131_072, secret: false })
+
+/** Tracks the coordinator's current key and certificate pin across key rotations. */
+export type CoordinatorIdentityStore = {
+  readonly current: () => PinnedIdentity
+  /** Every signing key the coordinator has had, oldest first. Stored data may be signed by any of them. */
+  readonly keys: () => readonly VerifyKey[]
+  /** Applies the coordinator's signed key succession and returns true if its key or pin changed. */
+  readonly applySuccession: (succession: readonly string[]) => boolean
+}
+
+type InstalledIdentity = Omit<PinnedIdentity, 'serial'>
+
+/**
+ * The identity from the join command, a logger, and the highest epoch seen. The epoch guards against an
+ * attacker with a stolen old key replaying an old succession record.
+ */
+type IdentityStoreOptions = InstalledIdentity & {
+  readonly epoch: () => number
+  readonly log: (line: string) => void
+}
+
+const isSame = (a: PinnedIdentity, b: PinnedIdentity): boolean =>
+  a.pin === b.pin && equalBytes(a.key.publicKey, b.key.publicKey)
+
+/** Returns all signing keys of the coordinator, starting from the installed one. Read-only, for use by steps. */
+export const readCoordinatorKeys = (file: string, install: InstalledIdentity): readonly VerifyKey[] => {
+  try {
+    return allSuccessors({ ...install, serial: 0 }, read(file).succession).map(({ key }) => key)
+  } catch (error) {
+    if (error instanceof StateFileError) return [install.key]
+    throw error
+  }
+}
+
+/**
+ * Starts from the identity in the join command and follows the coordinator's signed succession records, which
+ * are stored in `file`. Records of another coordinator, left from before a reinstall, are removed.
+ */
+export const openCoordinatorIdentity = (
+  file: string,
+  { key, pin, epoch, log }: IdentityStoreOptions,
+): CoordinatorIdentityStore => {
+  const first: PinnedIdentity = { key, pin, serial: 0 }
+  const instead = 'the coordinator is asked for it again'
+  const stored = readOrQuarantine(file, () => read(file), { log, instead })
+  let all = allSuccessors(first, stored?.succession ?? [])
+  const current = (): PinnedIdentity => all.at(-1) ?? first
+  if (stored !== null && all.length === 1) rmSync(file, { force: true })
+  return {
+    current,
+    keys: () => all.map((one) => one.key),
+    applySuccession: (succession) => {
+      const before = current()
+      const next = followSuccession({ ...before, serial: Math.max(before.serial, epoch()) }, succession)
+      if (isSame(next, before)) return false
+      const content = { pin: next.pin, succession: [...succession] }
+      writeDurable(file, `${JSON.stringify(content)}\n`, 0o600)
+      all = [...all, next]
+      log(`the coordinator has new keys, signed with the one before; its certificate: ${next.pin}`)
+      return true
+    },
+  }
+}

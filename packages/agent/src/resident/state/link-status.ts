@@ -1,0 +1,65 @@
+import { type ProxySettings, proxyFor, formatProxyUrl } from '@drover/protocol'
+import type { RefuseCode } from '@drover/protocol/wire'
+import type { DisconnectCause, LinkState } from '../../link/index.ts'
+import type { AgentStatus } from './status-file.ts'
+
+const REFUSAL_MESSAGES: Readonly<Record<RefuseCode, string>> = {
+  'token-refused':
+    'the join token is unknown, used up, expired or revoked: create a new install line with drover install-line',
+  'unknown-node':
+    "the coordinator doesn't know this host: install again with a new install line, and --re-enrol at its end",
+  revoked: 'this host has been removed: install again with a new install line, and --re-enrol at its end',
+  suspended: 'this host has been suspended on the coordinator',
+  'tls-intercepted': 'something between this host and the coordinator intercepts the TLS connection',
+  version: 'the Drover agent and the coordinator have no protocol version in common: upgrade the older one',
+  busy: 'the coordinator is busy',
+}
+
+/**
+ * Converts the link state to the status shown to the installer and to operators on the host. Returns null if
+ * there is nothing new to show.
+ */
+export const toAgentStatus = (link: LinkState, proxies: () => ProxySettings): AgentStatus | null => {
+  switch (link.kind) {
+    case 'connecting':
+      return { state: 'connecting', message: `connecting to ${link.url}` }
+    case 'open':
+      return link.state === 'pending'
+        ? {
+            state: 'pending',
+            message: `this host is waiting to be let in: run drover approve host ${link.nodeId}`,
+            id: link.nodeId,
+          }
+        : {
+            state: 'enrolled',
+            message: `${link.nodeId} is connected to ${link.url}${proxySuffix(link.url, proxies)}`,
+            id: link.nodeId,
+          }
+    case 'waiting':
+      return statusOfCause(link.cause)
+    case 'closed':
+      return null
+  }
+}
+
+const statusOfCause = (cause: DisconnectCause): AgentStatus => {
+  if (cause.code === 'not-enrolled')
+    return {
+      state: 'refused',
+      message: 'there is no join token: install with a line from drover install-line',
+    }
+  if (cause.code !== 'refused') return { state: 'connecting', message: `${cause.code}: ${cause.detail}` }
+  return {
+    state: cause.refuse === 'busy' ? 'connecting' : 'refused',
+    message: REFUSAL_MESSAGES[cause.refuse],
+  }
+}
+
+const proxySuffix = (url: string, proxies: () => ProxySettings): string => {
+  try {
+    const proxy = proxyFor(new URL(url), proxies())
+    return proxy === null ? '' : ` through the proxy ${formatProxyUrl(proxy)}`
+  } catch {
+    return '' // The proxy settings became invalid after the link was opened.
+  }
+}

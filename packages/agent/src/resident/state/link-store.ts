@@ -1,0 +1,100 @@
+import { existsSync, rmSync } from 'node:fs'
+import * as z from 'zod'
+import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
+import { verifyEnrolment, parseToken, type TokenParts } from '@drover/protocol/node'
+import type { AcceptedEnrolment, LinkStore } from '../../link/index.ts'
+import type { OrderKeys } from '../../runner/accept-order.ts'
+import { readTrustedFile } from './read-trusted-file.ts'
+import { readJsonFile } from './read-json-file.ts'
+import { isQuarantined, readOrQuarantine } from './quarantine.ts'
+import { StateFileError } from './state-file-error.ts'
+import { writeDurable } from './write-durable.ts'
+
+const StoredSchema = z.strictObject({
+  nodeId: z.string().max(64),
+  enrolment: signedEnrolmentSchema,
+  endpoints: z.array(z.string().max(256)).max(16),
+  epoch: z.int().min(0),
+})
+type Stored = z.infer<typeof StoredSchema>
+
+/**
+ * Paths of the enrolment record and the join token, the coordinator keys that may have signed the record, and
+ * a logger.
+ */
+export type LinkStoreOptions = {
+  readonly log?: (line: string) => void
+  readonly record: string
+  readonly token: string
+  readonly coordinator: OrderKeys
+}
+
+/** A LinkStore that also exposes the highest epoch accepted so far. */
+export type ResidentStore = LinkStore & { readonly epoch: () => number; readonly isEnrolled: () => boolean }
+
+/**
+ * Persists the enrolment record, endpoints and epoch from an ACCEPT in one atomically written file, then
+ * removes the join token. A corrupt record is requested again. Throws StateFileError on open if the record
+ * belongs to another coordinator or the token is invalid.
+ */
+export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
+  let stored = readStored(options)
+  let token = stored === null ? readToken(options.token) : null
+  return {
+    entry: async () => {
+      if (stored !== null) return { mode: 'resume', enrolment: stored.enrolment }
+      if (token !== null) return { mode: 'enrol', token }
+      // The host's key is enough to resume: the coordinator signs a new record.
+      return isQuarantined(options.record) ? { mode: 'resume', enrolment: null } : null
+    },
+    endpoints: async () => stored?.endpoints ?? [],
+    accepted: async (accepted) => {
+      const next = storedOf(accepted, stored)
+      if (JSON.stringify(next) !== JSON.stringify(stored))
+        writeDurable(options.record, `${JSON.stringify(next)}\n`, 0o600)
+      stored = next
+      token = null
+      rmSync(options.token, { force: true })
+    },
+    epoch: () => stored?.epoch ?? 0,
+    isEnrolled: () => stored !== null,
+  }
+}
+
+const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored => ({
+  nodeId: accepted.nodeId,
+  enrolment: accepted.enrolment,
+  endpoints: [...(accepted.endpoints.length > 0 ? accepted.endpoints : (before?.endpoints ?? []))],
+  epoch: Math.max(accepted.epoch, before?.epoch ?? 0),
+})
+
+/**
+ * A record signed by an unknown key belongs to another coordinator. It is ignored if there is a join token,
+ * and rejected otherwise.
+ */
+const readStored = (options: LinkStoreOptions): Stored | null => {
+  const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
+  const instead = 'the coordinator is asked for a new one'
+  const stored = readOrQuarantine(options.record, read, { log: options.log ?? (() => undefined), instead })
+  if (stored === null) return null
+  if (isSignedByAny(stored.enrolment, options.coordinator)) return stored
+  if (existsSync(options.token)) return null
+  throw new StateFileError(
+    options.record,
+    'is signed by another coordinator than the one in agent.json; install again with a new install line',
+  )
+}
+
+const isSignedByAny = (enrolment: SignedEnrolment, keys: OrderKeys): boolean =>
+  ('publicKey' in keys ? [keys] : keys).some((key) => verifyEnrolment(enrolment, key) !== null)
+
+const readToken = (path: string): TokenParts | null => {
+  if (!existsSync(path)) return null
+  const read = parseToken('join', readTrustedFile(path, { maxBytes: 4_096, secret: true }))
+  if (!read.ok)
+    throw new StateFileError(
+      path,
+      `isn't a join token (${read.fault}); install again with a new install line`,
+    )
+  return read.token
+}

@@ -1,0 +1,16 @@
+import type { AttemptId } from './journal.ts'
+import type { AttemptEntry } from './journal-store.ts'
+
+/** A unique string key for an attempt. */
+export const attemptKey = (id: AttemptId): string => `${id.order}-${String(id.attempt)}`
+
+/** When the order arrived, in ms by the host's clock, or 0 if unknown. */
+export const arrivalTimeOf = ({ records: [first] }: AttemptEntry): number =>
+  first?.type === 'RECEIVED' || first?.type === 'FIRED' ? first.at : 0
+
+/** Sorts by arrival time, which is also the order of execution. */
+export const byArrival = (a: AttemptEntry, b: AttemptEntry): number => arrivalTimeOf(a) - arrivalTimeOf(b)
+
+/** True if the order is in the journal and has no result yet. */
+export const isOrderOpen = (entry: AttemptEntry): boolean =>
+  entry.corrupt === null && entry.state.at !== 'ended' && entry.state.at !== 'empty'

@@ -1,0 +1,79 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { OrderIdSchema } from '@drover/protocol'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { journalName } from './journal.ts'
+import { finalReportOf, openJournalStore, readProgress, progressPath } from './journal-store.ts'
+
+const fixture = { folder: '' }
+beforeEach(() => {
+  fixture.folder = mkdtempSync(join(tmpdir(), 'drover-book-'))
+})
+afterEach(() => rmSync(fixture.folder, { recursive: true }))
+
+const id = (letter: string) => ({ order: OrderIdSchema.parse(`ord-${letter.repeat(16)}`), attempt: 1 })
+const RECEIVED = { type: 'RECEIVED', order: 'a', signature: 'b', at: 1 } as const
+const REFUSED = { type: 'REFUSED', code: 'order.veto', message: 'm' } as const
+const ACKED = { type: 'ACKED' } as const
+
+describe('openJournalStore', () => {
+  it('removes the oldest acknowledged journals and never an unacknowledged one', () => {
+    const book = openJournalStore(fixture.folder)
+    for (const [index, letter] of ['a', 'b', 'c'].entries()) {
+      book.append(id(letter), [RECEIVED, REFUSED, ACKED])
+      utimesSync(`${fixture.folder}/${journalName(id(letter))}`, index + 1, index + 1)
+    }
+    book.append(id('d'), [RECEIVED, REFUSED])
+    book.append(id('e'), [RECEIVED])
+    utimesSync(`${fixture.folder}/${journalName(id('d'))}`, 0, 0)
+    writeFileSync(progressPath(fixture.folder, id('a')), '{}')
+    writeFileSync(`${fixture.folder}/notes of somebody`, '')
+    book.compact(1)
+    expect(readdirSync(fixture.folder).toSorted()).toEqual([
+      'notes of somebody',
+      journalName(id('c')),
+      journalName(id('d')),
+      journalName(id('e')),
+    ])
+    expect(existsSync(progressPath(fixture.folder, id('a')))).toBe(false)
+    expect(book.all()).toHaveLength(3)
+    expect(book.find(id('a'))).toBeNull()
+  })
+
+  it('builds a report for each kind of result, and none for an unfinished order', () => {
+    const book = openJournalStore(fixture.folder)
+    book.append(id('a'), [RECEIVED])
+    book.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
+    book.append(id('c'), [
+      RECEIVED,
+      {
+        type: 'FAILED',
+        code: 'step.tool',
+        message: 'x'.repeat(3000),
+        evidence: 'y'.repeat(9000),
+        undone: 'undone',
+        elapsedMs: 5,
+      },
+    ])
+    book.append(id('d'), [RECEIVED, REFUSED])
+    const reports = book.all().map(finalReportOf)
+    expect(reports[0]).toBeNull()
+    expect(reports[1]).toEqual({ ...id('b'), state: 'done', result: 1, recovered: true, elapsedMs: 5 })
+    expect(reports[2]).toMatchObject({
+      state: 'failed',
+      message: 'x'.repeat(2000),
+      evidence: 'y'.repeat(8000),
+    })
+    expect(reports[3]).toEqual({ ...id('d'), state: 'refused', code: 'order.veto', message: 'm' })
+  })
+
+  it('tolerates a missing or partly written progress file', () => {
+    expect(readProgress(fixture.folder, id('a'))).toBeNull()
+    writeFileSync(progressPath(fixture.folder, id('a')), '{"state":"prog')
+    expect(readProgress(fixture.folder, id('a'))).toBeNull()
+    const progress = { ...id('a'), state: 'progress', phase: 'applying', detail: 'd', elapsedMs: 1 }
+    writeFileSync(progressPath(fixture.folder, id('a')), JSON.stringify(progress))
+    expect(readProgress(fixture.folder, id('a'))).toEqual(progress)
+  })
+})

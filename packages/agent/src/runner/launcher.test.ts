@@ -1,0 +1,61 @@
+import { OrderIdSchema } from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import type { UnitState } from '../host/units.ts'
+import { createUnitLauncher } from './launcher.ts'
+
+const ID = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 2 }
+const UNIT: UnitState = {
+  load: 'loaded',
+  active: 'active',
+  sub: 'running',
+  enabled: false,
+  restarts: 0,
+  invocation: '',
+  stale: false,
+}
+const hostWith = (ran: string[][], unit: UnitState, code = 0): Parameters<typeof createUnitLauncher>[0] => ({
+  tools: {
+    change: async (tool, args) => {
+      ran.push([tool, ...args])
+      return { code, stdout: '', stderr: 'refused', timedOut: false }
+    },
+  },
+  units: { state: async () => unit },
+})
+
+describe('createUnitLauncher', () => {
+  it('starts the child as its own unit, with a time limit and the order as plain arguments', async () => {
+    const ran: string[][] = []
+    await createUnitLauncher(hostWith(ran, UNIT), ['/node', '/children.cjs']).start(ID, 61_500)
+    const [command = []] = ran
+    expect(command.slice(0, 2)).toEqual(['systemd-run', '--unit=drover-step-ord-aaaaaaaaaaaaaaaa-2'])
+    expect(command).toContain('--property=RuntimeMaxSec=62')
+    expect(command.slice(command.indexOf('--'))).toEqual([
+      '--',
+      '/node',
+      '/children.cjs',
+      'run-step',
+      ID.order,
+      '2',
+    ])
+  })
+
+  it("includes systemd's error output when the start fails", async () => {
+    await expect(createUnitLauncher(hostWith([], UNIT, 1), ['/node']).start(ID, 1)).rejects.toMatchObject({
+      code: 'step.tool',
+      evidence: 'refused',
+    })
+  })
+
+  it.each([
+    ['active', true],
+    ['activating', true],
+    ['deactivating', true],
+    ['inactive', false],
+    ['failed', false],
+    ['refreshing', true],
+    ['maintenance', true],
+  ])('for a unit that is %s, isRunning returns %s', async (active, running) => {
+    expect(await createUnitLauncher(hostWith([], { ...UNIT, active }), ['/node']).isRunning(ID)).toBe(running)
+  })
+})

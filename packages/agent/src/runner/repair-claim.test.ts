@@ -1,0 +1,64 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import type { Order, OrderId } from '@drover/protocol'
+import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
+import {
+  removeHostRoot,
+  fakeHostAt,
+  createHostRoot,
+  orderForCase,
+} from '@drover/test/contracts/step/step-case.ts'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import type { JournalRecord } from '../core/journal-record.ts'
+import { repairClaim } from './repair-claim.ts'
+import { openJournalStore, type JournalStore } from './journal-store.ts'
+
+const fixture = {} as { root: string; book: JournalStore; said: string[] }
+const keys = newOrderKeys()
+beforeEach(() => {
+  const root = createHostRoot()
+  Object.assign(fixture, { root, book: openJournalStore(`${root}/var/lib/drover/journal`), said: [] })
+})
+afterEach(() => removeHostRoot(fixture.root))
+
+const FILE = '/var/lib/drover/claim.json'
+const CLAIM = { cluster: 'home', incarnation: 1, seed: 'h-aaaaaaaaaaaaaaaa' }
+const DONE: JournalRecord = { type: 'DONE', result: {}, recovered: false, elapsedMs: 1 }
+
+type JournalOptions = { readonly end?: readonly JournalRecord[]; readonly by?: typeof keys }
+const journalOrder = async (
+  what: Pick<Order, 'kind' | 'params'>,
+  at: number,
+  { end = [DONE], by = keys }: JournalOptions = {},
+): Promise<void> => {
+  const id = `ord-${String.fromCharCode(96 + at).repeat(16)}` as OrderId
+  const signed = await sealAndSign(by, { ...orderForCase('k3s.config'), ...what, id } as Order, {})
+  fixture.book.append({ order: id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at }, ...end])
+}
+const repair = async (): Promise<unknown> => {
+  await repairClaim(fakeHostAt(fixture.root), {
+    book: fixture.book,
+    coordinator: keys.verify,
+    log: (line) => void fixture.said.push(line),
+  })
+  return existsSync(`${fixture.root}${FILE}`) ? readFileSync(`${fixture.root}${FILE}`, 'utf8') : null
+}
+
+it('rebuilds a corrupt claim from the last successful order that wrote one', async () => {
+  const restored = { ...CLAIM, incarnation: 2 }
+  const later = { ...CLAIM, incarnation: 3 }
+  await journalOrder({ kind: 'k3s.config', params: { role: 'server', claim: CLAIM } }, 1)
+  await journalOrder({ kind: 'k3s.restore', params: { ...restored, snapshot: 'x' } }, 2)
+  await journalOrder({ kind: 'k3s.config', params: { claim: later } }, 3, { end: [] })
+  await journalOrder({ kind: 'k3s.config', params: { claim: later } }, 4, { by: newOrderKeys() })
+  await journalOrder({ kind: 'snapshot.tidy', params: later }, 5)
+  expect(await repair()).toBeNull()
+  writeFileSync(`${fixture.root}${FILE}`, '{"clus')
+  expect(JSON.parse(String(await repair()))).toEqual(restored)
+  expect(fixture.said).toEqual([`${FILE} is damaged; it is written anew from this host's journals`])
+})
+
+it('logs and leaves a corrupt claim that no journal can rebuild', async () => {
+  writeFileSync(`${fixture.root}${FILE}`, '')
+  expect(await repair()).toBe('')
+  expect(fixture.said).toEqual([expect.stringContaining('restore it from a backup')])
+})

@@ -1,0 +1,41 @@
+import { type Claim, ClaimSchema, type Order } from '@drover/protocol'
+import { renderMarker } from '../core/k3s/install/markers.ts'
+import type { HostWriter } from '../host/host.ts'
+import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
+import { verifyOrder } from './accept-order.ts'
+import type { FenceRepairSources } from './repair-fences.ts'
+
+const CLAIMING_STEP_KINDS: readonly string[] = ['k3s.adopt', 'k3s.config', 'k3s.restore', 'k3s.set-aside']
+
+/** Returns the claim that an order writes, or null if its step doesn't change the claim. */
+const claimSetBy = ({ kind, params }: Order): Claim | null => {
+  const { claim, ...own } = params as { readonly claim?: unknown } & Readonly<Record<string, unknown>>
+  const { cluster, incarnation, seed } = own
+  const read = ClaimSchema.safeParse(claim ?? { cluster, incarnation, seed })
+  return CLAIMING_STEP_KINDS.includes(kind) && read.success ? read.data : null
+}
+
+/**
+ * Rebuilds a corrupt claim from the last successful order that wrote one. A host with a corrupt claim refuses
+ * all orders.
+ */
+export const repairClaim = async (
+  host: HostWriter,
+  { book, coordinator, log }: Omit<FenceRepairSources, 'epoch'>,
+): Promise<void> => {
+  if ((await readClaimFile(host)) !== 'damaged') return
+  const made = book.all().flatMap(({ records }) => {
+    const [first] = records
+    if (first?.type !== 'RECEIVED' || !records.some(({ type }) => type === 'DONE')) return []
+    const order = verifyOrder(first, coordinator)
+    const claim = order === null ? null : claimSetBy(order)
+    return claim === null ? [] : [{ claim, at: first.at }]
+  })
+  const last = made.toSorted((a, b) => b.at - a.at)[0]
+  if (last === undefined) {
+    log(`${HOST_PATHS.claim} is damaged, and no journal says what was in it: restore it from a backup`)
+    return
+  }
+  log(`${HOST_PATHS.claim} is damaged; it is written anew from this host's journals`)
+  await host.files.write(HOST_PATHS.claim, renderMarker(last.claim), 0o644)
+}

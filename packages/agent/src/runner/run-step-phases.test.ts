@@ -1,0 +1,127 @@
+import type { StepKind } from '@drover/protocol'
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
+import { captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { fakeHostAt, orderForCase, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { describe, expect, it } from 'vitest'
+import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
+import type { PolicyDenial } from '../core/policy.ts'
+import { stepModuleOf } from '../steps/index.ts'
+import type { StepModule } from '../steps/shared/step.ts'
+import { openJournal } from './journal.ts'
+import { type StepProgress, runStepPhases, type RunStepOptions } from './run-step-phases.ts'
+
+const fresh = createPreparedHostFactory()
+const order = orderForCase('k3s.config')
+const run = async (root: string, change: Partial<RunStepOptions>) => {
+  const journal = openJournal(`${root}.journal`, { order: order.id, attempt: 1 })
+  const options: RunStepOptions = {
+    order,
+    module: stepModuleOf('k3s.config'),
+    host: () => fakeHostAt(root),
+    journal,
+    denial: async () => null,
+    secrets: async () => CASE_SECRETS,
+    settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: null },
+    progress: () => undefined,
+    ...change,
+  }
+  const end = await runStepPhases(options).finally(() => journal.close())
+  return { end, types: journal.records().map(({ type }) => type), text: JSON.stringify(journal.records()) }
+}
+
+/** The k3s.config module with some phases replaced. */
+const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> => ({
+  ...stepModuleOf('k3s.config'),
+  ...verbs,
+})
+
+describe('runStepPhases', () => {
+  it('journals each phase before starting the next', async () => {
+    const { types } = await run(await fresh('k3s.config'), {})
+    expect(types).toEqual(['CHECKED', 'APPLYING', 'APPLIED', 'VERIFIED', 'DONE'])
+  })
+
+  it('skips apply when the check is already satisfied', async () => {
+    const { types, end } = await run(await fresh('k3s.start'), {})
+    expect(types).toEqual(['CHECKED', 'VERIFIED', 'DONE'])
+    expect(end).toMatchObject({ recovered: false, result: { changed: [] } })
+  })
+
+  it('checks the veto before every change, and makes no more changes once it appears mid-step', async () => {
+    const root = await fresh('k3s.config')
+    let calls = 0
+    const denial = async (): Promise<PolicyDenial | null> =>
+      (calls += 1) > 6 ? { code: 'order.veto', message: 'VETO is there' } : null
+    const { end, types } = await run(root, { denial })
+    expect(end).toMatchObject({ type: 'FAILED', code: 'order.veto', undone: 'undo-failed' })
+    expect(types.slice(-3)).toEqual(['UNDOING', 'UNDONE', 'FAILED'])
+  })
+
+  it('rolls back when verification fails', async () => {
+    const root = await fresh('k3s.config')
+    const before = captureHostState(root)
+    const { end } = await run(root, {
+      module: moduleWith({
+        verify: async () => {
+          throw new Error('not so')
+        },
+      }),
+    })
+    expect(end).toMatchObject({ type: 'FAILED', code: 'step.tool', message: 'not so', undone: 'undone' })
+    expect(captureHostState(root)).toEqual(before)
+  })
+
+  it('reports a failed undo with its reason', async () => {
+    const module = moduleWith({
+      verify: async () => {
+        throw new Error('not so')
+      },
+      undo: async () => {
+        throw new Error('cannot')
+      },
+    })
+    const { end } = await run(await fresh('k3s.config'), { module })
+    expect(end).toMatchObject({
+      type: 'FAILED',
+      message: 'not so; the rollback failed: cannot',
+      undone: 'undo-failed',
+    })
+  })
+
+  it('reports a full disk as step.space', async () => {
+    const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
+    const { end } = await run(await fresh('k3s.config'), {
+      module: moduleWith({
+        apply: async () => {
+          throw full
+        },
+      }),
+    })
+    expect(end).toMatchObject({ type: 'FAILED', code: 'step.space', undone: 'undone' })
+  })
+
+  it("keeps the order's secrets out of the journal and progress reports", async () => {
+    const reports: StepProgress[] = []
+    const module = moduleWith({
+      apply: async (_host, context) => {
+        context.reportProgress(`the token is ${CASE_SECRETS['server-token']}`)
+        throw new Error(`k3s said: ${CASE_SECRETS['agent-token']} is wrong`)
+      },
+    })
+    const { end, text } = await run(await fresh('k3s.config'), {
+      module,
+      progress: (progress) => reports.push(progress),
+    })
+    expect(end).toMatchObject({ message: 'k3s said: [secret] is wrong' })
+    for (const secret of Object.values(CASE_SECRETS))
+      expect(`${text} ${JSON.stringify(reports)}`).not.toContain(secret)
+  })
+
+  it('changes nothing when the secrets cannot be decrypted', async () => {
+    const root = await fresh('k3s.config')
+    const before = captureHostState(root)
+    const { end } = await run(root, { secrets: () => Promise.reject(new Error('no key')) })
+    expect(end).toMatchObject({ type: 'FAILED', undone: 'nothing-to-undo' })
+    expect(captureHostState(root)).toEqual(before)
+  })
+})

@@ -1,0 +1,272 @@
+import { setTimeout as wait } from 'node:timers/promises'
+import { DroverError, type Json, type StepKind, STEPS, type TypedOrder } from '@drover/protocol'
+import type { AgentSettings } from '../core/agent-settings.ts'
+import type { JournalRecord, UndoOutcome } from '../core/journal-record.ts'
+import type { PolicyDenial } from '../core/policy.ts'
+import { redactSecrets } from '../core/redact-secrets.ts'
+import {
+  advanceStepState,
+  type FinalRecord,
+  type StepFailure,
+  nextStepPhase,
+  stepStateOf,
+  type StepState,
+  type StepPhase,
+} from '../core/step-machine.ts'
+import type { HostWriter } from '../host/host.ts'
+import { interceptMutations } from '../host/intercept-mutations.ts'
+import type { StepContext, StepModule } from '../steps/shared/step.ts'
+import type { Journal } from './journal.ts'
+
+/** A progress report from a running step. */
+export type StepProgress = {
+  readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'
+  readonly detail: string
+  readonly elapsedMs: number
+}
+
+/** A step module of any kind. */
+export type AnyStepModule = StepModule<StepKind>
+
+/** A step's time source: a monotonic clock in ms, and a factory for timeout signals. */
+export type StepClock = { readonly monotonic: () => number; readonly timeout: (ms: number) => AbortSignal }
+
+const STEP_CLOCK: StepClock = { monotonic: () => performance.now(), timeout: (ms) => AbortSignal.timeout(ms) }
+
+/** Dependencies for running one step. Only tests pass `clock`. */
+export type RunStepOptions = StepParts & { readonly clock?: StepClock }
+
+type StepParts = {
+  readonly order: TypedOrder
+  readonly module: AnyStepModule
+  /**
+   * Creates the host interface. The signal aborts its sleeps and downloads; the step and its undo each get
+   * their own.
+   */
+  readonly host: (signal: AbortSignal) => HostWriter
+  readonly journal: Journal
+  /** Re-reads policy and VETO. Returns why changes are denied now, or null. */
+  readonly denial: () => Promise<PolicyDenial | null>
+  readonly secrets: () => Promise<Readonly<Record<string, string>>>
+  readonly settings: AgentSettings
+  readonly progress: (progress: StepProgress) => void
+}
+
+export const UNDO_TIMEOUT_MS = 120_000
+
+type StepRun = {
+  readonly options: RunStepOptions
+  readonly clock: StepClock
+  readonly context: StepContext<StepKind>
+  readonly startedAt: number
+  readonly recovered: boolean
+  phase: StepProgress['phase']
+  said: string
+}
+
+/** Runs an order's step, resuming from the journal if it has already started, and returns the final record. */
+export const runStepPhases = async (options: RunStepOptions): Promise<FinalRecord> => {
+  const { journal } = options
+  let state: StepState = stepStateOf(journal.records())
+  let resumed = state.at !== 'empty' && state.at !== 'received'
+  const running = await begin(options, resumed)
+  for (;;) {
+    const verb = nextStepPhase(state, resumed)
+    resumed = false
+    if (verb.verb === 'stop') return verb.end
+    const record = await perform(running, verb, state)
+    journal.append(record)
+    state = advanceStepState(state, record)
+  }
+}
+
+const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepRun> => {
+  const { order, clock = STEP_CLOCK } = options
+  const startedAt = clock.monotonic()
+  const running: StepRun = {
+    options,
+    clock,
+    startedAt,
+    recovered,
+    phase: 'checking',
+    said: '',
+    context: {
+      order,
+      params: order.params,
+      secrets: {},
+      settings: options.settings,
+      reportProgress: (detail) => reportProgress(running, detail),
+      signal: clock.timeout(STEPS[order.kind].timeout),
+      elapsed: () => clock.monotonic() - startedAt,
+    } as StepContext<StepKind>,
+  }
+  return running
+}
+
+const reportProgress = (running: StepRun, detail: string): void => {
+  running.said = detail
+  const { phase, options } = running
+  options.progress({ phase, detail: masked(running, detail, 2000), elapsedMs: elapsedOf(running) })
+}
+
+const elapsedOf = ({ clock, startedAt }: StepRun): number =>
+  Math.max(0, Math.round(clock.monotonic() - startedAt))
+
+const masked = (running: StepRun, text: string, limit: number): string =>
+  redactSecrets(text, Object.values(running.context.secrets)).slice(0, limit)
+
+const failureOf = (running: StepRun, error: unknown): StepFailure => {
+  const message = error instanceof Error ? error.message : String(error)
+  const known = error instanceof DroverError ? error : null
+  const evidence = known?.evidence ?? (error instanceof Error ? (error.stack ?? '') : '')
+  const full = /^(?:ENOSPC|EDQUOT)/.test(message)
+  const code = known?.code ?? (full ? 'step.space' : 'step.tool')
+  return { code, message: masked(running, message, 2000), evidence: masked(running, evidence, 8000) }
+}
+
+const perform = async (
+  running: StepRun,
+  verb: Exclude<StepPhase, { verb: 'stop' }>,
+  state: StepState,
+): Promise<JournalRecord> => {
+  const elapsedMs = elapsedOf(running)
+  switch (verb.verb) {
+    case 'finish':
+      return { type: 'DONE', result: verb.result, recovered: running.recovered, elapsedMs }
+    case 'give-up':
+      return { type: 'FAILED', ...verb.failure, undone: verb.undone, elapsedMs }
+    case 'undo':
+      return state.at === 'undoing'
+        ? { type: 'UNDONE', ...(await undo(running, verb.notes)) }
+        : { type: 'UNDOING', ...verb.failure }
+    case 'check':
+    case 'begin':
+    case 'apply':
+    case 'verify':
+      return runForward(running, verb).catch((error: unknown) =>
+        failureRecord(running, failureOf(running, error), state),
+      )
+  }
+}
+
+/** A failure before the first change ends the step. After that, the host is rolled back first. */
+const failureRecord = (running: StepRun, failure: StepFailure, state: StepState): JournalRecord => {
+  const begun =
+    state.at === 'applying' || state.at === 'applied' || (state.at === 'checked' && state.before !== null)
+  if (begun) return { type: 'UNDOING', ...failure }
+  return { type: 'FAILED', ...failure, undone: 'nothing-to-undo', elapsedMs: elapsedOf(running) }
+}
+
+type Forward = Extract<StepPhase, { verb: 'check' | 'begin' | 'apply' | 'verify' }>
+
+const runForward = async (running: StepRun, verb: Forward): Promise<JournalRecord> => {
+  const { module } = running.options
+  if (verb.verb === 'check') return runPhase(running, 'checking', () => check(running))
+  if (verb.verb === 'verify') {
+    const result = await runPhase(running, 'verifying', (host, context) =>
+      module.verify(host, context, verb.receipt),
+    )
+    return { type: 'VERIFIED', result: result as Json }
+  }
+  await loadSecrets(running)
+  if (verb.verb === 'apply') {
+    return {
+      type: 'APPLIED',
+      receipt: await runPhase(running, 'applying', (host, context) =>
+        module.apply(host, context, verb.notes),
+      ),
+    }
+  }
+  const notes =
+    verb.notes ?? (await runPhase(running, 'applying', (host, context) => module.note(host, context)))
+  return { type: 'APPLYING', notes }
+}
+
+const check = async (running: StepRun): Promise<JournalRecord> => {
+  await loadSecrets(running)
+  const answer = await running.options.module.check(
+    running.options.host(running.context.signal),
+    running.context,
+  )
+  const message = masked(running, answer.said, 2000)
+  if (answer.is !== 'blocked') return { type: 'CHECKED', outcome: answer.is, said: message }
+  return {
+    type: 'CHECKED',
+    outcome: 'blocked',
+    said: message,
+    code: answer.code,
+    evidence: masked(running, answer.evidence ?? '', 8000),
+  }
+}
+
+const loadSecrets = async (running: StepRun): Promise<void> => {
+  if (Object.keys(running.context.secrets).length > 0) return
+  Object.assign(running.context.secrets, await running.options.secrets())
+}
+
+/** Wraps the host so that every change first checks the timeout and the policy. */
+const guardedHost = (running: StepRun, signal: AbortSignal): HostWriter =>
+  interceptMutations(running.options.host(signal), async (_name, _what, go) => {
+    if (signal.aborted) throw timeoutError(running)
+    const denial = await running.options.denial()
+    if (denial !== null) throw new DroverError(denial.code, denial.message)
+    return go()
+  })
+
+const timeoutError = (running: StepRun): DroverError =>
+  new DroverError('step.timeout', `timed out; last status: ${running.said}`)
+
+/**
+ * Runs one phase until it finishes or the step times out. A phase that ignores the abort signal gets ten more
+ * seconds to settle.
+ */
+const runPhase = async <T>(
+  running: StepRun,
+  phase: StepProgress['phase'],
+  verb: (host: HostWriter, context: StepContext<StepKind>) => Promise<T>,
+): Promise<T> => {
+  const { signal } = running.context
+  running.phase = phase
+  const aborted = Promise.withResolvers<never>()
+  const end = (): void => aborted.reject(timeoutError(running))
+  if (signal.aborted) throw timeoutError(running)
+  signal.addEventListener('abort', end, { once: true })
+  const work = verb(guardedHost(running, signal), running.context)
+  try {
+    return await Promise.race([work, aborted.promise])
+  } catch (error) {
+    if (isAborted(signal)) await waitToSettle(work, 10_000)
+    throw error
+  } finally {
+    signal.removeEventListener('abort', end)
+    aborted.promise.catch(() => undefined)
+  }
+}
+
+const isAborted = (signal: AbortSignal): boolean => signal.aborted
+
+const waitToSettle = async (work: Promise<unknown>, ms: number): Promise<void> => {
+  const timer = new AbortController()
+  const limit = wait(ms, undefined, { signal: timer.signal }).catch(() => undefined)
+  await Promise.race([work.catch(() => undefined), limit])
+  timer.abort()
+}
+
+const undo = async (running: StepRun, notes: Json | null): Promise<{ undone: UndoOutcome; why: string }> => {
+  const { module } = running.options
+  if (module.undo === 'irreversible' || module.undo === 'nothing-to-undo')
+    return { undone: module.undo, why: '' }
+  if (notes === null) return { undone: 'nothing-to-undo', why: '' }
+  const undoRun: StepRun = {
+    ...running,
+    phase: 'undoing',
+    context: { ...running.context, signal: running.clock.timeout(UNDO_TIMEOUT_MS) },
+  }
+  const { undo: undoStep } = module
+  try {
+    await runPhase(undoRun, 'undoing', (host, context) => undoStep(host, context, notes))
+    return { undone: 'undone', why: '' }
+  } catch (error) {
+    return { undone: 'undo-failed', why: failureOf(undoRun, error).message }
+  }
+}

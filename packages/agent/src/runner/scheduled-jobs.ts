@@ -1,0 +1,100 @@
+import {
+  type Datastore,
+  DroverError,
+  type ScheduledJob,
+  scheduledJobId,
+  type HostId,
+  type OrderReport,
+} from '@drover/protocol'
+import { createJobRecord, orderFromJobRecord } from '../core/schedule/job-order.ts'
+import { MAX_JOB_ATTEMPTS, type JobAttempts } from '../core/schedule/retry.ts'
+import type { HostWriter } from '../host/host.ts'
+import { DATASTORE_PATHS } from '../host/read/datastore.ts'
+import { readClaimFile } from '../host/read/k3s-markers.ts'
+import { checkOrderPolicy } from './policy-gate.ts'
+import type { AttemptId } from './journal.ts'
+import type { AttemptEntry, JournalStore } from './journal-store.ts'
+
+/** Dependencies for journaling a scheduled job. `at` returns its arrival time in ms. */
+export type ScheduledJobOptions = {
+  readonly host: HostWriter
+  readonly hostId: HostId
+  readonly book: JournalStore
+  readonly at: () => number
+  readonly onReport: (report: OrderReport) => void
+}
+
+/**
+ * Failed jobs are retried. A job that succeeded or has an unreadable journal is not, nor is a refused
+ * snapshot, because the refusal was deliberate.
+ */
+const MAX_ATTEMPTS: Readonly<Record<ScheduledJob['what'], number>> = {
+  sched: MAX_JOB_ATTEMPTS,
+  prune: 99,
+  tidy: 1,
+}
+
+const hasFailed = ({ state }: AttemptEntry): boolean => state.at === 'ended' && state.end.type === 'FAILED'
+
+/** True if the attempt has no journal records, not even a refusal. */
+const isUnused = (entry: AttemptEntry | null): boolean =>
+  entry === null || (entry.corrupt === null && entry.state.at === 'empty')
+
+const nextAttempt = (book: JournalStore, job: ScheduledJob, order: AttemptId['order']): AttemptId | null => {
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS[job.what]; attempt += 1) {
+    const entry = book.find({ order, attempt })
+    if (entry === null || isUnused(entry)) return { order, attempt }
+    const isRefused = entry.state.at === 'ended' && entry.state.end.type === 'REFUSED'
+    if (!hasFailed(entry) && !(isRefused && job.what === 'prune')) return null
+  }
+  return null
+}
+
+/** Returns the journaled attempts of a scheduled job, or null if there are none. */
+export const jobAttemptsOf = (book: JournalStore, job: ScheduledJob): JobAttempts | null => {
+  const order = scheduledJobId(job)
+  let last: AttemptEntry | null = null
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS[job.what]; attempt += 1) {
+    const entry = book.find({ order, attempt })
+    if (entry === null || isUnused(entry)) break
+    last = entry
+  }
+  return last === null ? null : { attempts: last.id.attempt, failed: hasFailed(last) }
+}
+
+/** Detected from disk, because the cluster may have migrated to etcd since its schedules were set. */
+const detectDatastore = async (host: HostWriter): Promise<Datastore> =>
+  (await host.files.has(DATASTORE_PATHS.member)) ? 'etcd' : 'sqlite'
+
+/**
+ * Journals a scheduled job like an order from the coordinator, but unsigned, since only this process calls it
+ * and network input never gets here. Policy and VETO apply as for any order. Returns the attempt to execute,
+ * or null if the job is already journaled or was refused.
+ */
+export const journalScheduledJob = async (
+  job: ScheduledJob,
+  options: ScheduledJobOptions,
+): Promise<AttemptId | null> => {
+  const { host, hostId, book, onReport } = options
+  const claim = await readClaimFile(host)
+  if (claim === null || claim === 'damaged')
+    throw new DroverError('order.claim', `claim.json is ${claim ?? 'missing'}`)
+  const { id: order, record } = createJobRecord(job, {
+    claim,
+    datastore: await detectDatastore(host),
+    host: hostId,
+    at: options.at(),
+  })
+  const id = nextAttempt(book, job, order)
+  if (id === null) return null
+  const typed = orderFromJobRecord(order, record, id.attempt)
+  if (typed === null) throw new DroverError('order.kind', `a schedule can't run ${order}`)
+  const denial = await checkOrderPolicy(host, typed)
+  if (denial === null) {
+    book.append(id, [record])
+    return id
+  }
+  book.append(id, [{ type: 'REFUSED', ...denial }])
+  onReport({ ...id, state: 'refused', code: denial.code, message: denial.message.slice(0, 2000) })
+  return null
+}

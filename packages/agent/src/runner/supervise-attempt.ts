@@ -1,0 +1,160 @@
+import { DroverError, type OrderReport, STEPS } from '@drover/protocol'
+import type { OrderKeys } from './accept-order.ts'
+import { isOrderOpen, attemptKey } from './entry-helpers.ts'
+import type { AppendHook, AttemptId } from './journal.ts'
+import type { Launcher } from './launcher.ts'
+import { finalReportOf, type AttemptEntry, type JournalStore, readProgress } from './journal-store.ts'
+import { readJournaledOrder } from './journaled-order.ts'
+import { UNDO_TIMEOUT_MS } from './run-step-phases.ts'
+
+/** Dependencies for launching and monitoring the child processes that execute orders. */
+export type SupervisorOptions = {
+  /** The journal directory. */
+  readonly dir: string
+  readonly launcher: Launcher
+  readonly coordinatorKey: () => OrderKeys
+  /**
+   * Called for each state change of an order. Final states also stay in `pending` until they are
+   * acknowledged.
+   */
+  readonly onReport: (report: OrderReport) => void
+  /** Called with a line for the log, for example about an order with an invalid signature. */
+  readonly onWarning: (text: string) => void
+  /** The interval between polls of a running step. */
+  readonly pollIntervalMs?: number
+  /** Sleeps for the given time. Defaults to a real timer. */
+  readonly pause?: (ms: number) => Promise<void>
+  /** A test hook, called before and after each journal record that this process writes. */
+  readonly hook?: AppendHook
+}
+
+/** The context for supervising attempts: options, journals and the stop flag. */
+export type Supervisor = {
+  readonly options: SupervisorOptions
+  readonly book: JournalStore
+  readonly isStopped: () => boolean
+}
+
+const MAX_LAUNCHES = 5
+/**
+ * The limit on starts that systemd refuses or doesn't answer. With the backoff, this takes about eight
+ * minutes.
+ */
+const MAX_FAILED_STARTS = 20
+const POLL_INTERVAL_MS = 250
+/**
+ * Only every Nth poll asks systemd whether the child is alive, because that spawns a process and the journal
+ * already shows the result.
+ */
+const POLLS_PER_UNIT_CHECK = 8
+const RETRY_BACKOFF = { minMs: 1000, maxMs: 30_000 } as const
+
+/** Logs the error, reports it to the coordinator, and waits with exponential backoff. */
+export const reportAndBackOff = async (
+  supervisor: Supervisor,
+  id: AttemptId,
+  { error, failures }: { readonly error: string; readonly failures: number },
+): Promise<void> => {
+  const { onWarning: onTrouble, onReport } = supervisor.options
+  onTrouble(`${attemptKey(id)}: ${error}; trying again`)
+  if (failures === 1)
+    onReport({
+      ...id,
+      state: 'progress',
+      phase: 'checking',
+      detail: `trying again: ${error}`.slice(0, 2000),
+      elapsedMs: 0,
+    })
+  await pause(supervisor, Math.min(RETRY_BACKOFF.maxMs, RETRY_BACKOFF.minMs * 2 ** (failures - 1)))
+}
+
+/**
+ * Launches an attempt's child process until its journal has a result, and relays its progress. A child that
+ * exits without a result counts against the launch limit. One that couldn't be started doesn't, because
+ * nothing ran on the host.
+ */
+export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
+  let [launches, refused, lastError] = [0, 0, '']
+  while (!supervisor.isStopped()) {
+    const entry = supervisor.book.find(id)
+    if (entry === null || !isOrderOpen(entry)) return reportResult(supervisor, id)
+    if (launches >= MAX_LAUNCHES)
+      return giveUp(supervisor, id, `the step ended ${String(MAX_LAUNCHES)} times without a result`)
+    if (refused >= MAX_FAILED_STARTS)
+      return giveUp(supervisor, id, `the step couldn't be started: ${lastError}`)
+    const fault = await startIfNotRunning(supervisor, entry)
+    if (fault === null) {
+      await pollUntilExit(supervisor, id)
+      await pause(supervisor, launches * 1000)
+      launches += 1
+    } else {
+      ;[refused, lastError] = [refused + 1, fault]
+      await reportAndBackOff(supervisor, id, { error: fault, failures: refused })
+    }
+  }
+}
+
+/** Starts the child unless it is already running. Returns the error text if the start fails, otherwise null. */
+const startIfNotRunning = async (supervisor: Supervisor, entry: AttemptEntry): Promise<string | null> => {
+  const { launcher } = supervisor.options
+  if (await launcher.isRunning(entry.id)) return null
+  return launcher.start(entry.id, unitTimeoutMs(supervisor, entry)).then(() => null, faultText)
+}
+
+const faultText = (error: unknown): string => {
+  const evidence = error instanceof DroverError ? error.evidence : ''
+  return [error instanceof Error ? error.message : String(error), evidence]
+    .filter((text) => text !== '')
+    .join(': ')
+    .slice(0, 1000)
+}
+
+const stepTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number => {
+  try {
+    return STEPS[readJournaledOrder(entry.id, entry.records[0], supervisor.options.coordinatorKey()).kind]
+      .timeout
+  } catch {
+    return 0
+  }
+}
+
+/** An order that no longer verifies also gets a child, which fails it with the reason. */
+const unitTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number =>
+  stepTimeoutMs(supervisor, entry) + UNDO_TIMEOUT_MS + 30_000
+
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
+
+const pause = ({ options: { pause: wait = sleep, pollIntervalMs } }: Supervisor, ms: number): Promise<void> =>
+  wait(Math.min(ms, pollIntervalMs ?? ms))
+
+/** Polls a running child until it ends, reporting each change in its progress. */
+const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
+  const { launcher, onReport, dir } = supervisor.options
+  let lastProgress = ''
+  for (let polls = 1; !supervisor.isStopped(); polls += 1) {
+    const report = readProgress(dir, id)
+    const text = report === null ? '' : JSON.stringify({ ...report, elapsedMs: 0 })
+    if (report !== null && text !== lastProgress) onReport(report)
+    lastProgress = text
+    if (supervisor.book.find(id)?.state.at === 'ended') return
+    if (polls % POLLS_PER_UNIT_CHECK === 0 && !(await launcher.isRunning(id))) return
+    await pause(supervisor, supervisor.options.pollIntervalMs ?? POLL_INTERVAL_MS)
+  }
+}
+
+const reportResult = (supervisor: Supervisor, id: AttemptId): void => {
+  const entry = supervisor.book.find(id)
+  const report = entry === null ? null : finalReportOf(entry)
+  if (report !== null) supervisor.options.onReport(report)
+}
+
+const giveUp = (supervisor: Supervisor, id: AttemptId, message: string): void => {
+  const entry = supervisor.book.find(id)
+  if (entry === null || !isOrderOpen(entry)) return reportResult(supervisor, id)
+  const begun = entry.records.some((record) => record.type === 'APPLYING')
+  const undone = begun ? 'undo-failed' : 'nothing-to-undo'
+  supervisor.book.append(id, [
+    { type: 'FAILED', code: 'step.indeterminate', message, evidence: '', undone, elapsedMs: 0 },
+  ])
+  reportResult(supervisor, id)
+}

@@ -1,0 +1,63 @@
+import { DROVER_LAYOUT, DroverError, releaseUrl } from '@drover/protocol'
+import type { HostWriter } from '../../host/host.ts'
+import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import type { StepContext } from '../shared/step.ts'
+import {
+  coordinatorSources,
+  downloadVerified,
+  hashMismatch,
+  type DownloadSource,
+  type DownloadSpec,
+} from './download-verified.ts'
+
+const IMPORT_DIR = absolutePath(DROVER_LAYOUT.importFolder)
+
+/**
+ * The coordinator's cache is tried first even for a release, because it is closer and the hash is the same.
+ * Upstream is the fallback.
+ */
+const sourcesOf = (
+  { params, settings }: StepContext<'binary.install'>,
+  wanted: DownloadSpec,
+): readonly DownloadSource[] => {
+  const cache = coordinatorSources(settings, wanted.sha256)
+  const upstream = { url: releaseUrl(settings.releaseBase, params.version, wanted.releaseName), pin: null }
+  return params.origin === 'release' ? [...cache, upstream] : cache
+}
+
+const copyFromImportDir = async (
+  host: HostWriter,
+  wanted: DownloadSpec,
+  to: AbsolutePath,
+): Promise<number> => {
+  for (const name of (await host.files.list(IMPORT_DIR)) ?? []) {
+    const path = joinPath(IMPORT_DIR, name)
+    if ((await host.files.sha256(path)) !== wanted.sha256) continue
+    // Copy the file and hash the copy, so that a user who can write to the original can't change what root
+    // runs.
+    await host.files.copy(path, to)
+    const got = await host.files.sha256(to)
+    if (got !== wanted.sha256) throw hashMismatch(IMPORT_DIR, wanted, got ?? 'nothing')
+    return (await host.files.stat(to))?.bytes ?? 0
+  }
+  throw new DroverError(
+    'binary.origin',
+    `there is no file in ${IMPORT_DIR} with the SHA-256 ${wanted.sha256}`,
+  )
+}
+
+/**
+ * Fetches a file from the order's origin to a new path, and verifies its hash. Resolves with its size in
+ * bytes.
+ */
+export const fetchReleaseFile = (
+  host: HostWriter,
+  context: StepContext<'binary.install'>,
+  job: { wanted: DownloadSpec; to: AbsolutePath },
+): Promise<number> =>
+  context.params.origin === 'file'
+    ? copyFromImportDir(host, job.wanted, job.to)
+    : downloadVerified(host, sourcesOf(context, job.wanted), {
+        ...job,
+        reportProgress: context.reportProgress,
+      })

@@ -1,0 +1,59 @@
+import { K3S_LAYOUT, type Role } from '@drover/protocol'
+import { parseFlannelBackend, configuredFlannelBackend, staleFlannelLinks } from '../../core/k3s/flannel.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { absolutePath } from '../../host/path.ts'
+import { listNetworkLinks } from './k3s-leftovers.ts'
+import { removePodRoutes } from '../network/pod-routes.ts'
+
+const NET_CONF_FILE = absolutePath(`${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`)
+
+/**
+ * The backend that flannel has used since k3s's last start. Null if flannel hasn't started, for example with
+ * another CNI.
+ */
+const readActiveBackend = async (host: HostReader): Promise<string | null> => {
+  const [settings, started] = await Promise.all([
+    host.files.stat(NET_CONF_FILE),
+    host.files.stat(HOST_PATHS.started),
+  ])
+  if (settings === null || started === null || settings.modifiedMs < started.modifiedMs) return null
+  return parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
+}
+
+/**
+ * True if k3s is about to start flannel with a different backend. A server's own settings name the backend,
+ * and an agent gets it from its servers.
+ */
+export const mayChangeFlannelBackend = async (
+  host: HostReader,
+  { role, shared = 0 }: { readonly role: Role; readonly shared?: number | undefined },
+): Promise<boolean> => {
+  const before = parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
+  if (before === null) return false
+  if (role === 'agent') return ((await readStartedMarker(host))?.shared ?? 0) < shared
+  return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
+}
+
+/** Polls are 500 ms apart. flannel starts after the kubelet, and never with another CNI. */
+const MAX_POLLS = 120
+
+/**
+ * Removes the links and routes of flannel's previous backend. Its routes are more specific than the new ones,
+ * so pods on other hosts would stay unreachable until the next boot. With `isChangeExpected`, first waits for
+ * flannel to start.
+ */
+export const cleanUpOldFlannelBackend = async (
+  host: HostWriter,
+  isChangeExpected: boolean,
+): Promise<void> => {
+  let backend = await readActiveBackend(host)
+  for (let polls = 0; backend === null && isChangeExpected && polls < MAX_POLLS; polls += 1) {
+    await host.pause(500)
+    backend = await readActiveBackend(host)
+  }
+  if (backend === null) return
+  for (const name of staleFlannelLinks(backend, await listNetworkLinks(host)))
+    await host.tools.change('ip', ['link', 'delete', name])
+  if (backend !== 'host-gw') await removePodRoutes(host)
+}

@@ -1,0 +1,85 @@
+import { type OrderId, type Role, k3sUnitOf } from '@drover/protocol'
+import {
+  isK3sStartCurrent,
+  type InstalledK3sState,
+  renderMarker,
+  type RequiredRevisions,
+  type StartedMarker,
+} from '../../core/k3s/install/markers.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import type { UnitState } from '../../host/units.ts'
+import {
+  HOST_PATHS,
+  latestBinaryPath,
+  readInstalledMarker,
+  readInstalledK3sState,
+  readStartedMarker,
+} from '../../host/read/k3s-markers.ts'
+import { readLocalPods } from '../../host/read/local-pods.ts'
+import { activatePreUnpacked } from './pre-unpack.ts'
+
+/** The role to start, the order that starts it, and the revisions of settings that aren't on disk. */
+export type K3sStartOptions = RequiredRevisions & { readonly role: Role; readonly order: OrderId }
+
+/** True if the unit is active, starting or reloading. */
+export const isUnitRunning = (unit: UnitState): boolean =>
+  unit.active === 'active' || unit.active === 'activating' || unit.active === 'reloading'
+
+/** The binary's version, if Drover installed it. */
+const installedVersion = async (host: HostReader): Promise<{ version?: string }> => {
+  const installed = await readInstalledMarker(host)
+  return installed === null ? {} : { version: installed.version }
+}
+
+type Change = { readonly before: StartedMarker | null; readonly onDisk: InstalledK3sState }
+
+/** On a version change, lists the pods that are ready now, because they should be ready again afterwards. */
+const readyPodsBeforeUpgrade = async (
+  host: HostReader,
+  role: Role,
+  { before, onDisk }: Change,
+): Promise<Pick<StartedMarker, 'pods'>> => {
+  if (before === null) return {}
+  // Recorded by an attempt that ended before it asked systemd to restart k3s.
+  if (before.before === onDisk.invocation && before.pods !== undefined) return { pods: before.pods }
+  if (before.binary === onDisk.binary) return {}
+  const pods = ((await readLocalPods(host, role)) ?? []).flatMap(({ uid, isReady }) => (isReady ? [uid] : []))
+  return pods.length === 0 ? {} : { pods }
+}
+
+/** Moves a staged binary into place, so that k3s starts with it from now on. */
+const activateStagedBinary = async (host: HostWriter, { binary }: InstalledK3sState): Promise<void> => {
+  if ((await latestBinaryPath(host)) !== HOST_PATHS.nextBinary) return
+  await activatePreUnpacked(host, binary ?? '')
+  await host.files.rename(HOST_PATHS.nextBinary, HOST_PATHS.binary)
+}
+
+/**
+ * Starts or restarts k3s unless it already runs with the current settings. The on-disk state and the current
+ * invocation id are recorded first, so that a retry doesn't restart it twice.
+ */
+export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions): Promise<void> => {
+  const { role, order, shared } = start
+  const name = k3sUnitOf(role)
+  const unit = await host.units.state(name)
+  const onDisk = await readInstalledK3sState(host, role)
+  const before = await readStartedMarker(host)
+  if (isUnitRunning(unit) && isK3sStartCurrent(before, onDisk, start)) return
+  await activateStagedBinary(host, onDisk)
+  const { cursor } = await host.units.log(name, '')
+  // A start for any other reason keeps the certificate revision.
+  const certificates = start.certificates ?? before?.certificates
+  const record = {
+    binary: onDisk.binary ?? '',
+    settings: onDisk.settings,
+    before: unit.invocation,
+    cursor,
+    order,
+    ...(await installedVersion(host)),
+    ...(await readyPodsBeforeUpgrade(host, role, { before, onDisk })),
+    ...(shared === undefined ? {} : { shared }),
+    ...(certificates === undefined ? {} : { certificates }),
+  }
+  await host.files.write(HOST_PATHS.started, renderMarker(record), 0o644)
+  await host.units[isUnitRunning(unit) ? 'restart' : 'start'](name)
+}

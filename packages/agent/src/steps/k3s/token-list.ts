@@ -1,0 +1,97 @@
+import { DroverError, type ErrorCode, K3S_LAYOUT } from '@drover/protocol'
+import { parseFilesNewerThanDatastore } from '../../core/k3s/start-faults.ts'
+import { toShortToken, withServerToken } from '../../core/k3s/install/token.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import type { LoopbackResponse } from '../../host/loopback.ts'
+import { absolutePath } from '../../host/path.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+
+const CRED_DIR = `${K3S_LAYOUT.data}/server/cred/`
+/** k3s rewrites this token list when it starts with changed tokens. The datastore holds a copy. */
+const TOKEN_LIST_FILE = absolutePath(`${CRED_DIR}passwd`)
+
+const MAX_ATTEMPTS = 30
+
+/** Reads the server token that this host's k3s is configured with. */
+export const readServerToken = async (host: HostReader): Promise<string> =>
+  toShortToken((await host.files.text(HOST_PATHS.serverToken)) ?? '').trim()
+
+/**
+ * k3s reads the datastore's current token from its list, but writes the new token there first. If it was
+ * interrupted after that, it could never update the datastore, so the list is reset.
+ */
+const resetListToToken = async (host: HostWriter, token: string): Promise<void> => {
+  const list = await host.files.text(TOKEN_LIST_FILE)
+  const corrected = list === null ? null : withServerToken(list, token)
+  if (corrected !== null && corrected !== list) await host.files.write(TOKEN_LIST_FILE, corrected, 0o600)
+}
+
+const requestTokenChange = async (
+  host: HostWriter,
+  token: string,
+  newToken: string,
+): Promise<LoopbackResponse | null> => {
+  await resetListToToken(host, token)
+  return host.kube.changeShared({ path: '/v1-k3s/token', body: { newToken }, token })
+}
+
+/**
+ * Makes k3s on this server switch to a server token and save its token list in the datastore. Passing the
+ * current token only saves the list.
+ */
+export const saveServerToken = async (host: HostWriter, newToken: string): Promise<void> => {
+  const token = await readServerToken(host)
+  let response = await requestTokenChange(host, token, newToken)
+  for (let attempts = 1; response?.status !== 200 && attempts < MAX_ATTEMPTS; attempts += 1) {
+    await host.pause(1000)
+    response = await requestTokenChange(host, token, newToken)
+  }
+  if (response?.status === 200) return
+  throw new DroverError('k3s.token', "k3s doesn't save its tokens in the datastore", {
+    evidence: response === null ? 'no answer' : `${String(response.status)} ${response.body}`,
+  })
+}
+
+/**
+ * True if k3s changed its token list at its last start. At the next start it would reject the list as newer
+ * than the datastore's.
+ */
+export const isTokenListUnsaved = async (host: HostReader): Promise<boolean> => {
+  const [list, started] = await Promise.all([
+    host.files.stat(TOKEN_LIST_FILE),
+    host.files.stat(HOST_PATHS.started),
+  ])
+  return list !== null && started !== null && list.modifiedMs > started.modifiedMs
+}
+
+/**
+ * Saves a changed token list so that k3s can start again; at its first start k3s does that itself. The start
+ * record is then rewritten to be newer than the list.
+ */
+export const saveTokenList = async (host: HostWriter, isFirst: boolean): Promise<void> => {
+  if (!(await isTokenListUnsaved(host))) return
+  if (!isFirst) await saveServerToken(host, await readServerToken(host))
+  await host.files.write(HOST_PATHS.started, (await host.files.text(HOST_PATHS.started)) ?? '', 0o644)
+}
+
+/**
+ * The files that k3s rejects as newer than the datastore. Empty if they include anything besides its tokens
+ * and keys.
+ */
+const refusedFiles = (error: unknown): readonly string[] => {
+  const code: ErrorCode = 'k3s.newer-files'
+  const files =
+    error instanceof DroverError && error.code === code ? parseFilesNewerThanDatastore(error.evidence) : []
+  return files.every((file) => file.startsWith(CRED_DIR)) ? files : []
+}
+
+/** True if k3s failed to start because of credential files that it can reload from the datastore. */
+export const isNewerCredentialsError = (error: unknown): boolean => refusedFiles(error).length > 0
+
+/** Removes the credential files that k3s rejected as newer than the datastore. k3s must be stopped. */
+export const removeNewerCredentials = async (host: HostWriter, error: unknown): Promise<void> => {
+  for (const file of refusedFiles(error)) await host.files.remove(absolutePath(file))
+}
+
+/** Deletes the token list, so that k3s loads it from the datastore at its next start. */
+export const removeTokenList = (host: HostWriter): Promise<void> => host.files.remove(TOKEN_LIST_FILE)

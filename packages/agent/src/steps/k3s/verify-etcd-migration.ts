@@ -1,0 +1,67 @@
+import { DroverError } from '@drover/protocol'
+import {
+  withoutTransientResources,
+  countObjects,
+  describeMissingObjects,
+  type ObjectCounts,
+  REGISTRY_PREFIX,
+  isPersistentKey,
+} from '../../core/k3s/etcd/object-counts.ts'
+import type { HostReader } from '../../host/host.ts'
+
+/** The number of objects and resource types that were compared. */
+export type MigrationCounts = { readonly objects: number; readonly resources: number }
+
+const CURRENT_REVISION = 0
+
+/**
+ * The etcd revision at which the last object was migrated, or null if etcd no longer has it. k3s serves no
+ * requests while it migrates, so that revision holds exactly the migrated objects, whatever controllers did
+ * later.
+ */
+const readMigrationRevision = async (host: HostReader, keys: readonly string[]): Promise<number | null> => {
+  const last = [keys.toSorted().at(-1), keys.at(-1)].filter((key) => key !== undefined)
+  const made = await Promise.all(last.map((key) => host.etcd.createRevision(key)))
+  const revision = made.includes(null) ? null : Math.max(...made.map((one) => one ?? CURRENT_REVISION))
+  return revision === null || (await host.etcd.count(REGISTRY_PREFIX, revision)) === null ? null : revision
+}
+
+const MAX_ATTEMPTS = 20
+
+const countInEtcd = async (host: HostReader, resource: string, revision: number): Promise<number> => {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    const count = await host.etcd.count(`${REGISTRY_PREFIX}${resource}/`, revision)
+    if (count !== null) return count
+    await host.pause(500)
+  }
+  throw new DroverError('k3s.objects', `etcd doesn't say how many ${resource} it has`)
+}
+
+/**
+ * Compares per-resource object counts in SQLite and etcd, and throws k3s.objects if some are missing. Objects
+ * with a TTL (events, masterleases) are skipped because they expire. If etcd no longer has the revision of
+ * the migration, resources that controllers delete are skipped too.
+ */
+export const verifyMigratedObjects = async (
+  host: HostReader,
+  keys: readonly string[],
+): Promise<MigrationCounts> => {
+  const moved = keys.filter(isPersistentKey)
+  const revision = await readMigrationRevision(host, moved)
+  const sqliteCounts: ObjectCounts =
+    revision === null ? withoutTransientResources(countObjects(moved)) : countObjects(moved)
+  const etcdCounts: Record<string, number> = {}
+  for (const resource of Object.keys(sqliteCounts))
+    etcdCounts[resource] = await countInEtcd(host, resource, revision ?? CURRENT_REVISION)
+  const missing = describeMissingObjects(sqliteCounts, etcdCounts)
+  if (missing.length > 0)
+    throw new DroverError(
+      'k3s.objects',
+      `etcd has fewer objects than SQLite had: ${missing.slice(0, 10).join('; ')}`,
+      { evidence: missing.join('\n') },
+    )
+  return {
+    objects: Object.values(sqliteCounts).reduce((sum, count) => sum + count, 0),
+    resources: Object.keys(sqliteCounts).length,
+  }
+}

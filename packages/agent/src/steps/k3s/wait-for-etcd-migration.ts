@@ -1,0 +1,57 @@
+import { DroverError, k3sUnitOf } from '@drover/protocol'
+import { lastFatalLine } from '../../core/parse/fatal-line.ts'
+import { lastLogMessage } from '../../core/k3s/start-faults.ts'
+import { withStartProgress } from '../../core/k3s/start-progress.ts'
+import type { HostReader } from '../../host/host.ts'
+import { isUnitStopped, type UnitState } from '../../host/units.ts'
+import { readDatastore } from '../../host/read/datastore.ts'
+import { readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { openStartLog } from './wait-until-up.ts'
+import type { StepContext } from '../shared/step.ts'
+
+const UNIT = k3sUnitOf('server')
+const POLL_INTERVAL_MS = 300
+
+/**
+ * A unit can still look stopped just after a start request. It has only exited if its invocation id changed
+ * too.
+ */
+const hasExited = (unit: UnitState, before: string): boolean =>
+  isUnitStopped(unit) && unit.invocation !== before
+
+const exitError = (unit: UnitState, lines: readonly string[]): DroverError =>
+  new DroverError(
+    'k3s.to-etcd',
+    `k3s stopped before it was up on etcd: ${lastFatalLine(lines.join('\n')) ?? (lastLogMessage(lines) || `its service is ${unit.active}`)}`,
+    {
+      evidence: lines.slice(-40).join('\n'),
+    },
+  )
+
+/** Derives a progress message from the log, in which k3s mentions each object that it migrates. */
+const progressMessage = (lines: readonly string[]): string => {
+  const moved = lines.filter((line) => line.includes('Migrating etcd key')).length
+  return moved > 0 ? 'k3s is moving the objects to etcd' : withStartProgress('k3s is starting on etcd', lines)
+}
+
+/**
+ * Waits until k3s is up and has migrated its objects to etcd. Throws a k3s.* error with k3s's log message as
+ * soon as it exits, because systemd won't restart it.
+ */
+export const waitForEtcdMigration = async (
+  host: HostReader,
+  context: StepContext<'k3s.to-etcd'>,
+): Promise<void> => {
+  const { cursor, before } = (await readStartedMarker(host)) ?? { cursor: '', before: '' }
+  const log = openStartLog(host, UNIT, cursor)
+  for (let lastMessage = ''; ; await host.pause(POLL_INTERVAL_MS)) {
+    const unit = await host.units.state(UNIT)
+    if (unit.active === 'active' || context.signal.aborted) break
+    await log.poll(unit)
+    if (hasExited(unit, before)) throw exitError(unit, log.lines)
+    if (progressMessage(log.lines) !== lastMessage) context.reportProgress(progressMessage(log.lines))
+    lastMessage = progressMessage(log.lines)
+  }
+  const { sqlite } = await readDatastore(host)
+  if (sqlite) throw new DroverError('k3s.to-etcd', "k3s didn't move all objects to etcd")
+}

@@ -1,0 +1,32 @@
+import { isStrictSubnetOf, parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
+import { parseProcRoute6, type ProcRoute6 } from '../../core/parse/linux/proc-route.ts'
+import { routeCidr } from '../../core/route/state.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { absolutePath } from '../../host/path.ts'
+import { readRoutes } from '../../host/read/routes.ts'
+
+const SUBNET_ENV_FILE = absolutePath('/run/flannel/subnet.env')
+const IPV6_ROUTE_FILE = absolutePath('/proc/net/ipv6_route')
+
+/** Routes on these links disappear along with the link. */
+const isOfK3s = ({ iface }: ProcRoute6): boolean => /^(?:cni|flannel|lo$)/.test(iface)
+
+/**
+ * Finds the routes to other hosts' pod subnets via their node addresses. flannel only creates them with
+ * host-gw, and never removes them.
+ */
+export const findPodRoutes = async (host: HostReader): Promise<readonly ProcRoute6[]> => {
+  const pods = parseFlannelPodCidrs((await host.files.text(SUBNET_ENV_FILE)) ?? '')
+  if (pods.length === 0) return []
+  const four = (await readRoutes(host)).map((route) => ({ iface: route.iface, to: routeCidr(route) }))
+  const six = parseProcRoute6((await host.files.text(IPV6_ROUTE_FILE)) ?? '')
+  return [...four, ...six].filter((route) => !isOfK3s(route) && isStrictSubnetOf(pods, route.to))
+}
+
+/** Removes flannel's host-gw routes and returns a description of each. */
+export const removePodRoutes = async (host: HostWriter): Promise<readonly string[]> => {
+  const found = await findPodRoutes(host)
+  for (const { to, iface } of found)
+    await host.tools.change('ip', [to.includes(':') ? '-6' : '-4', 'route', 'delete', to, 'dev', iface])
+  return found.map(({ to, iface }) => `route ${to} dev ${iface}`)
+}

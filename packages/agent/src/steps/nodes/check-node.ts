@@ -1,0 +1,20 @@
+import type { HostReader } from '../../host/host.ts'
+import { matchClaim, type ExpectedClaim } from '../preconditions/claim.ts'
+import { blocked, type StepCheckResult } from '../shared/step.ts'
+
+/**
+ * The check phase shared by Node steps: verifies the claim, then asks this host's API server whether the Node
+ * exists.
+ */
+export const checkNode = async (
+  host: HostReader,
+  params: ExpectedClaim & { readonly node: string },
+): Promise<StepCheckResult> => {
+  const claim = await matchClaim(host, params)
+  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const node = await host.kube.node(params.node)
+  if (node === null) return blocked('step.tool', "the API server on this host isn't listing its Nodes")
+  return node.is === 'absent'
+    ? { is: 'satisfied', said: `there is no Node ${params.node}` }
+    : { is: 'needed', said: `Node ${params.node} exists` }
+}

@@ -1,0 +1,20 @@
+import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
+import { CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
+import { expect, it } from 'vitest'
+import { checkAdoptionSettings } from './adoption-settings.ts'
+
+const fresh = createPreparedHostFactory()
+const NODE = JSON.stringify({
+  metadata: { name: 'one', annotations: { 'k3s.io/node-args': '["server","--disable","traefik"]' } },
+  status: { addresses: [], nodeInfo: { kubeletVersion: 'v1.36.2+k3s1' } },
+})
+
+it('blocks adoption when k3s runs with other settings than the plan compared', async () => {
+  const host = createFakeHost({ root: await fresh('k3s.adopt'), answer: () => ({ status: 200, body: NODE }) })
+  const params = CASE_PARAMS['k3s.adopt']
+  expect(await checkAdoptionSettings(host, { ...params, running: { disable: ['traefik'] } })).toBeNull()
+  expect(await checkAdoptionSettings(host, { ...params, running: {} })).toContain(
+    'restarted with other settings',
+  )
+})

@@ -1,0 +1,20 @@
+import { canonicalJson, type StepParams } from '@drover/protocol'
+import { readAdoptedService, serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
+import type { HostReader } from '../../host/host.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { fileSourceOf, readRunningSettings } from '../../host/read/k3s-settings.ts'
+
+/** Returns why the settings comparison in the approved plan no longer holds for this host, or null if it does. */
+export const checkAdoptionSettings = async (
+  host: HostReader,
+  { role, config, running }: StepParams<'k3s.adopt'>,
+): Promise<string | null> => {
+  const [override] = Object.entries(serviceOverrides(await readAdoptedService(fileSourceOf(host), role)))
+  if (override !== undefined) return `${override[1]} sets ${override[0]}, which would override the spec`
+  // After an interrupted attempt, k3s may have started with Drover's own settings.
+  if (running === undefined || (await host.files.has(HOST_PATHS.dropIn))) return null
+  const now = await readRunningSettings(host, role, String(config['node-name']))
+  return now === null || canonicalJson(now.flags) === canonicalJson(running)
+    ? null
+    : 'k3s was restarted with other settings since the plan was made'
+}

@@ -1,0 +1,29 @@
+import { quorumOf } from '@drover/protocol'
+import type { HostReader } from '../../host/host.ts'
+import { type BlockedCheck, blocked } from '../shared/step.ts'
+
+/** With fewer voters, every restart loses quorum, and the plan has already warned about that. */
+const MIN_VOTERS = 3
+
+/**
+ * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but an
+ * order can wait on a host through a power cut, and another server may have failed since.
+ */
+export const checkQuorumForRestart = async ({
+  etcd,
+}: Pick<HostReader, 'etcd'>): Promise<BlockedCheck | null> => {
+  const [status, members] = await Promise.all([etcd.status(), etcd.members()])
+  const voters = (members ?? []).filter(({ learner }) => !learner)
+  // Without a leader there are no writes anyway, and the restart may fix that.
+  if (status === null || status.leader === null || voters.length < MIN_VOTERS) return null
+  const others = voters.filter(({ id }) => id !== status.id)
+  const reachable = await Promise.all(others.map(({ peer }) => etcd.canReachPeer(peer)))
+  const unreachable = others.filter((_, at) => reachable[at] === false).map(({ name }) => name)
+  const [left, quorum] = [others.length - unreachable.length, quorumOf(voters.length)]
+  return left >= quorum
+    ? null
+    : blocked(
+        'k3s.vote-needed',
+        `its restart would leave ${String(left)} of ${String(voters.length)} etcd voters, and it takes ${String(quorum)} (silent: ${unreachable.join(', ')})`,
+      )
+}

@@ -1,0 +1,51 @@
+import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
+import type { HostReader } from '../../host/host.ts'
+import { joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { type BlockedCheck, blocked } from '../shared/step.ts'
+
+const TLS = joinPath(K3S_SERVER_FOLDER, 'tls')
+const DATASTORES = [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.member]
+
+/**
+ * True if the config drop-in names a server. Without local data, k3s then joins that server instead of
+ * creating a cluster.
+ */
+export const hasJoinServer = async (host: HostReader): Promise<boolean> =>
+  yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '').includes('server')
+
+const hasData = async (host: HostReader): Promise<boolean> =>
+  (await Promise.all(DATASTORES.map((path) => host.files.has(path)))).includes(true)
+
+/** True if k3s has run on this host or left cluster data on it. */
+export const hasK3sRun = async (host: HostReader): Promise<boolean> =>
+  (await host.files.has(HOST_PATHS.wasActive)) || (await hasData(host))
+
+/**
+ * k3s releases before spring 2026 generate new CAs if they find none next to their etcd data, although the
+ * datastore has them. No other server or agent trusts the host after that.
+ */
+const lacksCas = async (host: HostReader): Promise<boolean> =>
+  (await host.files.has(DATASTORE_PATHS.member)) && !(await host.files.has(TLS))
+
+/**
+ * Checks that the first server may start. If it has never run, it creates the cluster. Otherwise it needs its
+ * data or a server to join, or it would create a second, empty cluster.
+ */
+export const checkFirstServerStart = async (
+  host: HostReader,
+  joins: boolean,
+): Promise<BlockedCheck | null> => {
+  if (!(await hasK3sRun(host)))
+    return joins ? blocked('k3s.seed', 'its settings name a server to join through') : null
+  if (!joins && (await lacksCas(host)))
+    return blocked('k3s.tls-gone', `it has the data of this cluster, but ${TLS} is missing`)
+  const isSafe = joins || (await hasData(host))
+  return isSafe
+    ? null
+    : blocked(
+        'k3s.data-gone',
+        'it has run this cluster before, but there is no datastore under /var/lib/rancher/k3s/server/db',
+      )
+}

@@ -1,0 +1,112 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { DROVER_LAYOUT, K3S_LAYOUT, tokensSealContextOf, type TypedOrder } from '@drover/protocol'
+import { fromBase64Url, fromUtf8, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import {
+  executeTestOrder,
+  captureHostState,
+  prepareHostForCase,
+} from '@drover/test/contracts/step/execute-order.ts'
+import {
+  removeHostRoot,
+  fakeHostAt,
+  createHostRoot,
+  orderForCase,
+  CASE_PARAMS,
+  CASE_SECRETS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { writeK3sTokenFiles } from '@drover/test/kit/fake-host/k3s-token-files.ts'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+
+const host = { root: '', orders: 0 }
+beforeEach(() => void Object.assign(host, { root: createHostRoot(), orders: 0 }))
+afterEach(() => removeHostRoot(host.root))
+
+type Change = { secrets?: object; params?: object; order?: object }
+const run = (kind: 'k3s.config' | 'k3s.start' | 'tokens.read', { secrets, params, order }: Change = {}) =>
+  executeTestOrder({
+    root: host.root,
+    order: {
+      ...orderForCase(kind, (host.orders += 1)),
+      params: { ...CASE_PARAMS[kind], ...params },
+      ...order,
+    } as TypedOrder,
+    secrets: { ...CASE_SECRETS, ...secrets },
+  })
+const tokenIn = (path: string): string => readFileSync(host.root + path, 'utf8').trim()
+const OTHER = { 'server-token': 'another' }
+const REFUSED = { type: 'FAILED', code: 'k3s.token' }
+
+describe('k3s.config on a running server', () => {
+  beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
+
+  it.each(['server-token', 'agent-token'])(
+    'refuses a different %s of the same revision, and writes nothing',
+    async (name) => {
+      const before = captureHostState(host.root)
+      expect(await run('k3s.config', { secrets: { [name]: 'another' } })).toMatchObject(REFUSED)
+      expect(captureHostState(host.root)).toEqual(before)
+    },
+  )
+
+  it('accepts the token of a later revision, then refuses the earlier one even before k3s restarts', async () => {
+    await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
+    expect(await run('k3s.config')).toMatchObject(REFUSED)
+    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe('another')
+  })
+
+  it.each([
+    ['for a snapshot restore', 2, []],
+    ['after its data was set aside', 1, [DROVER_LAYOUT.wasActive]],
+  ])('accepts an earlier token %s', async (_, incarnation, removed) => {
+    await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
+    writeK3sTokenFiles(host.root)
+    for (const path of removed) rmSync(host.root + path)
+    await run('k3s.config', { params: { held: { 'server-token': 0 } }, order: { incarnation } })
+    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
+  })
+
+  it("repairs a token file that k3s doesn't run with", async () => {
+    writeFileSync(host.root + K3S_LAYOUT.serverToken, 'edited\n')
+    await run('k3s.config')
+    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
+  })
+})
+
+it('k3s.config on a running k3s agent refuses a different token of the same revision', async () => {
+  const params = { role: 'agent', config: { 'node-name': 'one', server: 'https://10.0.0.12:6443' } }
+  const claim = { ...CASE_PARAMS['k3s.config'].claim, seed: 'h-bbbbbbbbbbbbbbbb' }
+  await prepareHostForCase(host.root, 'k3s.config')
+  await run('k3s.config', { params: { ...params, claim } })
+  expect(await run('k3s.start', { params: { role: 'agent', initialises: false } })).toMatchObject({
+    type: 'DONE',
+  })
+  const secrets = { 'agent-token': 'another' }
+  expect(await run('k3s.config', { params: { ...params, claim }, secrets })).toMatchObject(REFUSED)
+})
+
+describe('tokens.read', () => {
+  beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
+
+  it('seals the tokens of a running server to the key of the order', async () => {
+    const pair = generateSealPair()
+    const end = await run('tokens.read', { order: { answerTo: toBase64Url(pair.publicKey) } })
+    const { sealed } = (end as { result: unknown }).result as { sealed: string }
+    const context = tokensSealContextOf(orderForCase('tokens.read', host.orders))
+    const opened = await openSealed(fromBase64Url(sealed) ?? new Uint8Array(), context, pair.secret)
+    expect(opened.ok && fromUtf8(opened.secret)).toBe(
+      JSON.stringify({ server: CASE_SECRETS['server-token'], agent: CASE_SECRETS['agent-token'] }),
+    )
+  })
+
+  it.each([
+    [
+      "k3s doesn't run with the token in the file",
+      'k3s.token',
+      async () => writeFileSync(host.root + K3S_LAYOUT.serverToken, 'edited\n'),
+    ],
+    ['k3s is stopped', 'k3s.start', () => fakeHostAt(host.root).units.stop('k3s')],
+  ])('fails when %s', async (_, code, damage) => {
+    await damage()
+    expect(await run('tokens.read')).toMatchObject({ type: 'FAILED', code })
+  })
+})

@@ -1,0 +1,67 @@
+import { type Role, k3sUnitOf } from '@drover/protocol'
+import { toShortToken } from '../../core/k3s/install/token.ts'
+import type { HostReader } from '../../host/host.ts'
+import {
+  HOST_PATHS,
+  readClaimFile,
+  readCredentialsMarker,
+  readStartedMarker,
+  settingsDigest,
+} from '../../host/read/k3s-markers.ts'
+import { readClusterTokens } from '../../host/read/tokens.ts'
+import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import type { StepContext } from '../shared/step.ts'
+
+type Context = StepContext<'k3s.config'>
+type Kind = 'server' | 'agent'
+
+const KINDS: Readonly<Record<Role, readonly Kind[]>> = { server: ['server', 'agent'], agent: ['agent'] }
+const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentToken } as const
+
+/**
+ * Whether k3s has accepted the token in a file. A server records the tokens of its last successful start. A
+ * k3s agent doesn't, so it must be up with the files that are on disk.
+ */
+const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
+  if (role === 'server') return (await readClusterTokens(host))?.[kind] === token
+  const isUp = await isK3sUp(host, role, await host.units.state(k3sUnitOf(role)))
+  return isUp && (await readStartedMarker(host))?.settings === (await settingsDigest(host, role))
+}
+
+const readToken = async (host: HostReader, kind: Kind): Promise<string> =>
+  toShortToken((await host.files.text(TOKEN_FILES[kind])) ?? '').trim()
+
+const checkToken = async (
+  host: HostReader,
+  { params, secrets }: Context,
+  kind: Kind,
+): Promise<string | null> => {
+  const name = `${kind}-token`
+  const present = await readToken(host, kind)
+  if (present === '' || present === toShortToken(secrets[name] ?? '')) return null
+  const [hostRevision, orderRevision] = [
+    (await readCredentialsMarker(host)).held[name] ?? 0,
+    params.held?.[name] ?? 0,
+  ]
+  if (orderRevision < hostRevision)
+    return `the coordinator's ${kind} token is older than the one on this host`
+  return orderRevision === hostRevision && (await isWorking(host, params.role, [kind, present]))
+    ? `the coordinator's ${kind} token isn't the one that k3s runs with`
+    : null
+}
+
+/**
+ * Why `k3s.config` must not write its tokens; null if it may. A token that works is only replaced by a
+ * rotation, which raises its revision, or for a snapshot restore, which raises the incarnation.
+ */
+export const checkTokenOverwrite = async (host: HostReader, context: Context): Promise<string | null> => {
+  const claim = await readClaimFile(host)
+  if (claim === null || claim === 'damaged' || context.order.incarnation > claim.incarnation) return null
+  // A server whose data was moved away for a restore takes the snapshot's token, which may be older.
+  if (!(await host.files.has(HOST_PATHS.wasActive))) return null
+  for (const kind of KINDS[context.params.role]) {
+    const reason = await checkToken(host, context, kind)
+    if (reason !== null) return `${reason}, so nothing was written`
+  }
+  return null
+}

@@ -1,0 +1,141 @@
+import { DroverError } from '@drover/protocol'
+import { lastLogMessage } from '../../core/k3s/start-faults.ts'
+import { withStartProgress } from '../../core/k3s/start-progress.ts'
+import { lastFatalLine } from '../../core/parse/fatal-line.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { runAsUnit } from '../../host/run-as-unit.ts'
+import { joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
+import { HOST_PATHS, latestBinaryPath } from '../../host/read/k3s-markers.ts'
+import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
+import { snapshotFile } from '../../host/read/snapshots.ts'
+import type { StepContext } from '../shared/step.ts'
+import { stopAndDisableServer } from './server-state.ts'
+
+type Context = StepContext<'k3s.restore'>
+
+/**
+ * The unit that runs `k3s server --cluster-reset` to create a one-member cluster from a snapshot. It outlives
+ * the agent.
+ */
+export const clusterResetUnitName = ({ params }: Context): string =>
+  `drover-k3s-reset-${String(params.incarnation)}`
+
+/** Long enough for a few GB. k3s has no limit of its own. */
+const TIMEOUT_SECONDS = 1500
+
+/** The status of the cluster reset. A unit that succeeded stays `exited` until it is stopped. */
+type ResetStatus = 'none' | 'running' | 'done' | 'failed'
+
+const readResetStatus = async (host: HostReader, context: Context): Promise<ResetStatus> => {
+  const { active, sub } = await host.units.state(clusterResetUnitName(context))
+  if (active === 'failed') return 'failed'
+  if (active === 'inactive') return 'none'
+  return active === 'active' && sub === 'exited' ? 'done' : 'running'
+}
+
+/** Removes the cluster reset unit from systemd. Its result is in the datastore. */
+export const removeClusterResetUnit = async (host: HostWriter, context: Context): Promise<void> => {
+  const reset = await readResetStatus(host, context)
+  if (reset === 'none') return
+  if (reset !== 'failed') await host.units.stop(clusterResetUnitName(context))
+  else await host.units.resetFailed(clusterResetUnitName(context))
+}
+
+/** True while systemd still knows the cluster reset unit. */
+export const hasClusterResetUnit = async (host: HostReader, context: Context): Promise<boolean> =>
+  (await readResetStatus(host, context)) !== 'none'
+
+/**
+ * k3s refuses a reset if its settings name a server to join, so an empty `--server=` overrides them. `binary`
+ * is the k3s that will run on the restored data.
+ */
+const command = (binary: string, { params }: Context): readonly string[] => [
+  binary,
+  'server',
+  '--server=',
+  '--cluster-reset',
+  `--cluster-reset-restore-path=${snapshotFile({ name: params.snapshot, datastore: 'etcd' })}`,
+]
+
+const PROPERTIES = [
+  'RemainAfterExit=yes',
+  'KillMode=control-group',
+  'WorkingDirectory=/',
+  'UMask=0077',
+  `RuntimeMaxSec=${String(TIMEOUT_SECONDS)}`,
+] as const
+
+const OWN_TOKEN = joinPath(K3S_SERVER_FOLDER, 'token')
+
+/**
+ * On a host that wasn't a server before, k3s refuses to restore without this file, although it takes the
+ * token from the file named in its settings. k3s rewrites this one at every start.
+ */
+const ensureTokenFile = async (host: HostWriter): Promise<void> => {
+  if (await host.files.has(OWN_TOKEN)) return
+  await host.files.makeFolder(K3S_SERVER_FOLDER, 0o700)
+  await host.files.write(OWN_TOKEN, (await host.files.text(HOST_PATHS.serverToken)) ?? '', 0o600)
+}
+
+const launch = async (host: HostWriter, context: Context): Promise<void> => {
+  await ensureTokenFile(host)
+  await runAsUnit(host.tools, {
+    unit: clusterResetUnitName(context),
+    properties: PROPERTIES,
+    command: command(await latestBinaryPath(host), context),
+  })
+}
+
+/** If the rollback copy already exists, any current data comes from an interrupted reset and can be deleted. */
+const clearDatastore = async (host: HostWriter, context: Context): Promise<void> => {
+  const rollbackDir = rollbackCopyPath(context.params.incarnation)
+  await removeClusterResetUnit(host, context)
+  if (await host.files.has(rollbackDir)) await host.files.removeTree(DATASTORE_PATHS.folder)
+  else if (await host.files.has(DATASTORE_PATHS.folder))
+    await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
+}
+
+const POLL_INTERVAL_MS = 500
+
+const failure = (lines: readonly string[]): DroverError => {
+  const reason = lastFatalLine(lines.join('\n')) ?? lastLogMessage(lines)
+  return new DroverError(
+    'k3s.reset',
+    `k3s couldn't create a cluster from the snapshot: ${reason === '' ? 'no output' : reason}`,
+    { evidence: lines.slice(-40).join('\n') },
+  )
+}
+
+const waitForReset = async (host: HostReader, context: Context): Promise<void> => {
+  let before = ''
+  for (;;) {
+    const reset = await readResetStatus(host, context)
+    const { lines } = await host.units.log(clusterResetUnitName(context), '')
+    if (reset === 'done') return
+    if (reset !== 'running') throw failure(lines)
+    const message = withStartProgress('k3s is creating a one-member cluster from the snapshot', lines)
+    if (message !== before) context.reportProgress(message)
+    before = message
+    if (context.signal.aborted)
+      throw new DroverError('step.timeout', withStartProgress("k3s hasn't finished", lines))
+    await host.pause(POLL_INTERVAL_MS)
+  }
+}
+
+/**
+ * Replaces the datastore with a one-member cluster that k3s creates from the snapshot, and keeps the old data
+ * as a rollback copy. Waits for a reset that outlived its step, and restarts an interrupted one.
+ */
+export const restoreEtcdSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+  const reset = await readResetStatus(host, context)
+  if (reset === 'none' || reset === 'failed') {
+    context.reportProgress('stopping k3s')
+    await stopAndDisableServer(host)
+    await clearDatastore(host, context)
+    await launch(host, context)
+  }
+  await waitForReset(host, context)
+  if (!(await host.files.has(DATASTORE_PATHS.wal)))
+    throw new DroverError('k3s.reset', `k3s reports that it's done, but ${DATASTORE_PATHS.wal} doesn't exist`)
+}

@@ -1,0 +1,54 @@
+import { DroverError } from '@drover/protocol'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { type AbsolutePath, joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
+import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
+import { snapshotFile } from '../../host/read/snapshots.ts'
+import type { StepContext } from '../shared/step.ts'
+import { stashBootstrapFiles } from './bootstrap-files.ts'
+import { stopAndDisableServer } from './server-state.ts'
+
+type Context = StepContext<'k3s.restore'>
+
+/** The directory in which the snapshot is staged until k3s has stopped. */
+export const restoreStagingDir = ({ params }: Context): AbsolutePath =>
+  joinPath(K3S_SERVER_FOLDER, `db.restoring-${String(params.incarnation)}`)
+
+/** True if k3s hasn't written to the restored database yet. */
+export const isSqliteUntouched = async (host: HostReader): Promise<boolean> =>
+  !(await host.files.has(DATASTORE_PATHS.sqliteWal))
+
+/** True if the snapshot is in place, untouched by k3s, and the old data has been moved away. */
+const isPlaced = async (host: HostReader, { params }: Context): Promise<boolean> =>
+  (await host.files.has(rollbackCopyPath(params.incarnation))) &&
+  (await isSqliteUntouched(host)) &&
+  (await host.files.sha256(DATASTORE_PATHS.sqlite)) === params.sha256
+
+/** The snapshot is copied before k3s is stopped, so that a full disk causes no downtime. */
+const swapInSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+  const { params } = context
+  const [staging, rollbackDir] = [restoreStagingDir(context), rollbackCopyPath(params.incarnation)]
+  const copy = joinPath(staging, 'state.db')
+  context.reportProgress('copying the snapshot')
+  await host.files.makeFolder(staging, 0o700)
+  await host.files.copy(snapshotFile({ name: params.snapshot, datastore: 'sqlite' }), copy)
+  if ((await host.files.sha256(copy)) !== params.sha256)
+    throw new DroverError('snapshot.damaged', `${copy} doesn't match what was read`)
+  context.reportProgress('stopping k3s')
+  await stopAndDisableServer(host)
+  if (await host.files.has(rollbackDir)) await host.files.removeTree(DATASTORE_PATHS.folder)
+  else if (await host.files.has(DATASTORE_PATHS.folder))
+    await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
+  await host.files.rename(staging, DATASTORE_PATHS.folder)
+}
+
+/**
+ * Replaces the datastore directory with one that holds only the snapshot as `state.db`, and keeps the old one
+ * as a rollback copy.
+ */
+export const restoreSqliteSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+  if (await isPlaced(host, context)) await stopAndDisableServer(host)
+  else await swapInSnapshot(host, context)
+  await stashBootstrapFiles(host, rollbackCopyPath(context.params.incarnation))
+  await host.files.removeTree(restoreStagingDir(context))
+}

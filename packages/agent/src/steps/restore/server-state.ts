@@ -1,0 +1,73 @@
+import { k3sUnitOf } from '@drover/protocol'
+import * as z from 'zod'
+import { renderMarker } from '../../core/k3s/install/markers.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { isUnitStopped } from '../../host/units.ts'
+import type { Claim } from '@drover/protocol'
+
+const UNIT = k3sUnitOf('server')
+
+/** A server's state before a step changed its data. */
+export const SavedServerStateSchema = z.strictObject({
+  active: z.boolean(),
+  enabled: z.boolean(),
+  claim: z.string().nullable(),
+  db: z.boolean(),
+  /** Whether k3s had ever been up. Records from older agents lack this field, which then means true. */
+  wasActive: z.boolean().optional(),
+})
+export type SavedServerState = z.infer<typeof SavedServerStateSchema>
+
+/** Stops and disables the server, so that k3s can't start without a datastore after a power cut. */
+export const stopAndDisableServer = async (host: HostWriter): Promise<void> => {
+  const unit = await host.units.state(UNIT)
+  if (unit.enabled) await host.units.disable(UNIT)
+  if (!isUnitStopped(unit)) await host.units.stop(UNIT)
+}
+
+type CompleteServerState = {
+  readonly [K in keyof SavedServerState]-?: Exclude<SavedServerState[K], undefined>
+}
+
+/** Captures the current state of the unit and the claim. `db` says whether a datastore exists. */
+export const captureServerState = async (host: HostReader, db: boolean): Promise<CompleteServerState> => {
+  const unit = await host.units.state(UNIT)
+  return {
+    active: !isUnitStopped(unit),
+    enabled: unit.enabled,
+    claim: await host.files.text(HOST_PATHS.claim),
+    db,
+    wasActive: await host.files.has(HOST_PATHS.wasActive),
+  }
+}
+
+/** Writes the host's claim to an incarnation. Call it last, because it marks all earlier work as done. */
+export const writeClaim = (host: HostWriter, claim: Claim): Promise<void> =>
+  host.files.write(HOST_PATHS.claim, renderMarker(claim), 0o644)
+
+const MAX_POLLS = 60
+
+const restoreMarkers = async (host: HostWriter, before: SavedServerState): Promise<void> => {
+  if (before.claim !== null && (await host.files.text(HOST_PATHS.claim)) !== before.claim)
+    await host.files.write(HOST_PATHS.claim, before.claim, 0o644)
+  if (before.wasActive === false) await host.files.remove(HOST_PATHS.wasActive)
+  else if (!(await host.files.has(HOST_PATHS.wasActive)))
+    await host.files.write(HOST_PATHS.wasActive, '', 0o644)
+}
+
+/** Restores the claim and the unit's state. If k3s was running, starts it and waits up to a minute for it. */
+export const restoreServerState = async (
+  host: HostWriter,
+  before: SavedServerState,
+  reportProgress: (detail: string) => void,
+): Promise<void> => {
+  await restoreMarkers(host, before)
+  const unit = await host.units.state(UNIT)
+  if (before.enabled && !unit.enabled) await host.units.enable(UNIT)
+  if (!before.active || !isUnitStopped(unit)) return
+  reportProgress('starting k3s again with the data it had')
+  await host.units.start(UNIT)
+  for (let polls = 0; polls < MAX_POLLS && (await host.units.state(UNIT)).active !== 'active'; polls += 1)
+    await host.pause(1000)
+}

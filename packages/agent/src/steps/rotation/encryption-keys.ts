@@ -1,0 +1,48 @@
+import { DroverError, KEY_ROTATION_STAGES } from '@drover/protocol'
+import * as z from 'zod'
+import { parseJsonAs } from '../../core/parse/json.ts'
+import type { HostWriter } from '../../host/host.ts'
+import type { LoopbackResponse } from '../../host/loopback.ts'
+import type { StepContext } from '../shared/step.ts'
+import { readServerToken } from '../k3s/token-list.ts'
+
+/** The three stages of k3s's key rotation: the value to request, and the reported stages that mean it is done. */
+const ROTATION_STAGES = [
+  { stage: 'prepare', done: ['prepare', 'rotate'] },
+  { stage: 'rotate', done: ['rotate'] },
+  { stage: 'reencrypt_active', done: ['reencrypt_finished'] },
+] as const
+
+const StatusSchema = z.object({ stage: z.string(), hashmatch: z.boolean().default(false) })
+const UNKNOWN_STATUS = { stage: 'no stage', hashmatch: false }
+
+const POLL_INTERVAL_MS = 2000
+
+const describeResponse = (answer: LoopbackResponse | null): string =>
+  answer === null ? 'no answer' : `${String(answer.status)} ${answer.body}`
+
+/**
+ * Runs one stage of k3s's secrets encryption key rotation. k3s refuses until all servers have picked up the
+ * previous stage, and re-encrypts in the background, so progress is taken from the stage it reports.
+ */
+export const advanceEncryptionKeyRotation = async (
+  host: HostWriter,
+  { signal, reportProgress: say }: Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>,
+  to: number,
+): Promise<void> => {
+  const { stage, done } = ROTATION_STAGES[(to - 1) % KEY_ROTATION_STAGES] ?? ROTATION_STAGES[0]
+  const token = await readServerToken(host)
+  let last = ''
+  while (!signal.aborted) {
+    const answer = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
+    const status = parseJsonAs(StatusSchema, answer?.body ?? '') ?? UNKNOWN_STATUS
+    if (done.some((one) => one === status.stage)) return
+    if (status.hashmatch && status.stage !== 'reencrypt_active')
+      last = describeResponse(
+        await host.kube.changeShared({ path: '/v1-k3s/encrypt/config', body: { stage }, token }),
+      )
+    say(`k3s is at ${status.stage}`)
+    await host.pause(POLL_INTERVAL_MS)
+  }
+  throw new DroverError('k3s.keys', `k3s doesn't change its encryption keys: ${stage}`, { evidence: last })
+}

@@ -1,0 +1,54 @@
+import type { ErrorCode, Json, StepKind, StepParams, StepResult, TypedOrder } from '@drover/protocol'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import type { AgentSettings } from '../../core/agent-settings.ts'
+
+/** The result of a step's check phase. `partial` means that the work was started but not finished. */
+export type StepCheckResult =
+  | { readonly is: 'satisfied' | 'needed' | 'partial'; readonly said: string }
+  | { readonly is: 'blocked'; readonly code: ErrorCode; readonly said: string; readonly evidence?: string }
+
+/** A check result that prevents the step from starting. */
+export type BlockedCheck = Extract<StepCheckResult, { is: 'blocked' }>
+
+/** Creates a blocked check result with an error code and a message. */
+export const blocked = (code: ErrorCode, message: string): BlockedCheck => ({
+  is: 'blocked',
+  code,
+  said: message,
+})
+
+/** Everything a step phase receives besides the host. */
+export type StepContext<K extends StepKind> = {
+  readonly order: TypedOrder<K>
+  readonly params: StepParams<K>
+  /** The order's decrypted secrets by name. They exist only here and in their final files. */
+  readonly secrets: Readonly<Record<string, string>>
+  readonly settings: AgentSettings
+  /** Reports what the step is doing or waiting for. */
+  readonly reportProgress: (detail: string) => void
+  /** Aborts when the step times out. */
+  readonly signal: AbortSignal
+  /** Milliseconds since the step started, by a monotonic clock. */
+  readonly elapsed: () => number
+}
+
+/** The phases of a step. `apply` and `undo` must be idempotent, because they run again after a crash. */
+export type StepModule<K extends StepKind> = {
+  readonly kind: K
+  /** Determines whether there is anything to do, without changing the host. */
+  readonly check: (host: HostReader, context: StepContext<K>) => Promise<StepCheckResult>
+  /** Records the state before the first change, and makes rollback copies. Called once per attempt. */
+  readonly note: (host: HostWriter, context: StepContext<K>) => Promise<Json>
+  /** Changes the host and returns a receipt without secrets. */
+  readonly apply: (host: HostWriter, context: StepContext<K>, notes: Json) => Promise<Json>
+  /**
+   * Reads the host back to prove success; only this phase can mark a step as done. The receipt is null if
+   * nothing had to be applied.
+   */
+  readonly verify: (host: HostReader, context: StepContext<K>, receipt: Json) => Promise<StepResult<K>>
+  /** Restores the state recorded by `note`, or states why the step has no undo. */
+  readonly undo:
+    | ((host: HostWriter, context: StepContext<K>, notes: Json) => Promise<void>)
+    | 'irreversible'
+    | 'nothing-to-undo'
+}

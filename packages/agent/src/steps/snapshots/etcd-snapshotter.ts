@@ -1,0 +1,70 @@
+import { DroverError, type EtcdFact, reportsVoting } from '@drover/protocol'
+import type { EtcdCount } from '../../core/parse/etcd/count.ts'
+import { gradeEtcdSnapshot, type MemberObservation } from '../../core/snapshots/grade-etcd.ts'
+import { readEtcd } from '../../facts/readers/etcd.ts'
+import { MIB } from '../../core/disk-space.ts'
+import { throttleProgress } from '../shared/throttle-progress.ts'
+import type { HostReader } from '../../host/host.ts'
+import { joinPath } from '../../host/path.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import type { SnapshotDetails, Snapshotter } from './snapshotter.ts'
+
+const ETCD_DB_FILE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
+
+const toMemberStatus = (fact: EtcdFact | null): MemberObservation =>
+  fact === null ? null : { votes: fact.member === 'voter', leader: fact.leader, healthy: reportsVoting(fact) }
+
+const unavailableReason = async (host: HostReader): Promise<string | null> => {
+  if (!(await host.files.has(DATASTORE_PATHS.member))) return 'this host has no etcd member'
+  const fact = await readEtcd(host)
+  if (fact === null) return "its etcd member isn't responding"
+  return fact.member === 'learner' ? "its etcd member is a learner, and learners can't be copied" : null
+}
+
+/**
+ * The member's state before the copy starts. If the leader doesn't confirm the count (`agreed` is false), it
+ * is the member's local one.
+ */
+type StateBeforeCopy = { readonly fact: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
+
+const readStateBefore = async (host: HostReader): Promise<StateBeforeCopy> => {
+  const fact = await readEtcd(host)
+  const agreed = await host.etcd.countObjects(true)
+  const count = agreed ?? (await host.etcd.countObjects(false))
+  if (fact === null || count === null)
+    throw new DroverError('etcd.copy', "etcd on this host isn't responding")
+  return { fact, agreed: agreed !== null, count }
+}
+
+const describeSnapshot = async (
+  host: HostReader,
+  { fact, agreed, count }: StateBeforeCopy,
+): Promise<SnapshotDetails> => {
+  const [now, status] = await Promise.all([readEtcd(host), host.etcd.status()])
+  const revision = { before: count.revision, after: Math.max(count.revision, status?.revision ?? 0) }
+  return {
+    objects: count.count,
+    grade: gradeEtcdSnapshot({ agreed, before: toMemberStatus(fact), after: toMemberStatus(now) }),
+    etcd: {
+      member: fact.id,
+      revision,
+      leader: { before: fact.leader, after: now?.leader ?? null },
+      members: (fact.members ?? []).map(({ name }) => name),
+    },
+  }
+}
+
+/**
+ * Takes a snapshot from this host's etcd member, graded by {@link gradeEtcdSnapshot}. The object count is from
+ * the revision before the copy.
+ */
+export const etcdSnapshotter: Snapshotter = {
+  unavailableReason,
+  bytes: async (host) => (await host.files.stat(ETCD_DB_FILE))?.bytes ?? 0,
+  copy: async (host, to, say) => {
+    const before = await readStateBefore(host)
+    const onBytes = throttleProgress((bytes) => say(`${String(Math.floor(bytes / MIB))} MiB copied`))
+    await host.etcd.copy({ to, onBytes })
+    return describeSnapshot(host, before)
+  },
+}

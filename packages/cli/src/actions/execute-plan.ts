@@ -1,0 +1,43 @@
+import type { PlanResponse } from '@drover/protocol'
+import { approvePlan } from './approve-plan.ts'
+import { CliError } from '../cli-error.ts'
+import { followRun } from '../follow/follow-run.ts'
+import type { Io } from '../io.ts'
+import { type PlanDetailOptions, printPlan } from './print-plan.ts'
+
+/**
+ * Options for approving a plan. `yes` skips the prompt. `wait` follows the run to its end even without a
+ * terminal.
+ */
+export type ApprovalOptions = PlanDetailOptions & { readonly yes?: boolean; readonly wait?: boolean }
+
+/** The `--yes` and `--wait` flags, shared by all commands that approve a plan. */
+export const [YES_OPTION, WAIT_OPTION] = [
+  ['--yes', 'approve without asking'],
+  ['--wait', 'follow the run until it ends (the default on a terminal)'],
+] as const
+
+/** Throws if the plan has a fatal finding. */
+export const throwOnPlanErrors = (plan: PlanResponse): void => {
+  if (plan.findings.some((finding) => finding.level === 'fatal'))
+    throw new CliError(3, 'the plan has errors; nothing was changed', {
+      remedy: 'Fix them, then plan again.',
+    })
+}
+
+/** Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed. */
+export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
+  printPlan(io, plan, options)
+  throwOnPlanErrors(plan)
+  if (plan.quiet) return
+  if (options.yes !== true && !(await confirmPlan(io))) {
+    throw new CliError(3, `plan ${plan.id} is waiting for approval`, {
+      remedy: `Approve it with: drover approve ${plan.id}`,
+    })
+  }
+  const run = await approvePlan(io, plan)
+  if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
+}
+
+const confirmPlan = async (io: Io): Promise<boolean> =>
+  ['y', 'yes'].includes(((await io.ask('\nApprove this plan? [y/N] ')) ?? '').trim().toLowerCase())

@@ -1,0 +1,58 @@
+import { closeSync, createReadStream, openSync, readSync, statSync } from 'node:fs'
+import { basename } from 'node:path'
+import { artifactFileError, type ArtifactFile } from '../input/validate-artifact.ts'
+import { sha256OfFile } from '../bundle/download-file.ts'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+
+/** The declared kind, architecture and version of an artifact, and its expected `sha256` if known. */
+export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
+  readonly version: string
+  readonly sha256?: string
+}
+
+const KINDS = { k3s: 'a k3s', images: 'an image archive', chart: 'a Helm chart' } as const
+
+/** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
+export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<void> => {
+  const { kind, arch, version } = metadata
+  const size = sizeOf(file)
+  const name = basename(file).toLowerCase()
+  const fault = artifactFileError({ kind, arch, name, size, head: headOf(file) })
+  if (fault !== null) throw new CliError(2, `${file} isn't ${KINDS[kind]}: ${fault}`)
+  const sha256 = await sha256OfFile(file)
+  if (metadata.sha256 !== undefined && metadata.sha256 !== sha256)
+    throw new CliError(
+      1,
+      `${file} was changed since it was packed: its SHA-256 is ${sha256}, not ${metadata.sha256}`,
+      {
+        remedy: 'Copy it again from where the bundle was made.',
+      },
+    )
+  const artifact = await io
+    .client()
+    .upload(
+      'artifact.import',
+      { params: { sha256 }, query: { name, kind, version, arch } },
+      { data: createReadStream(file), size },
+    )
+  io.out(
+    `${artifact.name}  ${artifact.version}  ${artifact.arch}  ${String(artifact.size)} bytes  sha256 ${artifact.sha256}\n`,
+  )
+}
+
+const sizeOf = (file: string): number => {
+  const stats = statSync(file)
+  if (!stats.isFile()) throw new CliError(2, `${file} isn't a file`)
+  return stats.size
+}
+
+const headOf = (file: string): Uint8Array => {
+  const head = new Uint8Array(512)
+  const opened = openSync(file, 'r')
+  try {
+    return head.subarray(0, readSync(opened, head, 0, head.length, 0))
+  } finally {
+    closeSync(opened)
+  }
+}

@@ -1,0 +1,102 @@
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { dirname, join } from 'node:path'
+import * as z from 'zod'
+import { decodeText } from '@drover/protocol/node'
+import { CliError } from '../cli-error.ts'
+import { parsePastedJson } from './parse-pasted-json.ts'
+
+/**
+ * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
+ * Written by `drover init`.
+ */
+export const ProfileSchema = z.strictObject({
+  version: z.literal(1),
+  url: z.string().regex(/^https:\/\/[^\s/?#@]+$/),
+  pin: z.string().regex(/^sha256\/\/[A-Za-z0-9+/]{43}=$/),
+  key: z.string().startsWith('drvk1_'),
+  token: z.string().startsWith('drvp1_'),
+  /** The coordinator's epoch when it was last seen. Key announcements from an older epoch are ignored. */
+  epoch: z.int().min(0).exactOptional(),
+})
+export type Profile = z.infer<typeof ProfileSchema>
+
+/** Returns an environment variable, or null if it is unset or empty. */
+const envValue = (variable: string): string | null => process.env[variable] || null
+
+/**
+ * Returns $HOME, or the home directory from passwd if $HOME is unset or doesn't exist (as under cron, systemd
+ * and `su`).
+ */
+const homeDir = (): string => {
+  const fromEnv = envValue('HOME')
+  if (fromEnv !== null && existsSync(fromEnv)) return fromEnv
+  try {
+    return userInfo().homedir
+  } catch {
+    return fromEnv ?? '/nonexistent' // The user has no passwd entry, which is common in containers.
+  }
+}
+
+/** Returns the profile's path: $DROVER_PROFILE, or ~/.config/drover/profile.json. */
+export const profilePath = (): string =>
+  envValue('DROVER_PROFILE') ??
+  join(envValue('XDG_CONFIG_HOME') ?? join(homeDir(), '.config'), 'drover', 'profile.json')
+
+/** Reads the profile. Throws if other users can read or write it. */
+export const readProfile = (path = profilePath()): Profile => {
+  if (!existsSync(path))
+    throw new CliError(
+      1,
+      `no profile at ${path}: run \`drover init --advertise https://ADDRESS:8443\` on the coordinator, or copy its profile to this machine`,
+    )
+  if ((statSync(dirname(path)).mode & 0o002) !== 0)
+    throw new CliError(1, `anyone can write to the folder of ${path}: run chmod o-w ${dirname(path)}`)
+  const { mode, uid } = statSync(path)
+  if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
+  if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
+  const parsed = ProfileSchema.safeParse(parsePastedJson(decodeText(readFileSync(path))))
+  if (!parsed.success)
+    throw new CliError(
+      1,
+      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): run \`drover init\` again`,
+    )
+  return { ...readEpoch(path, parsed.data.key), ...parsed.data }
+}
+
+/** The epoch is stored in a separate file, because the first released CLI rejects a profile with that field. */
+const epochPath = (profile: string): string => `${profile}.epoch`
+
+const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
+
+/**
+ * Ignores an epoch stored for a different key, because an older CLI may have logged in to another coordinator
+ * without updating this file.
+ */
+const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
+  if (!existsSync(epochPath(path))) return {}
+  const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
+  return data?.key === key ? { epoch: data.epoch } : {}
+}
+
+const writePrivate = (path: string, value: object): void => {
+  const temporary = `${path}.${String(process.pid)}`
+  writeFileSync(temporary, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600 })
+  chmodSync(temporary, 0o600)
+  renameSync(temporary, path)
+}
+
+/** Writes the profile atomically, readable only by its owner. */
+export const writeProfile = ({ epoch, ...profile }: Profile, path = profilePath()): void => {
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+    if (epoch !== undefined) writePrivate(epochPath(path), { key: profile.key, epoch })
+    writePrivate(path, profile)
+  } catch (error) {
+    throw new CliError(
+      1,
+      `can't write the profile ${path}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+      { remedy: 'Set DROVER_PROFILE to a file in a folder that you own.' },
+    )
+  }
+}

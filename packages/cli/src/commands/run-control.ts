@@ -1,0 +1,80 @@
+import type { RunResponse } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { followRun } from '../follow/follow-run.ts'
+import type { Io } from '../io.ts'
+import { nameArgument } from './describe.ts'
+
+const runArgument = (text: string): string => {
+  if (!/^run-[a-z2-7]{16}$/.test(text))
+    throw new CliError(2, `${JSON.stringify(text)} isn't the ID of a run: see drover get runs`)
+  return text
+}
+
+/** `drover cancel RUN` */
+export const cancel: CliCommand = (program, io) => {
+  program
+    .command('cancel')
+    .description('stop a run after its current steps')
+    .argument('<run>', 'ID of the run', runArgument)
+    .action(async (id: string) => {
+      const run = await io.client().call('run.cancel', { params: { id } })
+      io.out(`Run ${run.id} is now ${run.state}. Continue it with: drover retry ${run.id}\n`)
+    })
+}
+
+/** `drover pause RUN` */
+export const pause: CliCommand = (program, io) => {
+  program
+    .command('pause')
+    .description('pause a run after its current steps')
+    .argument('<run>', 'ID of the run', runArgument)
+    .action(async (id: string) => {
+      const run = await io.client().call('run.pause', { params: { id } })
+      io.out(`Run ${run.id} is now ${run.state}. Continue it with: drover resume ${run.id}\n`)
+    })
+}
+
+const WAIT_FLAG = ['--wait', 'follow the run until it ends'] as const
+
+/** Prints the state of a resumed run, and follows it if `--wait` was given. */
+const reportAndFollow = async (
+  io: Io,
+  run: RunResponse,
+  { wait }: { readonly wait?: boolean },
+): Promise<void> => {
+  io.out(`Run ${run.id} is now ${run.state}.\n`)
+  if (wait !== true) return
+  await followRun(io, run.id, await io.client().call('forecast.read', { params: { id: run.forecast } }))
+}
+
+/** `drover resume RUN` */
+export const resume: CliCommand = (program, io) => {
+  program
+    .command('resume')
+    .description('continue a paused run')
+    .argument('<run>', 'ID of the run', runArgument)
+    .option(...WAIT_FLAG)
+    .action(async (id: string, options: { wait?: boolean }) =>
+      reportAndFollow(io, await io.client().call('run.resume', { params: { id } }), options),
+    )
+}
+
+/** `drover retry RUN [--force-drain HOST]` */
+export const retry: CliCommand = (program, io) => {
+  program
+    .command('retry')
+    .description('continue a run that is asking you, has failed or was cancelled')
+    .argument('<run>', 'ID of the run', runArgument)
+    .option(
+      '--force-drain <host>',
+      "delete the pods of a host that can't be drained, whatever their PodDisruptionBudgets say; the run names them",
+      nameArgument,
+    )
+    .option(...WAIT_FLAG)
+    .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {
+      const { forceDrain } = options
+      const query = forceDrain === undefined ? {} : { forceDrain }
+      await reportAndFollow(io, await io.client().call('run.retry', { params: { id }, query }), options)
+    })
+}

@@ -1,0 +1,83 @@
+import type { ComponentLogs } from '@drover/protocol'
+import { sanitizeLine } from '../sanitize-text.ts'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import type { LogSource } from '../queries/component-logs.ts'
+import { createLogDeduplicator, type LogEntries } from './dedupe-log-lines.ts'
+
+const POLL_INTERVAL_MS = 2_000
+/** Lines can reach the systemd journal slightly late, so each poll rereads this many seconds. */
+const OVERLAP_S = 10
+
+/** Builds the query for all lines that may have arrived since `then`. */
+const querySince = (then: number, now: number): { readonly since: string; readonly lines: string } => ({
+  since: String(Math.ceil((now - then) / 1000) + OVERLAP_S),
+  lines: '9999',
+})
+
+/** Merges a poll's response with the lines that hosts logged while they were unreachable. */
+const mergeBackfill = (response: ComponentLogs, backfill: ReadonlyMap<string, ComponentLogs>): LogEntries => {
+  const others = ({ host }: { readonly host: string }): boolean => !backfill.has(host)
+  const all = [...backfill.values()]
+  return {
+    lines: [...response.lines.filter(others), ...all.flatMap(({ lines }) => lines)],
+    gaps: [...response.gaps.filter(others), ...all.flatMap(({ gaps }) => gaps)],
+  }
+}
+
+/** Queries only the overlap window, in which lines may still arrive late. */
+export const RECENT_LOGS_QUERY = querySince(0, 0)
+
+/**
+ * The starting point for following logs: the response to `RECENT_LOGS_QUERY`, the response printed after it,
+ * and a function that prints later ones.
+ */
+type FollowStart = {
+  readonly before: ComponentLogs
+  readonly shown: ComponentLogs
+  readonly at: number
+  readonly show: (takeNew: ComponentLogs) => void
+}
+
+/**
+ * Polls for new log lines every two seconds, until interrupted or the output is closed. When an unreachable
+ * host comes back, fetches everything it logged in the meantime. Keeps retrying while the coordinator is
+ * down.
+ */
+export const followLogs = async (io: Io, source: LogSource, start: FollowStart): Promise<never> => {
+  const { before, shown, show } = start
+  const takeNew = createLogDeduplicator(before, shown)
+  let last = start.at
+  let unreachableSince: ReadonlyMap<string, number> = new Map(shown.missing.map(({ host }) => [host, last]))
+  const poll = async (now: number): Promise<void> => {
+    const response = await source.read(querySince(last, now))
+    const missing = new Set(response.missing.map(({ host }) => host))
+    const backfill = [...unreachableSince]
+      .filter(([host]) => !missing.has(host))
+      .map(async ([host, then]) => [host, await source.readHost(host, querySince(then, now))] as const)
+    const all = mergeBackfill(response, new Map(await Promise.all(backfill)))
+    show({
+      ...response,
+      ...takeNew(all),
+      missing: response.missing.filter(({ host }) => !unreachableSince.has(host)),
+    })
+    unreachableSince = new Map([...missing].map((host) => [host, unreachableSince.get(host) ?? last]))
+    last = now
+  }
+  return pollForever(io, poll)
+}
+
+const pollForever = async (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
+  let lastError = ''
+  for (;;) {
+    await io.sleep(POLL_INTERVAL_MS)
+    try {
+      await poll(io.now())
+      lastError = ''
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      if (error.message !== lastError) io.err(`${sanitizeLine(error.message)}; retrying every 2 s\n`)
+      lastError = error.message
+    }
+  }
+}

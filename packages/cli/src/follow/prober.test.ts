@@ -1,0 +1,46 @@
+import { createFakeIo, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import type { RunResponse } from '@drover/protocol'
+import { expect, test } from 'vitest'
+import { createProber } from './prober.ts'
+import { followRun } from './follow-run.ts'
+
+const HOST = 'h-aaaaaaaaaaaaaaaa' as RunResponse['dials'][number]['host']
+const runWithProbes: RunResponse = {
+  ...SAMPLE_RUN,
+  dials: [{ id: 'q-1', host: HOST, ip: '10.0.0.11', ports: [22, 6443] }],
+}
+const REPORT_ROUTE = `POST /api/v1/runs/${SAMPLE_RUN.id}/dialled`
+
+test('runs each probe that a run requests once and reports the result', async () => {
+  const io = createFakeIo({
+    answers: { [REPORT_ROUTE]: runWithProbes },
+    dial: async ({ port }) =>
+      port === 22 ? { outcome: 'open', connectUs: 9 } : { outcome: 'timeout', connectUs: null },
+  })
+  const runProbes = createProber(io)
+  await runProbes(runWithProbes)
+  await runProbes(runWithProbes)
+  expect(io.sent).toEqual([REPORT_ROUTE])
+  expect(io.bodies).toEqual([
+    {
+      id: 'q-1',
+      results: [
+        { host: HOST, ip: '10.0.0.11', port: 22, outcome: 'open', connectUs: 9 },
+        { host: HOST, ip: '10.0.0.11', port: 6443, outcome: 'timeout', connectUs: null },
+      ],
+    },
+  ])
+  await runProbes({ ...runWithProbes, dials: runWithProbes.dials.map((one) => ({ ...one, id: 'q-2' })) })
+  expect(io.sent).toHaveLength(2)
+})
+
+test('runs probes while following a run, and keeps following when reporting them fails', async () => {
+  const read = `GET /api/v1/runs/${SAMPLE_RUN.id}`
+  const io = createFakeIo({
+    answers: { [REPORT_ROUTE]: new Error('away'), [read]: inSequence(runWithProbes, FINISHED_RUN) },
+  })
+  expect(await followRun(io, SAMPLE_RUN.id, SAMPLE_PLAN)).toMatchObject({ state: 'done' })
+  expect(io.sent).toEqual([read, REPORT_ROUTE, read])
+  expect(io.said.err).toContain("couldn't report")
+})

@@ -1,0 +1,22 @@
+import type { DialRequest, RunResponse } from '@drover/protocol'
+import type { Io } from '../io.ts'
+
+const probeAndReport = async (io: Io, run: string, { id, host, ip, ports }: DialRequest): Promise<void> => {
+  const results = await Promise.all(
+    ports.map(async (port) => ({ host, ip, port, ...(await io.dial({ ip, port })) })),
+  )
+  await io.client().call('run.dialled', { params: { id: run }, body: { id, results } })
+}
+
+/**
+ * Returns a function that runs the port probes a run requests from the CLI, each one once, and reports the
+ * results to the coordinator.
+ */
+export const createProber = (io: Io): ((run: RunResponse) => Promise<void>) => {
+  const answered = new Set<string>()
+  return async (run) => {
+    const pending = run.dials.filter(({ id }) => !answered.has(id))
+    for (const { id } of pending) answered.add(id)
+    await Promise.all(pending.map((one) => probeAndReport(io, run.id, one)))
+  }
+}

@@ -1,0 +1,39 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { MAX_MANIFEST_CHARS } from '@drover/protocol'
+import { afterAll, expect, it } from 'vitest'
+import { k3sVersionInSpec } from '../bundle/offline-spec.ts'
+import { readManifestFiles } from './read-manifests.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'drover-files-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const read = (sizes: Readonly<Record<string, number>>): Readonly<Record<string, string>> => {
+  for (const [name, size] of Object.entries(sizes)) writeFileSync(join(folder, name), '#'.repeat(size))
+  return readManifestFiles(
+    JSON.stringify({ addons: Object.keys(sizes).map((manifest) => ({ manifest })) }),
+    folder,
+  )
+}
+
+it('reads a manifest at the size limit, and names the file and the limit of a larger one', () => {
+  expect(read({ 'a.yaml': MAX_MANIFEST_CHARS })['a.yaml']).toHaveLength(MAX_MANIFEST_CHARS)
+  expect(() => read({ 'a.yaml': MAX_MANIFEST_CHARS + 1 })).toThrow('a.yaml (513 KiB) is larger than 512 KiB')
+  expect(() => read({ 'a.yaml': 4 * MAX_MANIFEST_CHARS })).toThrow('a.yaml (2048 KiB) is larger than 512 KiB')
+})
+
+it('names the manifests that are too large together', () => {
+  expect(() => read({ 'a.yaml': MAX_MANIFEST_CHARS, 'b.yaml': MAX_MANIFEST_CHARS })).toThrow(
+    'the spec and its manifests (a.yaml, b.yaml) are larger than 1 MiB together',
+  )
+})
+
+it("refuses a manifest that isn't a file", () => {
+  mkdirSync(join(folder, 'folder.yaml'))
+  expect(() => readManifestFiles('addons: [{ manifest: folder.yaml }]', folder)).toThrow("isn't a file")
+})
+
+it('a bundle refuses a spec with a duplicate key', () => {
+  expect(() => k3sVersionInSpec('k3s: { version: a, version: b }')).toThrow('the key version is used twice')
+})

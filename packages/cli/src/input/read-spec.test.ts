@@ -1,0 +1,50 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { afterAll, describe, expect, it } from 'vitest'
+import { readManifestFiles } from './read-manifests.ts'
+import { readSpec } from './read-spec.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'drover-spec-'))
+const file = join(folder, 'home.yaml')
+afterAll(() => rmSync(folder, { recursive: true }))
+
+describe('readSpec', () => {
+  it.each([
+    ['UTF-16 of Windows PowerShell', Buffer.from('\uFEFFcluster: home\r\n', 'utf16le')],
+    ['curly quotes and spaces that do not break', Buffer.from('cluster:\u00A0“home”\n')],
+    ['an error further down', Buffer.from('cluster: home\nk3s: {}\nk3s: {}\n')],
+  ])('finds the cluster name in a file with %s', async (_what, bytes) => {
+    writeFileSync(file, bytes)
+    expect((await readSpec(createFakeIo(), file)).cluster).toBe('home')
+  })
+
+  it('reads a spec from a pipe under /dev/fd', () => {
+    const script = `import { readSpec } from ${JSON.stringify(new URL('./read-spec.ts', import.meta.url))}
+console.log((await readSpec({}, '/dev/fd/0')).cluster)`
+    const line = `echo 'cluster: home' | "$0" --input-type=module -e "$1"`
+    expect(execFileSync('sh', ['-c', line, process.execPath, script], { encoding: 'utf8' })).toBe('home\n')
+  })
+
+  it('accepts a spec of 256 Ki characters and rejects a longer one', async () => {
+    writeFileSync(file, `cluster: home\n#${'é'.repeat(262_144 - 15)}`)
+    expect((await readSpec(createFakeIo(), file)).text).toHaveLength(262_144)
+    writeFileSync(file, `cluster: home\n#${'a'.repeat(262_144 - 14)}`)
+    await expect(readSpec(createFakeIo(), file)).rejects.toThrow('a spec can have 256 KiB at most')
+  })
+})
+
+describe('readManifestFiles', () => {
+  it('reads the manifest files that a spec refers to', () => {
+    writeFileSync(join(folder, 'apps.yaml'), 'kind: Pod\n')
+    const spec =
+      'addons: [metallb, { name: apps, manifest: apps.yaml }, { name: b, manifest: "kind: Pod" }]\n'
+    expect(readManifestFiles(spec, folder)).toEqual({ 'apps.yaml': 'kind: Pod\n' })
+    expect(readManifestFiles('addons: none\n', folder)).toEqual({})
+    expect(() => readManifestFiles(spec.replace('apps.yaml', 'b.yaml'), folder)).toThrow(
+      "can't read b.yaml, which the spec names as a manifest: ENOENT",
+    )
+  })
+})

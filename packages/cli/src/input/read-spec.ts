@@ -1,0 +1,60 @@
+import { readFileSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
+import { decodeText } from '@drover/protocol/node'
+import { isScalar, parseDocument } from 'yaml'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+
+const MAX_SPEC_CHARS = 262_144
+
+/**
+ * Reads a spec and returns its text, cluster name and folder. `-` reads standard input. The coordinator
+ * validates the content, including a missing or invalid name.
+ */
+export const readSpec = async (
+  io: Io,
+  file: string,
+): Promise<{ readonly text: string; readonly cluster: string; readonly folder: string }> => {
+  const text = file === '-' ? await io.readInput() : readFile(file)
+  if (text.trim() === '') throw new CliError(2, `${file === '-' ? 'standard input' : file} is empty`)
+  if (text.length > MAX_SPEC_CHARS)
+    throw new CliError(2, 'standard input is too long: a spec can have 256 KiB at most')
+  const folder = file === '-' ? '.' : dirname(file)
+  return {
+    text,
+    cluster: clusterNameIn(text) ?? clusterNameIn(normalizePastedYaml(text)) ?? 'unnamed',
+    folder,
+  }
+}
+
+const clusterNameIn = (text: string): string | undefined => {
+  const doc = parseDocument(text, {
+    merge: false,
+    prettyErrors: false,
+    uniqueKeys: false,
+    logLevel: 'silent',
+  })
+  const node: unknown = doc.errors.length > 0 ? undefined : doc.get('cluster', true)
+  return ClusterNameSchema.safeParse(isScalar(node) ? (node.source ?? node.value) : undefined).data
+}
+
+/** The pipe from `-f <(command)` is already open. Opening any other FIFO would block until a writer connects. */
+const isOpenPipe = (file: string): boolean => file.startsWith('/dev/fd/') || file.startsWith('/proc/self/fd/')
+
+const readFile = (file: string): string => {
+  try {
+    const stats = statSync(file)
+    if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
+      throw new CliError(2, `${file} isn't a file`)
+    // UTF-16 uses two bytes per character.
+    if (stats.size <= 2 * MAX_SPEC_CHARS + 2) {
+      const text = decodeText(readFileSync(file))
+      if (text.length <= MAX_SPEC_CHARS) return text
+    }
+    throw new CliError(2, `${file} has ${String(stats.size)} bytes; a spec can have 256 KiB at most`)
+  } catch (error) {
+    if (error instanceof CliError) throw error
+    throw new CliError(2, `can't read ${file}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)
+  }
+}

@@ -1,0 +1,57 @@
+import type { ApiTokenResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+
+const WEEK_MS = 604_800_000
+
+/**
+ * Fetches the permissions of the profile's token. Returns null if the coordinator is too old to have that
+ * route.
+ */
+export const fetchCurrentAccess = async (
+  client: ReturnType<Io['client']>,
+): Promise<ApiTokenResponse | null> => {
+  try {
+    return await client.call('access.own')
+  } catch (error) {
+    if (error instanceof CliError && error.message.endsWith('(resource.unknown)')) return null
+    throw error
+  }
+}
+
+/** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
+export const formatAccess = ({ role, cluster, expiresAt }: ApiTokenResponse, now: number): string =>
+  [
+    `role ${role}`,
+    ...(cluster === null ? [] : [`only for cluster ${cluster}`]),
+    `for the next ${formatDuration(expiresAt - now)}`,
+  ].join(', ')
+
+/** Formats a token's owner and permissions. */
+export const formatWhoAmI = (access: ApiTokenResponse, now: number): string =>
+  `You are ${access.name} (${formatAccess(access, now)})`
+
+/**
+ * Prints a one-line warning with renewal instructions if the profile's token expires within a week. Prints
+ * nothing if the token's id was already reported.
+ */
+export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unknown[] = []): Promise<void> => {
+  const access = await fetchCurrentAccess(io.client()).catch((error: unknown) => {
+    if (error instanceof CliError) return null
+    throw error
+  })
+  if (access === null || access.expiresAt - io.now() > WEEK_MS || reportedIds.includes(access.id)) return
+  io.err(
+    `Your token ends in ${formatDuration(access.expiresAt - io.now())}. ${renewalHint(access, io.profile().url)}\n`,
+  )
+}
+
+/**
+ * A token can't outlive the token that created it, so the replacement must come from an admin or from
+ * `recover`.
+ */
+const renewalHint = ({ name, role, cluster }: ApiTokenResponse, url: string): string =>
+  role === 'admin' && cluster === null
+    ? `For a new one: ssh root@${new URL(url).hostname} drover-coordinator recover --owner ${name} | drover login`
+    : `Ask an admin for a new one: drover token create --name ${name} --role ${role}${cluster === null ? '' : ` --cluster ${cluster}`}`

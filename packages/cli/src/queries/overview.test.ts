@@ -1,0 +1,47 @@
+import { buildTestOverview, buildOverviewServer } from '@drover/test/kit/builders/overview.ts'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { SAMPLE_CLUSTER, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { PassThrough } from 'node:stream'
+import type { IncomingMessage } from 'node:http'
+import { setImmediate } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { runCli } from '../program.ts'
+
+const answers = {
+  'GET /api/v1/live': buildTestOverview(),
+  'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
+  [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,
+}
+const HEALTHY_SUMMARY = 'All is well: home can lose 1 of its 3 servers.'
+
+it('status prints the health summary first and includes it in JSON', async () => {
+  const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
+  await runCli(['status', 'home'], text)
+  await runCli(['status', 'home', '-o', 'json'], json)
+  expect(text.said.out.split('\n')[0]).toBe(HEALTHY_SUMMARY)
+  expect(JSON.parse(json.said.out)).toMatchObject([
+    { ...SAMPLE_CLUSTER, answer: { sentence: HEALTHY_SUMMARY, mark: 'well' } },
+  ])
+})
+
+it('status --watch follows overview changes and refetches details only after a change', async () => {
+  const [io, stream] = [createFakeIo({ answers }), new PassThrough()]
+  const client = { ...io.client(), open: async () => stream as unknown as IncomingMessage }
+  let seconds = 0
+  const sleep = async (): Promise<void> => {
+    if ((seconds += 1) === 3)
+      stream.write(
+        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, hosts: [buildOverviewServer('s2', { k3s: 'failed' })] })}\n\n`,
+      )
+    if (seconds === 8) throw new Error('enough')
+    await setImmediate()
+  }
+  await expect(runCli(['status', 'home', '--watch'], { ...io, client: () => client, sleep })).rejects.toThrow(
+    'enough',
+  )
+  expect(io.said.out.match(/All is well|k3s isn't running on s2/g)).toEqual([
+    'All is well',
+    "k3s isn't running on s2",
+  ])
+  expect(io.sent.filter((line) => line.endsWith('/home'))).toHaveLength(3)
+})

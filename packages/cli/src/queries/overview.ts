@@ -1,0 +1,58 @@
+import { type Overview, remedyFor } from '@drover/protocol'
+import {
+  type Summary,
+  buildSummaries,
+  applyOverviewChange,
+  parseOverviewChanges,
+  utcTimeFormatter,
+} from '@drover/protocol/summary'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+
+/** Fetches the live overview. Returns null if the coordinator is unreachable or too old to have one. */
+export const fetchOverview = (io: Io): Promise<Overview | null> =>
+  io
+    .client()
+    .call('live.read')
+    .catch((error: unknown) => {
+      if (error instanceof CliError) return null
+      throw error
+    })
+
+/** Returns the health summary of one cluster, or of all, as of `ageMs` after the overview was built. */
+export const summaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>
+  buildSummaries(live, { cluster, clock: utcTimeFormatter(live.at), remedy: remedyFor }, live.at + ageMs)[0]
+
+/**
+ * A continuously updated overview. `now` returns it with the time of its last update, or null while it is
+ * unavailable.
+ */
+export type OverviewSubscription = {
+  readonly now: () => { readonly live: Overview; readonly receivedAt: number } | null
+  readonly end: () => void
+}
+
+/** Fetches the overview and applies its changes until the event stream ends. */
+export const subscribeToOverview = async (io: Io): Promise<OverviewSubscription> => {
+  const first = await fetchOverview(io)
+  const stream =
+    first &&
+    (await io
+      .client()
+      .open('live.follow', { query: { after: String(first.seq) } })
+      .catch(() => null))
+  let latest = first && stream && { live: first, receivedAt: io.now() }
+  const read = async (chunks: AsyncIterable<string>): Promise<void> => {
+    for await (const change of parseOverviewChanges(chunks)) {
+      const live = latest && applyOverviewChange(latest.live, change)
+      if (live === null) return
+      latest = { live, receivedAt: io.now() }
+    }
+  }
+  const end = (): void => {
+    latest = null
+    stream?.destroy()
+  }
+  if (stream !== null) read(stream.setEncoding('utf8')).then(end, end)
+  return { now: () => latest, end }
+}

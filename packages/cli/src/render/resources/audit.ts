@@ -1,0 +1,26 @@
+import type { AuditEntry } from '@drover/protocol'
+import { formatAuditAction } from '@drover/protocol/summary'
+import type { Listing } from '../text/list-output.ts'
+
+const outcomeOf = ({ outcome, why }: AuditEntry): string => {
+  if (outcome === 'asked') return 'no outcome yet'
+  return why === null ? outcome : `${outcome}: ${why}`
+}
+
+/** Columns of `get audit`. */
+export const AUDIT_LISTING: Listing<AuditEntry> = {
+  name: ({ seq }) => String(seq),
+  none: 'Nobody has done anything in that time; --since 30d looks further back.',
+  columns: [
+    ['WHEN', ({ at }) => `${new Date(at).toISOString().slice(0, 19)}Z`],
+    ['WHO', ({ who }) => who],
+    ['FROM', ({ from, via }) => `${from}${via === 'page' ? ' (web page)' : ''}`],
+    ['WHAT', formatAuditAction],
+    ['OUTCOME', outcomeOf],
+  ],
+  wide: [
+    ['CLUSTER', ({ cluster }) => cluster ?? '-'],
+    ['TOKEN', ({ token }) => token],
+    ['HASH OF THE PLAN', ({ hash }) => hash ?? '-'],
+  ],
+}

@@ -1,0 +1,58 @@
+import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { renderList, type Listing, type OutputFormat } from '../text/list-output.ts'
+import { jsonText, yamlText } from '../text/json-yaml.ts'
+
+type Member = EtcdResponse['members'][number]
+
+const healthOf = ({ healthy }: Member): string => (healthy === null ? 'unknown' : healthy ? 'yes' : 'no')
+
+const connectedText = ({ apart }: Member): string => {
+  if (apart === null) return '-'
+  return apart.length === 0 ? 'to all' : `not to ${apart.join(', ')}`
+}
+
+const memberListing = (now: number): Listing<Member> => ({
+  name: (member) => member.name,
+  none: 'No etcd member has reported yet.',
+  columns: [
+    ['NAME', (member) => member.name || '(not started)'],
+    ['HOST', (member) => member.host ?? '-'],
+    ['MEMBER', (member) => member.member],
+    ['LEADER', (member) => (member.leader ? 'yes' : '')],
+    ['HEALTHY', healthOf],
+    ['CONNECTED', connectedText],
+    ['PEER', (member) => member.peer ?? '-'],
+    ['SEEN', (member) => (member.seenAt === null ? 'never' : `${formatDuration(now - member.seenAt)} ago`)],
+  ],
+  wide: [
+    ['ETCDISVOTER', (member) => (member.etcdIsVoter === null ? '-' : member.etcdIsVoter ? 'True' : 'False')],
+    ['ID', (member) => member.id],
+  ],
+})
+
+/** Explains how many servers etcd can lose, with the voter and quorum counts. */
+export const renderFaultTolerance = ({ voters, healthy, quorum, tolerates }: EtcdResponse): string => {
+  const has = `${String(healthy)} of ${String(voters)} voters are healthy, and ${String(quorum)} must agree`
+  if (voters === 0 || healthy < quorum) return `${has}: the cluster can't accept writes.\n`
+  return `${has}: the cluster ${tolerates === 0 ? "can't lose any" : `can lose ${String(tolerates)}`}.\n`
+}
+
+/**
+ * Renders `get members`: the etcd members, followed by the fault tolerance. JSON and YAML contain the full
+ * API response.
+ */
+export const renderEtcdMembers = (etcd: EtcdResponse, output: OutputFormat, now: number): string => {
+  if (output === 'json') return jsonText(etcd)
+  if (output === 'yaml') return yamlText(etcd)
+  const list = renderList(etcd.members, memberListing(now), output)
+  return sanitizeText(output === 'name' ? list : `${list}${renderFaultTolerance(etcd)}`)
+}
+
+/** Renders the etcd section of `describe cluster`. Empty for SQLite clusters. */
+export const renderEtcdSection = ({ etcd }: Pick<ClusterResponse, 'etcd'>, now: number): string => {
+  if (etcd === null) return ''
+  const timing = `heartbeat ${String(etcd.heartbeatMs)} ms, election timeout ${String(etcd.electionMs)} ms\n`
+  return `\netcd\n${`${renderEtcdMembers(etcd, 'wide', now)}${timing}`.replaceAll(/^(?=.)/gm, '  ')}`
+}

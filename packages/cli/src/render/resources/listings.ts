@@ -1,0 +1,209 @@
+import {
+  type Artifact,
+  type ClusterResponse,
+  type HostResponse,
+  formatMessage,
+  type RunResponse,
+  type SnapshotResponse,
+  type TokenResponse,
+} from '@drover/protocol'
+import { formatDuration, countDoneSteps, countTotalSteps } from '@drover/protocol/summary'
+import { downEndpointServer } from './api-endpoint.ts'
+import type { Listing } from '../text/list-output.ts'
+
+const ago = (now: number, at: number | null): string =>
+  at === null ? 'never' : `${formatDuration(now - at)} ago`
+const labels = (all: Readonly<Record<string, string>>): string =>
+  Object.entries(all)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(',') || '-'
+const unit = (value: number | null, name: string): string =>
+  value === null ? '-' : `${String(value)} ${name}`
+const routeOf = (route: { readonly via: string | null; readonly iface: string } | null): string =>
+  route === null ? 'none' : `${route.via ?? '-'} on ${route.iface}`
+const address = (host: HostResponse): string => {
+  const iface = host.inventory.network?.defaultRoute?.iface
+  const nic = host.inventory.network?.nics.find((one) => one.name === iface)
+  return nic?.addresses.find((one) => !one.ip.includes(':'))?.ip ?? host.address ?? '-'
+}
+
+/** Returns a short label for a host's etcd member, e.g. `leader` or `voter, unhealthy`. */
+export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
+  if (etcd === null) return '-'
+  const part = etcd.leads ? 'leader' : etcd.member
+  return etcd.healthy ? part : `${part}, unhealthy`
+}
+
+/** Columns of `get hosts`. Ages are measured from `now` (ms). */
+export const hostListing = (now: number): Listing<HostResponse> => ({
+  name: (host) => host.name,
+  none: 'No hosts yet. Create an install line and run it on each machine: drover install-line --count 3',
+  columns: [
+    ['NAME', (host) => host.name],
+    ['STATE', (host) => host.state],
+    ['DROVER AGENT', (host) => (host.online ? 'connected' : `silent, last seen: ${ago(now, host.lastSeen)}`)],
+    ['CLUSTER', (host) => host.cluster ?? '-'],
+    ['ROLE', (host) => host.role ?? '-'],
+    ['NODE', (host) => host.node ?? '-'],
+    ['ADDRESS', address],
+    ['CPUS', (host) => String(host.inventory.hardware?.cpu.cores ?? '-')],
+    [
+      'MEMORY',
+      (host) =>
+        host.inventory.hardware === undefined ? '-' : `${String(host.inventory.hardware.memoryMb)} MB`,
+    ],
+  ],
+  wide: [
+    ['DEFAULT ROUTE', (host) => routeOf(host.inventory.network?.defaultRoute ?? null)],
+    ['FSYNC P99', (host) => unit(host.inventory.state?.data.fsyncP99Us ?? null, 'us')],
+    ['CLOCK', (host) => unit(host.clockOffsetMs, 'ms')],
+    [
+      'OS',
+      (host) =>
+        host.inventory.hardware === undefined
+          ? '-'
+          : `${host.inventory.hardware.os.distro} ${host.inventory.hardware.os.release}`,
+    ],
+    ['ARCH', (host) => host.inventory.hardware?.os.arch ?? '-'],
+    ['K3S', (host) => host.k3s?.version ?? '-'],
+    ['ETCD', (host) => etcdMemberLabel(host.etcd)],
+    ['LABELS', (host) => labels(host.labels)],
+    ['STALE', (host) => host.stale.join(',') || '-'],
+  ],
+})
+
+/** Columns of `get clusters`. */
+export const clusterListing = (now: number): Listing<ClusterResponse> => ({
+  name: (cluster) => cluster.name,
+  none: 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml',
+  columns: [
+    ['NAME', (cluster) => cluster.name],
+    ['API', (cluster) => cluster.api],
+    ['SERVERS', (cluster) => String(cluster.members.filter((member) => member.role === 'server').length)],
+    ['AGENTS', (cluster) => String(cluster.members.filter((member) => member.role === 'agent').length)],
+    [
+      'READY',
+      (cluster) =>
+        `${String(cluster.members.filter((member) => member.node === 'ready').length)}/${String(cluster.members.length)}`,
+    ],
+    ['VERSION', (cluster) => cluster.spec?.k3s.version ?? '-'],
+    ['RUN', (cluster) => cluster.run ?? '-'],
+    ['AGE', (cluster) => formatDuration(now - cluster.createdAt)],
+  ],
+  wide: [
+    [
+      'ENDPOINT',
+      (cluster) =>
+        `${cluster.apiEndpoint ?? '-'}${downEndpointServer(cluster) === null ? '' : ' (not responding)'}`,
+    ],
+    ['REVISION', (cluster) => String(cluster.revision)],
+    ['INCARNATION', (cluster) => String(cluster.incarnation)],
+    [
+      'WAITS',
+      (cluster) =>
+        cluster.waits.map((wait) => `${wait.on.join(', ')}: ${formatMessage(wait.reason)}`).join('; ') || '-',
+    ],
+  ],
+})
+
+/** Columns of `get runs`. */
+export const runListing = (now: number): Listing<RunResponse> => ({
+  name: (run) => run.id,
+  none: 'No runs yet.',
+  columns: [
+    ['ID', (run) => run.id],
+    ['CLUSTER', (run) => run.cluster],
+    ['STATE', (run) => run.state],
+    ['STEPS', (run) => `${String(countDoneSteps(run))}/${String(countTotalSteps(run))}`],
+    ['STARTED', (run) => ago(now, run.startedAt)],
+    ['TOOK', (run) => formatDuration((run.endedAt ?? now) - run.startedAt)],
+  ],
+  wide: [
+    ['PLAN', (run) => run.forecast],
+    ['APPROVED BY', (run) => run.approvedBy],
+    ['MESSAGE', (run) => (run.said === null ? '-' : formatMessage(run.said))],
+  ],
+})
+
+/** A token, plus the owner's name and cluster scope (null for all clusters) if it is an API token. */
+export type TokenWithOwner = TokenResponse & { readonly name?: string; readonly cluster?: string | null }
+
+/** Columns of `get tokens`. */
+export const tokenListing = (now: number): Listing<TokenWithOwner> => ({
+  name: (token) => token.id,
+  none: 'No tokens.',
+  columns: [
+    ['ID', (token) => token.id],
+    ['KIND', (token) => token.kind],
+    ['NAME', (token) => token.name ?? '-'],
+    ['ROLE', (token) => token.role],
+    ['CLUSTER', (token) => token.cluster ?? '-'],
+    ['USES LEFT', (token) => (token.usesLeft === null ? '-' : String(token.usesLeft))],
+    [
+      'EXPIRES',
+      (token) =>
+        token.revokedAt !== null
+          ? 'revoked'
+          : token.expiresAt < now
+            ? 'expired'
+            : `in ${formatDuration(token.expiresAt - now)}`,
+    ],
+  ],
+  wide: [
+    ['CREATED BY', (token) => token.createdBy],
+    ['LABELS', (token) => labels(token.labels)],
+  ],
+})
+
+/** Columns of `get artifacts`. */
+export const artifactListing = (now: number): Listing<Artifact> => ({
+  name: (artifact) => artifact.sha256,
+  none: 'The cache is empty. To fill it: drover artifacts import k3s --version v1.36.2+k3s1',
+  columns: [
+    ['NAME', (artifact) => artifact.name],
+    ['KIND', (artifact) => artifact.kind],
+    ['VERSION', (artifact) => artifact.version],
+    ['ARCH', (artifact) => artifact.arch],
+    ['SIZE', (artifact) => `${String(Math.round(artifact.size / 1_000_000))} MB`],
+    ['AGE', (artifact) => formatDuration(now - artifact.addedAt)],
+  ],
+  wide: [['SHA-256', (artifact) => artifact.sha256]],
+})
+
+/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
+export const formatSize = (bytes: number): string => {
+  if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
+  return bytes < 1_000_000_000
+    ? `${(bytes / 1_000_000).toFixed(1)} MB`
+    : `${(bytes / 1_000_000_000).toFixed(1)} GB`
+}
+
+const locationOf = ({ host, copied }: SnapshotResponse): string =>
+  host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
+
+const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotResponse): string => {
+  if (damage !== undefined) return 'damaged'
+  if (earlierCluster === true) return 'earlier cluster'
+  return opens === false ? 'other token' : grade
+}
+
+/** Columns of `get snapshots`. */
+export const snapshotListing = (now: number): Listing<SnapshotResponse> => ({
+  name: (snapshot) => snapshot.name,
+  none: 'No snapshots yet. Take one: drover snapshot now CLUSTER',
+  columns: [
+    ['NAME', (snapshot) => snapshot.name],
+    ['CLUSTER', (snapshot) => snapshot.cluster],
+    ['WHERE', locationOf],
+    ['AGE', ({ at }) => (at > now + 60_000 ? `${formatDuration(at - now)} ahead` : formatDuration(now - at))],
+    ['SIZE', (snapshot) => formatSize(snapshot.bytes)],
+    ['OBJECTS', (snapshot) => String(snapshot.objects)],
+    ['VERSION', (snapshot) => snapshot.version],
+    ['GRADE', gradeOf],
+  ],
+  wide: [
+    ['INCARNATION', (snapshot) => String(snapshot.incarnation)],
+    ['TOKEN', (snapshot) => snapshot.token],
+    ['SHA-256', (snapshot) => snapshot.sha256],
+  ],
+})

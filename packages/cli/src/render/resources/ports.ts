@@ -1,0 +1,74 @@
+import type { PortsResponse } from '@drover/protocol'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { type ProbedPort, contradictsFirewallRules } from '../../queries/probe-ports.ts'
+import { jsonText, yamlText } from '../text/json-yaml.ts'
+import { type Listing, renderList, type OutputFormat } from '../text/list-output.ts'
+
+type Opening = PortsResponse['openings'][number]
+
+const portsOf = ({ ports, proto }: Opening): string => `${ports.join(', ')}/${proto}`
+
+const inForce = ({ inForce: some, hosts }: Opening): string =>
+  some === null ? '-' : `on ${String(some)} of ${String(hosts)}`
+
+const measuredText = ({ measured }: Opening): string =>
+  measured === undefined ? '-' : `reached on ${String(measured.reached)} of ${String(measured.tried)} paths`
+
+const LISTING: Listing<Opening> = {
+  name: portsOf,
+  none: 'No port.',
+  columns: [
+    ['ON', ({ on, host }) => host ?? on],
+    ['PORTS', portsOf],
+    ['FROM', ({ from }) => from],
+    ['FOR', (opening) => opening.for],
+    ['IN FORCE', inForce],
+    ['MEASURED', measuredText],
+  ],
+  wide: [],
+}
+
+const sourceAddressText = ({ asked }: PortsResponse): string => {
+  if (asked === null) return ''
+  const known = asked.is.filter((who) => who !== 'anyone')
+  return known.length === 0
+    ? `${asked.address} is no admin and no node.\n`
+    : `${asked.address} is one of the ${known.join(' and ')}.\n`
+}
+
+const otherPortsText = ({ cluster, closed, admins, outside }: PortsResponse): string => {
+  if (!closed)
+    return `${cluster} has no firewall in its spec: its nodes need these ports, and all others are open as well, unless something else closes them.\n`
+  const inside = outside
+    ? 'What only nodes and servers can reach is open on the interface of the node address alone.\n'
+    : ''
+  return `Admins come from ${admins.join(', ')}.\n${inside}All other ports are closed.\n`
+}
+
+/**
+ * Renders `get ports`: a cluster's open ports, then a note on all other ports. JSON and YAML contain the full
+ * response.
+ */
+export const renderPorts = (response: PortsResponse, output: OutputFormat): string => {
+  if (output === 'json') return jsonText(response)
+  if (output === 'yaml') return yamlText(response)
+  const list = renderList(response.openings, LISTING, output)
+  return output === 'name'
+    ? list
+    : sanitizeText(`${list}\n${sourceAddressText(response)}${otherPortsText(response)}`)
+}
+
+/** Columns of `get ports --dial`: each port's declared state and its probe result. */
+export const PROBED_PORT_LISTING: Listing<ProbedPort> = {
+  name: ({ ip, port }) => `${ip}:${String(port)}`,
+  none: 'No port.',
+  columns: [
+    ['HOST', ({ host }) => host],
+    ['ADDRESS', ({ ip }) => ip],
+    ['PORT', ({ port }) => `${String(port)}/tcp`],
+    ['FOR', (one) => one.for],
+    ['DECLARED', ({ declared }) => declared],
+    ['MEASURED', (one) => (contradictsFirewallRules(one) ? `${one.measured}  DIFFERS` : one.measured)],
+  ],
+  wide: [],
+}

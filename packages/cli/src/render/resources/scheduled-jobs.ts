@@ -1,0 +1,27 @@
+import type { ScheduledJobResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import type { Listing } from '../text/list-output.ts'
+
+const timeOf = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
+
+const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: number): string => {
+  if (state === 'due') return `in ${formatDuration(planned - now)}`
+  return endedAt === null ? '-' : `${formatDuration(now - endedAt)} ago`
+}
+
+/** Columns of `get firings`, the list of scheduled jobs. Ages are measured from `now` (ms). */
+export const scheduledJobListing = (now: number): Listing<ScheduledJobResponse> => ({
+  name: (job) => `${job.host}/${job.snapshot}`,
+  none: 'No firings yet: no server has a schedule.',
+  columns: [
+    ['PLANNED (UTC)', ({ planned }) => timeOf(planned)],
+    ['CLUSTER', ({ cluster }) => cluster],
+    ['HOST', ({ host }) => host],
+    ['SCHEDULE', ({ schedule }) => schedule],
+    ['OUTCOME', ({ state }) => state],
+    ['WHEN', (job) => relativeTime(job, now)],
+    ['SNAPSHOT', ({ snapshot, state }) => (state === 'done' ? snapshot : '-')],
+    ['MESSAGE', ({ message }) => message ?? '-'],
+  ],
+  wide: [['TRIES', ({ attempts }) => String(attempts)]],
+})

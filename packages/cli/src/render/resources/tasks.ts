@@ -1,0 +1,22 @@
+import type { TaskResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import type { Listing } from '../text/list-output.ts'
+
+const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
+  if (error === null) return '-'
+  return `${formatDuration(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
+}
+
+/** Columns of `get tasks`. Ages are measured from `now` (ms). */
+export const taskListing = (now: number): Listing<TaskResponse> => ({
+  name: ({ name }) => name,
+  none: 'No background tasks are running.',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['EVERY', ({ everyMs }) => formatDuration(everyMs)],
+    ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
+    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${formatDuration(now - lastRun.at)} ago`)],
+    ['LAST ERROR', (task) => lastError(task, now)],
+  ],
+  wide: [['DOES', ({ summary }) => summary]],
+})

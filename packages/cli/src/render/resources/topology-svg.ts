@@ -1,0 +1,219 @@
+import { mergePorts, type Role, type FirewallSource, FIREWALL_SOURCES, type Topology } from '@drover/protocol'
+import {
+  svgBox,
+  CHAR_WIDTH_PX,
+  LINE_HEIGHT_PX,
+  svgLine,
+  svgDocument,
+  type Point,
+  svgText,
+  wrapItems,
+} from '../text/svg.ts'
+import { clusterAddressRanges } from './topology.ts'
+
+type Host = Topology['hosts'][number]
+type Use = Host['links'][number]['use']
+/** SVG elements and the y coordinate of their bottom edge. */
+type Drawing = { readonly parts: readonly string[]; readonly bottom: number }
+
+/**
+ * The x coordinates, from left to right: traffic sources, their ports, the hosts of a role, and the hosts'
+ * networks.
+ */
+const X = {
+  source: 20,
+  ports: 110,
+  hosts: 400,
+  hostsEnd: 1000,
+  node: 1030,
+  external: 1060,
+  end: 1090,
+} as const
+const GAP = 12
+/** Only this many hosts per role are drawn. */
+const MAX_DRAWN_HOSTS = 12
+const BOLD = { 'font-weight': 'bold' }
+const COLOURS: Readonly<Record<FirewallSource | Use, string>> = {
+  anyone: '#b3261e',
+  admins: '#8a5a00',
+  nodes: '#0b57d0',
+  servers: '#146c2e',
+  node: '#0b57d0',
+  external: '#7b3fa0',
+}
+
+const portsFor = (
+  { ports: { openings }, hosts }: Topology,
+  role: Role,
+  source: FirewallSource,
+): readonly string[] => {
+  const its = openings.filter(({ from }) => from === source)
+  const ofRole = (['tcp', 'udp'] as const).flatMap((proto) =>
+    mergePorts(
+      its
+        .filter((one) => one.proto === proto && ['all', `${role}s`].includes(one.on))
+        .flatMap(({ ports }) => ports),
+    ).map((port) => `${String(port)}/${proto}`),
+  )
+  const ofOne = its.filter(({ host }) => hosts.some((one) => one.name === host && one.role === role))
+  return [
+    ...ofRole,
+    ...ofOne.map(({ ports, proto, host }) => `${ports.join(', ')}/${proto} on ${host ?? ''}`),
+  ]
+}
+
+const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
+  const parts: string[] = []
+  let y = top
+  for (const source of FIREWALL_SOURCES) {
+    const lines = wrapItems(portsFor(topology, role, source), X.hosts - X.ports - GAP)
+    if (lines.length === 0) continue
+    const [first, colour] = [y + LINE_HEIGHT_PX + 6, COLOURS[source]]
+    y += lines.length * LINE_HEIGHT_PX + GAP
+    parts.push(
+      ...lines.map((words, at) => svgText([X.ports, first + at * LINE_HEIGHT_PX], words)),
+      svgText([X.source, y + 4], source, { ...BOLD, fill: colour }),
+      svgLine(
+        [
+          [X.ports - 2 * GAP, y],
+          [X.hosts, y],
+          [X.hosts - 8, y - 4],
+          [X.hosts - 8, y + 4],
+          [X.hosts, y],
+        ],
+        colour,
+      ),
+    )
+  }
+  return { parts, bottom: y + 2 * GAP }
+}
+
+const linkText = ({ ip, iface }: Host['links'][number]): string => `${ip} ${iface}`
+
+const drawHost = ({ name, links }: Host, [x, y]: Point, size: Point): readonly string[] => [
+  svgBox([x, y], size, { fill: '#fff', stroke: '#8c959f' }),
+  svgText([x + 8, y + LINE_HEIGHT_PX], name, BOLD),
+  ...links.map((link, at) =>
+    svgText([x + 8, y + (at + 2) * LINE_HEIGHT_PX], linkText(link), { fill: COLOURS[link.use] }),
+  ),
+]
+
+/** Draws up to three hosts per row, or fewer if their names and addresses need the room. */
+const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
+  const longest = Math.max(
+    ...hosts.flatMap(({ name, links }) => [name, ...links.map(linkText)]).map(({ length }) => length),
+  )
+  const room = X.hostsEnd - X.hosts - GAP
+  const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP) ?? 1
+  const [width, height] = [
+    room / columns,
+    (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP,
+  ]
+  const positionOf = (at: number): Point => [
+    X.hosts + GAP + (at % columns) * width,
+    top + Math.floor(at / columns) * height,
+  ]
+  return {
+    parts: hosts.flatMap((host, at) => drawHost(host, positionOf(at), [width - GAP, height - GAP])),
+    bottom: top + Math.ceil(hosts.length / columns) * height,
+  }
+}
+
+const usesOf = (hosts: readonly Host[]): readonly Use[] => [
+  ...new Set(hosts.flatMap(({ links }) => links.map(({ use }) => use))),
+]
+
+const headingOf = ({ vip }: Topology, role: Role, count: number): string =>
+  [
+    `${String(count)} ${role}${count === 1 ? '' : 's'}`,
+    ...(count > MAX_DRAWN_HOSTS ? [`the first ${String(MAX_DRAWN_HOSTS)} shown`] : []),
+    ...(role === 'server' && vip !== null ? [`with the API at ${vip}`] : []),
+  ].join(', ')
+
+const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
+  const hosts = topology.hosts.filter((host) => host.role === role)
+  if (hosts.length === 0) return { parts: [], bottom: top }
+  const [arrows, cards] = [
+    drawArrows(topology, role, top),
+    drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP),
+  ]
+  const bottom = Math.max(arrows.bottom, cards.bottom)
+  const cables = usesOf(hosts).map((use, at) => {
+    const y = top + (at + 3) * LINE_HEIGHT_PX
+    return svgLine(
+      [
+        [X.hostsEnd, y],
+        [X[use], y],
+      ],
+      COLOURS[use],
+      2,
+    )
+  })
+  const frame = svgBox([X.hosts, top], [X.hostsEnd - X.hosts, bottom - top], {
+    fill: '#f3f5f7',
+    stroke: '#57606a',
+  })
+  const heading = svgText([X.hosts + GAP, top + 2 * GAP], headingOf(topology, role, hosts.length), BOLD)
+  return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP }
+}
+
+/** Draws a network as a vertical line beside all hosts, ending at its label. */
+const drawNetwork = (
+  { hosts }: Topology,
+  use: Use,
+  [top, y]: readonly [number, number],
+): readonly string[] => {
+  const all = [
+    ...new Set(
+      hosts.flatMap(({ links }) => links.flatMap((link) => (link.use === use ? (link.network ?? []) : []))),
+    ),
+  ]
+  const name = `${use} network ${all.slice(0, 3).join(', ')}${all.length > 3 ? ` and ${String(all.length - 3)} more` : ''}`
+  return [
+    svgLine(
+      [
+        [X[use], top],
+        [X[use], y],
+        [X.hostsEnd + 8, y],
+      ],
+      COLOURS[use],
+      4,
+    ),
+    svgText([X.hostsEnd, y + 4], name, { ...BOLD, fill: COLOURS[use], 'text-anchor': 'end' }),
+  ]
+}
+
+const notesOf = (topology: Topology): readonly string[] => {
+  const { closed, admins, outside } = topology.ports
+  const [first = '', ...more] = admins
+  const width = X.hostsEnd - X.source
+  return [
+    ...wrapItems(clusterAddressRanges(topology), width),
+    ...(closed
+      ? [
+          ...wrapItems([`admins come from ${first}`, ...more], width),
+          `all other ports are closed${outside ? '; nodes and servers come by the node network alone' : ''}`,
+        ]
+      : ['no firewall in the spec: nodes need these ports, and all others are open as well']),
+  ]
+}
+
+/** Draws a cluster as SVG: its hosts by role, their networks, and which sources can reach which ports. */
+export const renderTopologySvg = (topology: Topology): string => {
+  const [title, top] = [`Cluster ${topology.cluster}`, 56]
+  const servers = drawRole(topology, 'server', top)
+  const agents = drawRole(topology, 'agent', servers.bottom)
+  const [uses, notes] = [usesOf(topology.hosts), notesOf(topology)]
+  const below = agents.bottom + uses.length * 2 * GAP
+  return svgDocument(
+    title,
+    [X.end, below + notes.length * LINE_HEIGHT_PX],
+    [
+      svgText([X.source, 34], title, { ...BOLD, 'font-size': 18 }),
+      ...servers.parts,
+      ...agents.parts,
+      ...uses.flatMap((use, at) => drawNetwork(topology, use, [top, agents.bottom + at * 2 * GAP])),
+      ...notes.map((note, at) => svgText([X.source, below + at * LINE_HEIGHT_PX], note, { fill: '#57606a' })),
+    ],
+  )
+}

@@ -1,0 +1,40 @@
+import { compareVersions, formatNameList, type VersionResponse } from '@drover/protocol'
+import type { Listing } from '../text/list-output.ts'
+
+const PROGRAMS: Readonly<Record<VersionResponse['program'], string>> = {
+  k3s: 'k3s',
+  'drover-agent': 'Drover agent',
+  coordinator: 'coordinator',
+}
+
+const hostsOf = ({ hosts }: VersionResponse): string =>
+  hosts.length === 0 ? '-' : `${String(hosts.length)}: ${formatNameList(hosts)}`
+
+/** Notes whether a different version is expected or a newer release exists. */
+const noteOf = ({ program, version, wanted, newest, later = [] }: VersionResponse): string => {
+  if (version === null) return '-'
+  if (wanted !== null && wanted !== version)
+    return program === 'k3s'
+      ? `the spec has ${wanted}${later.length === 0 ? '' : ` (when they are back: ${formatNameList(later)})`}`
+      : `the coordinator has ${wanted} (to upgrade, run a new install line there)`
+  if (program !== 'k3s') return '-'
+  if (newest === null) return 'newer release: not known'
+  return compareVersions(newest, version) > 0
+    ? `newer release: ${newest} (set k3s.version in the spec and apply it)`
+    : 'newest of its minor version'
+}
+
+/** Columns of `get versions`. */
+export const versionListing: Listing<VersionResponse> = {
+  name: ({ cluster, program, version }) =>
+    [cluster, program, version].filter((part) => part !== null).join('/'),
+  none: 'No versions.',
+  columns: [
+    ['CLUSTER', ({ cluster }) => cluster ?? '-'],
+    ['PROGRAM', ({ program }) => PROGRAMS[program]],
+    ['VERSION', ({ version }) => version ?? 'not reported'],
+    ['HOSTS', hostsOf],
+    ['NOTE', noteOf],
+  ],
+  wide: [],
+}

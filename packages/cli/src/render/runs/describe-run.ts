@@ -1,0 +1,66 @@
+import {
+  type PlanResponse,
+  formatMessage,
+  type RunResponse,
+  formatNameList,
+  type StepLine,
+  buildStepLines,
+} from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { failureOutputLines, indentedColumns, runHeaderLines, runWaitLines } from './run.ts'
+import { wrapLines } from '../text/wrap-line.ts'
+
+type View = { readonly now: number; readonly columns: number; readonly steps: boolean }
+
+const progressText = ({ steps, done, orders }: StepLine): string => {
+  if (done === steps) return 'done'
+  const left = orders.find(({ state }) => state !== 'done')
+  if (left !== undefined && steps === 1) return left.state
+  return orders.length === 0 && done === 0 ? 'next' : `${String(done)} of ${String(steps)}`
+}
+
+const durationText = ({ orders }: StepLine, now: number): string => {
+  if (orders.length === 0) return ''
+  const began = Math.min(...orders.map(({ createdAt }) => createdAt))
+  return formatDuration(Math.max(...orders.map(({ endedAt }) => endedAt ?? now)) - began)
+}
+
+/** Lists every order that was sent, in time order, with its attempt number, result and output. */
+const orderLines = (run: RunResponse, now: number): readonly string[] =>
+  run.orders.flatMap((order) => {
+    const detail = order.detail === '' ? '' : `: ${order.detail}`
+    return [
+      `  ${formatDuration(order.createdAt - run.startedAt)}  ${order.host}  ${formatMessage(order.does)}  ${order.state}, ${formatDuration((order.endedAt ?? now) - order.createdAt)}, attempt ${String(order.attempt)}${detail}`,
+      ...(order.remedy === null ? [] : [`       ${order.remedy}`]),
+      ...order.evidence
+        .split('\n')
+        .filter((line) => line !== '')
+        .map((line) => `       | ${line}`),
+    ]
+  })
+
+/**
+ * Renders `describe run`: every step of the run's plan and its progress. With `steps`, lists each order
+ * separately.
+ */
+export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): string => {
+  const { now, columns, steps } = view
+  const lines = buildStepLines(plan, run)
+  const rows = lines.map((line) => [
+    progressText(line),
+    formatNameList(line.hosts),
+    formatMessage(line.does),
+    durationText(line, now),
+  ])
+  return sanitizeText(
+    [
+      ...wrapLines(runHeaderLines(run, now), columns),
+      ...(steps ? wrapLines(orderLines(run, now), columns) : indentedColumns(rows, columns)),
+      ...wrapLines([...(steps ? [] : failureOutputLines(lines)), ...runWaitLines(run, now)], columns),
+      ...(steps ? [] : [`Details: drover describe run ${run.id} --steps`]),
+    ]
+      .map((line) => `${line}\n`)
+      .join(''),
+  )
+}

@@ -1,0 +1,82 @@
+import { buildPlanResponse, buildLabelledHosts } from '@drover/test/kit/cli/plan-response.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { renderPlanSummary } from './plan-summary.ts'
+
+const servers = { names: ['node-1', 'node-2', 'node-3'] }
+const FIREWALL = { admins: ['192.168.0.0/16'] }
+const IMAGES = {
+  version: 'v1.36.2+k3s1',
+  images: { amd64: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: 'c'.repeat(64) }] },
+}
+
+const linesOf = (text: string): readonly string[] => text.trimEnd().split('\n')
+const widthOf = (text: string): number => Math.max(...linesOf(text).map((line) => line.length))
+
+describe('plan summary', () => {
+  it('groups hosts that run the same step on one line and prints findings last', () => {
+    const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers })), 80)
+    expect(text).toMatchInlineSnapshot(`
+      "Plan for cluster home (steps: 36, hosts: 10)
+      server  node-1, node-2, node-3  10.0.0.11 to 10.0.0.13 on eth0  named in spec
+      agent   node-4 to node-10       10.0.0.14 to 10.0.0.20 on eth0  role=worker
+
+       1  node-1 to node-10       install k3s v1.36.2+k3s1 (origin: release)
+       2  node-1, node-2, node-3  write the k3s server settings for cluster home
+       3  node-4 to node-10       write the k3s agent settings for cluster home
+       4  node-1                  start the k3s server of cluster home
+       5  node-2                  start the k3s server of cluster home
+       6  node-1                  promote node-2 to etcd voter
+       7  node-4 to node-10       start the k3s agent of cluster home
+       8  node-1                  let it rejoin through another server
+       9  node-3                  start the k3s server of cluster home
+      10  node-1                  promote node-3 to etcd voter; then home can lose 1
+      11  node-1, node-2, node-3  set its schedules: snapshot (0 */6 * * *, UTC)
+
+      A failed step is undone and retried up to 3 times, then the run asks you.
+      A server lost before it's a voter is removed from etcd, so the next can join.
+      Details: drover describe plan fc-aaaaaaaaaaaaaaaa --steps
+
+      info  kubeconfigs point only to node-1 (10.0.0.11): while it's down they don't
+            work, even if the cluster does
+      "
+    `)
+  })
+
+  it.each([
+    { agents: 7, more: {}, most: 24 },
+    { agents: 7, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
+    { agents: 97, more: {}, most: 24 },
+    { agents: 97, more: { servers: { select: { role: 'server' }, count: 3 } }, most: 24 },
+    { agents: 97, more: { servers: { count: 3 } }, most: 24 },
+    { agents: 97, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
+  ])(
+    'fits a plan for 3 servers and $agents agents, with $more, into $most lines of 80 columns',
+    (options) => {
+      const spec = buildSpec({ servers, ...options.more })
+      const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, options.agents), spec), 80)
+      expect(widthOf(text)).toBeLessThan(80)
+      // Add two lines for the blank line and approval hint that follow the plan.
+      expect(linesOf(text).length + 2).toBeLessThanOrEqual(options.most)
+    },
+  )
+
+  it("doesn't wrap lines without a terminal", () => {
+    const text = renderPlanSummary(
+      buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers, firewall: FIREWALL })),
+      0,
+    )
+    expect(text).toMatch(/^ *4 {2}node-1 to node-10 +test new firewall rules for at most 60 s$/m)
+    expect(text).toMatch(/^info +Drover has no machine .* on each host now$/m)
+  })
+
+  it('prints errors last with their next steps, and omits the failure policy', () => {
+    const hosts = buildLabelledHosts(3, 3, { measured: { diskFreeMb: 100, memoryMb: 100 } })
+    const text = renderPlanSummary(buildPlanResponse(hosts, buildSpec({ servers })), 0)
+    expect(linesOf(text).slice(-2)).toEqual([
+      'ERROR  node-1 to node-6: each has 100 MB free for k3s and needs 2048 MB; on a full disk pods are evicted',
+      '       next: free up space under /var/lib/rancher on node-1, or choose another host; likewise for the others',
+    ])
+    expect(text).not.toContain('the run asks you')
+  })
+})

@@ -1,0 +1,134 @@
+import {
+  type PlanResponse,
+  formatMessage,
+  type Message,
+  createMessage,
+  formatNameList,
+  type StepLine,
+  buildStepLines,
+  stepRisks,
+  type WaitResponse,
+} from '@drover/protocol'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { alignColumns } from '../text/columns.ts'
+import { findingRows } from './findings.ts'
+import { hasFatalFinding, noStepsReason, failurePolicyLines } from './plan-notes.ts'
+import { waitLines } from './waits.ts'
+import { wrapLines } from '../text/wrap-line.ts'
+
+type Row = readonly string[]
+
+/** Steps that interrupt something, so the plan points out that hosts run them one at a time. */
+const DISRUPTIVE_STEP_KINDS: readonly string[] = ['k3s.start', 'node.drain', 'k3s.uninstall', 'node.delete']
+
+/**
+ * Short reasons for a host's role, in order of precedence: named in the spec, selected by label, or ranked
+ * best.
+ */
+const ROLE_REASONS = [
+  ['role.pinned', 'chosen.pinned'],
+  ['role.selected', 'chosen.selected'],
+  ['role.graded', 'chosen.graded'],
+] as const
+
+const whyChosen = ({ why }: PlanResponse, host: string): string => {
+  const own = why.filter(({ args }) => args['host'] === host)
+  const [reason = ''] = ROLE_REASONS.flatMap(([code, short]) => {
+    const found = own.find((message) => message.code === code)
+    return found === undefined ? [] : [formatMessage(createMessage(short, found.args))]
+  })
+  return reason
+}
+
+/**
+ * Builds rows of role, hosts, addresses and reason. Hosts with the same role, interface and reason share a
+ * row.
+ */
+const roleRows = (plan: PlanResponse): readonly Row[] => {
+  const groups = Map.groupBy(plan.roles, (member) =>
+    JSON.stringify([member.role, member.iface, whyChosen(plan, member.host)]),
+  )
+  return [...groups].map(([key, members]) => {
+    const [role = '', iface = '', why = ''] = JSON.parse(key) as readonly string[]
+    const ips = members.map(({ ip }) => ip).filter((ip) => ip !== '')
+    const addresses = ips.length === 0 ? 'no address' : `${formatNameList(ips, 2)} on ${iface}`
+    return [role, formatNameList(members.map(({ host }) => host)), addresses, why]
+  })
+}
+
+/**
+ * Builds a step's suffix: whether hosts run it one after the other, and the new fault tolerance if it
+ * changes.
+ */
+const stepSuffix = (cluster: string, { rounds, steps, kind, after }: StepLine): string => {
+  const sequential =
+    rounds > 1 && rounds === steps && DISRUPTIVE_STEP_KINDS.includes(kind) ? ', one after the other' : ''
+  if (after === null || after.members === 0 || after.tolerates === after.toleratedBefore) return sequential
+  return `${sequential}; then ${cluster} ${after.tolerates === 0 ? "can't lose any" : `can lose ${String(after.tolerates)}`}`
+}
+
+/** Builds one numbered row per step, with the hosts that run it. */
+const stepRows = (cluster: string, lines: readonly StepLine[]): readonly Row[] =>
+  lines.map((line, at) => [
+    String(at + 1).padStart(2),
+    formatNameList(line.hosts),
+    `${formatMessage(line.does)}${stepSuffix(cluster, line)}`,
+  ])
+
+/** Waits that end automatically as part of the steps. All other waits depend on something external. */
+const ROUTINE_WAITS: readonly Message['code'][] = [
+  'wait.api',
+  'wait.claims',
+  'wait.member',
+  'wait.node',
+  'wait.order',
+  'wait.prepared',
+  'wait.upgraded',
+  'wait.witness',
+]
+
+const notableWaitsOf = ({ phases }: PlanResponse): readonly WaitResponse[] =>
+  phases
+    .flatMap((phase) => [...phase.lines.flatMap((line) => line.waits), ...phase.waits])
+    .filter(({ reason }) => !ROUTINE_WAITS.includes(reason.code))
+
+/** Returns the plan's findings plus a warning for each risky step. */
+const findingsOf = (plan: PlanResponse, lines: readonly StepLine[]): PlanResponse['findings'] => [
+  ...plan.findings,
+  ...stepRisks(lines).map(({ code, args }) => ({
+    level: 'asks' as const,
+    said: { code, args: { ...args } },
+    on: [],
+  })),
+]
+
+/**
+ * Renders a short plan: the hosts' roles, the steps with their hosts, and last the findings to read before
+ * approving. `columns` is the terminal width, or 0 without a terminal.
+ */
+export const renderPlanSummary = (plan: PlanResponse, columns: number): string => {
+  const lines = buildStepLines(plan, null)
+  const steps = lines.reduce((sum, line) => sum + line.steps, 0)
+  const hosts = new Set(lines.flatMap((line) => line.hosts)).size
+  const count = steps === 0 ? '' : ` (steps: ${String(steps)}, hosts: ${String(hosts)})`
+  const text = (rows: readonly Row[]): string =>
+    alignColumns(rows, columns)
+      .map((line) => `${line}\n`)
+      .join('')
+  const parts = [
+    `Plan for cluster ${plan.cluster}${count}\n${text(roleRows(plan))}`,
+    text(steps === 0 ? [[noStepsReason(plan)]] : stepRows(plan.cluster, lines)),
+    text(
+      steps === 0
+        ? []
+        : [...failurePolicyLines(plan), `Details: drover describe plan ${plan.id} --steps`].map((line) => [
+            line,
+          ]),
+    ),
+    wrapLines(waitLines(notableWaitsOf(plan)), columns)
+      .map((line) => `${line}\n`)
+      .join(''),
+    text(findingRows(findingsOf(plan, lines), !hasFatalFinding(plan))),
+  ]
+  return sanitizeText(parts.filter((part) => part !== '').join('\n'))
+}

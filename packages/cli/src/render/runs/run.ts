@@ -1,0 +1,126 @@
+import {
+  type PlanResponse,
+  remedyFor,
+  type OrderResponse,
+  formatMessage,
+  type RunResponse,
+  formatNameList,
+  type StepLine,
+  buildStepLines,
+} from '@drover/protocol'
+import { formatDuration, countDoneSteps, countTotalSteps, informativeWaits } from '@drover/protocol/summary'
+import { alignColumns } from '../text/columns.ts'
+import { mergeTexts, withoutNumbers } from '../text/merge-texts.ts'
+import { isRunActive } from './is-run-active.ts'
+import { waitLines } from './waits.ts'
+import { wrapLines } from '../text/wrap-line.ts'
+
+type Row = readonly string[]
+
+/**
+ * Options for rendering a run: the current time, the terminal width (0 without a terminal), and the run's
+ * plan if available.
+ */
+export type RunRenderOptions = {
+  readonly now: number
+  readonly columns: number
+  readonly forecast?: PlanResponse
+}
+
+const progressSuffix = (order: OrderResponse): string => {
+  const again = order.attempt > 1 ? `, attempt ${String(order.attempt)}` : ''
+  return `${again}${order.detail === '' ? '' : `: ${order.detail}`}`
+}
+
+/** Builds rows for a step's running or failed orders. Hosts with the same progress share a row. */
+const unfinishedRows = (line: StepLine, now: number): readonly Row[] => {
+  const left = line.orders.filter(({ state }) => state !== 'done')
+  const groups = Map.groupBy(
+    left,
+    (order) => `${order.state} ${withoutNumbers(progressSuffix(order))} ${order.remedy ?? ''}`,
+  )
+  const progress =
+    line.class === null || line.steps === 1 ? '' : ` (done: ${String(line.done)} of ${String(line.steps)})`
+  return [...groups.values()].flatMap(([first, ...rest]) => {
+    if (first === undefined) return []
+    const all = [first, ...rest] as const
+    const took = formatDuration(Math.max(...all.map((order) => (order.endedAt ?? now) - order.createdAt)))
+    const detail = mergeTexts([progressSuffix(first), ...rest.map(progressSuffix)])
+    return [
+      [
+        formatNameList(all.map(({ host }) => host)),
+        `${formatMessage(line.does)}${progress}: ${first.state}, ${took}${detail}`,
+      ],
+      ...(first.remedy === null ? [] : [['', first.remedy]]),
+    ]
+  })
+}
+
+const MAX_OUTPUT_LINES = 8
+
+/** Returns the last lines of output from the most recently failed step. */
+export const failureOutputLines = (lines: readonly StepLine[]): readonly string[] =>
+  (
+    lines
+      .flatMap(({ orders }) => orders)
+      .filter(({ state }) => state === 'failed')
+      .toSorted((a, b) => a.createdAt - b.createdAt)
+      .at(-1)?.evidence ?? ''
+  )
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(-MAX_OUTPUT_LINES)
+    .map((line) => `       | ${line}`)
+
+/** Returns the command that continues a stopped run. */
+export const continueCommand = ({ id, state }: Pick<RunResponse, 'id' | 'state'>): string =>
+  `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
+
+/** Renders a run's state and progress, and its message if it needs attention. */
+export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {
+  const took = formatDuration((run.endedAt ?? now) - run.startedAt)
+  const head = `Run ${run.id}   ${run.state}   ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps   ${took}`
+  const left = run.left ?? []
+  if (left.length > 0)
+    return [head, `  silent, and get what they missed when they are back: ${formatNameList(left)}`]
+  if (run.said === null) return [head]
+  const next = remedyFor(run.said)
+  return [
+    head,
+    `  ${formatMessage(run.said)}`,
+    ...(next === null ? [] : [`  next: ${next}`]),
+    `  continue with: ${continueCommand(run)}`,
+    ...(run.back === undefined ? [] : [`  ${formatMessage(run.back)}`]),
+  ]
+}
+
+export const runWaitLines = ({ waits }: RunResponse, now: number): readonly string[] =>
+  waitLines(informativeWaits(waits), { now }).map((line) => `  ${line}`)
+
+/** Aligns rows in columns and indents them by two spaces. */
+export const indentedColumns = (rows: readonly Row[], columns: number): readonly string[] =>
+  alignColumns(rows, Math.max(0, columns - 2)).map((line) => `  ${line}`)
+
+/**
+ * Renders a run's status: what needs attention, the running steps, the waits and, if the plan is available,
+ * the upcoming steps.
+ */
+export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: RunRenderOptions): string => {
+  const lines = buildStepLines(plan ?? { phases: [], roles: [] }, run)
+  const next = isRunActive(run) ? lines.filter(({ orders, done }) => orders.length === 0 && done === 0) : []
+  return [
+    ...wrapLines(runHeaderLines(run, now), columns),
+    ...indentedColumns(
+      lines.flatMap((line) => unfinishedRows(line, now)),
+      columns,
+    ),
+    ...wrapLines([...failureOutputLines(lines), ...runWaitLines(run, now)], columns),
+    ...(next.length === 0 ? [] : ['Next']),
+    ...indentedColumns(
+      next.map((line) => [formatNameList(line.hosts), formatMessage(line.does)]),
+      columns,
+    ),
+  ]
+    .map((line) => `${line}\n`)
+    .join('')
+}

@@ -1,0 +1,21 @@
+import { createMessage, type WaitResponse } from '@drover/protocol'
+import { informativeWaits } from '@drover/protocol/summary'
+import { expect, it } from 'vitest'
+import { waitLines } from './waits.ts'
+
+const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitResponse => ({
+  key: `order@k3s.start@${host}`,
+  reason: { ...createMessage(code, { host, kind: 'k3s.start' }) },
+  on: [host],
+  endsWhen: { ...createMessage('wait.offline.ends') },
+  limitMs: 720_000,
+  atLimit: 'ask',
+  since: 1_000,
+})
+
+it('shows a wait for an order only once its host is unreachable', () => {
+  const waits = [onOrder('wait.order', 'one'), onOrder('wait.order.silent', 'two')]
+  expect(waitLines(informativeWaits(waits), { now: 61_000 })).toEqual([
+    'WAIT two, 60 s: its Drover agent fell silent while running k3s.start; ends when its Drover agent reconnects; asks you after 12 min',
+  ])
+})

@@ -1,0 +1,92 @@
+import stringWidth from 'string-width'
+import { sanitizeLine } from '../../sanitize-text.ts'
+
+type Rows = readonly (readonly string[])[]
+
+const GAP = 2
+/** The minimum share of the terminal width for the last column, which holds the message text. */
+const LAST_COLUMN_SHARE = 0.5
+
+/** Splits text into words, keeping a number with its unit and the five fields of a cron expression together. */
+const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S*|\S+/g
+
+const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
+
+/** Splits a word into chunks of at most `width` columns. */
+const splitWord = (word: string, width: number): readonly string[] => {
+  const all = ['']
+  for (const char of word) {
+    const last = all.at(-1) ?? ''
+    if (last === '' || stringWidth(last + char) <= width) all[all.length - 1] = last + char
+    else all.push(char)
+  }
+  return all
+}
+
+/** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
+export const wrapWords = (text: string, width: number): readonly string[] => {
+  if (stringWidth(text) <= width) return [text]
+  const lines: string[] = []
+  for (const word of wordsOf(text).flatMap((word) => splitWord(word, width))) {
+    const longer = `${lines.at(-1) ?? ''} ${word}`
+    if (lines.length > 0 && stringWidth(longer) <= width) lines[lines.length - 1] = longer
+    else lines.push(word)
+  }
+  return lines
+}
+
+/** Returns the maximum of `widthOf` over the cells of each column. */
+const maxColumnWidths = (rows: Rows, widthOf: (cell: string) => number): number[] =>
+  Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, at) =>
+    Math.max(...rows.map((row) => widthOf(row[at] ?? ''))),
+  )
+
+const wordWidth = (text: string): number => Math.max(0, ...wordsOf(text).map((word) => stringWidth(word)))
+
+/** Returns the width that the rows need without wrapping. */
+export const widthOfRows = (rows: Rows): number => {
+  const widths = maxColumnWidths(rows, stringWidth)
+  return widths.reduce((sum, width) => sum + width, GAP * Math.max(0, widths.length - 1))
+}
+
+/**
+ * Narrows the columns, widest first and never below their longest word, until the last column has its minimum
+ * share.
+ */
+const fitColumnWidths = (rows: Rows, total: number): readonly number[] => {
+  const widths = maxColumnWidths(rows, stringWidth)
+  if (total === 0) return widths
+  const minWidths = maxColumnWidths(rows, wordWidth)
+  const last = widths.pop() ?? 0
+  const room = total - 1 - GAP * widths.length
+  const maxUsed = room - Math.min(last, Math.floor(total * LAST_COLUMN_SHARE))
+  for (let used = widths.reduce((sum, width) => sum + width, 0); used > maxUsed; used -= 1) {
+    const wide = Math.max(0, ...widths.filter((width, at) => width > (minWidths[at] ?? 0)))
+    if (wide === 0) break
+    widths[widths.findIndex((width, at) => width === wide && width > (minWidths[at] ?? 0))] = wide - 1
+  }
+  const left = room - widths.reduce((sum, width) => sum + width, 0)
+  return [...widths, Math.max(left, Math.min(last, Math.floor(total * LAST_COLUMN_SHARE)))]
+}
+
+/**
+ * Aligns rows in columns, wrapping long cells to fit the terminal width `total`. With 0 (no terminal), each
+ * row stays on one line so that it can be searched.
+ */
+export const alignColumns = (rows: Rows, total: number): readonly string[] => {
+  const clean = rows.map((row) => row.map(sanitizeLine))
+  const widths = fitColumnWidths(clean, total)
+  return clean.flatMap((row) => {
+    const cells = row.map((cell, at) => (total === 0 ? [cell] : wrapWords(cell, widths[at] ?? 1)))
+    const height = Math.max(...cells.map((lines) => lines.length))
+    return Array.from({ length: height }, (_, line) =>
+      cells
+        .map((lines, at) => {
+          const text = lines[line] ?? ''
+          return text + ' '.repeat(Math.max(0, (widths[at] ?? 0) - stringWidth(text)))
+        })
+        .join(' '.repeat(GAP))
+        .trimEnd(),
+    )
+  })
+}

@@ -1,0 +1,68 @@
+import type { FastifyRequest } from 'fastify'
+import { API_LEVEL, API_LEVEL_HEADER, DroverError } from '@drover/protocol'
+import { parseToken } from '@drover/protocol/node'
+import { CLOSED_LEVELS } from '../../api-levels/index.ts'
+import type { Context } from '../../context/context.ts'
+import { readDefaultApiLevel } from '../../store/api-level.ts'
+import { readApiToken } from '../../store/api-tokens.ts'
+import type { Db } from '../../store/db.ts'
+import type { Api } from '../types.ts'
+
+const NEWEST_CLOSED_LEVEL = CLOSED_LEVELS.length
+
+/** Parses the API level header. A client newer than this coordinator gets the newest available level. */
+const parseLevelHeader = (header: string | readonly string[]): number => {
+  if (typeof header === 'string' && /^[1-9]\d{0,5}$/.test(header)) return Math.min(Number(header), API_LEVEL)
+  throw new DroverError(
+    'request.invalid',
+    `the header Drover-Api-Level must be a number from 1 up, such as ${String(API_LEVEL)}`,
+  )
+}
+
+/**
+ * Returns the token's ID without verifying its secret, because public routes and error responses also need
+ * the token's API level.
+ */
+const tokenIdOf = ({ headers: { authorization = '' } }: FastifyRequest): string | null => {
+  const parsed = parseToken('api', authorization.replace(/^Bearer /, ''))
+  return parsed.ok ? parsed.token.id : null
+}
+
+const defaultLevel = async (db: Db, tokenId: string | null): Promise<number> =>
+  (tokenId === null ? null : await readApiToken(db, tokenId))?.api_level ?? readDefaultApiLevel(db)
+
+/** Detects CLI versions before 0.2.0. They send exactly these headers first, in lower case, and no User-Agent. */
+const isLegacyCli = ({ raw: { rawHeaders }, headers }: FastifyRequest): boolean =>
+  [0, 2, 4, 5].map((index) => rawHeaders[index]).join() === 'host,authorization,connection,close' &&
+  headers['user-agent'] === undefined
+
+/**
+ * An old CLI would start a change and then fail to parse the response, with no hint about API levels. It
+ * prints errors verbatim, so send it an error that contains the fix.
+ */
+const rejectLegacyCli = (request: FastifyRequest, tokenId: string): never => {
+  const level = request.apiLevel
+  request.apiLevel = 1
+  throw new DroverError(
+    'request.level',
+    `this drover command is too old for API level ${String(level)}, the default here. An admin can lower it for your token (to 1 if your drover has no command "token"): drover api-level ${String(NEWEST_CLOSED_LEVEL)} --for-token ${tokenId}`,
+  )
+}
+
+/** Sets each request's API level: from its header, else its token's default, else the installation's. */
+export const useApiLevel = (app: Api, { db }: Context): void => {
+  app.decorateRequest('apiLevel', API_LEVEL)
+  app.addHook('onRequest', async (request, reply) => {
+    const requested = request.headers[API_LEVEL_HEADER]
+    const tokenId = requested === undefined ? tokenIdOf(request) : null
+    // The health route must answer when the database fails; other routes report that failure themselves.
+    request.apiLevel =
+      requested === undefined
+        ? await defaultLevel(db, tokenId).catch(() => NEWEST_CLOSED_LEVEL)
+        : parseLevelHeader(requested)
+    reply.header(API_LEVEL_HEADER, String(request.apiLevel))
+    const isPublic = request.routeOptions.config.route?.right === 'public'
+    if (tokenId !== null && request.apiLevel > NEWEST_CLOSED_LEVEL && !isPublic && isLegacyCli(request))
+      rejectLegacyCli(request, tokenId)
+  })
+}

@@ -1,0 +1,105 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { DroverError, hasPermission, type Permission, type Route } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
+import { addressKey } from '../../hub/address-key.ts'
+import type { Principal } from '../../store/api-tokens.ts'
+import { authenticateBearer } from './authenticate.ts'
+import { createTokenBinder } from './close-on-token-end.ts'
+import { createAuthFailureLimit } from './auth-failure-limit.ts'
+import { API_LIMITS, type ApiLimits } from './limits.ts'
+import { isTrustedMetricsRequest } from '../routes/metrics.ts'
+import { RateError } from './rate-error.ts'
+import { useRateLimits } from './rate-limits.ts'
+import { isWebPageRequest, authenticateSession } from './web-session.ts'
+import type { Api } from '../types.ts'
+import { enforceClusterScope } from './cluster-scope.ts'
+
+const ANONYMOUS: Principal = { name: 'nobody', role: 'viewer', cluster: null, token: null }
+
+/**
+ * Authenticates, rate-limits and authorises every request before its body is used. Startup fails if a route
+ * is missing from the route table, which defines its required right.
+ */
+export const useAuthorization = (app: Api, context: Context, limits: ApiLimits = API_LIMITS): void => {
+  app.decorateRequest('principal')
+  app.decorateRequest('replay', null)
+  app.addHook('onRoute', (route) => {
+    if (route.config?.route === undefined)
+      throw new Error(`${String(route.method)} ${route.url} is not in the table of routes`)
+  })
+  const authenticate = createAuthenticator(context, limits)
+  const charge = useRateLimits(app, context, limits)
+  const authorize = createAuthorizer(context)
+  const resolvePrincipal = (
+    { headers, ip, routeOptions }: FastifyRequest,
+    right: Permission,
+  ): Promise<Principal> => {
+    if (right === 'ticket')
+      return authenticate(addressKey(ip), async () => principalFromTicket(context, headers.authorization))
+    // An expired web session isn't a guessed token, so it must not get the CLI at the same address blocked.
+    if (isWebPageRequest(headers))
+      return authenticateSession(context, headers, routeOptions.config.name ?? '')
+    return authenticate(addressKey(ip), () =>
+      authenticateBearer(context.db, headers.authorization, context.wallTime()),
+    )
+  }
+  app.addHook('onRequest', async (request, reply) => {
+    const right = request.routeOptions.config.route?.right ?? 'admin'
+    const address = addressKey(request.ip)
+    request.principal = ANONYMOUS
+    if (right === 'public' || request.is404 || isTrustedMetricsRequest(context, request))
+      return charge(request, reply, `from ${address}`)
+    request.principal = await resolvePrincipal(request, right)
+    charge(request, reply, `as ${request.principal.name}`)
+    if (right !== 'ticket') await authorize(request, reply, right)
+  })
+}
+
+/**
+ * Authorises a user's request by the token's role and cluster scope. Long-lived responses are closed when the
+ * token is revoked or expires.
+ */
+const createAuthorizer = (
+  context: Context,
+): ((request: FastifyRequest, reply: FastifyReply, right: Permission) => Promise<void>) => {
+  const bindToToken = createTokenBinder(context)
+  return async (request, reply, right) => {
+    const { role, token } = request.principal
+    if (!hasPermission(role, right))
+      throw new DroverError(
+        'auth.forbidden',
+        `this needs the right to ${right}, and your token has the role ${role}`,
+      )
+    await enforceClusterScope(context, request)
+    const { gives, takes }: Partial<Route> = request.routeOptions.config.route ?? {}
+    if (token !== null && (gives ?? takes) !== undefined) bindToToken(token, reply.raw)
+  }
+}
+
+/** Returns the principal for the host that a ticket's order belongs to. It may do only what the ticket allows. */
+const principalFromTicket = (context: Context, header: string | undefined): Principal => ({
+  ...ANONYMOUS,
+  name: `host ${verifyTransferTicket(context, header).order.host}`,
+})
+
+/**
+ * Wraps authentication with the failure limit. An address with too many failures is rejected before its token
+ * is checked.
+ */
+const createAuthenticator = (
+  { now }: Context,
+  limits: ApiLimits,
+): ((address: string, verify: () => Promise<Principal>) => Promise<Principal>) => {
+  const failures = createAuthFailureLimit(now, limits.failedTokens)
+  return async (address, verify) => {
+    const wait = failures.blockedForMs(address)
+    if (wait > 0) throw new RateError('too many failed tokens from this address: use a valid one', wait)
+    try {
+      return await verify()
+    } catch (error) {
+      if (error instanceof DroverError) failures.recordFailure(address)
+      throw error
+    }
+  }
+}

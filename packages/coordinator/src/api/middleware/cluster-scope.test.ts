@@ -1,0 +1,143 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { API_ROLES, type ApiRole, hasPermission, type Route, ROUTES, type RouteName } from '@drover/protocol'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { enrolLargeSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+
+/** The names and IDs of a cluster's resources, as used in paths. */
+type ResourceIds = Readonly<Record<string, string>>
+const fixture = {} as {
+  coordinator: TestCoordinator
+  admin: string
+  dataDir: ResourceIds
+  other: ResourceIds
+}
+
+const apiRequest = (line: string, token: string, body?: unknown): Promise<TestResponse> =>
+  callApi(fixture.coordinator, line as 'GET /', { token, ...(body === undefined ? {} : { body }) })
+
+const specOf = (cluster: string, server: string): string =>
+  SMALL_SPEC.replace('home', cluster)
+    .replace('{ select: { role: server } }', `{ names: [${server}] }`)
+    .replace(/^agents: .*\n/m, '')
+
+/** Creates a one-host cluster with a run, a request and tokens. */
+const createCluster = async (cluster: string, host: string): Promise<ResourceIds> => {
+  const { admin } = fixture
+  const plan = `POST /api/v1/clusters/${cluster}/forecast`
+  const { json: fullPlan } = await apiRequest(plan, admin, { spec: specOf(cluster, host) })
+  const id = String(fullPlan['id'])
+  const run = await apiRequest(`POST /api/v1/forecasts/${id}/approve`, admin, { hash: fullPlan['hash'] })
+  expect(run).toMatchObject({ status: 201 })
+  const request = await apiRequest(`POST /api/v1/clusters/${cluster}/snapshots`, admin, {})
+  const line = await apiRequest('POST /api/v1/tokens', admin, { cluster })
+  return {
+    cluster,
+    host,
+    forecast: id,
+    run: String(run.json['id']),
+    request: String(request.json['id']),
+    token: (line.json as { token: { id: string } }).token.id,
+  }
+}
+
+beforeAll(async () => {
+  fixture.coordinator = await startTestCoordinator()
+  await enrolLargeSite(fixture.coordinator)
+  fixture.admin = await fixture.coordinator.token('admin')
+  fixture.dataDir = await createCluster('home', 'node-1')
+  fixture.other = await createCluster('other', 'node-3')
+})
+afterAll(() => fixture.coordinator.remove())
+
+/** These routes need a web session, which a bearer token doesn't have. */
+const SESSION_ROUTES: ReadonlySet<RouteName> = new Set(['session.read', 'session.input', 'session.end'])
+
+/** The routes that need a token. The one that revokes the caller's token comes last. */
+const guarded = (Object.entries(ROUTES) as [RouteName, Route][])
+  .filter(([, { right, gives }]) => right !== 'public' && right !== 'ticket' && gives !== 'events')
+  .filter(([name]) => !SESSION_ROUTES.has(name))
+  .toSorted(([a], [b]) => Number(a === 'access.end') - Number(b === 'access.end'))
+const bodies: { readonly [K in RouteName]?: unknown } = {
+  'access.make': { role: 'viewer' },
+  'cluster.forecast': { spec: 'cluster: x' },
+}
+
+const lineOf = ({ method, path, about: options }: Route, ids: ResourceIds): string =>
+  `${method} ${path
+    .replace(/:(name|id)/, ids[options ?? ''] ?? 'unknown')
+    .replace(':snapshot', 'manual-1')
+    .replace(':sha256', 'a'.repeat(64))
+    .replace(/remedies$/, 'remedies?codes=finding.drain-held')}`
+
+/** Dumps the database, except for the API tokens, which the tests create. */
+const stored = async (): Promise<unknown> => {
+  const { db } = fixture.coordinator.context
+  const tables = [
+    'host',
+    'cluster',
+    'forecast',
+    'run',
+    'orders',
+    'request',
+    'join_token',
+    'artifact',
+  ] as const
+  return Promise.all(tables.map((table) => db.selectFrom(table).selectAll().execute()))
+}
+
+describe.each(API_ROLES)('%s token scoped to another cluster', (role: ApiRole) => {
+  it("can't read or change this cluster through any route", async () => {
+    const own = { token: await fixture.coordinator.token(role, { cluster: 'other' }) }
+    const before = await stored()
+    for (const [name, route] of guarded) {
+      const body = route.method === 'POST' ? (bodies[name] ?? {}) : undefined
+      const { status, text } = await apiRequest(lineOf(route, fixture.dataDir), own.token, body)
+      if (name === 'access.rotate') own.token = String((JSON.parse(text) as { token: unknown }).token)
+      const isOne = /:(name|id)/.test(route.path)
+      const good = route.status ?? 200
+      const wanted = route.about === 'site' ? 403 : isOne ? 404 : good
+      expect([name, status]).toEqual([name, hasPermission(role, route.right) ? wanted : 403])
+      const leaked = Object.values(fixture.dataDir).filter((thing) => text.includes(`"${thing}"`))
+      expect([name, leaked, text.includes('node-4')]).toEqual([name, [], false])
+    }
+    expect(await stored()).toEqual(before)
+  })
+})
+
+describe('a cluster-scoped token', () => {
+  it('can read every resource of its cluster', async () => {
+    const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
+    for (const [name, route] of guarded.filter(
+      ([, { method, right, about: options }]) => method === 'GET' && right === 'read' && options !== 'site',
+    )) {
+      // Skip the routes that query hosts or need further parameters.
+      if (['host.logs', 'host.component', 'cluster.component', 'cluster.members'].includes(name)) continue
+      expect([name, (await apiRequest(lineOf(route, fixture.dataDir), token)).status]).toEqual([name, 200])
+    }
+    const names = async (path: string): Promise<unknown> =>
+      (JSON.parse((await apiRequest(`GET /api/v1/${path}`, token)).text) as Record<string, unknown>[]).map(
+        ({ name, cluster, id }) => name ?? cluster ?? id,
+      )
+    expect([
+      await names('hosts'),
+      await names('clusters'),
+      await names('runs'),
+      await names('tokens'),
+    ]).toEqual([['node-1'], ['home'], ['home'], [fixture.dataDir['token'], expect.any(String)]])
+  })
+
+  it("plans only with its cluster's hosts, and can't approve a plan that adds others", async () => {
+    const token = await fixture.coordinator.token('operator', { cluster: 'home' })
+    const grown = { spec: `${specOf('home', 'node-1')}agents: { select: { role: worker } }\n` }
+    const plan = 'POST /api/v1/clusters/home/forecast'
+    expect((await apiRequest(plan, token, grown)).text).not.toContain('node-2')
+    const { json } = await apiRequest(plan, fixture.admin, grown)
+    expect(JSON.stringify(json['roles'])).toContain('node-2')
+    const approved = await apiRequest(`POST /api/v1/forecasts/${String(json['id'])}/approve`, token, {
+      hash: json['hash'],
+    })
+    expect([approved.status, approved.json['code']]).toEqual([403, 'auth.forbidden'])
+    expect(approved.json['message']).toContain('someone with a token for all clusters')
+  })
+})

@@ -1,0 +1,41 @@
+import type { FastifyRequest } from 'fastify'
+import { DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { isPageNavigation } from '../responses/web-page.ts'
+import { isWebPageRequest } from './web-session.ts'
+import type { Api } from '../types.ts'
+
+/**
+ * Rejects requests whose Host header doesn't name this coordinator, which prevents DNS rebinding. Also
+ * rejects cross-site requests, except links to the web page, and cookies sent along with a bearer token.
+ */
+export const useOriginCheck = (app: Api, context: Context): void => {
+  const allowed = new Set([
+    'localhost',
+    '127.0.0.1',
+    '[::1]',
+    ...context.settings.advertise.map((url) => new URL(url).hostname),
+  ])
+  const origins = new Set(context.settings.advertise.map((url) => new URL(url).origin))
+  app.addHook('onRequest', async (request) => {
+    const { host = '' } = request.headers
+    if (!allowed.has(host.replace(/:\d{1,5}$/, '').toLowerCase()))
+      throw new DroverError('request.host', "this coordinator doesn't advertise that name")
+    if (request.raw.url?.startsWith('/') !== true)
+      throw new DroverError('request.invalid', 'the request target must be a path')
+    if (!isPageNavigation(request)) rejectCrossSite(request, origins)
+  })
+}
+
+/**
+ * Also accepts the origin in the Host header, because through a tunnel the web page's origin isn't an
+ * advertised one.
+ */
+const rejectCrossSite = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
+  const { host = '', origin = `https://${host}`, cookie, 'sec-fetch-site': site } = headers
+  const takesCookie = routeOptions.config.route?.right === 'public' || isWebPageRequest(headers)
+  if (cookie !== undefined && !takesCookie)
+    throw new DroverError('request.invalid', 'this API only accepts cookies from its own web page')
+  if ((origin !== `https://${host}` && !origins.has(origin)) || site === 'cross-site')
+    throw new DroverError('auth.forbidden', 'the request comes from a page on another site')
+}

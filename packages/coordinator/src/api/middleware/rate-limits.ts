@@ -1,0 +1,66 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { RateClass, Route } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { type RateLimiter, createRateLimiter } from './rate-limiter.ts'
+import type { ApiLimits } from './limits.ts'
+import { RateError } from './rate-error.ts'
+import type { Api } from '../types.ts'
+
+/**
+ * Charges a request to the caller's rate limits before its body is read. Throws a RateError if a limit is
+ * exceeded.
+ */
+export type ChargeRequest = (request: FastifyRequest, reply: FastifyReply, caller: string) => void
+
+const STREAM_WAIT_MS = 30_000
+
+/**
+ * Applies rate limits by the class that a route declares. A specific class is charged in addition to the
+ * general one, and refunded if the response is an error. Downloads are charged only to their own class, and
+ * failed sign-ins aren't refunded.
+ */
+export const useRateLimits = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLimits): ChargeRequest => {
+  const limiters = new Map<RateClass, RateLimiter>(
+    (Object.keys(limits.budgets) as RateClass[]).map((each) => [
+      each,
+      createRateLimiter(limits.budgets[each], now),
+    ]),
+  )
+  const streams = createStreamCounter(limits.streams)
+  app.decorateRequest('spent', null)
+  app.addHook('onResponse', async (request, reply) => {
+    const { spent } = request
+    if (spent !== null && spent.rate !== 'sign-in' && reply.statusCode >= 400)
+      limiters.get(spent.rate)?.refund(spent.who)
+  })
+  return (request, reply, caller) => {
+    const { rate = 'general', gives }: Partial<Route> = request.routeOptions.config.route ?? {}
+    if (rate !== 'download') limiters.get('general')?.take(caller)
+    if (rate !== 'general') {
+      limiters.get(rate)?.take(caller)
+      request.spent = { rate, who: caller }
+    }
+    if (gives === 'events') streams.open(request.principal.session?.cookie ?? caller, reply)
+  }
+}
+
+/** Counts the open event streams of each user or web session. */
+const createStreamCounter = (
+  max: number,
+): { readonly open: (caller: string, reply: FastifyReply) => void } => {
+  const counts = new Map<string, number>()
+  const add = (caller: string, change: 1 | -1): void => {
+    const next = (counts.get(caller) ?? 0) + change
+    if (next > 0) counts.set(caller, next)
+    else counts.delete(caller)
+  }
+  return {
+    open: (caller, { raw }) => {
+      if ((counts.get(caller) ?? 0) >= max)
+        throw new RateError(`the limit is ${String(max)} open event streams for one person`, STREAM_WAIT_MS)
+      if (raw.destroyed) return
+      add(caller, 1)
+      raw.once('close', () => add(caller, -1))
+    },
+  }
+}

@@ -1,0 +1,73 @@
+import { createHash } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+import { DroverError, type Time } from '@drover/protocol'
+import { isAllowedForPage } from '@drover/protocol/routes'
+import type { Context } from '../../context/context.ts'
+import { type Principal, readApiToken } from '../../store/api-tokens.ts'
+import { readSession, type WebSessionRow } from '../../store/web-sessions.ts'
+
+/** The session cookie's name. The `__Host-` prefix makes browsers restrict it to this host and to HTTPS. */
+export const SESSION_COOKIE = '__Host-drover'
+const IDLE_TIMEOUT_MS = 30 * 60_000
+
+/** Hashes a session cookie, key or sign-in link. Only this digest is stored. */
+export const sessionSecretDigest = (secret: string): string =>
+  createHash('sha256').update(secret).digest('hex')
+
+/**
+ * Returns when a session expires without further user input, or null for a wall display, which has no idle
+ * timeout.
+ */
+export const idleExpiryOf = ({ wall, input_at }: WebSessionRow): Time | null =>
+  wall === 1 ? null : input_at + IDLE_TIMEOUT_MS
+
+/** Returns a session's principal, or null if the session or its token has expired or been revoked. */
+export const principalOfSession = async (
+  { db, wallTime }: Context,
+  session: WebSessionRow | null,
+): Promise<Principal | null> => {
+  const token = session === null ? null : await readApiToken(db, session.token_id)
+  if (session === null || token === null || token.revoked_at !== null) return null
+  if (Math.min(token.expires_at, session.ends_at, idleExpiryOf(session) ?? Infinity) <= wallTime())
+    return null
+  return {
+    name: token.owner,
+    role: session.wall === 1 ? 'viewer' : token.role,
+    cluster: token.cluster,
+    token,
+    session,
+  }
+}
+
+/** Returns false once the principal's web session has ended. Always true for bearer tokens. */
+export const isStillSignedIn = async (context: Context, { session }: Principal): Promise<boolean> =>
+  session === undefined ||
+  (await principalOfSession(context, await readSession(context.db, session.cookie))) !== null
+
+/** Returns true if a request claims to come from the web page. */
+export const isWebPageRequest = (headers: IncomingHttpHeaders): boolean =>
+  headers['x-drover-key'] !== undefined && headers.authorization === undefined
+
+/**
+ * Authenticates a request from the web page. Cookies ignore ports, so other services on the same host also
+ * receive the session cookie. It is therefore valid only with the session key, which only the page's own
+ * origin can read.
+ */
+export const authenticateSession = async (
+  context: Context,
+  headers: IncomingHttpHeaders,
+  route: string,
+): Promise<Principal> => {
+  if (headers['sec-fetch-site'] !== 'same-origin')
+    throw new DroverError('auth.forbidden', "a session only works from the coordinator's own page")
+  const cookie = new RegExp(`(?:^|; *)${SESSION_COOKIE}=([\\w-]+)`).exec(headers.cookie ?? '')?.[1] ?? ''
+  const session = await readSession(context.db, sessionSecretDigest(cookie))
+  const principal = await principalOfSession(
+    context,
+    session?.key === sessionSecretDigest(String(headers['x-drover-key'])) ? session : null,
+  )
+  if (principal === null) throw new DroverError('auth.missing', 'your session has ended: run drover open')
+  if (!isAllowedForPage(route))
+    throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
+  return principal
+}

@@ -1,0 +1,18 @@
+import { gzipSync } from 'node:zlib'
+import type { FastifyReply } from 'fastify'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+
+const jsonOf = memoizeByIdentity((body: object) => Buffer.from(JSON.stringify(body)))
+const gzipOf = memoizeByIdentity((bytes: Buffer) => gzipSync(bytes))
+
+/** Sends bytes that many clients request, gzipped if the client accepts that. The compressed form is cached. */
+export const sendCompressed = (reply: FastifyReply, bytes: Buffer): FastifyReply => {
+  reply.header('vary', 'accept-encoding')
+  return /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/.test(reply.request.headers['accept-encoding'] ?? '')
+    ? reply.header('content-encoding', 'gzip').send(gzipOf(bytes))
+    : reply.send(bytes)
+}
+
+/** Like `sendCompressed`, for a JSON response. */
+export const sendCompressedJson = (reply: FastifyReply, body: object): FastifyReply =>
+  sendCompressed(reply.type('application/json; charset=utf-8'), jsonOf(body))

@@ -1,0 +1,48 @@
+import { API_LEVEL, type RouteName, ROUTES } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { callApi } from '../../../../../test/kit/coordinator/call-api.ts'
+import { startTestCoordinator } from '../../../../../test/kit/coordinator/coordinator.ts'
+import {
+  connectHost,
+  disconnectHost,
+  enrolHost,
+  makeScriptedHost,
+} from '../../../../../test/kit/coordinator/scripted-host.ts'
+import { responseFormatsOf } from '../../api-levels/index.ts'
+import { createListItemSerializer } from './list-item-serializer.ts'
+
+const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>
+  createListItemSerializer(name, responseFormatsOf(ROUTES[name])(API_LEVEL))
+
+it('serialises a list item exactly like the single-item route, also after it changes', async () => {
+  const coordinator = await startTestCoordinator()
+  try {
+    const host = makeScriptedHost({ name: 'one', ip: '10.0.0.2' })
+    await enrolHost(coordinator, host)
+    const token = await coordinator.token('viewer')
+    const seen: string[] = []
+    const compareResponses = async (): Promise<void> => {
+      const [one, list] = [
+        await callApi(coordinator, 'GET /api/v1/hosts/one', { token }),
+        await callApi(coordinator, 'GET /api/v1/hosts', { token }),
+      ]
+      expect(list.json).toEqual([one.json])
+      seen.push(one.text)
+    }
+    await compareResponses()
+    await disconnectHost(coordinator, host)
+    await compareResponses()
+    await connectHost(coordinator, { ...host, ip: '10.0.0.3' })
+    await compareResponses()
+    expect(new Set(seen).size).toBe(3)
+    expect(seen[2]).toContain('10.0.0.3')
+  } finally {
+    await coordinator.remove()
+  }
+})
+
+it('validates the whole item of a short list, and the stored fields in a long list', () => {
+  expect(() => writerOf('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
+  expect(() => writerOf('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
+  expect(writerOf('run.read')).toBeNull()
+})

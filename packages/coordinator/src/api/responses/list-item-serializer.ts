@@ -1,0 +1,62 @@
+import { serializerCompiler } from 'fastify-type-provider-zod'
+import * as z from 'zod'
+import { type RouteName, ROUTES, ROUTE_SCHEMAS } from '@drover/protocol'
+import type { ResponseFormat } from '../../api-levels/index.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+
+type RouteShape = { readonly answer?: z.ZodType; readonly params?: unknown; readonly query?: unknown }
+type Serialize = (value: unknown) => string
+
+/**
+ * The lists that grow with the fleet, each with the item fields that stay the same object between responses,
+ * such as a host's inventory.
+ */
+const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
+  'cluster.list': ['spec', 'why'],
+  'host.list': ['inventory', 'seenAt', 'firewall', 'etcd', 'k3s'],
+  'run.list': ['orders'],
+}
+
+/**
+ * Returns a function that validates and serialises one list item, or null if the route returns no list.
+ * Validation takes several times as long as everything else, so long lists validate only their stored fields,
+ * once; the rest comes from the same code as the fully validated single-item route. For a closed API level,
+ * conversion replaces validation.
+ */
+export const createListItemSerializer = (
+  name: RouteName,
+  { isCurrent, convertItem }: ResponseFormat,
+): Serialize | null => {
+  const { answer }: RouteShape = ROUTE_SCHEMAS[name]
+  const { method, path: url } = ROUTES[name]
+  if (!(answer instanceof z.ZodArray)) return null
+  const [{ element }, parts] = [answer, CACHED_ITEM_FIELDS[name]]
+  if (!isCurrent) {
+    const write: Serialize = (item) => JSON.stringify(convertItem(item))
+    return parts === undefined ? write : (memoizeByIdentity<object, string>(write) as Serialize)
+  }
+  const serializerOf = (schema: unknown): Serialize => {
+    const serialize = serializerCompiler({ schema: schema as z.ZodType, method, url }) as Serialize
+    return (value) => serialize(convertItem(value))
+  }
+  if (parts === undefined || !(element instanceof z.ZodObject)) return serializerOf(element)
+  const write = serializeByField(
+    new Map(parts.map((key) => [key, memoizeByIdentity(serializerOf(element.shape[key]))])),
+    convertItem,
+  )
+  // An unchanged item is the same object, so its JSON can be cached.
+  return memoizeByIdentity<object, string>(write) as Serialize
+}
+
+const serializeByField =
+  (parts: ReadonlyMap<string, (part: object) => string>, convert: ResponseFormat['convertItem']): Serialize =>
+  (item) => {
+    const rest = { ...(item as Record<string, object | null | undefined>) }
+    let texts = ''
+    for (const [key, write] of parts) {
+      const part = rest[key] ?? null
+      texts += `,"${key}":${part === null ? 'null' : write(part)}`
+      rest[key] = undefined
+    }
+    return `${JSON.stringify(convert(rest)).slice(0, -1)}${texts}}`
+  }

@@ -1,0 +1,47 @@
+import type { FastifyReply } from 'fastify'
+import { type Route, type RouteName, ROUTES } from '@drover/protocol'
+import { type ResponseFormat, responseFormatsOf } from '../../api-levels/index.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import { createListItemSerializer } from './list-item-serializer.ts'
+import { buildListBody } from './list-body.ts'
+import { sendCompressedJson } from './compression.ts'
+
+type Send = (reply: FastifyReply, response: unknown) => FastifyReply | Promise<FastifyReply>
+
+const JSON_TYPE = 'application/json; charset=utf-8'
+/**
+ * Only responses up to this size are validated against their schema. Validating a plan for 1000 hosts would
+ * block the event loop for 50 ms, and the same code produces the small responses that are validated.
+ */
+const MAX_VALIDATED_CHARS = 262_144
+
+const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
+  const { isPacked }: Route = ROUTES[name]
+  if (isPacked === true) {
+    const convert = memoizeByIdentity<object, unknown>(form.convert)
+    return (reply, response) => sendCompressedJson(reply, convert(response as object) as object)
+  }
+  const item = createListItemSerializer(name, form)
+  if (item !== null)
+    return async (reply, list) =>
+      reply.type(JSON_TYPE).send(buildListBody(await mapYielding(list as unknown[], item), reply.raw))
+  return async (reply, response) => {
+    const [converted] = await mapYielding([response], form.convert)
+    const text = JSON.stringify(converted)
+    // Fastify validates an object against the route's schema, but sends a string unchanged.
+    return form.isCurrent && text.length <= MAX_VALIDATED_CHARS
+      ? reply.send(converted)
+      : reply.type(JSON_TYPE).send(text)
+  }
+}
+
+/**
+ * Creates the function that sends a route's JSON responses at the request's API level. Lists are serialised
+ * in chunks.
+ */
+export const createResponseSender = (name: RouteName): Send => {
+  const forms = responseFormatsOf(ROUTES[name])
+  const senders = memoizeByIdentity((form: ResponseFormat) => createSenderForLevel(name, form))
+  return (reply, response) => senders(forms(reply.request.apiLevel))(reply, response)
+}

@@ -1,0 +1,131 @@
+import { Capability, type ExistingK3s } from '@drover/protocol'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { commit } from '../../context/commit.ts'
+import { writeArtifact } from '../../store/artifacts.ts'
+
+const SHA = 'a'.repeat(64)
+const EXISTING: ExistingK3s = {
+  role: 'server',
+  version: 'v1.36.2+k3s1',
+  sha256: SHA,
+  datastore: 'sqlite',
+  ca: 'c'.repeat(64),
+  node: 'node-1',
+  ip: '10.0.0.11',
+  flags: { disable: ['traefik'], 'write-kubeconfig-mode': ['644'] },
+  nodes: ['node-1'],
+  managers: [],
+}
+
+const fixture = useSite()
+
+/** Makes a host report this existing k3s installation. */
+const report = async (at: 0 | 1, existing: ExistingK3s): Promise<void> => {
+  const { coordinator, site } = fixture
+  const host = site.hosts[at]
+  const known = coordinator.context.state.hosts.get(host.id)?.inventory.sections.state
+  const session = coordinator.hub.session(host.id)
+  if (session === undefined || known === undefined) throw new Error('the host is not there')
+  const state = { ...known, foreignK3s: ['/usr/local/bin/k3s'], existing }
+  await coordinator.handlers.inventory(
+    session,
+    { ageMs: { state: 0 }, sections: { state } },
+    { id: 'i', waitedMs: 0 },
+  )
+}
+
+const specOf = (...from: readonly string[]): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/adoption', {
+    token: fixture.admin,
+    body: { from },
+  })
+const planOf = (spec: unknown, query = '?adopt=yes'): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `POST /api/v1/clusters/home/forecast${query}`, {
+    token: fixture.admin,
+    body: { spec },
+  })
+const kindsOf = ({ json }: TestResponse): readonly string[] =>
+  (json['phases'] as readonly { lines: readonly { kind: string }[] }[]).flatMap(({ lines }) =>
+    lines.map(({ kind }) => kind),
+  )
+
+describe("adopting a k3s that Drover didn't install", () => {
+  beforeEach(() =>
+    // Cache the binary's hash, so that planning doesn't have to look it up.
+    writeArtifact(fixture.coordinator.context.db, {
+      sha256: SHA,
+      kind: 'k3s',
+      name: 'k3s',
+      version: 'v1.36.2+k3s1',
+      arch: 'amd64',
+      size: 1,
+      addedAt: 1,
+    }),
+  )
+
+  it('adopts the cluster with the generated spec and releases it, without restarting k3s', async () => {
+    await report(0, EXISTING)
+    const { json } = await specOf('node-1')
+    expect(json['spec']).toMatchInlineSnapshot(`
+      "# What ran on node-1 when Drover took it over.
+      # From now on this is the spec of cluster home: keep it, change it, apply it.
+
+      cluster: home
+      k3s:
+        version: v1.36.2+k3s1
+      servers:
+        names: [node-1]
+      network:
+        # the network that the Nodes have their addresses in; new hosts get theirs there
+        node: 10.0.0.0/24
+      options:
+        disable: [traefik]
+      "
+    `)
+    const plan = await planOf(json['spec'])
+    expect(kindsOf(plan)).toEqual(['k3s.adopt', 'schedule.set'])
+    expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    expect(fixture.ledger()).toEqual(['node-1 k3s.adopt', 'node-1 schedule.set'])
+    expect((await planOf(json['spec'], '')).json).toMatchObject({ quiet: true, findings: [] })
+
+    const release = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
+      token: fixture.admin,
+      body: { confirm: 'home', release: true },
+    })
+    expect(kindsOf(release)).toEqual(['k3s.release'])
+    expect(await fixture.approve(release)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    expect(fixture.ledger().slice(2)).toEqual(['node-1 k3s.release'])
+    expect(fixture.coordinator.context.state.clusters.size).toBe(0)
+  })
+
+  it('refuses adoption through a Drover agent too old to read the settings correctly', async () => {
+    await report(0, EXISTING)
+    const { json } = await specOf('node-1')
+    const { context } = fixture.coordinator
+    const host = context.state.hosts.get(fixture.site.hosts[0].id)
+    if (host === undefined) throw new Error('the host is not there')
+    await commit(context, { hosts: [{ ...host, capability: Capability.adoption }] })
+    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is too old')
+    const plan = await planOf(json['spec'])
+    expect(plan.text).toContain('finding.agent-too-old')
+    expect((await fixture.approve(plan)).status).toBeGreaterThanOrEqual(400)
+    expect(fixture.ledger()).toEqual([])
+  })
+
+  it("reports a foreign k3s in a plan that doesn't adopt it", async () => {
+    await report(0, EXISTING)
+    const { json } = await specOf('node-1')
+    expect((await planOf(json['spec'], '')).text).toContain('finding.foreign-k3s')
+  })
+
+  it('refuses adoption when a host is unknown or has no k3s, or no host is a server', async () => {
+    await report(1, { ...EXISTING, role: 'agent', node: 'node-2' })
+    expect(await specOf('node-1', 'node-2')).toMatchObject({ status: 409, json: { code: 'k3s.adopt' } })
+    expect((await specOf('node-2')).text).toContain('none of these hosts is a server')
+    expect(await specOf('nobody')).toMatchObject({ status: 404 })
+  })
+})

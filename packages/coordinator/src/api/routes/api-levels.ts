@@ -1,0 +1,50 @@
+import { API_LEVEL, type ApiLevels, DroverError, createMessage } from '@drover/protocol'
+import { commit } from '../../context/commit.ts'
+import type { Context } from '../../context/context.ts'
+import { defaultApiLevelSetting, readDefaultApiLevel } from '../../store/api-level.ts'
+import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
+import type { Handlers } from '../types.ts'
+
+const readLevels = async ({ db, wallTime }: Context): Promise<ApiLevels> => ({
+  newest: API_LEVEL,
+  default: await readDefaultApiLevel(db),
+  tokens: (await readApiTokens(db))
+    .filter((row) => row.api_level !== null && isValidToken(row, wallTime()))
+    .map(({ id, owner, api_level }) => ({ id, name: owner, level: api_level })),
+})
+
+/**
+ * Handlers for the default API level, which applies to requests that specify none. It is set per installation
+ * or per token.
+ */
+export const apiLevelHandlers: Handlers<'level'> = {
+  'level.read': readLevels,
+
+  'level.set': async (context, { body: { level }, principal }) => {
+    const message = createMessage('api-level.set', { who: principal.name, level })
+    await context.withLock(() =>
+      commit(context, {
+        settings: [defaultApiLevelSetting(level)],
+        events: [{ at: context.now(), said: message }],
+      }),
+    )
+    return readLevels(context)
+  },
+
+  'level.token': (context, { params: { id }, body: { level }, principal }) =>
+    context.withLock(async () => {
+      const row = await readApiToken(context.db, id)
+      if (row === null || !isValidToken(row, context.wallTime()))
+        throw new DroverError('resource.unknown', `there is no valid API token ${id}`)
+      const message = createMessage('api-level.token', {
+        who: principal.name,
+        id,
+        level: level ?? 'the default',
+      })
+      await commit(context, {
+        apiTokens: [{ ...row, api_level: level }],
+        events: [{ at: context.now(), cluster: row.cluster, said: message }],
+      })
+      return { id, name: row.owner, level }
+    }),
+}

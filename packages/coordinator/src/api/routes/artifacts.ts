@@ -1,0 +1,134 @@
+import { createHash } from 'node:crypto'
+import { createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { open, rename, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Transform } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import {
+  cachedChartHash,
+  type ClusterName,
+  DroverError,
+  EMPTY_MANIFEST,
+  ROUTES,
+  textDigest,
+} from '@drover/protocol'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../releases/partial-uploads.ts'
+import { desiredManifests } from '../../core/planner/addons/index.ts'
+import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
+import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { FleetState } from '../../state/fleet-state.ts'
+import type { Handlers } from '../types.ts'
+
+const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
+
+/**
+ * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
+ * use.
+ */
+export const artifactHandlers: Handlers<'artifact'> = {
+  'artifact.list': ({ db }) => readArtifacts(db),
+
+  'artifact.import': async (
+    { db, dataDir: home, now, wake, freeBytes },
+    { params: { sha256 }, query, body, headers },
+  ) => {
+    const message = describeSpaceShortage(
+      await freeBytes(home.artifacts),
+      Number(headers['content-length'] ?? 0) + RESERVED_DISK_BYTES,
+      'artifacts',
+    )
+    if (message !== null) throw new DroverError('storage.full', message)
+    const size = await receiveUpload(body, { path: join(home.artifacts, sha256), sha256 })
+    const artifact = { ...query, sha256, size, addedAt: now() }
+    await writeArtifact(db, artifact)
+    wake(null)
+    return artifact
+  },
+
+  'artifact.remove': async (context, { params: { sha256 } }) => {
+    const users = clustersUsing(context.state, sha256)
+    const run = users.map(({ name }) => context.state.runs.get(name)).find((one) => one?.endedAt === null)
+    if (run !== undefined)
+      throw new DroverError(
+        'resource.conflict',
+        `run ${run.id} of cluster ${run.cluster} needs this file: wait until it has ended, or cancel it`,
+      )
+    // Delete the file first. If this is interrupted, the artifact is still listed and the removal can be
+    // repeated.
+    await rm(join(context.dataDir.artifacts, sha256), { force: true })
+    if (!(await context.withLock(() => deleteArtifact(context.db, sha256))))
+      throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
+    context.wake(null)
+    return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
+  },
+
+  'artifact.download': async ({ assets, dataDir: home, state }, { params: { sha256 } }, reply) => {
+    const manifest = findManifest(state, sha256)
+    if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
+    const path =
+      assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(home.artifacts, sha256)
+    if (!existsSync(path))
+      throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
+    const { size } = await stat(path)
+    return reply.header('content-length', size).type('application/octet-stream').send(createReadStream(path))
+  },
+}
+
+/** Finds an add-on manifest by its hash. Manifests aren't stored, but generated from the cluster specs. */
+const findManifest = ({ clusters }: FleetState, sha256: string): string | undefined => {
+  if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
+  for (const cluster of clusters.values()) {
+    const found = desiredManifests(cluster).find((one) => one.sha256 === sha256)
+    if (found !== undefined) return found.text
+  }
+  return undefined
+}
+
+/** Returns the clusters whose last approved plan uses the artifact. */
+const clustersUsing = ({ clusters }: FleetState, sha256: string): readonly ClusterRow[] =>
+  [...clusters.values()].filter(
+    ({ settled: resolved, spec: { addons = [] } }) =>
+      addons.some((addon) => cachedChartHash(addon) === sha256) ||
+      Object.values(resolved.artifacts).some(
+        ({ binary, images }) => binary === sha256 || images.some((image) => image.sha256 === sha256),
+      ),
+  )
+
+/**
+ * Streams an upload to a temporary file while hashing it, and renames it only if the hash matches. Returns
+ * the size in bytes.
+ */
+const receiveUpload = async (
+  body: NodeJS.ReadableStream,
+  target: { path: string; sha256: string },
+): Promise<number> => {
+  const temporary = `${target.path}.${crypto.randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`
+  const hash = createHash('sha256')
+  let size = 0
+  const tap = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      size += chunk.length
+      hash.update(chunk)
+      done(
+        size > MAX_ARTIFACT_BYTES
+          ? new DroverError('request.too-large', "an artifact can't be larger than 4 GiB")
+          : null,
+        chunk,
+      )
+    },
+  })
+  try {
+    await pipeline(body, tap, createWriteStream(temporary, { mode: 0o600 }))
+    const found = hash.digest('hex')
+    if (found !== target.sha256)
+      throw new DroverError('binary.hash', `the file has SHA-256 ${found}, not ${target.sha256}`)
+    const file = await open(temporary, 'r')
+    await file.sync()
+    await file.close()
+    await rename(temporary, target.path)
+    return size
+  } finally {
+    await rm(temporary, { force: true })
+  }
+}

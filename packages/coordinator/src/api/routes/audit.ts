@@ -1,0 +1,80 @@
+import { type AuditEntry, type Event, type ActivityLogEntry, formatMessage } from '@drover/protocol'
+import { formatAuditAction } from '@drover/protocol/summary'
+import type { Context } from '../../context/context.ts'
+import { queryAuditWitnesses } from '../../sessions/audit-witnesses.ts'
+import { type AuditFilter, readAudit, readAuditedActions } from '../../store/audit.ts'
+import { readEventsBefore } from '../../store/events.ts'
+import { memberHostsOf } from '../../state/fleet-state.ts'
+import type { Handlers } from '../types.ts'
+
+const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
+
+type Line = { readonly seq: number; readonly entry: ActivityLogEntry }
+
+const lineFromAuditEntry = (deed: AuditEntry): Line => {
+  const { seq, at, who, via, from, cluster, plan, outcome, why } = deed
+  const text = `${formatAuditAction(deed)}${outcome === 'asked' ? ' (no outcome yet)' : ''}`
+  const source = `${via === 'page' ? 'this page' : 'the API'}, ${from}`
+  return {
+    seq,
+    entry: { id: `a${String(seq)}`, at, who, from: source, text, cluster, forecast: plan, refused: why },
+  }
+}
+
+const lineFromEvent = ({ seq, at, cluster, said: message }: Event): Line => ({
+  seq,
+  entry: {
+    id: `e${String(seq)}`,
+    at,
+    who: null,
+    from: null,
+    text: formatMessage(message),
+    cluster,
+    forecast: null,
+    refused: null,
+  },
+})
+
+const eventsFor = async ({ db, state }: Context, filter: AuditFilter): Promise<Line[]> => {
+  const { roles = {} } = state.clusters.get(filter.cluster ?? '')?.settled ?? {}
+  const members = memberHostsOf(state, roles).map(({ name }) => name)
+  return (await readEventsBefore(db, filter, members)).map(lineFromEvent)
+}
+
+/**
+ * Merges two lists into one page, keeping each list's own order even if the clock jumped. Also returns the
+ * cursor for the next page.
+ */
+const mergePage = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
+  const [entries, reached] = [[] as ActivityLogEntry[], [...from]]
+  const timeOf = (at: 0 | 1): number => lists[at][0]?.entry.at ?? -1
+  while (entries.length < PAGE_SIZE) {
+    const at = timeOf(0) > timeOf(1) ? 0 : 1
+    const line = lists[at].shift()
+    if (line === undefined) break
+    entries.push(line.entry)
+    reached[at] = line.seq
+  }
+  return { entries, earlier: lists.flat().length === 0 ? null : reached.join('-') }
+}
+
+/** Handlers for the audit log: the raw entries, and a readable log merged with the events. */
+export const auditHandlers: Handlers<'audit'> = {
+  'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MAX_LIMIT } }) =>
+    readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MAX_LIMIT, Number(limit)) }),
+
+  'audit.witnesses': (context) => queryAuditWitnesses(context),
+
+  'audit.log': async (context, { query: { before, by, cluster = null, host = null }, principal }) => {
+    const [deed = MAX_SEQ, event = MAX_SEQ] = before?.split('-').map(Number) ?? []
+    const filter = { cluster: principal.cluster ?? cluster, host, limit: PAGE_SIZE + 1 }
+    const auditLines =
+      by === 'drover'
+        ? []
+        : (await readAuditedActions(context.db, { ...filter, before: deed })).map(lineFromAuditEntry)
+    return mergePage(
+      [auditLines, by === 'people' ? [] : await eventsFor(context, { ...filter, before: event })],
+      [deed, event],
+    )
+  },
+}

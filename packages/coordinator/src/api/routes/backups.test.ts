@@ -1,0 +1,401 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { request } from 'node:https'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { formatContentRange } from '@drover/protocol'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import {
+  type BackupOrder,
+  listenOnLoopback,
+  orderBackupUpload,
+  orderBackupDownload,
+  sealBackup,
+  snapshotOfBytes,
+} from '@drover/test/kit/coordinator/backup-order.ts'
+import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { createFolderStore } from '../../backups/folder-store.ts'
+import { readEvents } from '../../store/events.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { patchState } from '../../state/patch-state.ts'
+
+const PLAIN = randomBytes(1_048_576 + 500)
+const SNAPSHOT = snapshotOfBytes(PLAIN)
+const AMPLE_FREE_BYTES = 10 ** 12
+const fixture = {} as {
+  coordinator: TestCoordinator
+  host: ScriptedHost
+  order: BackupOrder
+  sealed: Buffer
+  free: number
+  admin: string
+  url: string
+}
+
+beforeEach(async () => {
+  fixture.free = AMPLE_FREE_BYTES
+  fixture.coordinator = await startTestCoordinator({
+    backups: (folder) => createFolderStore(folder, async () => fixture.free),
+  })
+  fixture.host = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11' })
+  await enrolHost(fixture.coordinator, fixture.host)
+  fixture.order = await orderBackupUpload(fixture.coordinator, fixture.host, SNAPSHOT)
+  fixture.sealed = sealBackup(fixture.order.sealer, PLAIN)
+  fixture.admin = await fixture.coordinator.token('admin')
+  fixture.url = await listenOnLoopback(fixture.coordinator)
+})
+afterEach(() => fixture.coordinator.remove())
+
+type Put = {
+  readonly from?: number
+  readonly body?: Buffer
+  readonly authorization?: string
+  readonly path?: string
+  readonly range?: string
+  readonly type?: string
+}
+
+/** Uploads over a real connection, because streamed bodies need a socket. */
+const put = ({
+  from = 0,
+  body = fixture.sealed.subarray(from),
+  authorization = fixture.order.authorization,
+  path = fixture.order.path,
+  range = formatContentRange(from, fixture.sealed.length),
+  type = 'application/octet-stream',
+}: Put = {}): Promise<Pick<TestResponse, 'status' | 'json'>> =>
+  new Promise((resolve, reject) => {
+    const headers = {
+      authorization,
+      'content-type': type,
+      'content-length': body.length,
+      'content-range': range,
+    }
+    const sent = request(
+      `${fixture.url}${path}`,
+      { method: 'PUT', headers, rejectUnauthorized: false, agent: false },
+      (answer) => {
+        const parts: Buffer[] = []
+        answer.on('data', (part: Buffer) => parts.push(part))
+        answer.on('end', () =>
+          resolve({
+            status: answer.statusCode ?? 0,
+            json: JSON.parse(Buffer.concat(parts).toString()) as TestResponse['json'],
+          }),
+        )
+      },
+    )
+    sent.on('error', reject)
+    sent.end(body)
+  })
+const getUploadStatus = (
+  authorization = fixture.order.authorization,
+  path = fixture.order.path,
+): Promise<TestResponse> => callApi(fixture.coordinator, `GET ${path}`, { headers: { authorization } })
+const api = (line: 'GET' | 'DELETE', token = fixture.admin): Promise<TestResponse> =>
+  callApi(fixture.coordinator, `${line} /api/v1/clusters/home/snapshots/${SNAPSHOT.name}/copy`, { token })
+const folder = (): string => join(fixture.coordinator.context.dataDir.snapshots, 'home')
+const files = (): string[] => (existsSync(folder()) ? readdirSync(folder()) : [])
+const total = (): number => fixture.sealed.length
+const completeStatus = (): TestResponse['json'] => ({ bytes: total(), total: total(), whole: true })
+
+/** Uploads the first bytes of a backup, waits until they are on disk, and drops the connection. */
+const uploadPartially = async (bytes: number): Promise<void> => {
+  const headers = {
+    authorization: fixture.order.authorization,
+    'content-type': 'application/octet-stream',
+    'content-length': total(),
+    'content-range': formatContentRange(0, total()),
+  }
+  const sent = request(`${fixture.url}${fixture.order.path}`, {
+    method: 'PUT',
+    headers,
+    rejectUnauthorized: false,
+  }).on('error', () => undefined)
+  sent.write(fixture.sealed.subarray(0, bytes))
+  await expect.poll(async () => (await getUploadStatus()).json['bytes']).toBe(bytes)
+  sent.destroy()
+}
+
+describe('backup upload', () => {
+  it('verifies a complete upload, stores it with private permissions, emits an event and lists it', async () => {
+    expect((await getUploadStatus()).json).toEqual({ bytes: 0, total: total(), whole: false })
+    expect((await put()).json).toEqual(completeStatus())
+    expect(files()).toEqual([`${SNAPSHOT.name}.copy`])
+    expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(fixture.sealed)).toBe(true)
+    expect(
+      [folder(), join(folder(), `${SNAPSHOT.name}.copy`)].map((path) => statSync(path).mode & 0o777),
+    ).toEqual([0o700, 0o600])
+    expect(
+      (await readEvents(fixture.coordinator.context.db, 0, 200)).map(({ said: message }) => message.code),
+    ).toContain('snapshot.copied')
+    const listed = await callApi(fixture.coordinator, 'GET /api/v1/snapshots', { token: fixture.admin })
+    expect(JSON.parse(listed.text)).toMatchObject([
+      { name: SNAPSHOT.name, host: null, opens: null, copied: fixture.coordinator.clock.now() },
+    ])
+  })
+
+  it('serves the decrypted backup only to admins', async () => {
+    await put()
+    const answer = await fixture.coordinator.app.inject({
+      method: 'GET',
+      url: `/api/v1/clusters/home/snapshots/${SNAPSHOT.name}/copy`,
+      headers: { host: '10.0.0.1:8443', authorization: `Bearer ${fixture.admin}` },
+    })
+    expect(answer.rawPayload.equals(PLAIN)).toBe(true)
+    for (const role of ['viewer', 'auditor', 'operator'] as const)
+      expect((await api('GET', await fixture.coordinator.token(role))).status).toBe(403)
+    expect(
+      await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/snapshots/nothing/copy', {
+        token: fixture.admin,
+      }),
+    ).toMatchObject({ status: 404, json: { code: 'copy.unknown' } })
+  })
+
+  it('rediscovers a backup from its file after a restart', async () => {
+    await put()
+    await fixture.coordinator.stop()
+    const { root, clock } = fixture.coordinator
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    expect([...fixture.coordinator.context.state.backups.values()].map(({ snapshot }) => snapshot)).toEqual([
+      SNAPSHOT,
+    ])
+  })
+
+  it('deletes a backup whose snapshot is no longer on any host', async () => {
+    await put()
+    expect((await api('DELETE')).json).toEqual({ deleted: SNAPSHOT.name })
+    expect(files()).toEqual([])
+    expect((await api('DELETE')).json).toMatchObject({ code: 'copy.unknown' })
+  })
+
+  it('resumes an interrupted upload, even after a restart', async () => {
+    await uploadPartially(700_000)
+    expect((await getUploadStatus()).json).toMatchObject({ bytes: 700_000, whole: false })
+    await fixture.coordinator.stop()
+    const { root, clock } = fixture.coordinator
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    fixture.url = await listenOnLoopback(fixture.coordinator)
+    expect((await put({ from: 700_000 })).json).toEqual(completeStatus())
+    expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(fixture.sealed)).toBe(true)
+  })
+
+  it('accepts on the next attempt an upload that was complete when the coordinator stopped', async () => {
+    await getUploadStatus()
+    await fixture.coordinator.context.backups.append(SNAPSHOT, 0, Readable.from([fixture.sealed]))
+    expect((await getUploadStatus()).json).toEqual({ bytes: total() - 1, total: total(), whole: false })
+    expect((await put({ from: total() - 1 })).json).toEqual(completeStatus())
+  })
+
+  it('accepts an upload that resumes from an earlier offset', async () => {
+    await uploadPartially(700_000)
+    expect((await put({ from: 300_000 })).json).toEqual(completeStatus())
+  })
+
+  it('replaces an upload that hangs on a dead connection with the next attempt', async () => {
+    const headers = {
+      authorization: fixture.order.authorization,
+      'content-type': 'application/octet-stream',
+      'content-length': total(),
+      'content-range': formatContentRange(0, total()),
+    }
+    const dead = request(`${fixture.url}${fixture.order.path}`, {
+      method: 'PUT',
+      headers,
+      rejectUnauthorized: false,
+    })
+    const cut = new Promise((resolve) => void dead.on('error', resolve))
+    dead.write(fixture.sealed.subarray(0, 5000))
+    await expect.poll(async () => (await getUploadStatus()).json['bytes']).toBe(5000)
+    expect((await put({ from: 5000 })).json).toEqual(completeStatus())
+    await cut
+  })
+})
+
+describe('backup tickets', () => {
+  const refused = { status: 401, json: { code: 'copy.ticket' } }
+
+  it.each<[string, () => string]>([
+    ['no ticket', () => ''],
+    ['an API token', () => `Bearer ${fixture.admin}`],
+    [
+      'a ticket with one letter changed',
+      () => fixture.order.authorization.replace(/.$/, (last) => (last === 'A' ? 'E' : 'A')),
+    ],
+    [
+      'a ticket of an order that does not exist',
+      () => fixture.order.authorization.replace(/ord-.{16}/, `ord-${'a'.repeat(16)}`),
+    ],
+    ['a ticket without a MAC', () => `Ticket ${fixture.order.id}.`],
+    ['two tickets', () => `${fixture.order.authorization}, ${fixture.order.authorization}`],
+  ])('rejects an upload with %s', async (_what, authorization) => {
+    expect(await put({ authorization: authorization() })).toMatchObject(refused)
+    expect(await getUploadStatus(authorization())).toMatchObject(refused)
+    expect(files()).toEqual([])
+  })
+
+  it('accepts a ticket only for its own snapshot', async () => {
+    const other = await orderBackupUpload(
+      fixture.coordinator,
+      fixture.host,
+      snapshotOfBytes(PLAIN, { name: 'manual-bbbbbbbbbbbbbbbb' }),
+    )
+    expect(await put({ authorization: other.authorization })).toMatchObject(refused)
+    expect(
+      await getUploadStatus(other.authorization, fixture.order.path.replace('/home/', '/other/')),
+    ).toMatchObject(refused)
+    expect(await getUploadStatus(other.authorization, other.path)).toMatchObject({ status: 200 })
+  })
+
+  const change = (to: Partial<OrderRow>): void => {
+    const held = fixture.coordinator.context.state
+    const row = held.orders.get(fixture.order.id)
+    if (row !== undefined) patchState(held, { orders: [{ ...row, ...to }] })
+  }
+
+  it('accepts a ticket for one upload, and only while its order is open', async () => {
+    await put()
+    expect(await put()).toMatchObject(refused)
+    expect((await getUploadStatus()).json).toEqual(completeStatus())
+    change({ endedAt: 1 })
+    expect(await getUploadStatus()).toMatchObject(refused)
+  })
+
+  it('rejects a ticket from an order of another kind', async () => {
+    change({ kind: 'snapshot.take' })
+    expect(await getUploadStatus()).toMatchObject(refused)
+  })
+})
+
+describe('invalid uploads', () => {
+  it.each<[string, () => Put]>([
+    ['a range behind what is there', () => ({ from: 10 })],
+    ['a range of another length', () => ({ range: formatContentRange(0, fixture.sealed.length + 1) })],
+    [
+      'a range that ends early',
+      () => ({ range: `bytes 0-9/${String(fixture.sealed.length)}`, body: fixture.sealed.subarray(0, 10) }),
+    ],
+    [
+      'a body that is longer than its range',
+      () => ({ body: Buffer.concat([fixture.sealed, Buffer.alloc(1)]) }),
+    ],
+    ['a body that is shorter than its range', () => ({ body: fixture.sealed.subarray(0, 100) })],
+    ['no range', () => ({ range: '' })],
+  ])('rejects an upload with %s', async (_what, options) => {
+    expect(await put(options())).toMatchObject({ status: 409, json: { code: 'copy.range' } })
+    expect(files()).toEqual([])
+  })
+
+  it.each<[string, (sealed: Buffer) => Buffer]>([
+    ['a bit flipped', (sealed) => Buffer.from(sealed.map((byte, at) => (at === 5000 ? byte ^ 1 : byte)))],
+    ['another head', (sealed) => Buffer.concat([Buffer.from('x'), sealed.subarray(1)])],
+    ['zeros', (sealed) => Buffer.alloc(sealed.length)],
+  ])("rejects and discards an upload that can't be decrypted: %s", async (_what, change) => {
+    expect(await put({ body: change(fixture.sealed) })).toMatchObject({
+      status: 422,
+      json: { code: 'copy.damaged' },
+    })
+    expect(files()).toEqual([])
+    expect((await put()).json).toEqual(completeStatus())
+  })
+
+  it('rejects a backup encrypted for another cluster', async () => {
+    const other = await orderBackupUpload(
+      fixture.coordinator,
+      fixture.host,
+      snapshotOfBytes(PLAIN, { cluster: 'other' }),
+    )
+    const frames = sealBackup(other.sealer, PLAIN).subarray(other.sealer.head.length)
+    expect(await put({ body: Buffer.concat([fixture.order.sealer.head, frames]) })).toMatchObject({
+      status: 422,
+      json: { code: 'copy.damaged' },
+    })
+  })
+
+  it("rejects a snapshot whose content doesn't match what its host reported", async () => {
+    const corrupted = Buffer.from(PLAIN.map((byte, at) => (at === 77 ? byte ^ 1 : byte)))
+    expect(await put({ body: sealBackup(fixture.order.sealer, corrupted) })).toMatchObject({
+      status: 422,
+      json: { code: 'copy.damaged' },
+    })
+  })
+
+  it('rejects a body with another content type', async () => {
+    expect(await put({ type: 'image/png' })).toMatchObject({ status: 415, json: { code: 'request.media' } })
+    expect(await put({ type: 'application/json', body: Buffer.from('{}') })).toMatchObject({
+      status: 409,
+      json: { code: 'copy.range' },
+    })
+  })
+
+  it("rejects a backup that doesn't fit on the disk before the upload, stating the space needed", async () => {
+    fixture.free = 300_000_000
+    expect((await getUploadStatus()).status).toBe(200)
+    fixture.free = 268_000_000
+    const answer = await getUploadStatus()
+    expect(answer).toMatchObject({ status: 507, json: { code: 'copy.space' } })
+    expect(String(answer.json['message'])).toMatch(/ has 255 MB free .* needs 25[78] MB/)
+    expect((await put()).status).toBe(507)
+    expect(files()).toEqual([])
+  })
+})
+
+/**
+ * Downloads a path. Returns the bytes received before the connection closed, and whether the response was
+ * complete.
+ */
+const download = (
+  path: string,
+  authorization: string,
+): Promise<{ readonly status: number; readonly bytes: Buffer; readonly isWhole: boolean }> =>
+  new Promise((resolve, reject) => {
+    const sent = request(
+      `${fixture.url}${path}`,
+      { headers: { authorization }, rejectUnauthorized: false, agent: false },
+      (answer) => {
+        const parts: Buffer[] = []
+        answer.on('data', (part: Buffer) => parts.push(part))
+        answer.on('error', () => undefined)
+        answer.on('close', () =>
+          resolve({ status: answer.statusCode ?? 0, bytes: Buffer.concat(parts), isWhole: answer.complete }),
+        )
+      },
+    )
+    sent.on('error', reject)
+    sent.end()
+  })
+
+it("aborts the download of a backup that is corrupted on the coordinator's disk", async () => {
+  await put()
+  const path = join(folder(), `${SNAPSHOT.name}.copy`)
+  const bytes = readFileSync(path)
+  writeFileSync(path, Buffer.from(bytes.map((byte, at) => (at === bytes.length - 30 ? byte ^ 1 : byte))))
+  const got = await download(
+    `/api/v1/clusters/home/snapshots/${SNAPSHOT.name}/copy`,
+    `Bearer ${fixture.admin}`,
+  )
+  expect([got.isWhole, got.bytes.equals(PLAIN.subarray(0, 1_048_576))]).toEqual([false, true])
+})
+
+describe('a host fetching a backup', () => {
+  it('serves the decrypted backup only for the ticket of a fetch order', async () => {
+    await put()
+    const fetch = await orderBackupDownload(fixture.coordinator, fixture.host, SNAPSHOT)
+    expect(await download(`${fetch.path}/file`, fetch.authorization)).toEqual({
+      status: 200,
+      bytes: PLAIN,
+      isWhole: true,
+    })
+    for (const authorization of [fixture.order.authorization, `Bearer ${fixture.admin}`])
+      expect((await download(`${fetch.path}/file`, authorization)).status).toBe(401)
+    expect(await getUploadStatus(fetch.authorization)).toMatchObject({ status: 401 })
+    expect((await put({ authorization: fetch.authorization })).status).toBe(401)
+  })
+
+  it("responds 404 when the backup doesn't exist", async () => {
+    const fetch = await orderBackupDownload(fixture.coordinator, fixture.host, SNAPSHOT)
+    expect((await download(`${fetch.path}/file`, fetch.authorization)).status).toBe(404)
+  })
+})

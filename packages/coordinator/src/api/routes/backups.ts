@@ -1,0 +1,84 @@
+import { Readable } from 'node:stream'
+import type { FastifyReply } from 'fastify'
+import { DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { removeEarlierClusterBackup } from '../../backups/remove-earlier-cluster-backup.ts'
+import { readBackup } from '../../backups/read-backup.ts'
+import { receiveBackupUpload, uploadProgressOf } from '../../backups/receive-upload.ts'
+import { verifyTransferTicket, type TransferTicket, type TicketKind } from '../../backups/transfer-ticket.ts'
+import { deleteBackup } from '../../operations/snapshots/delete-backup.ts'
+import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../../state/find-backup.ts'
+import type { RouteRequest, Handlers } from '../types.ts'
+
+/**
+ * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or
+ * delete them.
+ */
+export const backupHandlers: Handlers<'copy'> = {
+  'copy.fetch': async (context, request, reply) => {
+    const { snapshot } = requireTicket(context, request, 'snapshot.fetch')
+    return sendBackup(context, reply, requireBackupOfSnapshot(context.state, snapshot))
+  },
+
+  'copy.standing': async (context, request) =>
+    uploadProgressOf(context, requireTicket(context, request, 'snapshot.copy').snapshot),
+
+  'copy.bring': async (context, request) => {
+    const { order, snapshot } = requireTicket(context, request, 'snapshot.copy')
+    const { raw, headers, body } = request
+    // After the upload, the entire backup is read back while the socket is idle, so disable its timeout.
+    const onWhole = (): void => void raw.socket.setTimeout(0)
+    return context.uploads.runExclusive(snapshot, raw, () =>
+      receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onWhole }),
+    )
+  },
+
+  'copy.download': async (context, { params, principal }, reply) => {
+    const backup = requireBackupByName(context.state, principal, params)
+    const { cluster, name } = backup.snapshot
+    context.log.info({ cluster, reason: principal.name }, `the copy of snapshot ${name} is being downloaded`)
+    return sendBackup(context, reply, backup)
+  },
+
+  'copy.delete': async (context, { params, principal }) => {
+    const backup = requireBackupByName(context.state, principal, params)
+    await ('uid' in backup
+      ? removeEarlierClusterBackup(context, backup, principal.name)
+      : deleteBackup(context, backup, principal.name))
+    return { deleted: params.snapshot }
+  },
+}
+
+/**
+ * Sends a backup, decrypting it frame by frame. The first frame is read before the response starts, so a
+ * missing or truncated file gives a proper error. Later corruption closes the connection.
+ */
+const sendBackup = async (
+  context: Context,
+  reply: FastifyReply,
+  backup: FoundBackup,
+): Promise<FastifyReply> => {
+  const frames = readBackup(context, backup)
+  const first = await frames.next()
+  const body = Readable.from(frames)
+  if (first.done !== true) body.unshift(first.value)
+  return reply.header('content-length', backup.snapshot.bytes).type('application/octet-stream').send(body)
+}
+
+type TicketedRequest = RouteRequest<'copy.fetch' | 'copy.standing' | 'copy.bring'>
+
+/**
+ * Returns the request's ticket. Throws copy.ticket if it was issued for another snapshot or another
+ * operation.
+ */
+const requireTicket = (
+  context: Context,
+  { headers, params }: TicketedRequest,
+  kind: TicketKind,
+): TransferTicket => {
+  const ticket = verifyTransferTicket(context, headers.authorization)
+  const { order, snapshot } = ticket
+  if (order.kind !== kind || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
+    throw new DroverError('copy.ticket', 'the ticket is for another request')
+  return ticket
+}

@@ -1,0 +1,155 @@
+import { DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+import { checkNetwork, findBlockedJoins } from '../../sessions/check-network.ts'
+import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../sessions/search-logs.ts'
+import { generateAdoptionSpec } from '../../operations/adoption/generate-spec.ts'
+import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
+import { refreshHostsForSpec } from '../../operations/plans/refresh-inventory.ts'
+import { measureRoundTrips } from '../../operations/plans/measure-round-trips.ts'
+import { configWithReturnedHosts } from '../../operations/plans/returned-hosts.ts'
+import { findAddressConflicts } from '../../operations/plans/find-address-conflicts.ts'
+import { previewConfig, createPlan } from '../../operations/plans/create-plan.ts'
+import { parseAndPinSpec } from '../../specs/read-spec.ts'
+import { planRotation } from '../../operations/rotation/plan-rotation.ts'
+import {
+  planClusterDeletion,
+  requestKubeconfig,
+  toRequestResponse,
+} from '../../operations/requests/requests.ts'
+import { etcdView } from '../../views/etcd.ts'
+import { portsView } from '../../views/ports.ts'
+import { approvedSpecView } from '../../views/spec-text.ts'
+import { topologyView } from '../../views/topology.ts'
+import { clusterView } from '../../views/cluster.ts'
+import { cachedClusterView } from '../../views/cached-clusters.ts'
+import { findingView } from '../../views/waits-and-findings.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { writeSpecText } from '../../store/plan-notes.ts'
+import { readPendingPlans } from '../../store/plans.ts'
+import { SpecFaultsError } from '../middleware/error-handler.ts'
+import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
+import type { Handlers } from '../types.ts'
+
+/** Handlers for clusters: list, read, members, plan a spec, adopt, delete, rotate and request a kubeconfig. */
+export const clusterHandlers: Handlers<'cluster'> = {
+  'cluster.list': async (context) => {
+    const [pending, now] = [await readPendingPlans(context.db), context.now()]
+    return mapYielding([...context.state.clusters.values()], (cluster) =>
+      cachedClusterView(context.state, cluster, { now, pending: pending.get(cluster.name) ?? null }),
+    )
+  },
+
+  'cluster.read': async (context, { params }) =>
+    loadClusterResponse(context, requireCluster(context, params.name)),
+
+  'cluster.members': async (context, { params }) => {
+    const cluster = requireCluster(context, params.name)
+    const etcd = etcdView(context.state, cluster, context.now())
+    if (etcd === null)
+      throw new DroverError('etcd.none', `cluster ${cluster.name} runs on SQLite, so it has no etcd members`)
+    return etcd
+  },
+
+  'cluster.ports': async (context, { params, query }) =>
+    portsView(context.state, requireCluster(context, params.name), query.from),
+
+  'cluster.topology': async (context, { params }) =>
+    topologyView(context.state, requireCluster(context, params.name)),
+
+  'cluster.check-network': async (context, { params }) => {
+    const cluster = requireCluster(context, params.name)
+    const { findings, ...checked } = await checkNetwork(context, cluster)
+    return {
+      cluster: cluster.spec.cluster,
+      ...checked,
+      findings: findings.map((one) => findingView(context.state, one)),
+    }
+  },
+
+  'cluster.component': async (context, { params: { name, component }, query }) =>
+    searchLogs(
+      context,
+      hostsRunningComponent(context, requireCluster(context, name), component),
+      toLogsQuery(context, { component, ...query }),
+    ),
+
+  'cluster.forecast': async (context, { params, query, body, principal, ip }) => {
+    const parsed = await parseAndPinSpec(context, body.spec, {
+      upgrade: query.upgrade === 'yes',
+      files: body.files,
+    })
+    if (parsed.spec === null) throw new SpecFaultsError(parsed.faults)
+    const { spec, notes, versionWord } = parsed
+    const isAdoption = query.adopt === 'yes'
+    if (spec.cluster !== params.name)
+      throw new DroverError(
+        'request.invalid',
+        `the spec is for cluster ${spec.cluster}, but the route is for ${params.name}`,
+      )
+    // A cluster-scoped token must not see or use unassigned hosts.
+    const among = principal.cluster === null ? 'all' : 'members'
+    const [used, blocked] = await Promise.all([
+      findAddressConflicts(context, spec, among),
+      isAdoption ? [] : findBlockedJoins(context, spec, previewConfig(context, spec, among)),
+      refreshHostsForSpec(context, spec, among),
+      measureRoundTrips(context, spec, among),
+      waitForLeftoverOrders(context, spec.cluster),
+    ])
+    const stored = await createPlan(
+      context,
+      {
+        spec,
+        by: principal.name,
+        from: ip,
+        among,
+        notes: [...notes, ...used, ...blocked],
+        versionWord,
+        isAdoption,
+        followsAddresses: true,
+      },
+      configWithReturnedHosts(context.state, spec.cluster),
+    )
+    await writeSpecText(context.db, stored.row.id, { text: body.spec, files: body.files ?? {} })
+    return newPlanResponse(context, stored)
+  },
+
+  'cluster.spec': async (context, { params }) =>
+    approvedSpecView(context, requireCluster(context, params.name)),
+
+  'cluster.adopt': async (context, { params, body }) => ({
+    spec: await generateAdoptionSpec(context, params.name, body.from),
+  }),
+
+  'cluster.delete': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    if (body.confirm !== cluster.name)
+      throw new DroverError('request.invalid', `confirm must be the cluster's name, ${cluster.name}`)
+    const { without, release } = body
+    return newPlanResponse(
+      context,
+      await planClusterDeletion(context, cluster, { by: principal.name, without, release }),
+    )
+  },
+
+  'cluster.rotate': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    return newPlanResponse(context, await planRotation(context, cluster, { ...body, by: principal.name }))
+  },
+
+  'cluster.kubeconfig': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    return toRequestResponse(await requestKubeconfig(context, cluster, { ...body, by: principal.name }))
+  },
+}
+
+const loadClusterResponse = async (
+  context: Context,
+  cluster: ClusterRow,
+): Promise<ReturnType<typeof clusterView>> => {
+  const pending = await readPendingPlans(context.db, cluster.name)
+  return clusterView(context.state, cluster, {
+    now: context.now(),
+    pending: pending.get(cluster.name) ?? null,
+  })
+}

@@ -1,0 +1,15 @@
+import { FINDING_REMEDIES } from '@drover/protocol'
+import { findCoordinatorFindings } from '../../health/coordinator-findings.ts'
+import { findingView } from '../../views/waits-and-findings.ts'
+import type { Handlers } from '../types.ts'
+
+/** Handlers for findings: upcoming problems that belong to no cluster, and the remedy for any finding code. */
+export const findingHandlers: Handlers<'finding'> = {
+  'finding.list': async (context) =>
+    (await findCoordinatorFindings(context)).map((finding) => findingView(context.state, finding)),
+
+  'finding.remedies': async (_context, { query }) => {
+    const codes = query.codes.split(',')
+    return Object.fromEntries(Object.entries(FINDING_REMEDIES).filter(([code]) => codes.includes(code)))
+  },
+}

@@ -1,0 +1,38 @@
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { runStateOf, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, expect, it } from 'vitest'
+
+const fixture = useSite()
+const tokens = { operator: '' }
+beforeEach(async () => {
+  await fixture.startRun()
+  await fixture.until('done')
+  await tickSite(fixture.coordinator, fixture.site)
+  tokens.operator = await fixture.coordinator.token('operator')
+})
+const post = (path: string, token: string, body?: object) =>
+  callApi(fixture.coordinator, `POST /api/v1/${path}`, { token, ...(body === undefined ? {} : { body }) })
+
+it('lets an operator approve and resume a rotation', async () => {
+  const { json } = await post('clusters/home/rotation', tokens.operator, { what: 'certificates' })
+  const run = await post(`forecasts/${String(json['id'])}/approve`, tokens.operator, { hash: json['hash'] })
+  expect(run.status).toBe(201)
+  await post(`runs/${String(run.json['id'])}/pause`, tokens.operator)
+  expect(await post(`runs/${String(run.json['id'])}/resume`, tokens.operator)).toMatchObject({ status: 200 })
+})
+
+it.each([
+  ['cancel', 'retry', 'cancelled'],
+  ['pause', 'resume', 'paused'],
+])('requires an admin to continue a cluster deletion: %s, then %s', async (stop, goOn, state) => {
+  const plan = await post('clusters/home/deletion', fixture.admin, { confirm: 'home', without: [] })
+  const run = `runs/${String((await fixture.approve(plan)).json['id'])}`
+  await post(`${run}/${stop}`, fixture.admin)
+  expect(await post(`${run}/${goOn}`, tokens.operator)).toMatchObject({
+    status: 403,
+    json: { message: 'only the role admin can delete a cluster' },
+  })
+  expect(runStateOf(fixture.coordinator)).toBe(state)
+  expect(await post(`${run}/${goOn}`, fixture.admin)).toMatchObject({ status: 200 })
+})

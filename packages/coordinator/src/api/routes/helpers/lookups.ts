@@ -1,0 +1,16 @@
+import { DroverError, type PlanResponse } from '@drover/protocol'
+import type { Context } from '../../../context/context.ts'
+import type { StoredPlan } from '../../../operations/plans/create-plan.ts'
+import { planView } from '../../../views/plan.ts'
+import type { ClusterRow } from '../../../store/clusters.ts'
+
+/** Returns the cluster with the given name, or throws resource.unknown. */
+export const requireCluster = (context: Context, name: string): ClusterRow => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster === undefined) throw new DroverError('resource.unknown', `there is no cluster called ${name}`)
+  return cluster
+}
+
+/** Builds the API response for a plan that was just created. */
+export const newPlanResponse = (context: Context, stored: StoredPlan): PlanResponse =>
+  planView(context.state, stored.row, { content: stored.forecast, run: null })

@@ -1,0 +1,119 @@
+import { DroverError, createMessage } from '@drover/protocol'
+import { commit } from '../../context/commit.ts'
+import type { Context } from '../../context/context.ts'
+import { asRemovedHost, disconnectRemovedHost } from '../../enrolment/remove-host.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+import { clearCloneFlag } from '../../sessions/detect-clone.ts'
+import { readUnitLogs } from '../../sessions/read-logs.ts'
+import { toLogsQuery, searchLogs } from '../../sessions/search-logs.ts'
+import { refreshInventories } from '../../operations/plans/refresh-inventory.ts'
+import { planHostReplacement } from '../../operations/replace-host/replace-host.ts'
+import { hostView } from '../../views/host.ts'
+import { createCachedHostViewer } from '../../views/cached-hosts.ts'
+import { hostChecksView } from '../../views/host-checks.ts'
+import { firewallRulesView } from '../../views/ports.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { newPlanResponse } from './helpers/lookups.ts'
+import { throwIfHostAlive } from './helpers/reject-live-host.ts'
+import type { Handlers } from '../types.ts'
+
+/** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
+export const hostHandlers: Handlers<'host'> = {
+  'host.list': async ({ state, now }) =>
+    mapYielding(
+      [...state.hosts.values()].filter((host) => host.state !== 'revoked'),
+      createCachedHostViewer(state, now()),
+    ),
+
+  'host.read': async (context, { params }) =>
+    hostView(context.state, requireHost(context, params.name), context.now()),
+
+  'host.rules': async (context, { params }) =>
+    firewallRulesView(context.state, requireHost(context, params.name)),
+
+  'host.approve': async (context, { params, principal }) => {
+    const active = await context.withLock(() =>
+      approveHost(context, requireHost(context, params.name), principal.name),
+    )
+    return hostView(context.state, active, context.now())
+  },
+
+  'host.remove': async (context, { params }) => {
+    const removed = await context.withLock(() => removeHost(context, requireHost(context, params.name)))
+    return hostView(context.state, removed, context.now())
+  },
+
+  'host.replace': async (context, { params, body, principal, ip }) => {
+    const among = principal.cluster === null ? 'all' : 'members'
+    const options = { other: body.with, by: principal.name, from: ip, among } as const
+    const host = requireHost(context, params.name)
+    throwIfHostAlive(context, host)
+    return newPlanResponse(context, await planHostReplacement(context, host, options))
+  },
+
+  'host.checks': async (context, { params, query: { role, look } }) => {
+    const { id } = requireHost(context, params.name)
+    if (look === 'again') await refreshInventories(context, [id])
+    return hostChecksView(context.state, requireHost(context, params.name), { now: context.now(), role })
+  },
+
+  'host.logs': async (context, { params, query: { unit, lines } }) => {
+    const host = requireHost(context, params.name)
+    return { host: host.name, unit, lines: await readUnitLogs(context, { host, unit, lines: Number(lines) }) }
+  },
+
+  'host.component': async (context, { params, query }) =>
+    searchLogs(
+      context,
+      [requireHost(context, params.name)],
+      toLogsQuery(context, { component: params.component, ...query }),
+    ),
+}
+
+const requireHost = (context: Context, name: string): HostRow => {
+  const host = hostByName(context.state, name)
+  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
+  return host
+}
+
+/** Approves everything that is pending for a host: a detected clone, a rollback finding, and its enrolment. */
+const approveHost = async (context: Context, host: HostRow, by: string): Promise<HostRow> =>
+  activatePendingHost(
+    context,
+    await acknowledgeRollback(context, await clearCloneFlag(context, host, by)),
+    by,
+  )
+
+/** Clears the host's rolled-back finding, because the operator has now acknowledged it. */
+const acknowledgeRollback = async (context: Context, host: HostRow): Promise<HostRow> => {
+  const findings = host.findings.filter(({ code }) => code !== 'host.rolled-back')
+  if (findings.length === host.findings.length) return host
+  const row: HostRow = { ...host, findings }
+  await commit(context, { hosts: [row] })
+  return row
+}
+
+const activatePendingHost = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
+  if (host.state === 'active') return host
+  if (host.state !== 'pending') throw new DroverError('resource.conflict', `${host.name} is ${host.state}`)
+  const active: HostRow = { ...host, state: 'active' }
+  const message = createMessage('host.approved', { host: host.name, who: by })
+  await commit(context, { hosts: [active], events: [{ at: context.now(), host: host.name, said: message }] })
+  context.hub().close(active.id, 4409)
+  context.wake(null)
+  return active
+}
+
+const removeHost = async (context: Context, host: HostRow): Promise<HostRow> => {
+  const cluster = clusterOfHost(context.state, host.id)
+  if (cluster !== null)
+    throw new DroverError('host.in-cluster', `${host.name} belongs to cluster ${cluster.name}`)
+  const message = createMessage('host.removed', { host: host.name })
+  await commit(context, {
+    hosts: [asRemovedHost(host)],
+    events: [{ at: context.now(), host: host.name, said: message }],
+  })
+  disconnectRemovedHost(context, host.id)
+  return { ...host, state: 'revoked' }
+}

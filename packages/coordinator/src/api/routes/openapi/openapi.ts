@@ -1,0 +1,108 @@
+import { API_LEVEL } from '@drover/protocol'
+import swagger, { type SwaggerTransform, type SwaggerTransformObject } from '@fastify/swagger'
+import { createJsonSchemaTransform, createJsonSchemaTransformObject } from 'fastify-type-provider-zod'
+import type { JSONSchema, $ZodType } from 'zod/v4/core'
+import { describeRoutes, type Operation } from './describe-routes.ts'
+import { withExtensibleResponses } from './extensible-responses.ts'
+import { OPENAPI_TAGS } from './tags.ts'
+import type { Api } from '../../types.ts'
+
+const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters.
+
+Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every error has the form \`Problem\`: go by its \`code\`, show its \`message\`.
+This describes API level ${String(API_LEVEL)}: name it in the header \`Drover-Api-Level\`. Answers are open, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
+
+/**
+ * Generates OpenAPI 3.1 from the same schemas and tables that the handlers are checked against, with this
+ * coordinator's `urls` as servers. A script also writes it to openapi/openapi.json, and CI checks that file.
+ */
+export const useOpenApi = async (app: Api, urls: readonly string[]): Promise<void> => {
+  await app.register(swagger, {
+    openapi: {
+      openapi: '3.1.0',
+      info: {
+        title: 'Drover',
+        version: 'v1',
+        description: DESCRIPTION,
+        license: { name: 'MIT', identifier: 'MIT' },
+      },
+      servers: urls.map((url) => ({ url })),
+      tags: [...new Set(Object.values(OPENAPI_TAGS))],
+      components: {
+        securitySchemes: {
+          token: { type: 'http', scheme: 'bearer', description: 'An API token: `drover token create`' },
+          ticket: {
+            type: 'http',
+            scheme: 'bearer',
+            description: 'The ticket of an order, which only its host has',
+          },
+        },
+      },
+    },
+    transform,
+    transformObject,
+  })
+}
+
+/** Adds the discriminator property to discriminated unions. */
+const override = ({
+  zodSchema,
+  jsonSchema,
+}: {
+  zodSchema: $ZodType
+  jsonSchema: JSONSchema.BaseSchema
+}): void => {
+  const { def } = zodSchema._zod
+  if (def.type === 'union' && 'discriminator' in def)
+    Object.assign(jsonSchema, { discriminator: { propertyName: def.discriminator } })
+}
+
+const config = { zodToJsonConfig: { override } }
+const transform: SwaggerTransform = createJsonSchemaTransform(config)
+const emit = createJsonSchemaTransformObject(config)
+
+type Doc = {
+  readonly components: { readonly schemas: Record<string, unknown> }
+  readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
+}
+
+const transformObject: SwaggerTransformObject = (document) => {
+  const emitted = emit(document) as unknown as Doc
+  const whole = mergeDuplicateSchemas(
+    JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
+  )
+  return withoutUnused({
+    ...whole,
+    paths: describeRoutes(whole.paths),
+  }) as unknown as ReturnType<SwaggerTransformObject>
+}
+
+/** Merges each schema's input and output versions when they are identical. */
+const mergeDuplicateSchemas = (whole: string): Doc => {
+  const { schemas } = (JSON.parse(whole) as Doc).components
+  const text = (name: string): string =>
+    JSON.stringify(schemas[name]).replaceAll(/(#\/components\/schemas\/\w+?)Input"/g, '$1"')
+  const duplicates = Object.keys(schemas).filter(
+    (name) => `${name}Input` in schemas && text(name) === text(`${name}Input`),
+  )
+  const merged = JSON.parse(
+    duplicates.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), whole),
+  ) as Doc
+  for (const name of duplicates) delete merged.components.schemas[`${name}Input`]
+  return merged
+}
+
+/** Events are JSON inside a text stream, so no route refers to their schema. */
+const ALWAYS_KEPT_SCHEMAS = ['Event']
+
+/** Removes the schemas that nothing refers to, directly or indirectly. */
+const withoutUnused = <D extends Pick<Doc, 'components'>>(document: D): D => {
+  const { schemas } = document.components
+  const text = JSON.stringify(document)
+  const used = Object.keys(schemas).filter(
+    (name) => ALWAYS_KEPT_SCHEMAS.includes(name) || text.includes(`"#/components/schemas/${name}"`),
+  )
+  if (used.length === Object.keys(schemas).length) return document
+  const left = Object.fromEntries(used.map((name) => [name, schemas[name]]))
+  return withoutUnused({ ...document, components: { ...document.components, schemas: left } })
+}

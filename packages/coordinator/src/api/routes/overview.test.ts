@@ -1,0 +1,108 @@
+import type { IncomingMessage } from 'node:http'
+import { get } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { type Overview, createMessage, ROUTE_SCHEMAS } from '@drover/protocol'
+import { applyOverviewChange, parseOverviewChanges } from '@drover/protocol/summary'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { enrolLargeSite, LARGE_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { patchState } from '../../state/patch-state.ts'
+
+const fixture = useSite(enrolLargeSite)
+const read = async (token = fixture.admin): Promise<Overview> =>
+  ROUTE_SCHEMAS['live.read'].answer.parse(
+    (await callApi(fixture.coordinator, 'GET /api/v1/live', { token })).json,
+  )
+const bringUp = async (): Promise<void> => {
+  await fixture.approve(await fixture.forecast(LARGE_SPEC))
+  await fixture.until('done')
+}
+
+/** Maintains an overview using only the change stream. */
+const follow = async (first: Overview, token: string): Promise<{ live: Overview | null }> => {
+  const { app } = fixture.coordinator
+  await app.listen({ host: '127.0.0.1', port: 0 })
+  const url = `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}/api/v1/live/changes?after=${String(first.seq)}`
+  const stream = await new Promise<IncomingMessage>((resolve) =>
+    get(url, { rejectUnauthorized: false, headers: { authorization: `Bearer ${token}` } }, resolve),
+  )
+  onTestFinished(() => void stream.destroy())
+  const seen: { live: Overview | null } = { live: first }
+  const apply = async (): Promise<void> => {
+    for await (const change of parseOverviewChanges(stream.setEncoding('utf8')))
+      seen.live = seen.live && applyOverviewChange(seen.live, change)
+  }
+  apply().catch(() => undefined)
+  return seen
+}
+const content = (live: Overview | null): unknown => live && [live.clusters, live.hosts]
+
+it('applying the streamed changes, including missed ones, gives the same overview as a fresh read', async () => {
+  const first = await read()
+  await fixture.approve(await fixture.forecast(LARGE_SPEC))
+  await tickSite(fixture.coordinator, fixture.site)
+  expect((await read()).clusters).toMatchObject([
+    { run: { state: 'running', planned: expect.any(Number) as number } },
+  ])
+  const seen = await follow(first, fixture.admin)
+  await fixture.until('done')
+  await expect
+    .poll(() => seen.live?.clusters)
+    .toMatchObject([{ run: null, votes: { of: 3, up: 3, needed: 2 } }])
+  const last = content(await read())
+  await expect.poll(() => content(seen.live)).toEqual(last)
+})
+
+it("the overview doesn't change when only time passes", async () => {
+  await bringUp()
+  await tickSite(fixture.coordinator, fixture.site)
+  const { seq } = await read()
+  await tickSite(fixture.coordinator, fixture.site)
+  expect((await read()).seq).toBe(seq)
+})
+
+it('hides other hosts from a cluster-scoped token', async () => {
+  await bringUp()
+  const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
+  const seen = await follow(await read(token), token)
+  await enrolHost(fixture.coordinator, makeScriptedHost({ name: 'other', ip: '10.0.0.99' }))
+  for (const host of fixture.site.hosts.slice(1, 2)) await disconnectHost(fixture.coordinator, host)
+  await expect
+    .poll(() => seen.live?.hosts.map(({ silentSince }) => silentSince !== null))
+    .toEqual([false, true, false, false])
+  expect((await read(token)).hosts).toHaveLength(4)
+})
+
+it('makes a cluster-scoped token reload the overview when a host has left its cluster', async () => {
+  await bringUp()
+  const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
+  const { seq } = await read(token)
+  const { state: stored } = fixture.coordinator.context
+  patchState(stored, { deletedClusters: ['home'] })
+  expect(
+    (await callApi(fixture.coordinator, `GET /api/v1/live/changes?after=${String(seq)}`, { token })).status,
+  ).toBe(410)
+})
+
+it('rejects resuming from an unknown sequence number', async () => {
+  expect(
+    (await callApi(fixture.coordinator, 'GET /api/v1/live/changes?after=7', { token: fixture.admin })).json[
+      'code'
+    ],
+  ).toBe('live.gone')
+})
+
+it("doesn't report a cluster as matching its spec when its round is missing or has a fatal finding", async () => {
+  await bringUp()
+  await tickSite(fixture.coordinator, fixture.site)
+  const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs
+  expect(await differs()).toEqual([])
+  const { plans } = fixture.coordinator.context.state
+  plans.delete('home')
+  expect(await differs()).toBeNull()
+  const message = createMessage('finding.no-plan', { cluster: 'home', message: 'a bug' })
+  plans.set('home', { actions: [], waits: [], findings: [{ level: 'fatal', said: message, on: [] }] })
+  expect(await differs()).toBeNull()
+})

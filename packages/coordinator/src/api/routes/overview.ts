@@ -1,0 +1,85 @@
+import { DroverError, type Overview, type OverviewChange, ROUTES } from '@drover/protocol'
+import { type ResponseFormat, responseFormatsOf } from '../../api-levels/index.ts'
+import type { Context } from '../../context/context.ts'
+import { diffOverview, overviewForCluster } from '../../overview/diff.ts'
+import { overviewFeedOf, type OverviewSubscriber } from '../../overview/feed.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { Principal } from '../../store/api-tokens.ts'
+import { isStillSignedIn } from '../middleware/web-session.ts'
+import type { Handlers } from '../types.ts'
+
+const HEARTBEAT_INTERVAL_MS = 15_000
+const MAX_BUFFERED_BYTES = 4_194_304
+
+const writerOf = memoizeByIdentity(({ convert }: ResponseFormat) =>
+  memoizeByIdentity((change: OverviewChange): string => `data: ${JSON.stringify(convert(change))}\n\n`),
+)
+
+/**
+ * Creates a follower for a cluster-scoped token that sends only the changes to that cluster's part of the
+ * overview. Its first change contains that whole part.
+ */
+const clusterScopedFollower = (
+  cluster: string,
+  write: (change: OverviewChange) => void,
+): OverviewSubscriber => {
+  let last: Pick<Overview, 'clusters' | 'hosts'> = { clusters: [], hosts: [] }
+  return ({ after, seq, at }, overviewHandlers) => {
+    const visible = overviewForCluster(overviewHandlers, cluster)
+    write({ after, seq, at, ...diffOverview(last, visible) })
+    last = visible
+  }
+}
+
+/**
+ * Returns the changes that a client has missed. A cluster-scoped token gets none, because it is sent its
+ * whole part again.
+ */
+const missedChanges = (
+  context: Context,
+  { cluster }: Principal,
+  after: number,
+): readonly OverviewChange[] => {
+  const missed = overviewFeedOf(context).since(after, cluster)
+  if (missed === null)
+    throw new DroverError('live.gone', 'the changes since that picture are no longer known')
+  return cluster === null ? missed : []
+}
+
+/** Handlers for the live overview, and for its changes as server-sent events. */
+export const overviewHandlers: Handlers<'live'> = {
+  'live.read': async (context, { principal: { cluster } }) => {
+    const overview = await overviewFeedOf(context).current()
+    return cluster === null ? overview : overviewForCluster(overview, cluster)
+  },
+
+  'live.follow': async (context, { query, principal, apiLevel }, reply) => {
+    const textOf = writerOf(responseFormatsOf(ROUTES['live.follow'])(apiLevel))
+    const [feed, { raw }] = [overviewFeedOf(context), reply]
+    const overview = await feed.current()
+    let seq = Number(query.after)
+    const missed = missedChanges(context, principal, seq)
+    const write = (change: OverviewChange): void => {
+      seq = change.seq
+      if (raw.writableLength < MAX_BUFFERED_BYTES) raw.write(textOf(change))
+      else raw.destroy()
+    }
+    const follower = principal.cluster === null ? write : clusterScopedFollower(principal.cluster, write)
+    reply.hijack()
+    if (raw.destroyed) return reply
+    raw.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
+    for (const change of missed) write(change)
+    follower({ after: seq, seq: Math.max(seq, overview.seq), at: context.now() }, overview)
+    const heartbeat = async (): Promise<void> =>
+      (await isStillSignedIn(context, principal))
+        ? write({ after: seq, seq, at: context.now() })
+        : void raw.destroy()
+    const timer = setInterval(() => void heartbeat().catch(() => raw.destroy()), HEARTBEAT_INTERVAL_MS)
+    const stop = feed.follow(follower)
+    raw.once('close', () => {
+      clearInterval(timer)
+      stop()
+    })
+    return reply
+  },
+}

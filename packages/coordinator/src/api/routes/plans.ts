@@ -1,0 +1,73 @@
+import { DroverError, type Plan } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { approvePlan, discardPlan } from '../../operations/plans/approve-plan.ts'
+import { hostsInPlan, parseStoredPlan } from '../../operations/plans/create-plan.ts'
+import { planView } from '../../views/plan.ts'
+import { planOutlineView } from '../../views/plan-outline.ts'
+import { runView } from '../../views/run.ts'
+import { plannedSpecView } from '../../views/spec-text.ts'
+import { type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
+import { requireApprovalRole } from './helpers/approval-role.ts'
+import type { Handlers } from '../types.ts'
+
+const MAX_LIMIT = 100
+
+/** Handlers for plans: list, read, discard, and approve by hash, which starts a run. */
+export const planHandlers: Handlers<'forecast'> = {
+  'forecast.read': async (context, { params }) => {
+    const row = await requirePlan(context, params.id)
+    const run = await readRunIdOfPlan(context.db, row.id)
+    return planView(context.state, row, { content: parseStoredPlan(row), run })
+  },
+
+  'forecast.list': async (context, { query, principal }) => {
+    const ids = await readPlanIds(context.db, {
+      cluster: query.cluster ?? principal.cluster,
+      isApproved: query.approved === 'yes',
+      limit: Math.min(MAX_LIMIT, Number(query.limit ?? MAX_LIMIT)),
+    })
+    const all = []
+    for (const id of ids) all.push(await planOutlineView(context, await requirePlan(context, id)))
+    return all
+  },
+
+  'forecast.outline': async (context, { params }) =>
+    planOutlineView(context, await requirePlan(context, params.id)),
+
+  'forecast.spec': async (context, { params }) =>
+    plannedSpecView(context, await requirePlan(context, params.id)),
+
+  'forecast.discard': async (context, { params, principal }) => {
+    const row = await requirePlan(context, params.id)
+    await discardPlan(context, row, principal.name)
+    return planOutlineView(context, row)
+  },
+
+  'forecast.approve': async (context, { params, body, principal }) => {
+    const row = await requirePlan(context, params.id)
+    const content = parseStoredPlan(row)
+    await requireApprovalRole(context, content, principal.role)
+    if (principal.cluster !== null) rejectUnassignedHosts(context, content)
+    return runView(context, await approvePlan(context, { row, hash: body.hash, by: principal.name }))
+  },
+}
+
+/**
+ * Throws if the plan adds hosts that belong to no cluster yet, because a cluster-scoped token has no access
+ * to them.
+ */
+const rejectUnassignedHosts = ({ state }: Context, content: Plan): void => {
+  const unassigned = hostsInPlan(content).filter((id) => clusterOfHost(state, id)?.name !== content.cluster)
+  if (unassigned.length > 0)
+    throw new DroverError(
+      'auth.forbidden',
+      `your token is only for cluster ${content.cluster}, and this plan adds hosts to it: someone with a token for all clusters has to approve it`,
+    )
+}
+
+const requirePlan = async (context: Context, id: string): Promise<PlanRow> => {
+  const row = await readPlanRow(context.db, id)
+  if (row === null) throw new DroverError('resource.unknown', `there is no plan ${id}`)
+  return row
+}

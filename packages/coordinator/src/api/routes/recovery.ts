@@ -1,0 +1,28 @@
+import { DroverError, createMessage } from '@drover/protocol'
+import { saveRestoreRecord } from '../../operations/database-restore/restore-hold.ts'
+import { recoveryView } from '../../views/recovery.ts'
+import type { Handlers } from '../types.ts'
+
+/**
+ * Handlers for recovery after the coordinator's database was restored: read the report, and confirm it as an
+ * admin to resume automatic actions.
+ */
+export const recoveryHandlers: Handlers<'recovery'> = {
+  'recovery.read': async (context) => recoveryView(context),
+
+  'recovery.confirm': (context, { body, principal }) =>
+    context.withLock(async () => {
+      const { restore } = context.state.recovery
+      if (restore === null || restore.confirmed !== null) return recoveryView(context)
+      if (body.digest !== recoveryView(context).digest)
+        throw new DroverError(
+          'resource.conflict',
+          'hosts have reported more since you read the report: run drover recovery confirm again',
+        )
+      const [at, by] = [context.now(), principal.name]
+      const events = [{ at, said: createMessage('recovery.confirmed', { who: by }) }]
+      await saveRestoreRecord(context, { ...restore, hosts: {}, confirmed: { by, at } }, { events })
+      context.wake(null)
+      return recoveryView(context)
+    }),
+}

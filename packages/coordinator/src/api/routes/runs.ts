@@ -1,0 +1,64 @@
+import { type ApiRole, DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { parseStoredPlan } from '../../operations/plans/create-plan.ts'
+import { handleFirewallProbeResult } from '../../reconciler/firewall/handle-probe-result.ts'
+import { cancelRun, pauseRun, resumeRun, retryRun } from '../../operations/runs/control-run.ts'
+import { runView, runsView } from '../../views/run.ts'
+import { readPlanRow } from '../../store/plans.ts'
+import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
+import { requireApprovalRole } from './helpers/approval-role.ts'
+import type { Handlers } from '../types.ts'
+
+/** Handlers for runs: list, read, cancel, pause, resume, retry, and receive the CLI's probe results. */
+export const runHandlers: Handlers<'run'> = {
+  'run.list': async (context, { query, principal }) => {
+    const { cluster = principal.cluster, limit } = query
+    const before = query.before === undefined ? null : await readRun(context.db, query.before)
+    // To a cluster-scoped token, another cluster's run must look like one that doesn't exist.
+    const isOutside = principal.cluster !== null && before?.cluster !== principal.cluster
+    if (query.before !== undefined && (before === null || isOutside))
+      throw new DroverError('request.invalid', `there is no run ${query.before} that a page could follow`)
+    const some = limit === undefined ? {} : { limit: Number(limit) }
+    return runsView(context, await readRuns(context.db, { cluster, before, ...some }))
+  },
+
+  'run.read': async (context, { params }) => runView(context, await requireRun(context, params.id)),
+
+  'run.cancel': async (context, { params, principal }) =>
+    runView(context, await cancelRun(context, await requireRun(context, params.id), principal.name)),
+
+  'run.pause': async (context, { params, principal }) =>
+    runView(context, await pauseRun(context, await requireRun(context, params.id), principal.name)),
+
+  'run.resume': async (context, { params, principal }) =>
+    runView(
+      context,
+      await resumeRun(context, await requireContinuableRun(context, params.id, principal.role)),
+    ),
+
+  'run.dialled': async (context, { params, body }) => {
+    const run = await requireRun(context, params.id)
+    await context.withLock(() => handleFirewallProbeResult(context, 'operator', body))
+    return runView(context, run)
+  },
+
+  'run.retry': async (context, { params, principal, query: { forceDrain = null } }) => {
+    const run = await requireContinuableRun(context, params.id, principal.role)
+    return runView(context, await retryRun(context, run, forceDrain))
+  },
+}
+
+const requireRun = async (context: Context, id: string): Promise<RunRow> => {
+  const row = await readRun(context.db, id)
+  if (row === null) throw new DroverError('resource.unknown', `there is no run ${id}`)
+  return row
+}
+
+/** Continuing a run executes its plan, so it requires the same role as approving that plan. */
+const requireContinuableRun = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
+  const run = await requireRun(context, id)
+  const plan = await readPlanRow(context.db, run.forecast)
+  if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
+  await requireApprovalRole(context, parseStoredPlan(plan), role)
+  return run
+}

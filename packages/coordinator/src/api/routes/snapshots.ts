@@ -1,0 +1,44 @@
+import { toRequestResponse } from '../../operations/requests/requests.ts'
+import {
+  planSnapshotRestore,
+  requestSnapshot,
+  planSnapshotDeletion,
+} from '../../operations/snapshots/snapshot-requests.ts'
+import { restorePointsView } from '../../views/restore-points.ts'
+import { snapshotsView } from '../../views/snapshots.ts'
+import { findEarlierClusterBackup } from '../../state/find-backup.ts'
+import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
+import type { Handlers } from '../types.ts'
+import { rejectScopedRestoreOnto } from '../middleware/cluster-scope.ts'
+
+/** Handlers for snapshots: list, list restore points, take, delete and restore. */
+export const snapshotHandlers: Handlers<'snapshot'> = {
+  'snapshot.list': async ({ state }) => snapshotsView(state),
+
+  'snapshot.points': async (context, { params }) =>
+    restorePointsView(context, requireCluster(context, params.name)),
+
+  'snapshot.take': async (context, { params, principal }) =>
+    toRequestResponse(await requestSnapshot(context, requireCluster(context, params.name), principal.name)),
+
+  'snapshot.delete': async (context, { params: { name, snapshot }, principal }) => {
+    const options = { snapshot, by: principal.name }
+    return newPlanResponse(
+      context,
+      await planSnapshotDeletion(context, requireCluster(context, name), options),
+    )
+  },
+
+  'snapshot.restore': async (context, { params, body, principal }) => {
+    rejectScopedRestoreOnto(principal, body.onto)
+    const earlier = findEarlierClusterBackup(context.state, principal, {
+      cluster: params.name,
+      name: body.snapshot,
+    })
+    const options = { ...body, earlier, by: principal.name }
+    return newPlanResponse(
+      context,
+      await planSnapshotRestore(context, requireCluster(context, params.name), options),
+    )
+  },
+}

@@ -1,0 +1,88 @@
+import { DroverError, type JoinTokenBody, type TokenResponse } from '@drover/protocol'
+import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
+import type { Context } from '../../context/context.ts'
+import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
+import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../../store/join-tokens.ts'
+import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { buildJoinCommand } from './helpers/join-command.ts'
+import { revokeToken } from './helpers/revoke-token.ts'
+import type { Handlers } from '../types.ts'
+
+const MAX_NON_ADMIN_USES = 50
+
+/** Handlers for tokens: list, create a join token with its join command, and revoke. */
+export const tokenHandlers: Handlers<'token'> = {
+  'token.list': async ({ db }) => [
+    ...(await readJoinTokens(db)).map(joinTokenView),
+    ...(await readApiTokens(db)).map(apiTokenView),
+  ],
+
+  'token.make': async (context, { body, principal }) => {
+    if (body.count > MAX_NON_ADMIN_USES && principal.role !== 'admin')
+      throw new DroverError(
+        'auth.forbidden',
+        `a token for more than ${String(MAX_NON_ADMIN_USES)} uses needs the role admin`,
+      )
+    validateReplacement(context, body)
+    const token = generateToken('join')
+    const row: JoinTokenRow = {
+      id: token.id,
+      publicKey: tokenSigningKey(token).publicKey,
+      usesLeft: body.count,
+      role: body.role,
+      cluster: body.cluster ?? null,
+      cidrs: body.cidr,
+      labels: body.labels,
+      approve: body.approve,
+      replaces: body.replace ?? null,
+      createdBy: principal.name,
+      creatorRole: principal.role,
+      createdAt: context.wallTime(),
+      expiresAt: context.wallTime() + body.forMinutes * 60_000,
+      revokedAt: null,
+    }
+    await insertJoinToken(context.db, row)
+    const line = buildJoinCommand(context, formatToken(token))
+    return { token: joinTokenView(row), line, expiresAt: row.expiresAt, uses: body.count }
+  },
+
+  'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
+}
+
+/** A new host may take over another host's name only if that host is offline and in no cluster. */
+const validateReplacement = ({ state }: Context, { replace, count }: JoinTokenBody): void => {
+  if (replace === undefined) return
+  if (count !== 1)
+    throw new DroverError('request.invalid', 'an install line that replaces a host can only be used once')
+  const host = hostByName(state, replace)
+  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${replace}`)
+  const cluster = clusterOfHost(state, host.id)
+  if (cluster !== null)
+    throw new DroverError('host.in-cluster', `${replace} belongs to cluster ${cluster.name}`)
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
+}
+
+const joinTokenView = (row: JoinTokenRow): TokenResponse => ({
+  id: row.id,
+  kind: 'join',
+  role: row.role,
+  usesLeft: row.usesLeft,
+  labels: { ...row.labels },
+  createdBy: row.createdBy,
+  createdAt: row.createdAt,
+  expiresAt: row.expiresAt,
+  revokedAt: row.revokedAt,
+})
+
+const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
+  id: row.id,
+  kind: 'api',
+  role: row.role,
+  usesLeft: null,
+  labels: {},
+  createdBy: row.owner,
+  createdAt: row.created_at,
+  expiresAt: row.expires_at,
+  revokedAt: row.revoked_at,
+})

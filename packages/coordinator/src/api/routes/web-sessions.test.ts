@@ -1,0 +1,103 @@
+import { type Route, ROUTES } from '@drover/protocol'
+import { isAllowedForPage } from '@drover/protocol/routes'
+import { callApi, type TestRequest } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { createSignInLink, signIn } from '@drover/test/kit/coordinator/sign-in.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { API_LIMITS } from '../middleware/limits.ts'
+
+const MINUTE = 60_000
+const fixture = useSite()
+const statusOf = async (
+  options: TestRequest,
+  line: Parameters<typeof callApi>[1] = 'GET /api/v1/live',
+): Promise<number> => (await callApi(fixture.coordinator, line, options)).status
+const redeem = (link: string) => callApi(fixture.coordinator, 'POST /api/v1/session', { body: { link } })
+
+it('a sign-in link works once and expires after a minute', async () => {
+  const [first, second] = [
+    await createSignInLink(fixture.coordinator, fixture.admin),
+    await createSignInLink(fixture.coordinator, fixture.admin),
+  ]
+  expect((await redeem(first)).headers['set-cookie']).toMatch(
+    /^__Host-drover=[\w-]{43}; Max-Age=43200; Path=\/; Secure; HttpOnly; SameSite=Strict$/,
+  )
+  expect((await redeem(first)).json['code']).toBe('session.link')
+  fixture.coordinator.clock.advance(MINUTE)
+  expect((await redeem(second)).status).toBe(410)
+})
+
+it('a session needs both cookie and key, from the same origin, and no bearer token', async () => {
+  const [{ headers }, other] = [
+    await signIn(fixture.coordinator, fixture.admin),
+    await signIn(fixture.coordinator, fixture.admin),
+  ]
+  const changes = [
+    {},
+    { cookie: '' },
+    { 'x-drover-key': String(other.headers['x-drover-key']) },
+    { 'sec-fetch-site': 'same-site' },
+    { origin: 'https://10.0.0.1:9000' },
+    { authorization: `Bearer ${fixture.admin}` },
+  ]
+  const all = await Promise.all(changes.map((change) => statusOf({ headers: { ...headers, ...change } })))
+  expect(all).toEqual([200, 401, 401, 403, 403, 400])
+})
+
+it("a web session, even an admin's, gets no secret except the join command", async () => {
+  const page = await signIn(fixture.coordinator, fixture.admin)
+  const secret = Object.entries<Route>(ROUTES).filter(
+    ([, { right, answersSecret }]) => right === 'secret' || (answersSecret && right !== 'public'),
+  )
+  expect(secret.map(([name]) => name).filter(isAllowedForPage)).toEqual(['token.make'])
+  for (const line of [
+    'POST /api/v1/clusters/home/kubeconfig',
+    'POST /api/v1/access',
+    'POST /api/v1/session-links',
+  ] as const)
+    expect(await statusOf({ ...page, body: {} }, line)).toBe(403)
+})
+
+it('a session expires after 30 idle minutes or 12 hours, but a read-only wall display stays signed in', async () => {
+  const { coordinator, admin } = fixture
+  const [idle, used, wall] = [
+    await signIn(coordinator, admin),
+    await signIn(coordinator, admin),
+    await signIn(coordinator, admin, true),
+  ]
+  const use = async (times: number): Promise<readonly number[]> => {
+    for (let time = 0; time < times; time += 1) {
+      coordinator.clock.advance(20 * MINUTE)
+      await callApi(coordinator, 'POST /api/v1/session/input', used)
+    }
+    return Promise.all([idle, used, wall].map((one) => statusOf(one)))
+  }
+  expect([await use(1), await use(1), await use(34)]).toEqual([
+    [200, 200, 200],
+    [401, 200, 200],
+    [401, 401, 200],
+  ])
+  expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/tokens')).toBe(403)
+})
+
+it("a session ends on sign-out or with its token, and reusing it doesn't block the address", async () => {
+  const [one, other] = [
+    await signIn(fixture.coordinator, fixture.admin),
+    await signIn(fixture.coordinator, fixture.admin),
+  ]
+  await callApi(fixture.coordinator, 'DELETE /api/v1/session', one)
+  for (let time = 0; time < 25; time += 1) expect(await statusOf(one)).toBe(401)
+  expect(await statusOf(other)).toBe(200)
+  expect(await statusOf({ token: fixture.admin }, 'DELETE /api/v1/access/own')).toBe(200)
+  expect(await statusOf(other)).toBe(401)
+})
+
+it('limits an address to five sign-in attempts per minute', async () => {
+  const coordinator = await startTestCoordinator({ limits: API_LIMITS })
+  onTestFinished(coordinator.remove)
+  const all = []
+  for (let time = 0; time < 6; time += 1)
+    all.push((await callApi(coordinator, 'POST /api/v1/session', { body: { link: 'x' } })).status)
+  expect(all).toEqual([410, 410, 410, 410, 410, 429])
+})

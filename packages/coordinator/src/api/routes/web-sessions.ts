@@ -1,0 +1,117 @@
+import { randomBytes, X509Certificate } from 'node:crypto'
+import { DroverError, type Session } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { Principal } from '../../store/api-tokens.ts'
+import {
+  deleteSession,
+  insertSession,
+  recordSessionActivity,
+  type WebSessionRow,
+} from '../../store/web-sessions.ts'
+import {
+  SESSION_COOKIE,
+  sessionSecretDigest,
+  idleExpiryOf,
+  principalOfSession,
+} from '../middleware/web-session.ts'
+import type { Handlers } from '../types.ts'
+
+const LINK_LIFETIME_MS = 60_000
+const MAX_SESSION_MS = 12 * 3_600_000
+const COOKIE_FLAGS = 'Path=/; Secure; HttpOnly; SameSite=Strict'
+
+type Link = Pick<WebSessionRow, 'token_id' | 'wall' | 'ends_at'> & { readonly until: number }
+
+/** Unused sign-in links, keyed by their digest. */
+const linksOf = memoizeByIdentity((_context: Context) => new Map<string, Link>())
+
+const newSecret = (): string => randomBytes(32).toString('base64url')
+
+const requireSession = ({ session }: Principal): WebSessionRow => {
+  if (session === undefined) throw new DroverError('resource.unknown', 'only the web page has a session')
+  return session
+}
+
+const toSessionResponse = ({ name, role, cluster }: Principal, session: WebSessionRow): Session => ({
+  who: name,
+  role,
+  cluster,
+  wall: session.wall === 1,
+  since: session.since,
+  idleAt: idleExpiryOf(session),
+  endsAt: session.ends_at,
+})
+
+/**
+ * Handlers for web sessions: create a single-use sign-in link, exchange it for a session, and read or end the
+ * session.
+ */
+export const webSessionHandlers: Handlers<'session'> = {
+  'session.link': async (context, { body: { wall }, principal: { token } }) => {
+    if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
+    const [links, secret, now, wallNow] = [
+      linksOf(context),
+      `drvs1_${newSecret()}`,
+      context.now(),
+      context.wallTime(),
+    ]
+    for (const [digest, { until }] of links) if (until <= now) links.delete(digest)
+    const ends_at = Math.min(token.expires_at, wall ? Infinity : wallNow + MAX_SESSION_MS)
+    links.set(sessionSecretDigest(secret), {
+      token_id: token.id,
+      wall: wall ? 1 : 0,
+      ends_at,
+      until: now + LINK_LIFETIME_MS,
+    })
+    return {
+      url: `${context.settings.advertise[0] ?? ''}/sign-in#${secret}`,
+      expiresAt: wallNow + LINK_LIFETIME_MS,
+      fingerprint: new X509Certificate(context.keys.tlsCertificate).fingerprint256,
+    }
+  },
+
+  'session.begin': async (context, request, reply) => {
+    const [links, digest, now] = [
+      linksOf(context),
+      sessionSecretDigest(request.body.link),
+      context.wallTime(),
+    ]
+    const { until = 0, token_id = '', wall = 0, ends_at = 0 } = links.get(digest) ?? {}
+    links.delete(digest)
+    const [cookie, key] = [newSecret(), newSecret()]
+    const session = {
+      cookie: sessionSecretDigest(cookie),
+      key: sessionSecretDigest(key),
+      token_id,
+      wall,
+      ends_at,
+      since: now,
+      input_at: now,
+    }
+    const principal = until > context.now() ? await principalOfSession(context, session) : null
+    if (principal === null)
+      throw new DroverError('session.link', 'this link has already been used, or is more than a minute old')
+    request.principal = principal
+    await insertSession(context.db, session)
+    reply.header(
+      'set-cookie',
+      `${SESSION_COOKIE}=${cookie}; Max-Age=${String(Math.ceil((ends_at - now) / 1000))}; ${COOKIE_FLAGS}`,
+    )
+    return { session: toSessionResponse(principal, session), key }
+  },
+
+  'session.read': async (_context, { principal }) => toSessionResponse(principal, requireSession(principal)),
+
+  'session.input': async ({ db, wallTime }, { principal }) => {
+    const session = { ...requireSession(principal), input_at: wallTime() }
+    await recordSessionActivity(db, session.cookie, session.input_at)
+    return toSessionResponse(principal, session)
+  },
+
+  'session.end': async ({ db, wallTime }, { principal }, reply) => {
+    await deleteSession(db, requireSession(principal).cookie)
+    reply.header('set-cookie', `${SESSION_COOKIE}=; Max-Age=0; ${COOKIE_FLAGS}`)
+    return toSessionResponse(principal, { ...requireSession(principal), ends_at: wallTime() })
+  },
+}

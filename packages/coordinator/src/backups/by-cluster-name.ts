@@ -1,0 +1,25 @@
+import type { FleetState } from '../state/fleet-state.ts'
+import type { BackupRef, BackupStore } from './backup-store.ts'
+
+/**
+ * Wraps a backup store so that a snapshot without a UID belongs to the cluster that has, or last had, its
+ * cluster name.
+ */
+export const withDefaultClusterUid = (
+  store: BackupStore,
+  { backupOwners: copyOwners }: Pick<FleetState, 'backupOwners'>,
+): BackupStore => {
+  const withUid = (backup: BackupRef): BackupRef => ({
+    ...backup,
+    uid: backup.uid ?? copyOwners.get(backup.cluster),
+  })
+  return {
+    ...store,
+    uploadedBytes: (backup) => store.uploadedBytes(withUid(backup)),
+    append: (backup, from, body) => store.append(withUid(backup), from, body),
+    read: (backup, stage) => store.read(withUid(backup), stage),
+    keep: (backup) => store.keep(withUid(backup)),
+    remove: (backup, stage) => store.remove(withUid(backup), stage),
+    locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? copyOwners.get(cluster)),
+  }
+}

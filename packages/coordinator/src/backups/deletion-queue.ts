@@ -1,0 +1,47 @@
+import { commit } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import type { Changes } from '../store/changes.ts'
+import { backupKey } from '../store/backups.ts'
+import { readSetting } from '../store/settings.ts'
+import { removeBackup } from './remove-backup.ts'
+
+/** The name of the task that runs {@link deleteQueuedBackups}. */
+export const DELETE_BACKUPS_TASK = 'delete-backups'
+const QUEUE_SETTING_KEY = 'copies-to-delete'
+
+/** The checksum keeps a later snapshot of the same name from being deleted. */
+type Queued = { readonly key: string; readonly sha256: string }
+
+const readQueue = async ({ db }: Context): Promise<readonly Queued[]> =>
+  (await readSetting<readonly Queued[]>(db, QUEUE_SETTING_KEY)) ?? []
+
+/**
+ * Returns the change that queues the backups of deleted snapshots for removal. Once committed, it survives a
+ * crash.
+ */
+export const queueBackupDeletions = async (
+  context: Context,
+  cluster: string,
+  names: readonly string[],
+): Promise<Changes> => {
+  const added = names.flatMap((name): readonly Queued[] => {
+    const key = backupKey(cluster, name)
+    const backup = context.state.backups.get(key)
+    return backup === undefined ? [] : [{ key, sha256: backup.snapshot.sha256 }]
+  })
+  if (added.length === 0) return {}
+  return { settings: [{ key: QUEUE_SETTING_KEY, value: [...(await readQueue(context)), ...added] }] }
+}
+
+/** Removes the queued backups. An entry leaves the queue only after its file is gone. */
+export const deleteQueuedBackups = async (context: Context): Promise<void> => {
+  for (const { key, sha256 } of await readQueue(context)) {
+    const backup = context.state.backups.get(key)
+    if (backup?.snapshot.sha256 === sha256)
+      await removeBackup(context, backup, { why: 'the snapshot has been deleted' })
+    await context.withLock(async () => {
+      const value = (await readQueue(context)).filter((one) => one.key !== key || one.sha256 !== sha256)
+      await commit(context, { settings: [{ key: QUEUE_SETTING_KEY, value }] })
+    })
+  }
+}

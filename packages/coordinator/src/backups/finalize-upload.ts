@@ -1,0 +1,43 @@
+import { DroverError, type HostId, createMessage, type Snapshot } from '@drover/protocol'
+import { commitHostReport } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { backupDecryptionKeys } from './backup-keys.ts'
+import { verifyBackupContent } from './decrypt-backup.ts'
+import { snapshotProvenanceOf } from './provenance.ts'
+
+/**
+ * Verifies a fully received upload and stores it as a backup. A damaged upload is removed. After any other
+ * error it stays, so that the next attempt doesn't send it all again.
+ */
+export const finalizeBackupUpload = async (
+  context: Context,
+  snapshot: Snapshot,
+  from: HostId,
+): Promise<void> => {
+  const { backups: copies } = context
+  try {
+    await verifyBackupContent(
+      await copies.read(snapshot, 'begun'),
+      await backupDecryptionKeys(context, snapshot),
+      snapshot,
+    )
+  } catch (error) {
+    if (error instanceof DroverError && error.code === 'copy.damaged') await copies.remove(snapshot, 'begun')
+    throw error
+  }
+  await context.uploads.withBackupLock(snapshot, async () => {
+    await copies.keep(snapshot)
+    await context.withLock(async () => {
+      const now = context.now()
+      const { cluster, name, bytes } = snapshot
+      // The file is the source of truth, so the backup counts even if the disk has no room for its row.
+      await commitHostReport(context, {
+        backups: [
+          { snapshot, since: now, from, word: await snapshotProvenanceOf(context, snapshot), checkedAt: now },
+        ],
+        events: [{ at: now, cluster, said: createMessage('snapshot.copied', { cluster, name, bytes }) }],
+      })
+      context.wake(cluster)
+    })
+  })
+}

@@ -1,0 +1,30 @@
+import { createMessage } from '@drover/protocol'
+import { commitHostReport } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import type { EarlierClusterBackup } from '../store/backups.ts'
+
+/**
+ * Deletes a backup of an earlier cluster with the same name. The event has no cluster, because it isn't part
+ * of the current cluster's history.
+ */
+export const removeEarlierClusterBackup = (
+  context: Context,
+  backup: EarlierClusterBackup,
+  by: string,
+): Promise<void> =>
+  context.uploads.withBackupLock(backup.snapshot, async () => {
+    const { snapshot, uid } = backup
+    await context.backups.remove({ ...snapshot, uid }, 'whole')
+    const why = `${by} deleted this backup of an earlier cluster of that name`
+    const message = createMessage('snapshot.copy-dropped', {
+      cluster: snapshot.cluster,
+      name: snapshot.name,
+      why,
+    })
+    await context.withLock(() =>
+      commitHostReport(context, {
+        deletedEarlierCopies: [backup],
+        events: [{ at: context.now(), said: message }],
+      }),
+    )
+  })

@@ -1,0 +1,76 @@
+import type { Event, ProxySettings, Time } from '@drover/protocol'
+import type { Dial } from '@drover/protocol/node'
+import type { Assets } from '../system/assets.ts'
+import type { Hub } from '../hub/hub.ts'
+import type { DataDir, Keys, Settings } from '../system/data-dir.ts'
+import type { PendingQueries } from '../sessions/pending-queries.ts'
+import type { Log } from '../system/log.ts'
+import type { ReleaseChannels } from '../releases/release-channels.ts'
+import type { ReleaseChecksums } from '../releases/release-checksums.ts'
+import type { SpecThread } from '../specs/spec-thread.ts'
+import type { BackupStore } from '../backups/backup-store.ts'
+import type { BackupUploads } from '../backups/uploads.ts'
+import type { CoordinatorAddress } from '../core/planner/resolve/resolve-input.ts'
+import type { Revocations } from './revocations.ts'
+import type { Db } from '../store/db.ts'
+import type { NewEvent } from '../store/events.ts'
+import type { Lock } from '../system/lock.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+
+/** The dependencies shared by all parts of a running coordinator. Built once at startup. */
+export type Context = {
+  readonly db: Db
+  readonly state: FleetState
+  readonly removals: Revocations
+  readonly keys: Keys
+  readonly dataDir: DataDir
+  readonly settings: Settings
+  readonly epoch: number
+  readonly startedAt: Time
+  /** HTTP proxies for requests to the Internet. */
+  readonly proxies: ProxySettings | undefined
+  readonly questions: PendingQueries
+  /** Storage for etcd snapshot backups. */
+  readonly backups: BackupStore
+  readonly uploads: BackupUploads
+  /** Returns the free bytes on the file system that contains the path. */
+  readonly freeBytes: (path: string) => Promise<number>
+  readonly version: string
+  readonly assets: Assets
+  /** Checksum lists of k3s releases, from upstream or the configured mirror. */
+  readonly releases: ReleaseChecksums
+  /** Resolves a channel such as `stable` or `v1.36` to its current k3s release. */
+  readonly channels: ReleaseChannels
+  readonly specThread: SpecThread
+  readonly log: Log
+  /**
+   * The coordinator's addresses and port, used to keep firewall rules from blocking it and to let it act as a
+   * prober.
+   */
+  readonly location: CoordinatorAddress
+  readonly dial: Dial
+  /** Maximum time that a plan request waits for hosts to respond or become idle. */
+  readonly hostWaitTimeoutMs: number
+  /**
+   * Monotonic Unix time in milliseconds, anchored to the wall clock at startup. Use it for all ages and
+   * timeouts.
+   */
+  readonly now: () => Time
+  /** The system clock in Unix milliseconds. Use it for absolute expiry times. */
+  readonly wallTime: () => Time
+  /** The hub that holds the host sessions. It is set once, when the server starts. */
+  readonly hub: () => Hub
+  /**
+   * The global lock. Every state change reads, decides, commits and patches under it before the next one
+   * begins.
+   */
+  readonly withLock: Lock
+  /** Schedules a reconcile round for a cluster that changed, or for all clusters if null. */
+  readonly wake: (cluster: string | null) => void
+  /** Commits a single event with no other change. */
+  readonly emitEvent: (event: NewEvent) => Promise<void>
+  /** Passes an already stored event to the subscribers. `commit` calls this. */
+  readonly publishEvent: (event: Event) => void
+  /** Calls back for each new event until the returned function is called. */
+  readonly listen: (listener: (event: Event) => void) => () => void
+}

@@ -1,0 +1,247 @@
+import { type HostId, HostIdSchema, type SnapshotFact, STEPS } from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import {
+  type BackupSelectionInput,
+  type HostSnapshot,
+  type CachedBackup,
+  isBackupRetryDue,
+  snapshotsToBackUp,
+  backupsToPrune,
+} from './choose-backups.ts'
+
+const [HOST, OTHER, THIRD] = ['a', 'b', 'c'].map((letter) =>
+  HostIdSchema.parse(`h-${letter.repeat(16)}`),
+) as [HostId, HostId, HostId]
+const NOW = 1000
+const buildSnapshot = (name: string, at: number, more: Partial<SnapshotFact> = {}): SnapshotFact => ({
+  ...STEPS['snapshot.copy'].example.snapshot,
+  name,
+  at,
+  sha256: `${at.toString(16)}`.padStart(64, '0'),
+  opens: true,
+  ...more,
+})
+const onHost = (...all: readonly SnapshotFact[]): readonly HostSnapshot[] =>
+  all.map((snapshot) => ({ host: HOST, snapshot }))
+const isManual = (name: string): boolean => name.startsWith('manual-')
+/** Builds backups that one host uploaded and that no other host reported. */
+const backupsFrom = (from: HostId | null, ...all: readonly SnapshotFact[]): readonly CachedBackup[] =>
+  all.map(({ opens: _opens, ...snapshot }) => ({
+    snapshot,
+    since: NOW,
+    from,
+    word: isManual(snapshot.name) ? 'asked' : 'alone',
+  }))
+type Overrides = Partial<Omit<BackupSelectionInput, 'backups'>> & {
+  readonly backups?: readonly SnapshotFact[]
+}
+const input = ({ backups: copies = [], ...overrides }: Overrides): BackupSelectionInput => ({
+  cluster: 'home',
+  now: NOW,
+  keep: 2,
+  held: [],
+  backups: backupsFrom(HOST, ...copies),
+  asked: new Set((overrides.held ?? []).map(({ snapshot }) => snapshot.name).filter(isManual)),
+  failed: () => 0,
+  clockOf: () => NOW,
+  ...overrides,
+})
+const missing = (overrides: Overrides): string[] =>
+  snapshotsToBackUp(input(overrides)).map(({ snapshot }) => snapshot.name)
+const prunable = (overrides: Overrides): string[] =>
+  backupsToPrune(input(overrides)).map(({ snapshot }) => snapshot.name)
+
+const A = buildSnapshot('snapshot-1', 1)
+const B = buildSnapshot('snapshot-2', 2)
+const C = buildSnapshot('snapshot-3', 3)
+const MANUAL = buildSnapshot('manual-a', 0)
+
+describe('snapshotsToBackUp', () => {
+  it('returns the newest snapshots within retention and all requested ones, newest first', () => {
+    expect(missing({ held: onHost(A, B, C, MANUAL) })).toEqual(['snapshot-3', 'snapshot-2', 'manual-a'])
+  })
+
+  it('skips snapshots that are already backed up', () => {
+    expect(missing({ held: onHost(A, B, C, MANUAL), backups: [C, MANUAL] })).toEqual(['snapshot-2'])
+    expect(missing({ held: onHost(B, C), backups: [B, C] })).toEqual([])
+  })
+
+  it('skips snapshots whose backups would be pruned immediately', () => {
+    expect(missing({ held: onHost(A), backups: [B, C] })).toEqual([])
+  })
+
+  it.each<[string, Partial<SnapshotFact>]>([
+    ['degraded', { grade: 'degraded' }],
+    ['under another token', { opens: false }],
+    ['of another cluster', { cluster: 'other' as SnapshotFact['cluster'] }],
+  ])('skips snapshots that are %s', (_what, more) => {
+    expect(missing({ held: onHost(buildSnapshot('snapshot-9', 9, more)) })).toEqual([])
+  })
+
+  it('replaces a backup with a newer snapshot of the same name, but not with an older one', () => {
+    const again = buildSnapshot('restored-2', 5, { sha256: 'b'.repeat(64) })
+    const before = buildSnapshot('restored-2', 4)
+    expect(missing({ held: onHost(again), backups: [before] })).toEqual(['restored-2'])
+    expect(missing({ held: onHost(before), backups: [again] })).toEqual([])
+  })
+})
+
+describe('backups of an etcd cluster', () => {
+  const taken = (at: number, sha256: string, more: Partial<SnapshotFact> = {}): SnapshotFact =>
+    buildSnapshot('snapshot-4', at, { datastore: 'etcd', sha256: sha256.repeat(64), ...more })
+  const [ONE, TWO, THREE] = [taken(4, 'a'), taken(5, 'b'), taken(6, 'c')]
+
+  it('backs up only one of the snapshots that the servers took for the same time', () => {
+    expect(
+      snapshotsToBackUp(input({ held: onHost(ONE, TWO, THREE) })).map(({ snapshot }) => snapshot.sha256),
+    ).toEqual([THREE.sha256])
+    for (const copy of [ONE, TWO, THREE])
+      expect(missing({ held: onHost(ONE, TWO, THREE), backups: [copy] })).toEqual([])
+    expect(prunable({ held: onHost(TWO), backups: [ONE] })).toEqual([])
+  })
+
+  it('backs up the same name again for another incarnation or token', () => {
+    expect(missing({ held: onHost(taken(7, 'd', { incarnation: 2 })), backups: [ONE] })).toEqual([
+      'snapshot-4',
+    ])
+    expect(missing({ held: onHost(taken(7, 'd', { token: 'ffffffffffff' })), backups: [ONE] })).toEqual([
+      'snapshot-4',
+    ])
+  })
+
+  it("uses one server's good snapshot when another server's is degraded", () => {
+    const bad = taken(9, 'e', { grade: 'degraded' })
+    expect(
+      snapshotsToBackUp(input({ held: onHost(bad, ONE) })).map(({ snapshot }) => snapshot.sha256),
+    ).toEqual([ONE.sha256])
+  })
+})
+
+describe('backupsToPrune', () => {
+  it('prunes backups superseded by newer backups, but not by snapshots still to be backed up', () => {
+    expect(prunable({ backups: [A, B, C] })).toEqual(['snapshot-1'])
+    expect(prunable({ held: onHost(C, buildSnapshot('snapshot-4', 4)), backups: [A, B] })).toEqual([])
+    expect(prunable({ backups: [A, B] })).toEqual([])
+  })
+
+  it('never prunes a requested backup, or prunes because of a degraded snapshot', () => {
+    expect(prunable({ backups: [MANUAL, A, B] })).toEqual([])
+    expect(
+      prunable({ held: onHost(buildSnapshot('snapshot-9', 9, { grade: 'degraded' })), backups: [A, B] }),
+    ).toEqual([])
+  })
+})
+
+describe('damaged backups', () => {
+  const damaged = (...all: readonly SnapshotFact[]): readonly CachedBackup[] =>
+    backupsFrom(HOST, ...all).map((copy) => ({ ...copy, damage: 'truncated' }))
+
+  it('backs the snapshot up again when a server still has it', () => {
+    const copies = [...backupsFrom(HOST, A), ...damaged(B)]
+    expect(snapshotsToBackUp({ ...input({ held: onHost(A, B) }), backups: copies })).toEqual(onHost(B))
+  })
+
+  it('never lets a damaged backup supersede an intact one, and prunes it like any other', () => {
+    expect(backupsToPrune({ ...input({}), backups: [...backupsFrom(HOST, A), ...damaged(B, C)] })).toEqual([])
+    expect(backupsToPrune({ ...input({}), backups: [...damaged(A), ...backupsFrom(HOST, B, C)] })).toEqual(
+      damaged(A),
+    )
+  })
+})
+
+describe('snapshots that are dated in the future', () => {
+  const MONTH = 30 * 86_400_000
+  const FUTURE = [1, 2, 3].map((number) => buildSnapshot(`future-${String(number)}`, MONTH + number))
+  const names = (all: readonly CachedBackup[]): string[] => all.map(({ snapshot }) => snapshot.name)
+
+  it("backs up future-dated snapshots while the server's clock is ahead, but not after it is corrected", () => {
+    const overrides = { held: onHost(...FUTURE), backups: [A] }
+    expect(missing({ ...overrides, clockOf: () => MONTH + 3 })).toEqual(['future-3', 'future-2'])
+    expect(missing(overrides)).toEqual([])
+  })
+
+  it('backs up future-dated snapshots when there is no other backup', () => {
+    expect(missing({ held: onHost(...FUTURE) })).toEqual(['future-3', 'future-2'])
+  })
+
+  it('lets future-dated backups supersede only each other, even after their date has passed', () => {
+    for (const now of [NOW, 2 * MONTH])
+      expect(prunable({ backups: [A, B, ...FUTURE], now })).toEqual(['future-1'])
+    expect(missing({ held: onHost(C), backups: [A, ...FUTURE] })).toEqual(['snapshot-3'])
+  })
+
+  it('prunes a future-dated backup once enough backups have arrived after it', () => {
+    const later = backupsFrom(HOST, A, B).map((copy) => ({ ...copy, since: NOW + 1 }))
+    const copies = [...backupsFrom(HOST, ...FUTURE.slice(2)), ...later]
+    expect(names(backupsToPrune({ ...input({}), backups: copies }))).toEqual(['future-3'])
+  })
+})
+
+describe('a server that reports fake snapshots', () => {
+  const GOOD = [1, 2].map((at) => buildSnapshot(`snapshot-${String(at)}`, at))
+  const FAKES = [11, 12, 13].map((at) => buildSnapshot(`snapshot-${String(at)}`, at))
+  const held = FAKES.map((snapshot) => ({ host: OTHER, snapshot }))
+
+  it("doesn't prune another host's backups, or back up more fakes than retention keeps", () => {
+    const all = { ...input({ held }), backups: backupsFrom(HOST, ...GOOD) }
+    expect(snapshotsToBackUp(all).map(({ snapshot }) => snapshot.name)).toEqual([
+      'snapshot-13',
+      'snapshot-12',
+    ])
+    const after = { ...all, backups: [...all.backups, ...backupsFrom(OTHER, ...FAKES)] }
+    expect(backupsToPrune(after).map(({ snapshot }) => snapshot.name)).toEqual(['snapshot-11'])
+  })
+
+  it('still backs up the snapshots of a third host', () => {
+    const third = buildSnapshot('snapshot-5', 5)
+    const copies = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES)]
+    expect(
+      snapshotsToBackUp({ ...input({}), backups: copies, held: [{ host: THIRD, snapshot: third }] }),
+    ).toHaveLength(1)
+  })
+
+  it("doesn't let a fake replace a backup by name, or avoid retention by using a manual name", () => {
+    const again = { ...GOOD[0], at: 20, sha256: 'f'.repeat(64) } as SnapshotFact
+    const copies = backupsFrom(HOST, ...GOOD)
+    expect(
+      snapshotsToBackUp({ ...input({}), backups: copies, held: [{ host: OTHER, snapshot: again }] }),
+    ).toEqual([])
+    const manual = [21, 22, 23].map((at) => ({
+      host: OTHER,
+      snapshot: buildSnapshot(`manual-${String(at)}`, at),
+    }))
+    expect(snapshotsToBackUp({ ...input({ held: manual }), asked: new Set() })).toHaveLength(2)
+  })
+
+  it('prunes old backups after 30 days even if all newer ones come from one host', () => {
+    const copies = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES.slice(1))]
+    const after = (now: number): number => backupsToPrune({ ...input({ now }), backups: copies }).length
+    expect([after(NOW), after(NOW + 30 * 86_400_000)]).toEqual([0, 2])
+  })
+})
+
+it('rotates uploads among the servers, and skips a server whose upload failed', () => {
+  const one = { host: HOST, snapshot: buildSnapshot('snapshot-9', 9, { datastore: 'etcd' }) }
+  const two = { host: OTHER, snapshot: { ...one.snapshot, sha256: 'b'.repeat(64) } }
+  const from = (overrides: Partial<BackupSelectionInput>): readonly HostId[] =>
+    snapshotsToBackUp({ ...input({}), held: [one, two], ...overrides }).map(({ host }) => host)
+  expect(from({ backups: backupsFrom(HOST, A) })).toEqual([OTHER])
+  expect(from({ backups: backupsFrom(OTHER, A) })).toEqual([HOST])
+  expect(from({ backups: backupsFrom(HOST, A), failed: ({ host }) => Number(host === OTHER) })).toEqual([
+    HOST,
+  ])
+})
+
+it('retries a failed backup after 1, 5 and 15 minutes, then every hour', () => {
+  const from = (failed: number): number =>
+    [59_999, 60_000, 300_000, 900_000, 3_600_000].find((now) => isBackupRetryDue({ failed, at: 0 }, now)) ??
+    -1
+  expect([isBackupRetryDue(undefined, 0), from(1), from(2), from(3), from(4), from(50)]).toEqual([
+    true,
+    60_000,
+    300_000,
+    900_000,
+    3_600_000,
+    3_600_000,
+  ])
+})

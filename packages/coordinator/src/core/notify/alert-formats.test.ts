@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { ALERT_FORMATTERS, type AlertPayload } from './alert-formats.ts'
+
+const MESSAGE: AlertPayload = {
+  type: 'begun',
+  cause: 'c',
+  at: 0,
+  url: 'https://d/',
+  kind: 'failed',
+  mark: 'lost',
+  cluster: 'home',
+  sentence: 'ü <!channel>\r\nBcc: x',
+  lines: ['@everyone'],
+}
+
+it('prevents text from a host from mentioning users or injecting mail headers', () => {
+  expect(ALERT_FORMATTERS.slack(MESSAGE).body).toBe(
+    String.raw`{"text":"ü &lt;!channel&gt; Bcc: x\n@everyone\nhttps://d/"}`,
+  )
+  expect(JSON.parse(ALERT_FORMATTERS.discord(MESSAGE).body)).toMatchObject({
+    allowed_mentions: { parse: [] },
+  })
+  expect(ALERT_FORMATTERS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
+})
+
+it('uses high ntfy priority for a loss, and default priority when it is resolved', () => {
+  const over = ALERT_FORMATTERS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
+  expect([ALERT_FORMATTERS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
+    'high',
+    'default',
+    'Over: x\nhttps://d/',
+  ])
+})

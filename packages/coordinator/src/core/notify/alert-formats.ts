@@ -1,0 +1,66 @@
+import type { NotificationFormat } from '@drover/protocol'
+import type { Summary } from '@drover/protocol/summary'
+
+/**
+ * An alert sent to a notification channel. `cause` is the same in the alert that opens a problem and the one
+ * that resolves it.
+ */
+export type AlertPayload = {
+  readonly type: 'begun' | 'over' | 'test'
+  readonly cause: string
+  readonly at: number
+  readonly url: string
+} & Pick<Summary, 'kind' | 'mark' | 'cluster' | 'sentence' | 'lines'>
+
+/** An alert ready for delivery. For e-mail, the headers are mail headers. */
+export type FormattedAlert = { readonly headers: Readonly<Record<string, string>>; readonly body: string }
+
+/** Hosts can influence these texts, so line breaks are removed and the length is capped to fit chat services. */
+const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').slice(0, 500)
+
+const titleOf = ({ type, sentence }: AlertPayload): string =>
+  oneLine(type === 'over' ? `Over: ${sentence}` : sentence)
+
+const linesOf = ({ type, lines, url }: AlertPayload): readonly string[] => [
+  ...(type === 'over' ? [] : lines.slice(0, 2).map(oneLine)),
+  url,
+]
+
+const textOf = (message: AlertPayload): string => [titleOf(message), ...linesOf(message)].join('\n')
+
+const json = (body: object): FormattedAlert => ({
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(body),
+})
+
+const TEXT_HEADERS = { 'content-type': 'text/plain; charset=utf-8' } as const
+const toAscii = (text: string): string => text.replaceAll(/[^ -~]/g, '?')
+const SLACK_ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' }
+
+/** Formats an alert for each type of notification channel. None of them lets the text @-mention anyone. */
+export const ALERT_FORMATTERS: Readonly<
+  Record<NotificationFormat, (message: AlertPayload) => FormattedAlert>
+> = {
+  webhook: json,
+  slack: (message) =>
+    json({ text: textOf(message).replaceAll(/[&<>]/g, (sign) => SLACK_ESCAPES[sign] ?? '') }),
+  discord: (message) => json({ content: textOf(message), allowed_mentions: { parse: [] } }),
+  ntfy: (message) => ({
+    headers: {
+      ...TEXT_HEADERS,
+      title: `Drover${message.cluster === null ? '' : `: ${message.cluster}`}`,
+      priority: message.type === 'begun' && message.mark === 'lost' ? 'high' : 'default',
+      click: message.url,
+    },
+    body: textOf(message),
+  }),
+  email: (message) => ({
+    headers: {
+      ...TEXT_HEADERS,
+      'mime-version': '1.0',
+      subject: `[Drover] ${toAscii(titleOf(message)).slice(0, 200)}`,
+      'auto-submitted': 'auto-generated',
+    },
+    body: `${textOf(message)}\n`,
+  }),
+}

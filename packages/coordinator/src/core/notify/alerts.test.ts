@@ -1,0 +1,74 @@
+import type { Summary } from '@drover/protocol/summary'
+import { expect, it } from 'vitest'
+import { afterDeliveryAttempt, isAlertDue, type TrackedAlert, updateAlerts } from './alerts.ts'
+
+const cause = (kind: Summary['kind'], mark: Summary['mark'], ...about: readonly string[]): Summary => ({
+  kind,
+  mark,
+  about,
+  cluster: 'home',
+  sentence: `${kind} ${about.join()}`,
+  lines: [],
+  to: null,
+})
+const silent = (...about: readonly string[]): Summary => cause('silent', 'silent', ...about)
+
+type Scenario = {
+  readonly causes: (second: number) => readonly Summary[]
+  readonly failsUntil?: number
+  readonly quietUntil?: number
+}
+
+/** Simulates twenty minutes and returns the messages sent, each prefixed with its time in seconds. */
+const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Scenario): readonly string[] => {
+  const lines: string[] = []
+  let alerts: readonly TrackedAlert[] = []
+  for (let second = 0; second < 1_200; second += 5) {
+    const now = second * 1_000
+    alerts = updateAlerts(alerts, causes(second), { now, newId: () => '' }).flatMap((one) => {
+      if (!isAlertDue(one, now, second < quietUntil)) return [one]
+      lines.push(`${String(second)} ${one.isTold ? 'over' : 'begun'} ${one.cause.sentence}`)
+      return afterDeliveryAttempt(one, second >= failsUntil, now)
+    })
+  }
+  return lines
+}
+
+it.each<[string, Scenario, readonly string[]]>([
+  ['nothing of what passes', { causes: (at) => (at < 25 ? [silent('a')] : []) }, []],
+  [
+    'once of what flaps, and once of its end',
+    { causes: (at) => (at < 300 && at % 80 < 40 ? [silent('a')] : []) },
+    ['30 begun silent a', '340 over silent a'],
+  ],
+  [
+    'once while hosts come and go',
+    { causes: (at) => [at < 100 ? silent('a') : at < 200 ? silent('a', 'b') : silent('b')] },
+    ['30 begun silent a'],
+  ],
+  [
+    'of another host beside an old one',
+    { causes: (at) => [silent('a'), ...(at < 100 ? [] : [silent('b')])] },
+    ['30 begun silent a', '130 begun silent b'],
+  ],
+  [
+    'again where it gets worse',
+    { causes: (at) => [at < 100 ? silent('a') : cause('no-writes', 'lost', 'a', 'b')] },
+    ['30 begun silent a', '130 begun no-writes a,b'],
+  ],
+  [
+    'of a plan after a quarter of an hour',
+    { causes: () => [cause('plan', 'ask', 'f')] },
+    ['900 begun plan f'],
+  ],
+  [
+    'with growing pauses',
+    { causes: () => [silent('a')], failsUntil: 90 },
+    [30, 40, 60, 100].map((at) => `${String(at)} begun silent a`),
+  ],
+  [
+    'only of what is lost in quiet hours',
+    { causes: () => [silent('a'), cause('failed', 'lost', 'b')], quietUntil: 500 },
+    ['30 begun failed b', '500 begun silent a'],
+  ],
+])('sends alerts: %s', (_, scenario, lines) => expect(sent(scenario)).toEqual(lines))

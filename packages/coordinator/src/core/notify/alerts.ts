@@ -1,0 +1,113 @@
+import { type Summary, CONCERN_KINDS } from '@drover/protocol/summary'
+
+/** One problem, and the state of its delivery to a notification channel. */
+export type TrackedAlert = {
+  /** Shared by the opening and the resolving message. */
+  readonly id: string
+  readonly cause: Summary
+  readonly since: number
+  /** When the problem ended, or null while it lasts. */
+  readonly goneAt: number | null
+  readonly isTold: boolean
+  /** How many times delivery of the next message has failed. It is retried at `retryAt`. */
+  readonly tries: number
+  readonly retryAt: number
+}
+
+/**
+ * How long a problem must last, or be over, before a message is sent. A pending plan gets longer, because its
+ * author usually approves it soon.
+ */
+const DEBOUNCE_MS = { begun: 30_000, plan: 15 * 60_000, over: 60_000 } as const
+const RETRY_DELAY_MS = { first: 10_000, longest: 3_600_000 } as const
+
+const HOST_FAILURE_KINDS: readonly Summary['kind'][] = [
+  'no-writes',
+  'all-silent',
+  'no-spare',
+  'silent',
+  'failed',
+]
+const familyOf = ({ kind, cluster }: Summary): string =>
+  `${String(cluster)} ${HOST_FAILURE_KINDS.includes(kind) ? 'hosts' : kind}`
+
+const overlaps = (one: Summary, other: Summary): boolean =>
+  familyOf(one) === familyOf(other) && one.about.some((name) => other.about.includes(name))
+
+const isWorse = (now: Summary, previous: Summary): boolean =>
+  CONCERN_KINDS.indexOf(now.kind) < CONCERN_KINDS.indexOf(previous.kind)
+
+/** True if a summary describes a problem that needs the operator. */
+export const needsAlert = ({ mark }: Summary): boolean =>
+  mark === 'lost' || mark === 'silent' || mark === 'ask'
+
+/** A cluster whose hosts are all unreachable may be lost entirely, so it counts as urgent. */
+const isUrgent = ({ mark, kind }: Summary): boolean => mark === 'lost' || kind === 'all-silent'
+
+const createAlert = (cause: Summary, now: number, id: string): TrackedAlert => ({
+  id,
+  cause,
+  since: now,
+  goneAt: null,
+  isTold: false,
+  tries: 0,
+  retryAt: 0,
+})
+
+const refreshAlert = (
+  alert: TrackedAlert,
+  causes: readonly Summary[],
+  now: number,
+): readonly TrackedAlert[] => {
+  const cause = causes.find((one) => overlaps(one, alert.cause))
+  if (cause === undefined) return alert.isTold ? [{ ...alert, goneAt: alert.goneAt ?? now }] : []
+  if (!alert.isTold) return [{ ...alert, cause }]
+  const about = [...new Set([...alert.cause.about, ...cause.about])]
+  return [{ ...alert, cause: { ...alert.cause, about }, goneAt: null }]
+}
+
+/**
+ * Updates the tracked alerts from the current problems. A problem keeps its alert while it involves any of
+ * the same hosts, and gets a new one if it worsens. A problem that ends before its alert is sent is dropped.
+ */
+export const updateAlerts = (
+  before: readonly TrackedAlert[],
+  causes: readonly Summary[],
+  { now, newId }: { readonly now: number; readonly newId: () => string },
+): readonly TrackedAlert[] => {
+  const kept = before.flatMap((alert) => refreshAlert(alert, causes, now))
+  const isKnown = (cause: Summary): boolean =>
+    kept.some((alert) => overlaps(cause, alert.cause) && !isWorse(cause, alert.cause))
+  return [
+    ...kept,
+    ...causes.filter((cause) => !isKnown(cause)).map((cause) => createAlert(cause, now, newId())),
+  ]
+}
+
+/** True if an alert's next message should be sent now. During quiet hours, only urgent alerts are sent. */
+export const isAlertDue = (
+  { cause, since, goneAt, isTold, retryAt }: TrackedAlert,
+  now: number,
+  isQuiet: boolean,
+): boolean => {
+  if (now < retryAt || (isQuiet && !isUrgent(cause))) return false
+  if (isTold) return goneAt !== null && now - goneAt >= DEBOUNCE_MS.over
+  return now - since >= (cause.kind === 'plan' ? DEBOUNCE_MS.plan : DEBOUNCE_MS.begun)
+}
+
+/** Updates an alert after a delivery attempt. Returns no alert once its resolution has been delivered. */
+export const afterDeliveryAttempt = (
+  alert: TrackedAlert,
+  wasDelivered: boolean,
+  now: number,
+): readonly TrackedAlert[] => {
+  const { tries, isTold } = alert
+  if (wasDelivered) return isTold ? [] : [{ ...alert, isTold: true, tries: 0, retryAt: 0 }]
+  return [
+    {
+      ...alert,
+      tries: tries + 1,
+      retryAt: now + Math.min(RETRY_DELAY_MS.longest, RETRY_DELAY_MS.first * 2 ** tries),
+    },
+  ]
+}

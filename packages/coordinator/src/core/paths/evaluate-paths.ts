@@ -1,0 +1,128 @@
+import {
+  type ClusterSpec,
+  type Finding,
+  type NetworkPath,
+  formatMessage,
+  type Message,
+  createMessage,
+  formatNameList,
+} from '@drover/protocol'
+import { finding } from '../planner/preflight/finding.ts'
+import { podNetworkOf } from '../spec/pod-network.ts'
+import type { ProbeEndpoint } from './choose-paths.ts'
+
+/** A measured network path, with the hosts at both ends. */
+export type ProbedPath = {
+  readonly from: ProbeEndpoint
+  readonly to: ProbeEndpoint
+  readonly path: NetworkPath
+}
+
+/**
+ * A problem on one network path. The message's `others` argument is filled in once all affected source hosts
+ * are known.
+ */
+type PathProblem = { readonly level: Finding['level']; readonly said: Message }
+
+/** No host can join the cluster without these ports. */
+const JOIN_PORT_PURPOSES: ReadonlySet<string> = new Set([
+  formatMessage(createMessage('port.api')),
+  formatMessage(createMessage('port.etcd')),
+])
+
+const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
+  path.ports.flatMap(({ proto, port, state, for: what }) =>
+    state === 'closed' || state === 'silent'
+      ? [
+          {
+            level: JOIN_PORT_PURPOSES.has(what) && to.role === 'server' ? 'fatal' : 'asks',
+            said: createMessage(state === 'closed' ? 'finding.port-closed' : 'finding.port-silent', {
+              host: to.name,
+              port: `${String(port)}/${proto}`,
+              what,
+              others: '',
+            }),
+          },
+        ]
+      : [],
+  )
+
+/** A single lost datagram isn't reported. */
+const lossProblems = ({ to, path }: ProbedPath): readonly PathProblem[] => {
+  const { sent = 0, lost = 0 } = path.underlay ?? path.overlay ?? {}
+  const message = createMessage('finding.path-loss', {
+    host: to.name,
+    percent: Math.round((100 * lost) / sent),
+    others: '',
+  })
+  return lost > 1 && lost < sent ? [{ level: 'asks', said: message }] : []
+}
+
+const underlayProblems = (
+  spec: ClusterSpec,
+  { to, path: { underlay } }: ProbedPath,
+): readonly PathProblem[] => {
+  if (underlay === null || underlay.pathMtu === 0 || underlay.pathMtu >= underlay.mtu) return []
+  const { overhead } = podNetworkOf(spec)
+  const { mtu, pathMtu } = underlay
+  const args = { host: to.name, mtu, pathMtu, podMtu: mtu - overhead, overhead, others: '' }
+  return [{ level: 'asks', said: createMessage('finding.path-mtu', args) }]
+}
+
+const overlayProblems = (
+  spec: ClusterSpec,
+  { to, path: { overlay, pod } }: ProbedPath,
+): readonly PathProblem[] => {
+  if (overlay === null) return []
+  const { overhead, ports } = podNetworkOf(spec)
+  const [args, { mtu, pathMtu }] = [{ host: to.name, others: '' }, overlay]
+  if (pathMtu === 0) {
+    const port = ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`
+    return [{ level: 'fatal', said: createMessage('finding.overlay-cut', { ...args, port }) }]
+  }
+  const sizes = { podMtu: mtu, podPathMtu: pathMtu, pathMtu: pathMtu + overhead }
+  return [
+    ...(pathMtu < mtu ? [createMessage('finding.overlay-mtu', { ...args, ...sizes })] : []),
+    ...(pod === false ? [createMessage('finding.pod-unreached', args)] : []),
+  ].map((message) => ({ level: 'fatal', said: message }))
+}
+
+const isCut = ({ path }: ProbedPath): boolean => path.overlay?.pathMtu === 0
+
+/**
+ * A probe is a round trip, so a broken link fails in both directions. The failure is blamed on the host with
+ * more broken links.
+ */
+const orientTowardsCause = (all: readonly ProbedPath[]): ((one: ProbedPath) => ProbedPath) => {
+  const cuts = Map.groupBy(all.filter(isCut), ({ to }) => to.id)
+  const count = ({ id }: ProbeEndpoint): number => cuts.get(id)?.length ?? 0
+  return (one) =>
+    isCut(one) && count(one.from) > count(one.to) ? { ...one, from: one.to, to: one.from } : one
+}
+
+/**
+ * Turns probe results into findings. Each problem is reported once for the target host, and lists all source
+ * hosts that hit it.
+ */
+export const evaluatePaths = (spec: ClusterSpec, all: readonly ProbedPath[]): readonly Finding[] => {
+  const problemsByKey = new Map<
+    string,
+    { readonly fault: PathProblem; readonly to: ProbeEndpoint; readonly from: string[] }
+  >()
+  const record = ({ from, to }: ProbedPath, faults: readonly PathProblem[]): void => {
+    for (const fault of faults) {
+      const key = JSON.stringify(fault.said)
+      const known = problemsByKey.get(key) ?? { fault, to, from: [] }
+      known.from.push(from.name)
+      problemsByKey.set(key, known)
+    }
+  }
+  const orient = orientTowardsCause(all)
+  for (const one of all) {
+    record(one, [...portProblems(one), ...lossProblems(one), ...underlayProblems(spec, one)])
+    record(orient(one), overlayProblems(spec, orient(one)))
+  }
+  return [...problemsByKey.values()].map(({ fault: { level, said: message }, to, from }) =>
+    finding(level, { ...message, args: { ...message.args, others: formatNameList(from) } }, [to.id]),
+  )
+}

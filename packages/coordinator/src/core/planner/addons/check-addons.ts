@@ -1,0 +1,75 @@
+import { type Finding, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
+import { isInPool, type AddressPool, parseAddressPool } from '../../spec/address-pool.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { finding } from '../preflight/finding.ts'
+import { checkLonghorn } from './check-longhorn.ts'
+
+/** Returns the network of a member's node address, or null if the host hasn't reported it. */
+const networkOf = ({ settled: resolved }: PlannerInput, { id, measured }: Member): string | null => {
+  const ip = resolved.node[id]?.ip
+  const own = measured?.value.addresses.find((address) => address.ip === ip)
+  return own === undefined ? null : `${own.ip}/${String(own.prefix)}`
+}
+
+const isWithin = (pool: AddressPool, network: string): boolean => {
+  const cidr = parseCidr(network)
+  if (cidr === null || cidr.family !== pool.family) return false
+  const free = BigInt((cidr.family === 4 ? 32 : 128) - cidr.prefix)
+  return pool.first >> free === cidr.base >> free && pool.last >> free === cidr.base >> free
+}
+
+/** Returns the addresses already in use, each with its owner. */
+const addressesInUse = (
+  input: PlannerInput,
+  members: readonly Member[],
+): readonly (readonly [string, string])[] => [
+  ...members.flatMap(({ id, name }) => {
+    const ip = input.settled.node[id]?.ip
+    return ip === undefined ? [] : [[ip, name] as const]
+  }),
+  ...members.flatMap(({ measured }) => {
+    const gateway = /\bvia (\S+)/.exec(measured?.value.defaultEvidence ?? '')?.[1]
+    return gateway === undefined ? [] : [[gateway, 'the router'] as const]
+  }),
+  [input.spec.vip?.address ?? input.settled.apiEndpoint, 'the API endpoint'],
+]
+
+const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
+  const pool = parseAddressPool(text)
+  if (pool === null) return []
+  const members = remainingMembersOf(input)
+  const taken = addressesInUse(input, members).find(([ip]) => isInPool(pool, ip))
+  if (taken !== undefined)
+    return [
+      finding('fatal', createMessage('finding.pool-taken', { pool: text, ip: taken[0], whose: taken[1] })),
+    ]
+  const reported = members.flatMap((member) => {
+    const network = networkOf(input, member)
+    return network === null ? [] : [{ member, network }]
+  })
+  const outside = reported.filter(({ network }) => !isWithin(pool, network))
+  if (outside.length === 0) return []
+  const args = { pool: text, hosts: outside.map(({ member }) => member.name).join(', ') }
+  const on = outside.map(({ member }) => member.id)
+  return outside.length === reported.length
+    ? [
+        finding(
+          'fatal',
+          createMessage('finding.pool-outside', {
+            ...args,
+            networks: [...new Set(reported.map(({ network }) => network))].join(', '),
+          }),
+        ),
+      ]
+    : [finding('asks', createMessage('finding.pool-partly', args), on)]
+}
+
+/**
+ * Checks that load balancer pools are unused and inside the hosts' network, and that hosts meet Longhorn's
+ * requirements.
+ */
+export const checkAddonRequirements = (input: PlannerInput): readonly Finding[] =>
+  (input.spec.addons ?? []).flatMap(({ name, pool = [] }) => [
+    ...pool.flatMap((text) => checkPool(input, text)),
+    ...(name === 'longhorn' ? remainingMembersOf(input).flatMap(checkLonghorn) : []),
+  ])

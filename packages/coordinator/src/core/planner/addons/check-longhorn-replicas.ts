@@ -1,0 +1,42 @@
+import {
+  type Finding,
+  type HostId,
+  type HostTraits,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+import { formatVolumes } from '../cluster-state/local-volumes.ts'
+import { isDeclaredLost } from '../resolve/roles/candidate.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+
+type Groups = NonNullable<HostTraits['longhornVolumes']>
+
+/** All servers see the same volumes, so the newest report counts. */
+const reportedVolumes = ({ view, previous }: ResolveInput): Groups =>
+  (Object.keys(previous?.roles ?? {}) as HostId[])
+    .flatMap((id) => view.hosts[id]?.measured ?? [])
+    .filter(({ value }) => value.traits?.longhornVolumes !== undefined)
+    .toSorted((a, b) => b.seenAt - a.seenAt)[0]?.value.traits?.longhornVolumes ?? []
+
+/** Only a Node that is Ready and not cordoned is drained, and the drain is what evicts replicas. */
+const isDrained = (input: ResolveInput, id: HostId): boolean =>
+  !isDeclaredLost(input, id) && input.view.hosts[id]?.heard.node === 'ready'
+
+/** Reports the Longhorn volumes whose healthy replicas are all on leaving hosts. */
+export const checkLastLonghornReplicas = (
+  input: ResolveInput,
+  { leaving = [] }: ResolvedConfig,
+): readonly Finding[] => {
+  if (leaving.length === 0) return []
+  const ids = new Map(leaving.map((id) => [hostNameOf(input, id), id]))
+  return reportedVolumes(input).flatMap(({ nodes, ...volumes }) => {
+    const on = nodes.flatMap((node) => ids.get(node) ?? [])
+    if (on.length < nodes.length) return []
+    const code = on.some((id) => isDrained(input, id)) ? 'finding.longhorn-evicts' : 'finding.longhorn-loses'
+    return [
+      finding('asks', createMessage(code, { hosts: nodes.join(', '), volumes: formatVolumes(volumes) }), on),
+    ]
+  })
+}

@@ -1,0 +1,109 @@
+import {
+  EMPTY_MANIFEST,
+  type HostFacts,
+  type PlannerInput,
+  formatMessage,
+  textDigest,
+} from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { desiredManifests } from './index.ts'
+import { planRound } from '../plan-round.ts'
+
+type Files = HostFacts['manifests']
+
+const NAMES = ['one', 'two', 'three'] as const
+const hosts = NAMES.map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at + 1)}` }))
+const addons = ['a', 'b'].map((name) => ({
+  name,
+  manifest: `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} } }`,
+}))
+const spec = buildSpec({ datastore: 'etcd', servers: { names: [...NAMES], count: 3 }, addons })
+const input = convergedInput(buildPlannerInput({ hosts, spec }).input)
+const [A = '', B = ''] = desiredManifests(input).map(({ sha256 }) => sha256)
+const EMPTY = textDigest(EMPTY_MANIFEST)
+
+const file = (sha256: string, more: Partial<Files[string]> = {}): Files[string] => ({
+  sha256,
+  changed: false,
+  applied: true,
+  ready: true,
+  said: null,
+  ...more,
+})
+/** Builds an input in which the servers have these manifest files. */
+const having = (...files: readonly Files[]): PlannerInput =>
+  withFacts(
+    input,
+    Object.fromEntries(NAMES.map((name, at) => [hostIdOf(name), { manifests: files[at] ?? files[0] ?? {} }])),
+  )
+
+const stepsOf = (of: PlannerInput): readonly string[] => {
+  const { actions, waits } = planRound(of)
+  return [
+    ...actions.flatMap(({ kind, host, params, why }) =>
+      kind === 'manifests.set'
+        ? [`${of.view.hosts[host]?.name ?? ''}: ${JSON.stringify(params.files)} ${formatMessage(why)}`]
+        : [],
+    ),
+    ...waits.filter(({ key }) => !key.startsWith('offline')).map(({ reason }) => formatMessage(reason)),
+  ]
+}
+const sets = (host: string, name: string, sha256: string | null): string =>
+  expect.stringContaining(`${host}: [${JSON.stringify({ name, sha256 })}]`) as string
+
+it('writes add-ons to all servers one at a time', () => {
+  expect(stepsOf(having({}))).toEqual(NAMES.map((name) => sets(name, 'a', A)))
+  const late = file(A, { ready: false, said: 'default/a: ErrImageNeverPull' })
+  expect(stepsOf(having({ a: late }))).toEqual(["add-on a isn't ready yet: default/a: ErrImageNeverPull"])
+  // All servers see the same pods.
+  expect(stepsOf(having({ a: late }, { a: late }, { a: file(A) }))).toEqual(
+    NAMES.map((name) => sets(name, 'b', B)),
+  )
+  expect(stepsOf(having({ a: file(A), b: file(B) }))).toEqual([])
+})
+
+it('restores a missing or edited manifest, and reports the edit', () => {
+  const complete = { a: file(A), b: file(B) }
+  const changed = { a: file('c'.repeat(64), { changed: true }), b: file(B) }
+  expect(stepsOf(having(complete, changed, { b: file(B) }))).toEqual([
+    `two: [{"name":"a","sha256":"${A}"}] someone has changed the manifests of a on two`,
+    sets('three', 'a', A),
+  ])
+})
+
+it('empties an unwanted manifest, then removes it once its objects are gone', () => {
+  const wanted = { a: file(A), b: file(B) }
+  const old = {
+    ...wanted,
+    x: file('d'.repeat(64)),
+    'x-crds': file('e'.repeat(64)),
+    'x-pool': file('f'.repeat(64)),
+  }
+  expect(stepsOf(having(old))).toEqual(NAMES.map((name) => sets(name, 'x-pool', EMPTY)))
+  const { 'x-pool': _pool, ...rest } = old
+  expect(stepsOf(having(rest))).toEqual(NAMES.map((name) => sets(name, 'x', EMPTY)))
+  const going = { ...rest, x: file(EMPTY, { ready: false, said: null }) }
+  expect(stepsOf(having(going))).toEqual(['what add-on x has made is being deleted'])
+  expect(stepsOf(having({ ...rest, x: file(EMPTY) }))).toEqual(NAMES.map((name) => sets(name, 'x', null)))
+  const { x: _x, ...crds } = rest
+  expect(stepsOf(having(crds))).toEqual(NAMES.map((name) => sets(name, 'x-crds', EMPTY)))
+})
+
+it('waits while a server is starting, and writes to an offline server when it is back', () => {
+  const starting = withFacts(having({}), {
+    [hostIdOf('two')]: {
+      k3s: { role: 'server', state: 'starting', wasActive: true, current: true, incarnation: 1 },
+    },
+  })
+  expect(stepsOf(starting).filter((line) => line.includes('[{'))).toEqual([])
+  const away = withOffline(having({}), hostIdOf('three'))
+  expect(stepsOf(away).filter((line) => line.includes('[{'))).toEqual([
+    sets('one', 'a', A),
+    sets('two', 'a', A),
+  ])
+})

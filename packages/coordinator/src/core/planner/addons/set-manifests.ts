@@ -1,0 +1,149 @@
+import {
+  EMPTY_MANIFEST,
+  type HostFacts,
+  type PlannerInput,
+  type Rule,
+  type RuleResult,
+  type Message,
+  createMessage,
+  type StepParams,
+  textDigest,
+  type Wait,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { hasDesiredConfig, isRunningCurrentConfig } from '../host-setup/start-prerequisites.ts'
+import { type AddonManifest, desiredManifests } from './index.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { needsEtcdMigration } from '../cluster-state/datastore.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { waitManifest } from './wait-manifest.ts'
+import { manifestsWithPackagesReady } from '../host-setup/install-packages.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+
+type File = StepParams<'manifests.set'>['files'][number]
+type ManifestStatus = HostFacts['manifests'][string]
+
+const EMPTY_DIGEST = textDigest(EMPTY_MANIFEST)
+
+/** A manifest file that is due, and its status as reported by a server that already has it. */
+type DueFile = { readonly file: File; readonly status: ManifestStatus | undefined }
+
+/** All servers see the same objects, so one server's status for a file applies to every server that has it. */
+const statusOf = (servers: readonly Member[], name: string, sha256: string): ManifestStatus | undefined => {
+  const status = servers.flatMap(({ own: { manifests } }) => {
+    const one = manifests[name]
+    return one?.sha256 === sha256 ? [one] : []
+  })
+  return status.find(({ ready }) => ready) ?? status[0]
+}
+
+/** Manifests are applied in order, each once all earlier ones are ready. */
+const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
+  const all = wanted.map(({ name, sha256, chart }): DueFile => ({
+    file: { name, sha256, ...(chart === undefined ? {} : { chart }) },
+    status: statusOf(servers, name, sha256),
+  }))
+  const firstNotReady = all.findIndex(({ status }) => status?.ready !== true)
+  return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
+}
+
+/** True if one file depends on the other. The dependent file is removed first. */
+const dependsOn = (name: string, other: string): boolean =>
+  other === `${name}-crds` || (name.startsWith(`${other}-`) && name !== `${other}-crds`)
+
+/** k3s ignores a deleted manifest. So the file is emptied first, and removed once all its objects are gone. */
+const nextUnwanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
+  const names = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
+  const left = [...names].filter((name) => wanted.every((one) => one.name !== name)).toSorted()
+  return left
+    .filter((name) => !left.some((other) => dependsOn(other, name)))
+    .map((name) => {
+      const status = statusOf(servers, name, EMPTY_DIGEST)
+      return { file: { name, sha256: status?.ready === true ? null : EMPTY_DIGEST }, status }
+    })
+}
+
+/**
+ * Returns the files that differ on a server. A file that is being removed isn't created on a server that
+ * lacks it.
+ */
+const filesToWrite = ({ own: { manifests } }: Member, due: readonly DueFile[]): File[] =>
+  due.flatMap(({ file }) => {
+    const has = manifests[file.name]
+    const isGone = has === undefined && (file.sha256 === null || file.sha256 === EMPTY_DIGEST)
+    return isGone || has?.sha256 === file.sha256 ? [] : [file]
+  })
+
+type Why = (args: { readonly host: string; readonly names: string }) => Message
+
+const setFiles = (
+  input: PlannerInput,
+  server: Member,
+  of: { due: readonly DueFile[]; why: Why },
+): HostDecision => {
+  const files = filesToWrite(server, of.due)
+  if (files.length === 0) return null
+  const args = { host: server.name, names: files.map(({ name }) => name).join(', ') }
+  const isChanged = files.some(({ name }) => server.own.manifests[name]?.changed === true)
+  const why = isChanged ? createMessage('why.manifests.changed', args) : of.why(args)
+  return {
+    action: makeAction(['manifests.set', server.id], { cluster: input.spec.cluster, files }, why),
+  }
+}
+
+const whyWanted: Why = (args) => createMessage('why.manifests', args)
+const whyLeaving: Why = ({ names }) => createMessage('why.manifests.leaving', { names })
+
+/** Waits for the first file that isn't ready, which also blocks the files after it. */
+const awaitFirst = (servers: readonly Member[], due: readonly DueFile[]): readonly Wait[] => {
+  const firstNotReady = due.find(({ file, status }) => file.sha256 !== null && status?.ready === false)
+  if (firstNotReady === undefined) return []
+  const { file, status } = firstNotReady
+  const isLeaving = file.sha256 === EMPTY_DIGEST
+  return [waitManifest(servers, { name: file.name, said: status?.said ?? null, isLeaving })]
+}
+
+const isUp = (server: Member): boolean => isRunningCurrentConfig(server) && server.own.k3s?.state === 'active'
+
+const decide = (input: PlannerInput): RuleResult => {
+  const servers = remainingMembersOf(input, 'server')
+  const isReady = isApiUp(input) && !needsEtcdMigration(input)
+  if (!isReady || servers.some((server) => isReachable(input, server) && !isUp(server)))
+    return { kind: 'done' }
+  const wanted = desiredManifests(input)
+  const leaving = { due: nextUnwanted(servers, wanted), why: whyLeaving }
+  const installing = { due: nextWanted(servers, manifestsWithPackagesReady(input, wanted)), why: whyWanted }
+  const results = [leaving, installing].map((of) =>
+    perMember(input, servers, (server) => setFiles(input, server, of)),
+  )
+  const actions = results.flatMap((result) => (result.kind === 'act' ? result.actions : []))
+  const waits = results.flatMap((result) => (result.kind === 'done' ? [] : result.waits))
+  return actions.length + waits.length > 0
+    ? ruleResult(actions, waits)
+    : ruleResult([], awaitFirst(servers, [...leaving.due, ...installing.due]))
+}
+
+/**
+ * Writes the same add-on manifests to all servers, one add-on at a time. An add-on that isn't ready blocks
+ * only the later add-ons and the end of the run.
+ */
+export const setManifests: Rule = { independent: true, decide }
+
+/** Writes the manifests that must exist before k3s first starts. */
+export const setEarlyManifests: Rule = {
+  independent: true,
+  decide: (input) => {
+    const early = desiredManifests(input)
+      .filter(({ isEarly }) => isEarly)
+      .map(({ name, sha256 }): DueFile => ({ file: { name, sha256 }, status: undefined }))
+    const waiting =
+      early.length === 0
+        ? []
+        : remainingMembersOf(input, 'server').filter((server) => !isRunningCurrentConfig(server))
+    return perMember(input, waiting, (server) =>
+      hasDesiredConfig(input, server) ? setFiles(input, server, { due: early, why: whyWanted }) : null,
+    )
+  },
+}

@@ -1,0 +1,63 @@
+import { type Action, type ExistingK3s, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { compareSettings, type SettingsDiff } from '../../adoption/running-settings.ts'
+import { makeAction } from '../actions/action.ts'
+import { hostConfig } from '../host-setup/host-config.ts'
+import { existingK3sOn, membersToAdopt } from './adoption-state.ts'
+import { apiUrl } from '../cluster-state/api-url.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { waitAgreedCa } from '../waits/wait.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+
+/** Compares the k3s settings running on a host with those that the spec gives it. */
+export const settingsDiffOn = (
+  input: PlannerInput,
+  { id, measured }: Member,
+  existing: ExistingK3s,
+): SettingsDiff =>
+  compareSettings({
+    existing,
+    wanted: hostConfig(input, id),
+    defaultInterface: measured?.value.defaultInterface ?? null,
+    serverUrls: remainingMembersOf(input, 'server').map((server) =>
+      apiUrl(input.settled.node[server.id]?.ip ?? ''),
+    ),
+  })
+
+const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Action => {
+  const { incarnation, seed, etcd } = input.settled
+  const params = {
+    role: member.role,
+    claim: { cluster: input.spec.cluster, incarnation, seed },
+    config: hostConfig(input, member.id),
+    kept: settingsDiffOn(input, member, existing).kept,
+    running: existing.flags,
+    version: existing.version,
+    sha256: existing.sha256,
+    datastore: etcd === undefined ? ('sqlite' as const) : ('etcd' as const),
+    tells: member.id === seed,
+  }
+  return makeAction(['k3s.adopt', member.id], params, createMessage('why.adopt', { host: member.name }))
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const existing = existingK3sOn(member)
+  // If no k3s is running, the preflight reports that and nothing is sent.
+  return existing === undefined ? null : { action: adopt(input, member, existing) }
+}
+
+/**
+ * Adopts the running k3s: the first server, which reports the tokens, then all other hosts together. Nothing
+ * restarts. Other rules are suspended until every host is adopted, except that snapshots start once the
+ * servers are.
+ */
+export const adoptExisting: Rule = {
+  independent: false,
+  decide: (input) => {
+    const all = membersToAdopt(input)
+    const first = all.filter(({ id }) => id === input.settled.seed)
+    const caWait = first.length > 0 ? null : waitAgreedCa(input)
+    if (caWait !== null) return ruleResult([], [caWait])
+    return perMember(input, first.length > 0 ? first : all, (member) => decideHost(input, member))
+  },
+}

@@ -1,0 +1,26 @@
+import type { ExistingK3s, HostId, HostView, PlannerInput } from '@drover/protocol'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+
+/** True for a host whose k3s Drover is adopting or has adopted. */
+export const isAdopted = ({ settled: resolved }: Pick<PlannerInput, 'settled'>, id: HostId): boolean =>
+  resolved.adopts?.includes(id) === true
+
+/** Returns the members whose running k3s hasn't been adopted yet. */
+export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
+  input.settled.adopts === undefined
+    ? []
+    : remainingMembersOf(input).filter(({ id, own }) => isAdopted(input, id) && own.claim === null)
+
+/**
+ * True until the cluster's tokens reported by the first server are stored, which all other hosts need. That
+ * server's facts can show it as adopted earlier.
+ */
+export const isAwaitingAdoptedTokens = ({
+  open,
+  settled: { seed },
+}: Pick<PlannerInput, 'open' | 'settled'>): boolean =>
+  open.some(({ host, key, endedAt }) => host === seed && endedAt === null && key.startsWith('k3s.adopt@'))
+
+/** Returns the host's report of a running k3s that Drover doesn't manage. */
+export const existingK3sOn = ({ measured }: Pick<HostView, 'measured'>): ExistingK3s | undefined =>
+  measured?.value.existing

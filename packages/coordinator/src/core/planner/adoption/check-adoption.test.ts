@@ -1,0 +1,137 @@
+import { type ExistingK3s, remedyFor, type PlannerInput, formatMessage } from '@drover/protocol'
+import { existingAgent as agent, existingServer as server } from '@drover/test/kit/builders/existing-k3s.ts'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { checkAdoption } from './check-adoption.ts'
+
+const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+/**
+ * Builds an input that adopts two hosts with the given k3s installations. Null means that k3s isn't running
+ * there.
+ */
+const input = (one: ExistingK3s | null, two: ExistingK3s | null, adopts = [ONE, TWO]): PlannerInput => {
+  const hosts = [
+    buildHost({ name: 'one', measured: one === null ? {} : { existing: one } }),
+    buildHost({ name: 'two', ip: '10.0.0.12', measured: two === null ? {} : { existing: two } }),
+  ]
+  const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
+  const built = buildPlannerInput({ hosts, spec }).input
+  return { ...built, settled: { ...built.settled, adopts } }
+}
+const findingsOf = (of: PlannerInput): readonly string[] =>
+  checkAdoption(of).map((found) => `${found.level} ${formatMessage(found.said)}`)
+
+describe('checkAdoption', () => {
+  it('reports nothing when k3s runs as the spec says', () => {
+    expect(findingsOf(input(server, agent))).toEqual([])
+  })
+
+  it.each<[string, Partial<ExistingK3s>]>([
+    ['fatal k3s runs on one as agent, and the spec gives it another role', { role: 'agent' }],
+    ['fatal the Node of one is called other, and Drover needs both to have one name', { node: 'other' }],
+    [
+      'fatal one keeps the objects of its cluster in an external datastore; Drover manages SQLite and etcd',
+      { datastore: 'external' },
+    ],
+    ['fatal one runs k3s v1.35.1+k3s1, and the spec wants v1.36.2+k3s1', { version: 'v1.35.1+k3s1' }],
+    [
+      "fatal something else manages the k3s on one too: Rancher's system agent",
+      { managers: ["Rancher's system agent"] },
+    ],
+    [
+      "fatal these Nodes belong to the cluster, but their hosts aren't in the spec: three",
+      { nodes: ['one', 'three'] },
+    ],
+    [
+      "note settings in the config files of one aren't in force, and Drover won't take them over: tls-san",
+      { pending: ['tls-san'] },
+    ],
+    [
+      'note every user of one could read a token of cluster home, in /etc/systemd/system/k3s.service',
+      { exposed: ['/etc/systemd/system/k3s.service'] },
+    ],
+    [
+      "fatal k3s on one runs with values that Drover can't write to a config file: log",
+      { flags: { log: ['-'] } },
+    ],
+    [
+      'fatal on one, /etc/systemd/system/k3s.service.d/override.conf sets ExecStart for k3s, which overrides the spec',
+      { serviceOverrides: { ExecStart: '/etc/systemd/system/k3s.service.d/override.conf' } },
+    ],
+    [
+      "asks Drover's unit k3s on one doesn't have these settings of the present one: $GOGC, After",
+      { serviceLosses: ['$GOGC', 'After'] },
+    ],
+    [
+      'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
+      { secondIp: 'fd00::11' },
+    ],
+  ])('reports: %s', (wanted, overrides) => {
+    expect(findingsOf(input({ ...server, ...overrides }, agent))).toEqual([wanted])
+  })
+
+  it("rejects flags that Drover can't manage, unless they have their default value", () => {
+    const flags = { 'data-dir': ['/var/lib/rancher/k3s'], 'https-listen-port': ['6443'], rootless: ['false'] }
+    const fatal = (of: PlannerInput): readonly string[] =>
+      findingsOf(of).filter((line) => line.startsWith('fatal'))
+    expect(fatal(input({ ...server, flags }, agent))).toEqual([])
+    expect(fatal(input({ ...server, flags: { ...flags, 'data-dir': ['/srv'] } }, agent))).toEqual([
+      "fatal k3s on one runs with settings that Drover can't manage: data-dir",
+    ])
+  })
+
+  it.each(['vpn-auth', 'vpn-auth-file'])('refuses %s', (flag) => {
+    expect(findingsOf(input({ ...server, flags: { [flag]: ['x'] } }, agent))).toContain(
+      `fatal k3s on one runs with settings that Drover can't manage: ${flag}`,
+    )
+  })
+
+  it('refuses a dual-stack host whose second address is unknown', () => {
+    expect(findingsOf(input(server, { ...agent, dualStack: true }))).toEqual([
+      'fatal the cluster is dual-stack, but the Node of two shows only the address 10.0.0.12',
+    ])
+  })
+
+  it("warns that S3 uploads stop, and lists the snapshot settings that the spec doesn't keep", () => {
+    const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['48'], 'etcd-snapshot-dir': ['/srv'] }
+    const plan = input({ ...server, datastore: 'etcd', flags }, agent)
+    expect(findingsOf(plan)).toEqual([
+      "asks one stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
+      "asks Drover's snapshots replace those of k3s on one, and don't follow these settings: etcd-snapshot-dir=/srv, etcd-snapshot-retention=48",
+      "note Drover's snapshots replace those of k3s on one: schedule 0 */6 * * * (UTC), keep 8",
+    ])
+    expect(findingsOf({ ...plan, spec: { ...plan.spec, snapshots: false } }).at(-1)).toMatch(
+      /^asks .* schedule none/,
+    )
+  })
+
+  it('advises rotating both tokens when one is exposed', () => {
+    const advice = checkAdoption(input({ ...server, exposed: ['/etc/default/k3s'] }, agent)).map((found) =>
+      remedyFor(found.said),
+    )
+    expect(advice.join()).toMatch(/drover rotate server-token home, then drover rotate agent-token home$/)
+  })
+
+  it('rejects servers whose critical flags differ', () => {
+    const other: ExistingK3s = { ...server, node: 'two', ip: '10.0.0.12', flags: { disable: ['traefik'] } }
+    const flags = { disable: ['servicelb'], 'flannel-backend': ['host-gw'], v: ['2'] }
+    expect(findingsOf(input({ ...server, flags }, other))).toContain(
+      'fatal the servers run with different settings where all must have the same, so no other server could join: disable, flannel-backend',
+    )
+  })
+
+  it('rejects hosts from different clusters, and hosts without a running k3s', () => {
+    expect(findingsOf(input(server, { ...agent, ca: 'd'.repeat(64) }))).toEqual([
+      'fatal two belongs to another cluster than one',
+    ])
+    expect(findingsOf(input(server, null))).toEqual([
+      "fatal two doesn't report a running k3s that Drover could take over",
+    ])
+    expect(findingsOf(input(null, agent, [TWO]))).toEqual([
+      "fatal one doesn't report a running k3s that Drover could take over",
+    ])
+  })
+})

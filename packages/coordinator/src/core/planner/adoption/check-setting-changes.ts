@@ -1,0 +1,92 @@
+import {
+  type ExistingK3s,
+  type Finding,
+  type PlannerInput,
+  type Message,
+  createMessage,
+  k3sUnitOf,
+} from '@drover/protocol'
+import type { SettingChange } from '../../adoption/running-settings.ts'
+import { snapshotLosses } from '../../adoption/snapshot-settings.ts'
+import { settingsDiffOn } from './adopt-existing.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { finding } from '../preflight/finding.ts'
+import { overrideMessages } from '../host-setup/check-host-settings.ts'
+
+type Entry = readonly [level: Finding['level'], said: Message]
+
+const text = (values: readonly string[]): string => (values.length === 0 ? 'not set' : values.join(', '))
+
+/** Returns one entry that lists these names, or none if there are no names. */
+const entryIfAny = (names: readonly string[], entry: (list: string) => Entry): readonly Entry[] =>
+  names.length === 0 ? [] : [entry(names.join(', '))]
+
+const snapshotEntries = (
+  { spec: { snapshots } }: PlannerInput,
+  host: string,
+  existing: ExistingK3s,
+): readonly Entry[] => {
+  const losses = existing.datastore === 'etcd' ? snapshotLosses(existing.flags, snapshots) : null
+  if (losses === null) return []
+  const ours =
+    snapshots === false
+      ? { schedule: 'none', keep: 0 }
+      : { schedule: `${snapshots.schedule} (${snapshots.timeZone})`, keep: snapshots.keep }
+  return [
+    ...(losses.uploadsToS3 ? [['asks', createMessage('finding.adopt.s3', { host })] as const] : []),
+    ...entryIfAny(losses.flags, (options) => [
+      'asks',
+      createMessage('finding.adopt.snapshots-differ', { host, options }),
+    ]),
+    [snapshots === false ? 'asks' : 'note', createMessage('finding.adopt.snapshots', { host, ...ours })],
+  ]
+}
+
+const serviceEntries = (host: string, existing: ExistingK3s): readonly Entry[] => {
+  const { serviceOverrides, serviceLosses = [], pending = [], role } = existing
+  return [
+    ...overrideMessages(host, serviceOverrides).map((message) => ['fatal', message] as const),
+    ...entryIfAny(serviceLosses, (settings) => [
+      'asks',
+      createMessage('finding.adopt.service-losses', { host, settings, unit: k3sUnitOf(role) }),
+    ]),
+    ...entryIfAny(pending, (options) => ['note', createMessage('finding.adopt.pending', { host, options })]),
+  ]
+}
+
+const changeEntry = (host: string, { flag, from, to }: SettingChange): Entry => [
+  'note',
+  createMessage('finding.adopt.differs', { host, option: flag, from: text(from), to: text(to) }),
+]
+
+/** Reports every difference between how k3s runs on a host and how it would start after adoption. */
+export const checkSettingChanges = (
+  input: PlannerInput,
+  member: Member,
+  existing: ExistingK3s,
+): readonly Finding[] => {
+  const { id, name: host } = member
+  const { kept, listed, conflicts, unwritable, lacksSecondAddress } = settingsDiffOn(input, member, existing)
+  const entries: readonly Entry[] = [
+    ...entryIfAny(conflicts, (options) => [
+      'fatal',
+      createMessage('finding.adopt.changes', { host, options }),
+    ]),
+    ...entryIfAny(unwritable, (options) => [
+      'fatal',
+      createMessage('finding.adopt.unwritable', { host, options }),
+    ]),
+    ...entryIfAny(lacksSecondAddress ? [existing.ip] : [], (ip) => [
+      'fatal',
+      createMessage('finding.adopt.dual-stack', { host, ip }),
+    ]),
+    ...entryIfAny(Object.keys(kept).toSorted(), (options) => [
+      'note',
+      createMessage('finding.adopt.kept', { host, options }),
+    ]),
+    ...listed.map((change) => changeEntry(host, change)),
+    ...snapshotEntries(input, host, existing),
+    ...serviceEntries(host, existing),
+  ]
+  return entries.map(([level, message]) => finding(level, message, [id]))
+}

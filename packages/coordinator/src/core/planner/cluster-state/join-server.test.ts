@@ -1,0 +1,175 @@
+import {
+  type HostFacts,
+  type HostId,
+  type PlannerInput,
+  formatMessage,
+  renderK3sConfig,
+} from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedFacts, convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { buildRequest } from '@drover/test/kit/builders/request.ts'
+import { describe, expect, it } from 'vitest'
+import { joinUrl } from '../host-setup/host-config.ts'
+import { planRound } from '../plan-round.ts'
+
+const SERVERS = ['one', 'two', 'three']
+const [ONE, TWO, THREE, FOUR] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three'), hostIdOf('four')]
+const hosts = [...SERVERS, 'four'].map((name, index) =>
+  buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
+)
+const spec = buildSpec({ servers: { names: SERVERS }, agents: { names: ['four'] } })
+const bare = buildPlannerInput({ hosts, spec }).input
+const resolved = convergedInput(bare)
+const url = (last: number): string => `https://10.0.0.${String(last)}:6443`
+
+/** Builds the facts of a host on which k3s hasn't run yet, with a join URL in its config. */
+const prepared = (id: HostId, server: string): Partial<HostFacts> => ({
+  k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
+  etcd: 'none',
+  listed: 'none',
+  config: { text: renderK3sConfig({ server }), overridden: {} },
+  claim: convergedFacts(resolved, id).claim,
+})
+const does = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(({ kind, why }) => `${kind} ${formatMessage(why)}`)
+
+describe('joinUrl', () => {
+  it('points to the first server while no server votes, and is null for the first server', () => {
+    expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(bare, id))).toEqual([null, url(11), url(11), url(11)])
+  })
+
+  it('gives the first server a join URL once another server votes, without a restart', () => {
+    const alone = withFacts(resolved, { [ONE]: { config: { text: renderK3sConfig({}), overridden: {} } } })
+    expect(joinUrl(alone, ONE)).toBe(url(12))
+    const text = convergedFacts(resolved, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
+    const without = withFacts(resolved, { [ONE]: { config: { text, overridden: {} } } })
+    expect(does(without)).toEqual([
+      `k3s.config if one ever loses its data, it rejoins through ${url(12)} instead of starting a second cluster; nothing restarts`,
+    ])
+  })
+
+  it("keeps a joined host's URL even when that server is offline", () => {
+    const gone = withOffline(withOffline(resolved, ONE), TWO)
+    expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(gone, id))).toEqual([
+      url(12),
+      url(11),
+      url(11),
+      url(11),
+    ])
+    expect(planRound(withOffline(resolved, ONE))).toEqual({ actions: [], waits: [], findings: [] })
+  })
+
+  it("gives a host that hasn't joined a voting server, even if its config names another", () => {
+    const late = withFacts(withOffline(resolved, ONE), {
+      [THREE]: prepared(THREE, url(11)),
+      [FOUR]: { ...prepared(FOUR, url(11)), k3s: null },
+    })
+    expect([joinUrl(late, THREE), joinUrl(late, FOUR)]).toEqual([url(12), url(12)])
+    const back = withFacts(resolved, { [FOUR]: prepared(FOUR, url(13)) })
+    expect(joinUrl(back, FOUR)).toBe(url(13))
+  })
+
+  it('replaces the URL of a removed server without a restart', () => {
+    const { [ONE]: _one, ...roles } = resolved.settled.roles
+    const fewer = { ...resolved, settled: { ...resolved.settled, roles, seed: TWO } }
+    expect([joinUrl(fewer, TWO), joinUrl(fewer, THREE), joinUrl(fewer, FOUR)]).toEqual([
+      url(13),
+      url(12),
+      url(12),
+    ])
+    const claimed = withFacts(
+      fewer,
+      Object.fromEntries(
+        [TWO, THREE, FOUR].map((id) => [id, { claim: { ...convergedFacts(resolved, id).claim, seed: TWO } }]),
+      ) as Record<HostId, Partial<HostFacts>>,
+    )
+    expect(does(claimed)).toContain(
+      `k3s.config four now finds its cluster through ${url(12)}; nothing restarts`,
+    )
+  })
+
+  it('points to the only server on SQLite, which has no join URL itself', () => {
+    const sqlite = convergedInput(
+      buildPlannerInput({
+        hosts: hosts.slice(0, 2),
+        spec: buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } }),
+      }).input,
+    )
+    expect([joinUrl(sqlite, ONE), joinUrl(sqlite, TWO)]).toEqual([null, url(11)])
+  })
+})
+
+describe('with the first server offline', () => {
+  const gone = withOffline(resolved, ONE)
+  const ask = (input: PlannerInput, server?: HostId): PlannerInput => ({
+    ...input,
+    requests: [buildRequest('kubeconfig', server === undefined ? {} : { server })],
+  })
+  const reads = (input: PlannerInput): readonly unknown[] =>
+    planRound(input).actions.map(({ host, params }) => [
+      host,
+      (params as { readonly server?: unknown }).server,
+    ])
+
+  it('waits for nothing, even when its Node is NotReady', () => {
+    expect(planRound(withFacts(gone, { [ONE]: { node: 'notReady' } }))).toEqual({
+      actions: [],
+      waits: [],
+      findings: [],
+    })
+    expect(
+      planRound(withFacts(resolved, { [ONE]: { node: 'notReady' } })).waits.map(({ key }) => key),
+    ).toEqual([`node@${ONE}`])
+  })
+
+  it('reads a kubeconfig from another server, with the usual API endpoint', () => {
+    expect(reads(ask(resolved))).toEqual([[ONE, url(11)]])
+    expect(reads(ask(gone))).toEqual([[TWO, url(11)]])
+  })
+
+  it('reads from a requested server, and points the kubeconfig at it', () => {
+    expect(reads(ask(gone, THREE))).toEqual([[THREE, url(13)]])
+    expect([reads(ask(gone, ONE)), planRound(ask(gone, ONE)).waits.map(({ key }) => key)]).toEqual([
+      [],
+      [`offline@${ONE}`],
+    ])
+  })
+
+  it('configures a new agent, and waits for the API on another server', () => {
+    const late = withFacts(gone, {
+      [FOUR]: {
+        k3s: { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
+        node: 'absent',
+        config: { text: '', overridden: {} },
+      },
+    })
+    expect(does(late)).toEqual(["k3s.config the settings on four don't match the spec"])
+    const down = withFacts(late, {}, 'down')
+    expect(planRound(down).waits.map(({ key }) => key)).toContain(`api@${TWO}`)
+  })
+})
+
+describe('joining through the virtual IP', () => {
+  const withVip = (input: PlannerInput): PlannerInput => ({
+    ...input,
+    spec: { ...spec, vip: { address: '10.0.0.50', by: 'keepalived' } },
+  })
+
+  it('uses the virtual IP for new agents, but never for servers', () => {
+    expect([ONE, TWO, FOUR].map((id) => joinUrl(withVip(bare), id))).toEqual([null, url(11), url(50)])
+  })
+
+  it('keeps an agent on the virtual IP while the spec has one, and older agents on their server', () => {
+    const joined = withFacts(resolved, {
+      [FOUR]: { config: { text: renderK3sConfig({ server: url(50) }), overridden: {} } },
+    })
+    expect([withVip(joined), joined, withVip(resolved)].map((input) => joinUrl(input, FOUR))).toEqual([
+      url(50),
+      url(11),
+      url(11),
+    ])
+  })
+})

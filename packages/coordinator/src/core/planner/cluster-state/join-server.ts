@@ -1,0 +1,78 @@
+import { type HostId, type PlannerInput, serverUrlFromConfig } from '@drover/protocol'
+import { apiUrl } from './api-url.ts'
+import { isOnEtcd } from './datastore.ts'
+import { serversInJoinOrder } from './join-order.ts'
+import { isLeaving } from './members.ts'
+import { membershipOf } from './membership.ts'
+
+/** A remaining server that other hosts can join through. */
+type JoinCandidate = { readonly id: HostId; readonly url: string; readonly votes: boolean }
+
+/** Every host needs the candidates, so they are built once per input. The first server comes first. */
+const CANDIDATES_CACHE = new WeakMap<PlannerInput, readonly JoinCandidate[]>()
+
+const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
+  const { node, seed } = input.settled
+  const all = serversInJoinOrder(input).flatMap(({ id, membership }) =>
+    node[id] === undefined || isLeaving(input, id)
+      ? []
+      : [{ id, url: apiUrl(node[id].ip), votes: membership === 'voter' }],
+  )
+  return [...all.filter(({ id }) => id === seed), ...all.filter(({ id }) => id !== seed)]
+}
+
+const otherCandidates = (input: PlannerInput, id: HostId): readonly JoinCandidate[] => {
+  const all = CANDIDATES_CACHE.get(input) ?? readCandidates(input)
+  CANDIDATES_CACHE.set(input, all)
+  return all.filter((candidate) => candidate.id !== id)
+}
+
+/** True once k3s has been started on a host in this incarnation. Its join URL then stays the same. */
+const hasStarted = (input: PlannerInput, id: HostId): boolean => {
+  if (input.settled.roles[id] === 'server') return membershipOf(input, id) !== 'none'
+  const k3s = input.view.hosts[id]?.own.k3s ?? null
+  const isStarting = input.open.some((order) => order.host === id && order.key.startsWith('k3s.start@'))
+  return k3s !== null && k3s.incarnation === input.settled.incarnation && (k3s.wasActive || isStarting)
+}
+
+const configuredJoinUrl = ({ view }: PlannerInput, id: HostId): string | null =>
+  serverUrlFromConfig(view.hosts[id]?.own.config?.text ?? '')
+
+/**
+ * Returns the server that a host's config already names, if it is still in the cluster. Before k3s has run on
+ * the host, that server must also be voting.
+ */
+const currentJoinServer = (
+  input: PlannerInput,
+  id: HostId,
+  candidates: readonly JoinCandidate[],
+): JoinCandidate | undefined => {
+  const named = configuredJoinUrl(input, id)
+  const candidate = candidates.find(({ url }) => url === named)
+  return candidate !== undefined && (candidate.votes || hasStarted(input, id)) ? candidate : undefined
+}
+
+/**
+ * Returns the server that a host joins through, and rejoins through if it loses its data. A joined host keeps
+ * its server, and a new one uses the first server, or the next voter if that isn't voting. The first server
+ * gets null until another server votes.
+ */
+export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => {
+  const { seed } = input.settled
+  const candidates = otherCandidates(input, id)
+  if (id === seed && !isOnEtcd(input)) return null
+  const candidate = currentJoinServer(input, id, candidates) ?? candidates.find((one) => one.votes)
+  return candidate?.id ?? (id === seed ? null : seed)
+}
+
+/**
+ * Returns the virtual IP if an agent joins through it, which new agents do permanently. Null for older
+ * agents, and for servers, which must find each other without quorum.
+ */
+export const joinVipOf = (input: PlannerInput, id: HostId): string | null => {
+  const { vip } = input.spec
+  const own = input.view.hosts[id]?.own
+  if (vip === undefined || own === undefined || input.settled.roles[id] !== 'agent') return null
+  const isNew = own.k3s?.wasActive !== true && !hasStarted(input, id)
+  return isNew || configuredJoinUrl(input, id) === apiUrl(vip.address) ? vip.address : null
+}

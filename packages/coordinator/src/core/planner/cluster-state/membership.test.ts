@@ -1,0 +1,144 @@
+import type { HostFacts, OpenOrder, PlannerInput } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { type Membership, membershipOf } from './membership.ts'
+import { serverBeingChanged } from './server-being-changed.ts'
+
+const NOW = 1_000_000
+const NAMES = ['one', 'two', 'three']
+const TWO = hostIdOf('two')
+const converged = convergedInput(
+  buildPlannerInput({
+    now: NOW,
+    hosts: NAMES.map((name, index) => buildHost({ name, now: NOW, ip: `10.0.0.${String(11 + index)}` })),
+    spec: buildSpec({ servers: { names: NAMES } }),
+  }).input,
+)
+
+const up = convergedFacts(converged, TWO).k3s
+if (up === null) throw new Error('two has no k3s')
+const first = { ...up, wasActive: false }
+const starting = { ...first, state: 'starting' } as const
+
+const order: OpenOrder = {
+  key: `k3s.start@${TWO}#{}`,
+  host: TWO,
+  class: 'membership',
+  change: TWO,
+  endedAt: null,
+}
+
+/**
+ * Builds the cluster with other facts for its second server, which has been offline for `offlineMs` (0 means
+ * online).
+ */
+const withSecondServer = (
+  facts: Partial<HostFacts>,
+  offlineMs = 0,
+  open: readonly OpenOrder[] = [],
+): PlannerInput => {
+  const input = withFacts(converged, { [TWO]: facts })
+  const host = input.view.hosts[TWO]
+  if (host === undefined) throw new Error('two is not in the view')
+  const online = { value: offlineMs === 0, seenAt: NOW - offlineMs }
+  return {
+    ...input,
+    open,
+    view: { ...input.view, hosts: { ...input.view.hosts, [TWO]: { ...host, online } } },
+  }
+}
+
+/** Builds the cluster with other facts for its second server, which is leaving. */
+const leaving = (facts: Partial<HostFacts>): PlannerInput => {
+  const input = withSecondServer(facts)
+  return { ...input, settled: { ...input.settled, leaving: [TWO] } }
+}
+
+const bare = { k3s: null, etcd: 'none', listed: 'none' } as const
+const learner = { k3s: starting, etcd: 'learner', listed: 'learner' } as const
+
+describe('membershipOf', () => {
+  it.each<[Membership, string, PlannerInput]>([
+    ['none', 'has nothing of k3s', withSecondServer(bare)],
+    ['none', 'was starting and is in no list', withSecondServer({ ...bare, k3s: starting })],
+    [
+      'none',
+      'lives in an earlier incarnation',
+      withSecondServer({ k3s: { ...up, incarnation: 0 }, etcd: 'none' }),
+    ],
+    [
+      'none',
+      'came back after etcd had let go of it',
+      leaving({ k3s: up, etcd: 'unhealthy', listed: 'none' }),
+    ],
+    ['voter', 'leaves and is still listed', leaving({ listed: 'voter' })],
+    ['joining', 'is being started', withSecondServer({ ...bare, k3s: starting }, 0, [order])],
+    ['joining', 'has no vote yet', withSecondServer(learner)],
+    ['joining', 'has lost its connection a moment ago', withSecondServer(learner, 10_000)],
+    [
+      'joining',
+      'was stopped before its learner had a vote',
+      withSecondServer({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }),
+    ],
+    ['lost', 'has been away for a minute without a vote', withSecondServer(learner, 70_000)],
+    [
+      'lost',
+      'was stopped without a vote and has been away since',
+      withSecondServer({ ...learner, k3s: { ...first, state: 'stopped' }, etcd: 'none' }, 70_000),
+    ],
+    ['lost', 'is bare, and its learner is still listed', withSecondServer({ ...bare, listed: 'learner' })],
+    [
+      'stopped',
+      'was up and does not run',
+      withSecondServer({ k3s: { ...up, state: 'failed' }, etcd: 'none' }),
+    ],
+    ['voter', 'votes by its own word', withSecondServer({})],
+    [
+      'voter',
+      'comes up and votes by the word of another',
+      withSecondServer({ k3s: starting, etcd: 'none', listed: 'voter' }),
+    ],
+    ['silent', 'has lost the others', withSecondServer({ etcd: 'unhealthy' })],
+    ['silent', 'is away', withSecondServer({}, 1_000)],
+  ])('returns %s for a server that %s', (expected, _what, input) => {
+    expect(membershipOf(input, TWO)).toBe(expected)
+  })
+
+  it('requires fresher facts while a run changes members', () => {
+    const later = { ...converged, now: NOW + 10_000 }
+    expect([membershipOf(later, TWO), membershipOf({ ...later, isPaced: true }, TWO)]).toEqual([
+      'voter',
+      'silent',
+    ])
+  })
+})
+
+describe('serverBeingChanged', () => {
+  it.each<[string, PlannerInput, boolean]>([
+    ['while a server joins', withSecondServer(learner, 0, [order]), true],
+    [
+      'until it votes, although its order is still open',
+      withSecondServer({ k3s: starting }, 0, [order]),
+      false,
+    ],
+    ['until its order has ended where it was up before, and votes', withSecondServer({}, 0, [order]), true],
+    ['while it is away for a moment', withSecondServer({ ...bare, k3s: starting }, 10_000, [order]), true],
+    [
+      'until it has been away for a minute and is no member',
+      withSecondServer({ ...bare, k3s: starting }, 70_000, [order]),
+      false,
+    ],
+    [
+      'also while one that votes is taken out',
+      withSecondServer({}, 0, [{ ...order, key: `etcd.remove@${TWO}#{}` }]),
+      true,
+    ],
+    ['not for an agent', { ...converged, open: [{ ...order, change: hostIdOf('four') }] }, false],
+  ])('decides whether a server counts as being changed: %s', (_what, input, expected) => {
+    expect(serverBeingChanged(input)?.server).toBe(expected ? TWO : undefined)
+  })
+})

@@ -1,0 +1,125 @@
+import { type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { blockedSshSessions } from './blocked-ssh-sessions.ts'
+import { filteredInterfaces } from './filtered-interfaces.ts'
+import { isFirewallConfirmed, desiredFirewallOf } from './firewall-state.ts'
+import { hasProber } from './probers.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+
+/** The maximum number of interfaces in a ruleset. */
+const MAX_INTERFACES = 16
+
+const unfilteredInterfaces = ({ measured }: Member, guarded: readonly string[]): readonly string[] =>
+  measured === undefined
+    ? []
+    : filteredInterfaces(measured.value, guarded[0] ?? '').filter(
+        (name) => name !== '' && !guarded.includes(name),
+      )
+
+/**
+ * Reports the SSH sessions that new rules would cut off. Rules already in force have allowed the current
+ * sessions.
+ */
+const sshCutOffMessage = (input: PlannerInput, member: Member): Message | null => {
+  const wanted = desiredFirewallOf(input, member)
+  if (wanted === null || isFirewallConfirmed(input, member)) return null
+  // Servers briefly connect to each other's SSH port to measure latency, so those sessions are ignored.
+  const own = new Set(Object.values(input.settled.node).map(({ ip }) => ip))
+  const cut = blockedSshSessions(member, wanted.ruleset).filter(
+    (session) => !own.has(session.split(' ')[0] ?? ''),
+  )
+  return cut.length === 0
+    ? null
+    : createMessage('finding.cut-off-ssh', { host: member.name, sessions: cut.join(', ') })
+}
+
+/** Returns the reasons why the host can't have Drover's firewall. */
+const firewallBlockers = (
+  input: PlannerInput,
+  member: Member,
+  guarded: readonly string[],
+): readonly Message[] => {
+  const {
+    name,
+    own: { firewall },
+  } = member
+  const message = [
+    firewall.backend === null ? createMessage('finding.firewall-backend', { host: name }) : null,
+    firewall.inCharge === null || firewall.frontEnd !== undefined
+      ? null
+      : createMessage('finding.firewall-other', { host: name, other: firewall.inCharge }),
+    guarded.length > MAX_INTERFACES
+      ? createMessage('finding.firewall-interfaces', {
+          host: name,
+          count: guarded.length,
+          most: MAX_INTERFACES,
+        })
+      : null,
+    sshCutOffMessage(input, member),
+    !isFirewallConfirmed(input, member) && !hasProber(input, member)
+      ? createMessage('finding.no-witness', {
+          host: name,
+          admins: (input.spec.firewall?.admins ?? []).slice(0, 3).join(', '),
+        })
+      : null,
+  ]
+  return message.flatMap((one) => (one === null ? [] : [one]))
+}
+
+const checkHostFirewall = (input: PlannerInput, member: Member): readonly Finding[] => {
+  if (desiredFirewallOf(input, member) === null) return []
+  const guarded = input.settled.firewall?.hosts[member.id]?.guarded ?? []
+  const open = unfilteredInterfaces(member, guarded)
+  return [
+    ...firewallBlockers(input, member, guarded).map((message) => finding('fatal', message, [member.id])),
+    ...(open.length === 0
+      ? []
+      : [
+          finding(
+            'note',
+            createMessage('finding.unguarded', { host: member.name, interfaces: open.join(', ') }),
+            [member.id],
+          ),
+        ]),
+  ]
+}
+
+/** If no prober is in an admin network, SSH reachability is only derived from the rules and never tested. */
+const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
+  const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
+  const isProbed = input.settled.firewall === undefined || input.settled.firewall.witnesses.length > 0
+  return isProbed || unconfirmed.length === 0
+    ? []
+    : [
+        finding(
+          'note',
+          createMessage('finding.firewall-paper', { ports: (input.spec.firewall?.ssh ?? []).join(', ') }),
+          [],
+        ),
+      ]
+}
+
+/** Notes that the rules are rolled back unless the approving command keeps running to probe the hosts. */
+const checkOperatorProbe = (input: PlannerInput): readonly Finding[] => {
+  const address = input.settled.firewall?.operator
+  const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
+  return address === undefined
+    ? []
+    : unconfirmed.map(({ id, name }) =>
+        finding('note', createMessage('finding.operator', { host: name, address }), [id]),
+      )
+}
+
+/**
+ * Reports problems with the spec's firewall: an unsupported host, another active firewall, no prober,
+ * interfaces added since the approval, or an SSH session that would be cut off. The host checks its SSH
+ * sessions again before the trial.
+ */
+export const checkFirewallRequirements = (input: PlannerInput): readonly Finding[] =>
+  input.spec.firewall === undefined
+    ? []
+    : [
+        ...membersOf(input).flatMap((member) => checkHostFirewall(input, member)),
+        ...checkUnprobedSsh(input),
+        ...checkOperatorProbe(input),
+      ]

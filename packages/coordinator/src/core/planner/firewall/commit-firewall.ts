@@ -1,0 +1,26 @@
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isFirewallOnTrial, desiredFirewallOf } from './firewall-state.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { waitFailedProbe, waitFirewallProbe } from './wait-probe.ts'
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const wanted = desiredFirewallOf(input, member)
+  if (wanted === null || !isFirewallOnTrial(input, member)) return null
+  if (member.doubt !== undefined) return { wait: waitFailedProbe(member, member.doubt) }
+  if (member.heard.witnessed !== wanted.rules) return { wait: waitFirewallProbe(input, member, wanted) }
+  return {
+    action: makeAction(
+      ['firewall.commit', member.id],
+      { rules: wanted.rules },
+      createMessage('why.firewall.commit', { host: member.name }),
+    ),
+  }
+}
+
+/** Waits until a prober has reached the host through its trial rules, then makes them permanent. */
+export const commitFirewall: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+}

@@ -1,0 +1,42 @@
+import type { PlannerInput } from '@drover/protocol'
+import type { Member } from '../cluster-state/members.ts'
+import { type DesiredFirewall, desiredFirewall } from './ruleset.ts'
+
+/** Returns the firewall that the spec gives a member, or null if there is none. */
+export const desiredFirewallOf = (input: PlannerInput, member: Member): DesiredFirewall | null =>
+  desiredFirewall(input, member.id)
+
+/**
+ * True if the host can't read its firewall. The planner then assumes neither that rules exist nor that they
+ * don't.
+ */
+export const isFirewallUnreadable = ({ own }: Member): boolean => own.firewall.unread !== null
+
+/** True if the desired rules are active and confirmed, or no firewall is desired. */
+export const isFirewallConfirmed = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
+  return wanted === null || member.own.firewall.active?.rules === wanted.rules
+}
+
+/**
+ * True while the desired rules are on trial: they are active, but the host rolls them back unless they are
+ * confirmed.
+ */
+export const isFirewallOnTrial = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
+  return (
+    wanted !== null &&
+    !isFirewallConfirmed(input, member) &&
+    member.own.firewall.staged?.rules === wanted.rules
+  )
+}
+
+/** True if both the rules and the member list are as desired, or no firewall is desired. */
+export const isFirewallReady = (input: PlannerInput, member: Member): boolean =>
+  isFirewallConfirmed(input, member) && hasCurrentFirewallMembers(input, member)
+
+/** True if the firewall's node addresses match the cluster's members. */
+export const hasCurrentFirewallMembers = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredFirewallOf(input, member)
+  return wanted === null || member.own.firewall.active?.members === wanted.members
+}

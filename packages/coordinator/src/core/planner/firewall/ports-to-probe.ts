@@ -1,0 +1,35 @@
+import type { PlannerInput, FirewallSource } from '@drover/protocol'
+import { portBounds } from '@drover/protocol'
+import type { Member } from '../cluster-state/members.ts'
+import type { DesiredFirewall } from './ruleset.ts'
+
+/** Returns the traffic sources for which a prober exists: cluster members and admin networks. */
+const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
+  const others = Object.keys(input.settled.roles).filter((key) => key !== id)
+  const has = {
+    nodes: others.length > 0,
+    servers: others.some((key) => input.settled.roles[key as Member['id']] === 'server'),
+  }
+  return new Set<FirewallSource>([
+    'anyone',
+    ...(has.nodes ? ['nodes' as const] : []),
+    ...(has.servers ? ['servers' as const] : []),
+    ...((input.settled.firewall?.witnesses.length ?? 0) > 0 ? ['admins' as const] : []),
+  ])
+}
+
+/**
+ * Returns the TCP ports that must stay open and that some prober can test. A firewall trial must reach each
+ * of them.
+ */
+export const portsToProbe = (
+  input: PlannerInput,
+  member: Member,
+  { ruleset, keep }: DesiredFirewall,
+): readonly number[] => {
+  const sources = sourcesOf(input, member)
+  const ranges = ruleset.admit
+    .filter(({ from, proto }) => proto === 'tcp' && sources.has(from))
+    .flatMap(({ ports }) => ports.map(portBounds))
+  return keep.filter((port) => ranges.some(([first, last]) => first <= port && port <= last))
+}

@@ -1,0 +1,27 @@
+import { type Action, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { isFirewallUnreadable } from './firewall-state.ts'
+import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
+import { waitFirewallReadable } from './wait-firewall-readable.ts'
+
+type Why = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
+
+const removal = (member: Member, why: Why): Action =>
+  makeAction(['firewall.remove', member.id], {}, createMessage(why, { host: member.name }))
+
+/** Removes Drover's firewall rules and their persistence from a host, or waits until the host can read them. */
+export const decideFirewallRemoval = (member: Member, why: Why): HostDecision =>
+  isFirewallUnreadable(member) ? { wait: waitFirewallReadable(member) } : { action: removal(member, why) }
+
+/** Removes Drover's firewall when the spec has none. Rules made by others aren't touched. */
+export const removeFirewall: Rule = {
+  independent: true,
+  decide: (input) =>
+    input.spec.firewall === undefined
+      ? perMember(input, membersOf(input).filter(hasDroverFirewall), (member) =>
+          decideFirewallRemoval(member, 'why.firewall.remove'),
+        )
+      : { kind: 'done' },
+}

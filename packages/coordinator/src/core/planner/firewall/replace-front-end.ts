@@ -1,0 +1,28 @@
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isFirewallConfirmed } from './firewall-state.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const { id, name: host, own } = member
+  const isReplacing = input.spec.firewall?.existing === 'replace'
+  const frontEnd = isReplacing ? own.firewall.frontEnd : own.firewall.replaced
+  if (frontEnd === undefined || !isFirewallConfirmed(input, member)) return null
+  const why = isReplacing
+    ? createMessage('why.firewall.replace', { host })
+    : createMessage('why.firewall.merge')
+  return { action: makeAction(['firewall.replace', id], { frontEnd, turn: isReplacing ? 'off' : 'on' }, why) }
+}
+
+/**
+ * With `existing: replace`, turns ufw or firewalld off once Drover's rules are confirmed. Otherwise turns it
+ * back on.
+ */
+export const replaceFirewallFrontEnd: Rule = {
+  independent: true,
+  decide: (input) =>
+    input.spec.firewall === undefined
+      ? { kind: 'done' }
+      : perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

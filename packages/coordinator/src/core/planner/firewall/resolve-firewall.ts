@@ -1,0 +1,149 @@
+import {
+  type HostId,
+  type HostView,
+  cidrContains,
+  parseCidr,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
+  type ResolvedFirewall,
+  type Prober,
+} from '@drover/protocol'
+import { filteredInterfaces } from './filtered-interfaces.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+
+/** Addresses that many machines share, which can't identify a host. */
+const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
+
+const addressesOf = (host: HostView): readonly string[] =>
+  (host.measured?.value.addresses ?? []).map(({ ip }) => ip).filter((ip) => !NON_UNIQUE_ADDRESSES.test(ip))
+
+const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean =>
+  (spec.firewall?.admins ?? []).some((text) => {
+    const cidr = parseCidr(text)
+    return cidr !== null && addresses.some((ip) => cidrContains(cidr, ip))
+  })
+
+/** Returns the coordinator's port if one of its machine's addresses belongs to this host, otherwise null. */
+const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
+  coordinator !== undefined && addressesOf(host).some((ip) => coordinator.addresses.includes(ip))
+    ? coordinator.port
+    : null
+
+type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
+type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
+
+/**
+ * Returns the non-member probers in an admin network, which can also test SSH: the coordinator first, then
+ * other hosts.
+ */
+const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly Prober[] => {
+  const others = Object.entries(input.view.hosts).filter(
+    ([id, host]) =>
+      !Object.hasOwn(roles, id) &&
+      host.state === undefined &&
+      host.clone !== true &&
+      isAdmin(input, addressesOf(host)),
+  )
+  const { coordinator } = input
+  const self =
+    coordinator !== undefined &&
+    isAdmin(
+      input,
+      coordinator.addresses.filter((ip) => !NON_UNIQUE_ADDRESSES.test(ip)),
+    )
+  return [
+    ...(self ? ['coordinator' as const] : []),
+    ...others
+      .map(([id]) => id as HostId)
+      .toSorted()
+      .slice(0, 8),
+  ]
+}
+
+/**
+ * If nothing else can probe, the drover command does, provided it runs in an admin network and not on one of
+ * the hosts. It must then follow the run.
+ */
+const resolveProbers = (
+  input: ResolveInput,
+  nodes: ResolvedNodes,
+): Pick<ResolvedFirewall, 'witnesses' | 'operator'> => {
+  const witnesses = adminProbersOf(input, nodes)
+  const { operator } = input
+  const isAlone = witnesses.length === 0 && Object.keys(nodes.roles).length === 1
+  if (!isAlone || operator === undefined || !isAdmin(input, [operator])) return { witnesses }
+  const isHost = Object.values(input.view.hosts).some((host) => addressesOf(host).includes(operator))
+  return isHost ? { witnesses } : { witnesses: ['operator'], operator }
+}
+
+/**
+ * With a separate external network, node traffic is trusted only on the node interface. The same applies if
+ * that interface is a VPN tunnel, whose own port must then be open.
+ */
+const externalInterfacesOf = (
+  { spec }: ResolveInput,
+  { measured }: HostView,
+  { guarded, iface }: { readonly guarded: readonly string[]; readonly iface: string },
+): Pick<HostFirewallConfig, 'outside' | 'vpnPort'> => {
+  const vpn = measured?.value.vpns?.find((one) => one.iface === iface)
+  const outside =
+    spec.network.external === undefined && vpn === undefined ? [] : guarded.filter((name) => name !== iface)
+  return {
+    ...(outside.length === 0 ? {} : { outside }),
+    ...(typeof vpn?.port === 'number' ? { vpnPort: vpn.port } : {}),
+  }
+}
+
+/** Once set, the flag stays, so that k3s isn't restarted just because firewalld is off for a while. */
+const flushedOf = (
+  { spec }: ResolveInput,
+  { own }: HostView,
+  before: HostFirewallConfig | null,
+): Pick<HostFirewallConfig, 'isFlushed'> =>
+  before?.isFlushed === true ||
+  (own.firewall.frontEnd === 'firewalld' && spec.firewall?.existing !== 'replace')
+    ? { isFlushed: true }
+    : {}
+
+const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFirewallConfig | null => {
+  const host = input.view.hosts[id]
+  const iface = nodes.node[id]?.iface
+  const before = input.previous?.firewall?.hosts[id] ?? null
+  if (host?.measured === undefined || iface === undefined) return before
+  const kept = before === null ? [] : before.guarded
+  const guarded = [...new Set([...kept, ...filteredInterfaces(host.measured.value, iface)])].toSorted()
+  return {
+    guarded,
+    coordinator: coordinatorOn(input, host),
+    ...externalInterfacesOf(input, host, { guarded, iface }),
+    ...flushedOf(input, host, before),
+  }
+}
+
+/**
+ * Resolves the firewall: each host's filtered interfaces, the coordinator's host, and the probers besides the
+ * members. An interface stays filtered once it has been. Returns null if the spec has no firewall.
+ */
+export const resolveFirewall = (
+  input: ResolveInput,
+  nodes: ResolvedNodes,
+): { readonly firewall: ResolvedFirewall; readonly why: readonly Message[] } | null => {
+  if (input.spec.firewall === undefined) return null
+  const hosts: Record<HostId, HostFirewallConfig> = {}
+  const why: Message[] = []
+  for (const id of Object.keys(nodes.roles) as HostId[]) {
+    const host = hostOf(input, id, nodes)
+    if (host === null) continue
+    hosts[id] = host
+    const name = input.view.hosts[id]?.name ?? id
+    why.push(createMessage('firewall.guards', { host: name, interfaces: host.guarded.join(', ') }))
+    if (host.outside !== undefined)
+      why.push(createMessage('firewall.outside', { host: name, interfaces: host.outside.join(', ') }))
+    if (host.vpnPort !== undefined)
+      why.push(createMessage('firewall.vpn', { host: name, port: host.vpnPort }))
+    if (host.coordinator !== null)
+      why.push(createMessage('firewall.coordinator', { host: name, port: host.coordinator }))
+  }
+  return { firewall: { hosts, ...resolveProbers(input, nodes) }, why }
+}

@@ -1,0 +1,108 @@
+import { type Action, type PlannerInput, formatMessage, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import type { DesiredFirewall } from './ruleset.ts'
+import {
+  isFirewallConfirmed,
+  isFirewallOnTrial,
+  isFirewallUnreadable,
+  desiredFirewallOf,
+} from './firewall-state.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
+import { waitFirewallReadable } from './wait-firewall-readable.ts'
+import { waitFailedProbe } from './wait-probe.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+
+/** An action's key contains the whole ruleset, so it is built once per ruleset and not in every round. */
+const ACTION_CACHE = new WeakMap<DesiredFirewall, Action>()
+
+const stage = (input: PlannerInput, { id, name, own }: Member, wanted: DesiredFirewall): Action => {
+  const why = createMessage('why.firewall', {
+    host: name,
+    has: formatMessage(
+      createMessage(own.firewall.active === null ? 'have.no-firewall' : 'have.older-firewall'),
+    ),
+  })
+  const cached = ACTION_CACHE.get(wanted)
+  if (cached !== undefined) return { ...cached, why }
+  const windowMs = (input.spec.firewall?.window ?? 0) * 1000
+  const keep = wanted.keep.map((port) => ({ proto: 'tcp' as const, port }))
+  const { nodes: _nodes, servers: _servers, ...ruleset } = wanted.ruleset
+  const action = makeAction(['firewall.stage', id], { ruleset, members: wanted.ref, windowMs, keep }, why)
+  ACTION_CACHE.set(wanted, action)
+  return action
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const wanted = desiredFirewallOf(input, member)
+  if (wanted === null) return null
+  if (isFirewallUnreadable(member)) return { wait: waitFirewallReadable(member) }
+  if (member.doubt !== undefined) return { wait: waitFailedProbe(member, member.doubt) }
+  return { action: stage(input, member, wanted) }
+}
+
+/**
+ * True while a stage or commit order is in flight. Facts may show that a trial has ended before its order
+ * does.
+ */
+const hasTrialOrder = (input: PlannerInput, { id }: Member): boolean =>
+  input.open.some(
+    ({ key }) => key.startsWith(`firewall.stage@${id}#`) || key.startsWith(`firewall.commit@${id}#`),
+  )
+
+/** Groups one role's hosts by rollout status: confirmed, on trial, or still needing the rules. */
+const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
+  const members = remainingMembersOf(input, role)
+  const unread = members.filter(isFirewallUnreadable)
+  const pending = members.filter(
+    (member) =>
+      !isFirewallUnreadable(member) &&
+      !isFirewallConfirmed(input, member) &&
+      !isFirewallOnTrial(input, member),
+  )
+  return {
+    isProved: members.some((member) => isFirewallConfirmed(input, member)),
+    /** A host that had rules and can't read them may be in a trial. */
+    isTrying: members.some(
+      (member) =>
+        (isFirewallUnreadable(member) && hasDroverFirewall(member)) ||
+        isFirewallOnTrial(input, member) ||
+        hasTrialOrder(input, member),
+    ),
+    unread,
+    /** Hosts that have outdated rules on trial. They are updated before any other host. */
+    outdated: pending.filter(({ own }) => own.firewall.staged !== null),
+    pending: pending.filter((member) => isReachable(input, member)),
+    unreached: pending.filter((member) => !isReachable(input, member)),
+  }
+}
+
+/**
+ * Tries the rules on one agent first, then on all agents. Servers follow one at a time, once some host has
+ * confirmed the rules.
+ */
+const nextHosts = (input: PlannerInput): readonly Member[] => {
+  const [agents, servers] = [rolloutStatusOf(input, 'agent'), rolloutStatusOf(input, 'server')]
+  const nextAgents = agents.isProved ? agents.pending : agents.pending.slice(0, agents.isTrying ? 0 : 1)
+  const isFirst = !agents.isProved && !servers.isProved && (agents.isTrying || agents.pending.length > 0)
+  const [server] = servers.outdated.length > 0 ? servers.outdated : servers.pending
+  const nextServers = isFirst || servers.isTrying || server === undefined ? [] : [server]
+  return [
+    ...nextServers,
+    ...nextAgents,
+    ...servers.unread,
+    ...agents.unread,
+    ...servers.unreached,
+    ...agents.unreached,
+  ]
+}
+
+/** Starts a trial of new firewall rules: on one host first, and never on two servers at a time. */
+export const stageFirewall: Rule = {
+  independent: true,
+  decide: (input) =>
+    input.spec.firewall === undefined
+      ? { kind: 'done' }
+      : perMember(input, nextHosts(input), (member) => decideHost(input, member)),
+}

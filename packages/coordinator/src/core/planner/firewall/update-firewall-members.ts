@@ -1,0 +1,24 @@
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isFirewallConfirmed, hasCurrentFirewallMembers, desiredFirewallOf } from './firewall-state.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const wanted = desiredFirewallOf(input, member)
+  if (wanted === null || !isFirewallConfirmed(input, member) || hasCurrentFirewallMembers(input, member))
+    return null
+  return {
+    action: makeAction(
+      ['firewall.members', member.id],
+      { rules: wanted.rules, members: wanted.ref },
+      createMessage('why.firewall.members', { host: member.name }),
+    ),
+  }
+}
+
+/** Updates the member addresses in firewalls whose rules are already current. */
+export const updateFirewallMembers: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+}

@@ -1,0 +1,18 @@
+import { createMessage, UNKNOWN_DIGESTS, type Wait } from '@drover/protocol'
+import type { Member } from '../cluster-state/members.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
+
+/**
+ * Waits until a host can read its firewall again. Plan prediction assumes outdated rules, so that the plan
+ * includes every step that may be needed.
+ */
+export const waitFirewallReadable = ({ id, name, own: { firewall } }: Member): Wait => ({
+  key: `unread@${id}`,
+  reason: createMessage('wait.unread', { host: name, why: firewall.unread?.why ?? '' }),
+  on: [id],
+  endsWhen: createMessage('wait.unread.ends'),
+  limit: WAIT_LIMITS_MS.stale,
+  assume: {
+    hosts: { [id]: { firewall: { ...firewall, active: UNKNOWN_DIGESTS, staged: null, unread: null } } },
+  },
+})

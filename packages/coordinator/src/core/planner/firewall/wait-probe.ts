@@ -1,0 +1,34 @@
+import { type PlannerInput, type Message, createMessage, type Wait } from '@drover/protocol'
+import { portsToProbe } from './ports-to-probe.ts'
+import type { DesiredFirewall } from './ruleset.ts'
+import { proberNames } from './probers.ts'
+import type { Member } from '../cluster-state/members.ts'
+
+/** Added to the trial window before the operator is asked, so that the host's rollback report can arrive. */
+const GRACE_MS = 30_000
+
+/**
+ * Waits until a prober has reached the host through its trial rules. Otherwise the host rolls them back
+ * automatically.
+ */
+export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: DesiredFirewall): Wait => ({
+  key: `witness@${member.id}`,
+  reason: createMessage('wait.witness', {
+    witnesses: proberNames(input, member),
+    ports: portsToProbe(input, member, wanted).join(', ') || wanted.keep.join(', '),
+  }),
+  on: [member.id],
+  endsWhen: createMessage('wait.witness.ends', { seconds: input.spec.firewall?.window ?? 0 }),
+  limit: (input.spec.firewall?.window ?? 0) * 1000 + GRACE_MS,
+  assume: { hosts: { [member.id]: { witnessed: wanted.rules } } },
+})
+
+/** A prober was blocked on a required port, so nothing continues until the operator decides. */
+export const waitFailedProbe = (member: Member, doubt: Message): Wait => ({
+  key: `doubt@${member.id}`,
+  reason: doubt,
+  on: [member.id],
+  endsWhen: createMessage('wait.doubt.ends'),
+  limit: 0,
+  assume: {},
+})

@@ -1,0 +1,32 @@
+import { Capability, type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import { isAdopted } from '../adoption/adoption-state.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { finding } from '../preflight/finding.ts'
+
+/** Returns one message for each setting of the k3s service that overrides Drover's config file. */
+export const overrideMessages = (
+  host: string,
+  overrides: Readonly<Record<string, string>> = {},
+): readonly Message[] =>
+  Object.entries(overrides).map(([name, file]) =>
+    createMessage('finding.service-override', { host, name, file }),
+  )
+
+/** Reasons why k3s on a member won't start as the spec says: overrides, and damage from an earlier adoption. */
+export const checkHostSettings = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const { id, name: host, own } = member
+  if (own.config === null) return []
+  const { serviceOverrides, repairable, damaged } = own.config
+  const { cluster } = input.spec
+  const isUnchecked = isAdopted(input, id) && member.capability < Capability.exactAdoption
+  return [
+    ...(isUnchecked ? [createMessage('finding.settings-unchecked', { host })] : []),
+    ...overrideMessages(host, serviceOverrides),
+    ...(repairable === undefined
+      ? []
+      : [createMessage('finding.settings-repairable', { host, cluster, options: repairable.join(', ') })]),
+    ...(damaged === undefined
+      ? []
+      : [createMessage('finding.settings-damaged', { host, options: damaged.join(', ') })]),
+  ].map((message) => finding('asks', message, [id]))
+}

@@ -1,0 +1,38 @@
+import type {
+  Action,
+  CredentialGenerations,
+  HostId,
+  K3sConfig,
+  PlannerInput,
+  Message,
+} from '@drover/protocol'
+import { credentialGenerationsFor } from '../rotation/credentials.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { makeAction } from '../actions/action.ts'
+import { hostConfig } from './host-config.ts'
+
+/**
+ * `incarnation` and `seed` go into the host's claim, and `why` builds the reason from the config. `held`
+ * overrides the cluster's current credential generations.
+ */
+type ConfigActionOptions = {
+  readonly incarnation: number
+  readonly seed: HostId
+  readonly why: (config: K3sConfig) => Message
+  readonly held?: CredentialGenerations | undefined
+}
+
+/** Builds the action that writes a member's k3s config, tokens, systemd unit and claim. */
+export const configAction = (
+  input: PlannerInput,
+  { id, role }: Pick<Member, 'id' | 'role'>,
+  { incarnation, seed, why, held = credentialGenerationsFor(input, role) }: ConfigActionOptions,
+): Action => {
+  const config = hostConfig(input, id)
+  const claim = { cluster: input.spec.cluster, incarnation, seed }
+  return makeAction(
+    ['k3s.config', id],
+    { role, claim, config, ...(held === undefined ? {} : { held }) },
+    why(config),
+  )
+}

@@ -1,0 +1,22 @@
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { hasDesiredBinary, hasDefaultRoute } from './start-prerequisites.ts'
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const node = input.settled.node[member.id]
+  if (node === undefined || !hasDesiredBinary(input, member) || hasDefaultRoute(input, member)) return null
+  const { services } = input.spec.network
+  const why = createMessage('why.route', { host: member.name, services })
+  return { action: makeAction(['route.keep', member.id], { services, iface: node.iface }, why) }
+}
+
+/**
+ * Ensures that every member has an IPv4 default route before k3s starts, adding and maintaining one if
+ * needed. It runs after the binary install, because a deletion uses the binary to find the cluster's hosts.
+ */
+export const ensureDefaultRoute: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

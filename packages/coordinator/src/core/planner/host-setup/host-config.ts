@@ -1,0 +1,133 @@
+import {
+  etcdArgs,
+  etcdQuotaMb,
+  type HostId,
+  K3S_LAYOUT,
+  type K3sConfig,
+  type PlannerInput,
+} from '@drover/protocol'
+import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { apiUrl } from '../cluster-state/api-url.ts'
+import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
+import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
+import { desiredLabelsAndTaints } from './node-labels.ts'
+
+/** The labels and taints that a new Node registers with. Later changes are made by `node.label`. */
+const nodeKeys = (input: PlannerInput, id: HostId): K3sConfig => {
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
+  return {
+    ...(labels.length > 0 ? { 'node-label': [...labels] } : {}),
+    ...(taints.length > 0 ? { 'node-taint': [...taints] } : {}),
+  }
+}
+
+/** Returns the URL that a host joins through, or null for the first server while no other server votes. */
+export const joinUrl = (input: PlannerInput, id: HostId): string | null => {
+  const { node, apiEndpoint } = input.settled
+  const joinServer = joinServerOf(input, id)
+  return joinServer === null ? null : apiUrl(joinVipOf(input, id) ?? node[joinServer]?.ip ?? apiEndpoint)
+}
+
+/** Sets the server that a host joins through, or `cluster-init` on the first server while there is none. */
+const joinKeys = (input: PlannerInput, id: HostId): K3sConfig => {
+  const url = joinUrl(input, id)
+  return url === null ? { 'cluster-init': true } : { server: url }
+}
+
+/**
+ * The host to build a config for. `afterMigration` selects the config it has after its data moved from SQLite
+ * to etcd.
+ */
+type ConfigTarget = { readonly id: HostId; readonly afterMigration: boolean }
+
+/**
+ * Only the first server initializes etcd; the others join it. k3s's own snapshots are disabled, and all
+ * members share one timing. Once another server votes, the first server gets a join URL too: k3s ignores it
+ * while it has data, and rejoins if the data is lost.
+ */
+const etcdKeys = (input: PlannerInput, { id, afterMigration: asMoved }: ConfigTarget): K3sConfig => {
+  const { etcd, seed } = input.settled
+  if (etcd === undefined) return {}
+  // With these keys, a reboot would make k3s migrate to etcd without a backup. The migration step writes them
+  // instead.
+  if (id === seed && !asMoved && reportedDatastoreOf(input.view, seed) === 'sqlite') return {}
+  return {
+    ...joinKeys(input, id),
+    'etcd-disable-snapshots': true,
+    'etcd-arg': etcdArgs(etcd, etcdQuotaMb(input.spec)),
+  }
+}
+
+/** The subject alternative names of a server's API certificate. */
+const sansOf = ({ spec, settled: resolved }: PlannerInput, id: HostId, ip: string): string[] => {
+  const { apiEndpoint = ip, vip, tlsSans } = spec
+  const externalIp = resolved.external?.[id]?.ip
+  return [
+    ...new Set([
+      apiEndpoint,
+      ip,
+      ...(vip === undefined ? [] : [vip.address]),
+      ...(externalIp === undefined ? [] : [externalIp]),
+      ...tlsSans,
+    ]),
+  ]
+}
+
+const serverKeys = (input: PlannerInput, target: ConfigTarget, ip: string): K3sConfig => {
+  const { spec } = input
+  return {
+    ...etcdKeys(input, target),
+    'advertise-address': ip,
+    'tls-san': sansOf(input, target.id, ip),
+    'token-file': K3S_LAYOUT.serverToken,
+    'agent-token-file': K3S_LAYOUT.agentToken,
+    'cluster-cidr': spec.network.pods,
+    'service-cidr': spec.network.services,
+    'write-kubeconfig-mode': '0600',
+  }
+}
+
+const agentKeys = (input: PlannerInput, id: HostId): K3sConfig => ({
+  ...joinKeys(input, id),
+  'token-file': K3S_LAYOUT.agentToken,
+})
+
+/** Sets how often kube-proxy checks whether its rules were flushed. The default is 30 s. */
+const SYNC_PERIOD_ARG = 'iptables-sync-period='
+
+const proxyKeys = ({ settled: resolved }: PlannerInput, id: HostId, options: K3sConfig): K3sConfig => {
+  const userArgs = [options['kube-proxy-arg'] ?? []].flat().map(String)
+  return resolved.firewall?.hosts[id]?.isFlushed === true &&
+    !userArgs.some((arg) => arg.includes(SYNC_PERIOD_ARG))
+    ? { 'kube-proxy-arg': [...userArgs, `${SYNC_PERIOD_ARG}3s`] }
+    : {}
+}
+
+/** Returns the first server's config for after its data has moved from SQLite to etcd. */
+export const configAfterEtcdMigration = (input: PlannerInput): K3sConfig =>
+  configOf(input, { id: input.settled.seed, afterMigration: true })
+
+/**
+ * Returns the exact content of Drover's k3s drop-in for a host: node name, addresses, token files, CIDRs,
+ * labels, taints and the spec's options for its role. It includes the etcd settings, except while the first
+ * server's data is still in SQLite.
+ */
+export const hostConfig = (input: PlannerInput, id: HostId): K3sConfig =>
+  configOf(input, { id, afterMigration: false })
+
+const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
+  const { id } = target
+  const role = input.settled.roles[id] ?? 'agent'
+  const node = input.settled.node[id]
+  const ip = node?.ip ?? ''
+  const options = k3sOptionsFor(input.spec, role)
+  return {
+    ...options,
+    ...proxyKeys(input, id, options),
+    ...nodeKeys(input, id),
+    ...(role === 'server' ? serverKeys(input, target, ip) : agentKeys(input, id)),
+    'node-name': input.view.hosts[id]?.name ?? id,
+    'node-ip': ip,
+    'flannel-iface': node?.iface ?? '',
+  }
+}

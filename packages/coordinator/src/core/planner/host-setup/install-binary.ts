@@ -1,0 +1,37 @@
+import { type Action, type PlannerInput, formatMessage, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { artifactsOf, hasDesiredBinary } from './start-prerequisites.ts'
+
+/**
+ * Returns the action that installs the resolved binary and images, or null if they are installed or no hashes
+ * are known.
+ */
+export const installBinaryAction = (input: PlannerInput, member: Member): Action | null => {
+  const wanted = artifactsOf(input, member)
+  if (wanted === undefined || hasDesiredBinary(input, member)) return null
+  const { version, origin } = input.spec.k3s
+  const { arch, name } = member
+  const params = { version, arch, sha256: wanted.binary, origin, images: [...wanted.images] }
+  const have = member.own.binary?.version ?? formatMessage(createMessage('have.none'))
+  const why =
+    have === version
+      ? createMessage('why.binary-file', { host: name, version })
+      : createMessage('why.binary', { host: name, have, want: version })
+  return makeAction(['binary.install', member.id], params, why)
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const action = installBinaryAction(input, member)
+  return action === null ? null : { action }
+}
+
+/**
+ * Ensures that every member has the spec's k3s binary and images, compared by hash. It doesn't wait for other
+ * rules, because it starts nothing.
+ */
+export const installBinary: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

@@ -1,0 +1,46 @@
+import { type PackageSet, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { hasDesiredBinary } from './start-prerequisites.ts'
+import type { AddonManifest } from '../addons/index.ts'
+import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+
+const missingPackageSets = (
+  { spec: { addons = [] } }: PlannerInput,
+  { own }: Member,
+): readonly PackageSet[] => own.installable.filter((set) => addons.some(({ name }) => name === set))
+
+/**
+ * Returns the manifests before the first add-on whose packages some host still needs. Offline agents get
+ * their packages later.
+ */
+export const manifestsWithPackagesReady = (
+  input: PlannerInput,
+  wanted: readonly AddonManifest[],
+): readonly AddonManifest[] => {
+  if (wanted.length === 0) return wanted
+  const missing = new Set<string>(
+    remainingMembersOf(input).flatMap((member) =>
+      isSkippableOfflineAgent(input, member) ? [] : missingPackageSets(input, member),
+    ),
+  )
+  const first = wanted.findIndex(({ addon }) => missing.has(addon))
+  return first === -1 ? wanted : wanted.slice(0, first)
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const [addon] = missingPackageSets(input, member)
+  if (addon === undefined || !hasDesiredBinary(input, member)) return null
+  const why = createMessage('why.packages', { name: addon, host: member.name })
+  return { action: makeAction(['packages.install', member.id], { addon }, why) }
+}
+
+/**
+ * Ensures that every member has the OS packages that add-ons need. It runs after the binary install, so a
+ * host that can't get k3s stays unchanged.
+ */
+export const installPackages: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

@@ -1,0 +1,105 @@
+import {
+  type Action,
+  Capability,
+  MAX_LABELS_AND_TAINTS,
+  NameSchema,
+  type PlannerInput,
+  type Rule,
+  createMessage,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { desiredLabelsAndTaints } from './node-labels.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
+import { isLeaving, type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { waitApi, waitNodeRegistered } from '../waits/wait.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+
+type LabelsAndTaints = readonly string[]
+
+/**
+ * Returns the labels and taints in a host's current config, which come from an earlier spec until the config
+ * is rewritten.
+ */
+const labelsInConfig = (text: string): LabelsAndTaints =>
+  !text.includes('\nnode-label:') && !text.includes('\nnode-taint:') ? [] : parseLabels(text)
+
+const parseLabels = (text: string): LabelsAndTaints =>
+  [...text.matchAll(/^node-(?:label|taint):\n((?: {2}- .*\n?)*)/gm)].flatMap(([, list = '']) =>
+    [...list.matchAll(/^ {2}- "([^"\\]*)"$/gm)].flatMap(([, entry]) => entry ?? []),
+  )
+
+/** Returns a label's key, or a taint's key and effect. A Node has at most one of each. */
+const keyOf = (entry: string): string => entry.replace(/=[^:]*/, '')
+
+/**
+ * Returns the labels and taints that a Node should have, and the obsolete ones to remove. Null if the Node is
+ * up to date or its state is unknown.
+ */
+const labelChangesOf = (
+  input: PlannerInput,
+  { id, own, heard: { given } }: Member,
+): { readonly wanted: LabelsAndTaints; readonly gone: LabelsAndTaints } | null => {
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
+  const wanted = [...labels, ...taints.toSorted()]
+  // If there are more than a Node report can hold, they are left to k3s, which applies them to new Nodes.
+  if (given === undefined || wanted.length > MAX_LABELS_AND_TAINTS) return null
+  const keys = wanted.map(keyOf)
+  const had = new Set([...given, ...labelsInConfig(own.config?.text ?? '')])
+  const gone = [...had].filter((entry) => !keys.includes(keyOf(entry)))
+  const isAsWanted = gone.length === 0 && wanted.every((entry) => given.includes(entry))
+  return isAsWanted ? null : { wanted, gone }
+}
+
+const labelAction = (input: PlannerInput, by: Member, member: Member): Action | null => {
+  const changes = labelChangesOf(input, member)
+  if (changes === null) return null
+  const params = {
+    cluster: input.spec.cluster,
+    incarnation: input.settled.incarnation,
+    member: member.id,
+    node: NameSchema.parse(member.name),
+    given: [...changes.wanted],
+    ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
+  }
+  return makeAction(['node.label', by.id], params, createMessage('why.label'))
+}
+
+/** Picks the server that applies labels: the first server, or another one whose Drover agent supports it. */
+const labellingServerOf = (input: PlannerInput): Member | undefined => {
+  const capable = startedServers(input).filter(
+    (server) =>
+      server.capability >= Capability.nodeLabels &&
+      !isLeaving(input, server.id) &&
+      isReachable(input, server) &&
+      server.own.k3s?.state === 'active',
+  )
+  return capable.find(({ id }) => id === input.settled.seed) ?? capable[0]
+}
+
+/** True if the kubelet is up and its Node is about to register. */
+const isRegistering = (input: PlannerInput, member: Member): boolean =>
+  member.heard.given === undefined &&
+  member.own.k3s?.state === 'active' &&
+  isReachable(input, member) &&
+  desiredLabelsAndTaints(input, member.id).labels.length +
+    desiredLabelsAndTaints(input, member.id).taints.length >
+    0
+
+/**
+ * Keeps each Node's labels and taints in sync with the spec, and removes those that Drover set for an earlier
+ * spec. k3s itself applies them only when a Node registers.
+ */
+export const labelNodes: Rule = {
+  independent: true,
+  decide: (input) => {
+    const [by, firstServer] = [labellingServerOf(input), firstServerOf(input)]
+    if (by === undefined || firstServer === undefined) return { kind: 'done' }
+    const actions = remainingMembersOf(input).flatMap((member) => labelAction(input, by, member) ?? [])
+    if (actions.length > 0 && !isApiUp(input))
+      return ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+    const registering = remainingMembersOf(input).filter((member) => isRegistering(input, member))
+    return ruleResult(actions, isApiUp(input) ? registering.map(waitNodeRegistered) : [])
+  },
+}

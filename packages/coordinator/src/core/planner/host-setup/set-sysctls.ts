@@ -1,0 +1,27 @@
+import { type PlannerInput, type Rule, createMessage, differingSysctls } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { hasDesiredBinary, hasSysctls, desiredSysctls } from './start-prerequisites.ts'
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  if (!hasDesiredBinary(input, member) || hasSysctls(input, member)) return null
+  const values = desiredSysctls(input, member)
+  const { now } = member.own.sysctls
+  const host = member.name
+  const have = differingSysctls(values, now).map((name) => `${name} = ${String(now[name] ?? 'unknown')}`)
+  const why =
+    have.length === 0
+      ? createMessage('why.sysctls-kept', { host })
+      : createMessage('why.sysctls', { host, have: have.join(', ') })
+  return { action: makeAction(['sysctl.set', member.id], { values }, why) }
+}
+
+/**
+ * Sets and persists the sysctls on every member whose kubelet checks them. It starts nothing, and runs after
+ * the binary install so that a host that can't get k3s stays unchanged.
+ */
+export const setSysctls: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

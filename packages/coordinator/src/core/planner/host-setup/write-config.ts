@@ -1,0 +1,84 @@
+import {
+  Capability,
+  type K3sConfig,
+  type PlannerInput,
+  renderK3sConfig,
+  restartRelevantConfig,
+  type Rule,
+  type Message,
+  createMessage,
+  serverUrlFromConfig,
+  withoutJoinSettings,
+} from '@drover/protocol'
+import { configAction } from './config-action.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+import { isOldMember, oldMembersOf } from '../restore/old-members.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+import {
+  hasDesiredBinary,
+  hasCurrentClaim,
+  hasDesiredConfig,
+  isTokenPinnedToCa,
+} from './start-prerequisites.ts'
+import { isSnapshotRestored } from '../requests.ts'
+import { hasCurrentCredentials } from '../rotation/credentials.ts'
+
+/**
+ * On etcd, a server with old data must not claim the new incarnation once the first server has restored the
+ * snapshot. If a restore is abandoned before that, all servers keep their data and the first server claims
+ * last, because its claim marks the restore as done.
+ */
+const isTooEarly = (input: PlannerInput, member: Member): boolean => {
+  if (isSnapshotRestored(input)) return isOldMember(input, member)
+  return (
+    member.id === input.settled.seed &&
+    (member.own.claim?.incarnation ?? input.settled.incarnation) < input.settled.incarnation &&
+    oldMembersOf(input).length > 0
+  )
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  if (
+    !hasDesiredBinary(input, member) ||
+    isTooEarly(input, member) ||
+    previousEtcdAddressOf(input, member) !== null
+  )
+    return null
+  if (hasDesiredConfig(input, member) && isTokenPinnedToCa(input, member)) return null
+  const { incarnation, seed } = input.settled
+  const why = (config: K3sConfig): Message => whyConfig(input, member, config)
+  return { action: configAction(input, member, { incarnation, seed, why }) }
+}
+
+const whyLabels = ({ name: host, capability }: Member): Message =>
+  createMessage(capability >= Capability.nodeLabels ? 'why.config.labels' : 'why.config', { host })
+
+const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Message => {
+  const { id, name: host, own } = member
+  const [has, wanted] = [own.config?.text ?? '', renderK3sConfig(config)]
+  const { cluster } = input.spec
+  const { incarnation, seed } = input.settled
+  if (restartRelevantConfig(has) !== restartRelevantConfig(wanted))
+    return createMessage('why.config', { host })
+  if (withoutJoinSettings(has) !== withoutJoinSettings(wanted)) return whyLabels(member)
+  if (!hasCurrentCredentials(input, member)) return createMessage('why.config.held', { host, cluster })
+  if (has === wanted)
+    return hasCurrentClaim(input, member)
+      ? createMessage('why.config.ca', { host, cluster })
+      : createMessage('why.claim', { host, cluster, incarnation })
+  const url = serverUrlFromConfig(wanted)
+  if (url === null) return createMessage('why.config', { host })
+  return id === seed
+    ? createMessage('why.config.peer', { host, url })
+    : createMessage('why.config.server', { host, url })
+}
+
+/**
+ * Writes every member's config, token files, unit and claim. It starts nothing, and runs after the binary
+ * install so that a bad download leaves the host unchanged.
+ */
+export const writeConfig: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+}

@@ -1,0 +1,185 @@
+import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { checkEtcdInvariants } from './etcd-members.ts'
+import { checkFirewallInvariants } from './firewall-steps.ts'
+import { checkRemovalInvariants } from './removals.ts'
+import { checkEtcdMigrationInvariants } from './etcd-migration.ts'
+import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../requests.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { changedServer, serverBeingChanged } from '../cluster-state/server-being-changed.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+
+/** At most one server changes at a time, counting orders in flight. A cluster deletion is exempt. */
+const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  if (deletionRequestOf(input) !== undefined) return []
+  const now = serverBeingChanged(input)
+  const inFlight = now === null ? [] : [now.server]
+  const begun = actions.flatMap((action) => changedServer(input, action) ?? [])
+  const [first, second] = new Set([...inFlight, ...begun])
+  // Orders already sent aren't checked again, so a member whose vote flickers during the next join causes no
+  // finding.
+  if (begun.length === 0 || first === undefined || second === undefined) return []
+  return [
+    finding(
+      'fatal',
+      createMessage('finding.two-changes', { a: hostNameOf(input, first), b: hostNameOf(input, second) }),
+      [first, second],
+    ),
+  ]
+}
+
+/** No action may go to a host that is offline, cloned or has stale facts. */
+const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
+  actions.flatMap(({ kind, host: id }) => {
+    const host = input.view.hosts[id]
+    return host !== undefined && isReachable(input, host)
+      ? []
+      : [
+          finding('fatal', createMessage('finding.not-reachable', { host: hostNameOf(input, id), kind }), [
+            id,
+          ]),
+        ]
+  })
+
+/** Returns the starts that would create a cluster: an initializing server on which k3s has never run. */
+const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): readonly Action[] =>
+  actions.filter(
+    ({ kind, host, params }) =>
+      kind === 'k3s.start' &&
+      params.role === 'server' &&
+      params.initialises &&
+      view.hosts[host]?.own.k3s?.wasActive !== true,
+  )
+
+/**
+ * An incarnation is initialized only once. A bare first server must not initialize it if another host shows
+ * that the cluster has been up.
+ */
+const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { cluster } = input.spec
+  const { incarnation } = input.settled
+  return initialisations(input, actions).flatMap((action) => {
+    const other = Object.entries(input.view.hosts).find(([id, host]) => {
+      const k3s = host.own.k3s
+      return (
+        id !== action.host &&
+        input.settled.roles[id as HostId] !== undefined &&
+        k3s?.wasActive === true &&
+        k3s.incarnation === incarnation
+      )
+    })
+    if (other === undefined) return []
+    const args = { host: hostNameOf(input, action.host), cluster, other: other[1].name, incarnation }
+    return [finding('fatal', createMessage('finding.second-init', args), [action.host])]
+  })
+}
+
+/**
+ * No server may initialize the cluster while another one claims to be the first server. A restore is exempt,
+ * because that server may be permanently lost.
+ */
+const checkSingleFirstServer = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { cluster } = input.spec
+  if (restoreRequestOf(input) !== undefined) return []
+  return initialisations(input, actions).flatMap(({ host }) => {
+    const other = Object.entries(input.view.hosts).find(
+      ([id, { own }]) =>
+        id !== host &&
+        input.settled.roles[id as HostId] === 'server' &&
+        own.claim?.cluster === cluster &&
+        own.claim.seed === id,
+    )
+    return other === undefined
+      ? []
+      : [
+          finding(
+            'fatal',
+            createMessage('finding.two-seeds', {
+              host: hostNameOf(input, host),
+              cluster,
+              other: other[1].name,
+            }),
+            [host],
+          ),
+        ]
+  })
+}
+
+/** No agent joins before the API is up. */
+const checkAgentsJoinAfterApi = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const up = input.view.facts.api?.value === 'up'
+  const early = up
+    ? []
+    : actions.filter(({ kind, params }) => kind === 'k3s.start' && params.role === 'agent')
+  const seed = hostNameOf(input, input.settled.seed)
+  return early.map(({ host }) =>
+    finding('fatal', createMessage('finding.not-first-last', { host: hostNameOf(input, host), seed }), [
+      host,
+    ]),
+  )
+}
+
+/**
+ * In a cluster deletion, no server is uninstalled while an agent is still a member, unless the deletion skips
+ * that agent.
+ */
+const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  if (deletionRequestOf(input) === undefined) return []
+  const { cluster } = input.spec
+  const servers = actions.filter(
+    ({ kind, host }) => kind === 'k3s.uninstall' && input.settled.roles[host] === 'server',
+  )
+  const skipped = hostsSkippedByDeletion(deletionRequestOf(input))
+  const [agent] = Object.entries(input.view.hosts).filter(
+    ([id, host]) =>
+      input.settled.roles[id as HostId] === 'agent' &&
+      !skipped.has(id as HostId) &&
+      host.own.claim?.cluster === cluster,
+  )
+  if (agent === undefined) return []
+  const { name } = agent[1]
+  return servers.map(({ host }) =>
+    finding(
+      'fatal',
+      createMessage('finding.agents-first', { host: hostNameOf(input, host), cluster, agent: name }),
+      [host],
+    ),
+  )
+}
+
+/** No default route is added to a host that may already have one. */
+const checkSingleDefaultRoute = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
+  actions
+    .filter(({ kind, host }) => kind === 'route.keep' && input.view.hosts[host]?.own.route !== 'none')
+    .map(({ host }) =>
+      finding('fatal', createMessage('finding.has-route', { host: hostNameOf(input, host) }), [host]),
+    )
+
+/** A cluster's data is replaced only on the operator's request, and only on the first server. */
+const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const isRequested = restoreRequestOf(input) !== undefined
+  return actions
+    .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.settled.seed))
+    .map(({ host }) =>
+      finding('fatal', createMessage('finding.unasked-restore', { host: hostNameOf(input, host) }), [host]),
+    )
+}
+
+/**
+ * Checks a round's actions against the safety invariants, independently of the rules that produced them. It
+ * only reports findings, and a `fatal` one blocks the whole round.
+ */
+export const checkInvariants = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => [
+  ...checkOneServerChange(input, actions),
+  ...checkHostsReachable(input, actions),
+  ...checkSingleInit(input, actions),
+  ...checkSingleFirstServer(input, actions),
+  ...checkAgentsJoinAfterApi(input, actions),
+  ...checkAgentsRemovedFirst(input, actions),
+  ...checkSingleDefaultRoute(input, actions),
+  ...checkRestoreRequested(input, actions),
+  ...checkFirewallInvariants(input, actions),
+  ...checkEtcdInvariants(input, actions),
+  ...checkEtcdMigrationInvariants(input, actions),
+  ...checkRemovalInvariants(input, actions),
+]

@@ -1,0 +1,74 @@
+import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+
+const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined =>
+  input.view.hosts[id]?.own.k3s?.datastore
+
+/** True if any host already votes in etcd, so the cluster was migrated or never used SQLite. */
+const hasVoter = (input: PlannerInput): boolean =>
+  (Object.keys(input.settled.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
+
+/** Data is migrated only once: from the first server's SQLite of this incarnation, while no host runs etcd. */
+const isValidMigration = (input: PlannerInput, host: HostId): boolean => {
+  const { seed, incarnation } = input.settled
+  return (
+    host === seed &&
+    dataOn(input, host) === 'sqlite' &&
+    input.view.hosts[host]?.own.claim?.incarnation === incarnation &&
+    !hasVoter(input)
+  )
+}
+
+const hasCurrentSnapshot = ({ view, spec, settled: resolved }: PlannerInput, host: HostId): boolean =>
+  Object.values(view.hosts[host]?.own.snapshots ?? {}).some(
+    ({ cluster, incarnation, foreign }) =>
+      cluster === spec.cluster && incarnation === resolved.incarnation && foreign !== true,
+  )
+
+const checkMigrationStep = (input: PlannerInput, { kind, host }: Action): readonly Finding[] => {
+  if (kind !== 'k3s.to-etcd') return []
+  return [
+    ...(isValidMigration(input, host)
+      ? []
+      : [
+          finding('fatal', createMessage('finding.to-etcd-wrong', { kind, host: hostNameOf(input, host) }), [
+            host,
+          ]),
+        ]),
+    ...(hasCurrentSnapshot(input, host)
+      ? []
+      : [
+          finding('fatal', createMessage('finding.to-etcd-no-snapshot', { host: hostNameOf(input, host) }), [
+            host,
+          ]),
+        ]),
+  ]
+}
+
+/** True for a config or start for etcd, which would make k3s migrate existing SQLite data immediately. */
+const isForEtcd = ({ kind, params }: Action): boolean => {
+  if (kind === 'k3s.config') return params.config['cluster-init'] === true
+  return kind === 'k3s.start' && params.role === 'server' && params.initialises && params.datastore === 'etcd'
+}
+
+const checkNoImplicitMigration = (input: PlannerInput, action: Action): readonly Finding[] => {
+  const { kind, host } = action
+  return isForEtcd(action) && dataOn(input, host) === 'sqlite'
+    ? [
+        finding('fatal', createMessage('finding.to-etcd-uncopied', { kind, host: hostNameOf(input, host) }), [
+          host,
+        ]),
+      ]
+    : []
+}
+
+/** Checks the invariants for migrating a cluster from SQLite to etcd. */
+export const checkEtcdMigrationInvariants = (
+  input: PlannerInput,
+  actions: readonly Action[],
+): readonly Finding[] =>
+  actions.flatMap((action) => [
+    ...checkMigrationStep(input, action),
+    ...checkNoImplicitMigration(input, action),
+  ])

@@ -1,0 +1,106 @@
+import {
+  type Action,
+  type Finding,
+  type HostId,
+  type HostView,
+  type PlannerInput,
+  createMessage,
+} from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { hasFreshReport } from '../cluster-state/freshness.ts'
+
+const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
+
+/**
+ * etcd data is set aside only if it belongs to an earlier incarnation, only after the first server has
+ * restored the snapshot, and never on the first server.
+ */
+const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { hosts } = input.view
+  const { seed, incarnation, roles } = input.settled
+  const isAllowed = (id: HostId): boolean =>
+    id !== seed &&
+    roles[id] === 'server' &&
+    incarnationOf(hosts[id]) < incarnation &&
+    incarnationOf(hosts[seed]) === incarnation
+  return actions
+    .filter(({ kind, host }) => kind === 'k3s.set-aside' && !isAllowed(host))
+    .map(({ host }) =>
+      finding(
+        'fatal',
+        createMessage('finding.wrong-aside', { host: hosts[host]?.name ?? host, incarnation }),
+        [host],
+      ),
+    )
+}
+
+/**
+ * After the first server has restored the snapshot, no server may claim the new incarnation while it has etcd
+ * data of an older one.
+ */
+const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { hosts } = input.view
+  const { seed, incarnation, roles } = input.settled
+  const isOld = (id: HostId): boolean =>
+    id !== seed &&
+    roles[id] === 'server' &&
+    incarnationOf(hosts[id]) > 0 &&
+    incarnationOf(hosts[id]) < incarnation
+  return incarnationOf(hosts[seed]) < incarnation
+    ? []
+    : actions
+        .filter(({ kind, host }) => kind === 'k3s.config' && isOld(host))
+        .map(({ host }) =>
+          finding(
+            'fatal',
+            createMessage('finding.wrong-claim', { host: hosts[host]?.name ?? host, incarnation }),
+            [host],
+          ),
+        )
+}
+
+const isServer = ({ settled: { seed, roles } }: PlannerInput, id: HostId): boolean =>
+  id !== seed && roles[id] === 'server'
+
+/** True for an online server that is running and still claims an earlier incarnation. */
+const runsOldIncarnation = (input: PlannerInput, id: HostId, host: HostView): boolean => {
+  const { k3s, claim } = host.own
+  const runs = host.online.value && k3s?.state === 'active' && hasFreshReport(host, input.now)
+  return (
+    isServer(input, id) &&
+    runs &&
+    claim?.cluster === input.spec.cluster &&
+    claim.incarnation < input.settled.incarnation
+  )
+}
+
+/** The restored cluster isn't started while members of its earlier incarnation are online and still running. */
+const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { hosts } = input.view
+  const { seed, incarnation } = input.settled
+  const older = Object.entries(hosts).find(([id, host]) => runsOldIncarnation(input, id as HostId, host))
+  if (older === undefined || hosts[seed]?.own.k3s?.state === 'active') return []
+  return actions
+    .filter(({ kind, host }) => kind === 'k3s.start' && host === seed)
+    .map(({ host }) =>
+      finding(
+        'fatal',
+        createMessage('finding.two-clusters', {
+          host: hosts[host]?.name ?? host,
+          other: older[1].name,
+          incarnation,
+        }),
+        [host],
+      ),
+    )
+}
+
+/** Checks the invariants that keep two incarnations of an etcd cluster from mixing. */
+export const checkRestoreInvariants = (
+  input: PlannerInput,
+  actions: readonly Action[],
+): readonly Finding[] => [
+  ...checkSetAside(input, actions),
+  ...checkNewClaims(input, actions),
+  ...checkNoSplitBrain(input, actions),
+]

@@ -1,0 +1,37 @@
+import type { HostId } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { buildPlan } from '../../reconciler/build-plan.ts'
+import { planRound } from '../plan-round.ts'
+
+const names = ['one', 'two', 'three']
+const [ONE, TWO, THREE] = names.map(hostIdOf) as [HostId, HostId, HostId]
+const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
+const converged = convergedInput(buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) }).input)
+
+it.each<[string, readonly HostId[], readonly string[]]>([
+  ['nobody', [], []],
+  ['one of three', [TWO], []],
+  ['two of three', [TWO, THREE], ['lost-quorum two,three']],
+  ['all', [ONE, TWO, THREE], ['lost-quorum one,two,three']],
+])('with %s offline, lists the hosts that etcd needs for quorum', (_who, offline, wanted) => {
+  const input = withOffline(converged, ...offline)
+  expect(plannedWaits(input).filter((wait) => wait.startsWith('lost-quorum'))).toEqual(wanted)
+  expect(buildPlan(input).findings.filter(({ level }) => level === 'fatal')).toEqual([])
+})
+
+it("times out the lost-quorum wait before the wait for the remaining server's vote", () => {
+  const limits = new Map(
+    planRound(withFacts(withOffline(converged, TWO, THREE), { [ONE]: { etcd: 'unhealthy' } })).waits.map(
+      (wait) => [wait.key, wait.limit],
+    ),
+  )
+  const lost = [...limits].filter(([key]) => key.startsWith('lost-quorum')).map(([, limit]) => limit)
+  expect(lost).toHaveLength(1)
+  expect(Math.min(...limits.values())).toBe(lost[0])
+})

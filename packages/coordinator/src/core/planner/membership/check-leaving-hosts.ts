@@ -1,0 +1,111 @@
+import { type Finding, type HostId, quorumOf, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { isDeclaredLost } from '../resolve/roles/candidate.ts'
+import { hasClusterRun } from '../resolve/has-cluster-run.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+import { quorumMembersOf } from '../cluster-state/tolerance.ts'
+import { checkVolumeLoss } from './check-volume-loss.ts'
+import { remainingServersOf } from '../resolve/remaining-servers.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+
+/** Servers can leave only if the cluster keeps its data and its quorum. */
+const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const { previous, spec } = input
+  const servers = (resolved.leaving ?? []).filter((id) => resolved.roles[id] === 'server')
+  if (previous === null || servers.length === 0 || !hasClusterRun(input, previous)) return []
+  const { stay, voting } = remainingServersOf(input, resolved)
+  const cannot = (code: 'finding.last-server' | 'finding.last-data'): Finding =>
+    finding(
+      'fatal',
+      createMessage(code, {
+        host: servers.map((id) => hostNameOf(input, id)).join(', '),
+        cluster: spec.cluster,
+      }),
+      servers,
+    )
+  if (previous.etcd === undefined) return servers.includes(previous.seed) ? [cannot('finding.last-data')] : []
+  if (stay.length === 0) return [cannot('finding.last-server')]
+  const quorum = quorumOf(stay.length)
+  const args = {
+    hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
+    left: voting.length,
+    voters: stay.length,
+    quorum,
+  }
+  return voting.length >= quorum
+    ? []
+    : [finding('fatal', createMessage('finding.leaves-quorum', args), servers)]
+}
+
+/** Removing an etcd member needs a vote, so the surviving members must still have quorum. */
+const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const { previous, spec } = input
+  const lost = (resolved.leaving ?? []).filter(
+    (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
+  )
+  if (previous?.etcd === undefined || lost.length === 0) return []
+  const observation = { ...input, settled: previous }
+  const voters = quorumMembersOf(observation)
+  const [voting, quorum] = [
+    voters.filter(({ membership }) => membership === 'voter').length,
+    quorumOf(voters.length),
+  ]
+  const args = { cluster: spec.cluster, voting, voters: voters.length, quorum }
+  return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
+}
+
+/** If the first server leaves, reports its successor and the new API endpoint for kubeconfigs. */
+const checkFirstServerChange = (
+  input: ResolveInput,
+  { seed, apiEndpoint }: ResolvedConfig,
+): readonly Finding[] => {
+  const { previous } = input
+  if (previous === null || previous.seed === seed || !hasClusterRun(input, previous)) return []
+  const moved =
+    previous.apiEndpoint === apiEndpoint
+      ? []
+      : [
+          finding(
+            'note',
+            createMessage('finding.endpoint-moves', { was: previous.apiEndpoint, endpoint: apiEndpoint }),
+          ),
+        ]
+  return [
+    finding(
+      'note',
+      createMessage('finding.other-first', {
+        host: hostNameOf(input, previous.seed),
+        seed: hostNameOf(input, seed),
+      }),
+      [seed],
+    ),
+    ...moved,
+  ]
+}
+
+const isCordoned = ({ view }: ResolveInput, id: HostId): boolean => view.hosts[id]?.heard.node === 'cordoned'
+
+/** Reports the hosts that leave the cluster, and anything that prevents their removal. */
+export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const leaving = resolved.leaving ?? []
+  const begun = new Set(input.previous?.leaving ?? [])
+  return [
+    ...leaving.map((id) =>
+      finding(
+        input.view.hosts[id] === undefined ? 'fatal' : 'asks',
+        createMessage(isDeclaredLost(input, id) ? 'finding.lost' : 'finding.leaves', {
+          host: hostNameOf(input, id),
+          cluster: input.spec.cluster,
+        }),
+        [id],
+      ),
+    ),
+    ...leaving
+      .filter((id) => isCordoned(input, id) && !begun.has(id))
+      .map((id) => finding('note', createMessage('finding.cordoned', { host: hostNameOf(input, id) }), [id])),
+    ...checkVolumeLoss(input, resolved),
+    ...checkQuorumWithoutLost(input, resolved),
+    ...checkRemainingServers(input, resolved),
+    ...checkFirstServerChange(input, resolved),
+  ]
+}

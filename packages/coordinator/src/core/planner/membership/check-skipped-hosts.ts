@@ -1,0 +1,25 @@
+import {
+  type Finding,
+  type PlannerInput,
+  type RequestOf,
+  createMessage,
+  uninstallScriptOf,
+} from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { membersOf } from '../cluster-state/members.ts'
+import { hostsSkippedByDeletion } from '../requests.ts'
+
+/** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
+export const checkSkippedHosts = (
+  input: PlannerInput,
+  deletion: RequestOf<'delete-cluster'>,
+): readonly Finding[] => {
+  const skipped = hostsSkippedByDeletion(deletion)
+  return membersOf(input)
+    .filter(({ id }) => skipped.has(id))
+    .map(({ id, role, name }) =>
+      finding('note', createMessage('finding.left-behind', { host: name, script: uninstallScriptOf(role) }), [
+        id,
+      ]),
+    )
+}

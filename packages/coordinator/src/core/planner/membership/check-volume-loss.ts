@@ -1,0 +1,70 @@
+import {
+  type Finding,
+  type HostId,
+  type HostTraits,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+import {
+  isSparedForVolumes,
+  LOCAL_VOLUMES_DIR,
+  volumesReportedSinceLoss,
+  formatVolumes,
+} from '../cluster-state/local-volumes.ts'
+import { checkLastLonghornReplicas } from '../addons/check-longhorn-replicas.ts'
+import { isDeclaredLost } from '../resolve/roles/candidate.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+
+type Code = 'finding.volumes-go' | 'finding.volumes-lost'
+
+const volumeFinding = (
+  input: ResolveInput,
+  [id, code]: readonly [HostId, Code],
+  volumes: HostTraits['volumes'],
+): Finding =>
+  finding(
+    'asks',
+    createMessage(code, {
+      host: hostNameOf(input, id),
+      volumes: formatVolumes(volumes),
+      folder: LOCAL_VOLUMES_DIR,
+    }),
+    [id],
+  )
+
+/** Returns the lost hosts that have come back and that this plan uninstalls. */
+const returnedHostsToClean = (
+  { view, previous, spec }: ResolveInput,
+  leaving: readonly HostId[],
+): readonly HostId[] =>
+  (Object.keys(previous?.lost ?? {}) as HostId[]).filter((id) => {
+    const host = view.hosts[id]
+    const isOurs = (host?.cluster ?? spec.cluster) === spec.cluster
+    return (
+      host?.online.value === true &&
+      isOurs &&
+      !leaving.includes(id) &&
+      !isSparedForVolumes(host, previous?.lost?.[id])
+    )
+  })
+
+/**
+ * Reports the volumes that are lost with removed hosts. Their data is on that host's disk, and is deleted
+ * with its k3s.
+ */
+export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
+  ...checkLastLonghornReplicas(input, resolved),
+  ...(resolved.leaving ?? []).flatMap((id) => {
+    const volumes = input.view.hosts[id]?.measured?.value.traits?.volumes
+    const code = isDeclaredLost(input, id) ? 'finding.volumes-lost' : 'finding.volumes-go'
+    return volumes === undefined || volumes.count === 0 ? [] : [volumeFinding(input, [id, code], volumes)]
+  }),
+  ...returnedHostsToClean(input, resolved.leaving ?? []).flatMap((id) => {
+    const [host, lost] = [input.view.hosts[id], input.previous?.lost?.[id]]
+    const volumes =
+      host === undefined || lost === undefined ? undefined : volumesReportedSinceLoss(host, lost)
+    return volumes?.count === 0 ? [] : [volumeFinding(input, [id, 'finding.volumes-go'], volumes)]
+  }),
+]

@@ -1,0 +1,51 @@
+import { createMessage, type Wait } from '@drover/protocol'
+import { deleteNodeAction, type MemberRemoval, removeEtcdMemberAction } from './removal-actions.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { waitApi, waitReachable } from '../waits/wait.ts'
+import type { HostDecision } from '../actions/per-member.ts'
+import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
+
+/** True while the voting servers list this host as an etcd member. */
+export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
+
+/** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
+export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
+  const reachWait = waitReachable(input, by)
+  if (reachWait !== null) return { wait: reachWait }
+  return isApiUp(input) ? decision : { wait: waitApi(by) }
+}
+
+/**
+ * Waits for the API to show whether a leaving host has a Node. The Node's status is predicted from the host's
+ * own k3s state.
+ */
+export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wait => {
+  const wait = waitApi(by)
+  const { state } = leavingMember.own.k3s ?? {}
+  const node = state === 'active' || state === 'starting' ? ('ready' as const) : ('notReady' as const)
+  const hosts = {
+    ...wait.assume.hosts,
+    [leavingMember.id]: { ...wait.assume.hosts?.[leavingMember.id], node },
+  }
+  return wait.assume.cluster === undefined ? wait : { ...wait, assume: { ...wait.assume, hosts } }
+}
+
+/**
+ * Removes what remains of a host after its k3s is uninstalled: its Node, its etcd member, and finally its
+ * firewall.
+ */
+export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
+  const { input, leaver: leavingMember } = removal
+  const { name, heard } = leavingMember
+  if (heard.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
+  if (heard.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
+  if (isListedInEtcd(leavingMember))
+    return whenServerAvailable(removal, {
+      action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
+    })
+  if (!hasDroverFirewall(leavingMember)) return null
+  const reachWait = waitReachable(input, leavingMember)
+  return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }
+}

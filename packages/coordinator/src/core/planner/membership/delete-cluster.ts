@@ -1,0 +1,50 @@
+import {
+  type Action,
+  type PlannerInput,
+  RequestIdSchema,
+  type RequestOf,
+  type Rule,
+  createMessage,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { perMember } from '../actions/per-member.ts'
+import { deletionRequestOf, membersWithLeftoverFirewall, membersToUninstall } from '../requests.ts'
+import { asDeletionWait } from '../waits/wait.ts'
+import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
+
+const removalAction = (input: PlannerInput, member: Member, request: RequestOf<'delete-cluster'>): Action => {
+  const params = {
+    role: member.role,
+    cluster: input.spec.cluster,
+    request: RequestIdSchema.parse(request.id),
+  }
+  return request.params.release === true
+    ? makeAction(['k3s.release', member.id], params, createMessage('why.release', { who: request.askedBy }))
+    : makeAction(['k3s.uninstall', member.id], params, createMessage('why.delete', { who: request.askedBy }))
+}
+
+/**
+ * Uninstalls k3s from all agents and then from the servers, removing each host's firewall after its k3s. All
+ * other rules are suspended meanwhile. If the cluster is only released, k3s stays.
+ */
+export const deleteClusterRule: Rule = {
+  independent: false,
+  decide: (input) => {
+    const request = deletionRequestOf(input)
+    if (request === undefined) return { kind: 'done' }
+    const isReleased = request.params.release === true
+    const installed = membersToUninstall(input, request)
+    const agents = installed.filter((member) => member.role === 'agent')
+    const firewallOnly = membersWithLeftoverFirewall(input, request)
+    const result = perMember(
+      input,
+      [...(agents.length > 0 ? agents : installed), ...firewallOnly],
+      (member) =>
+        firewallOnly.includes(member)
+          ? decideFirewallRemoval(member, isReleased ? 'why.firewall.released' : 'why.firewall.gone')
+          : { action: removalAction(input, member, request) },
+    )
+    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asDeletionWait) }
+  },
+}

@@ -1,0 +1,197 @@
+import {
+  type Action,
+  type PlannerInput,
+  type Rule,
+  type RuleResult,
+  createMessage,
+  isVotingMember,
+  type Wait,
+} from '@drover/protocol'
+import { removeEtcdMemberAction } from './removal-actions.ts'
+import { promoteAction } from './promote-action.ts'
+import { needsRestart, startAction } from '../actions/start-action.ts'
+import { restoreRequestOf } from '../requests.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import {
+  promoterOf,
+  serversInJoinOrder,
+  startedServers,
+  otherNonVoters,
+} from '../cluster-state/join-order.ts'
+import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
+import { hostsSkippedByRestore } from '../restore/old-members.ts'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
+import { canDowngradeInPlace } from '../upgrade/rollback.ts'
+import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
+import { waitApi, waitAgreedCa, waitEtcdVote, waitNodeReady, waitPrepared } from '../waits/wait.ts'
+import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+
+const remainingServers = (input: PlannerInput): readonly Member[] =>
+  serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
+
+/** Has a voting server remove a stuck etcd learner that will never be promoted. */
+const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {
+  const by = promoterOf(input, learner.id)
+  if (by === undefined || !isReachable(input, by)) return []
+  const why = createMessage('why.etcd.remove.learner', { host: learner.name })
+  return [removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)]
+}
+
+const start = (input: PlannerInput, server: Member): HostDecision => {
+  const missing = missingPrerequisites(input, server)
+  return missing === null
+    ? { action: startAction(input, server, false) }
+    : { wait: waitPrepared(input, server, missing) }
+}
+
+/** Promotes a learner once all other members vote. */
+const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
+  const by = promoterOf(input, learner.id)
+  return by === undefined || !isApiUp(input) || otherNonVoters(input, learner.id).length > 0
+    ? []
+    : [promoteAction(input, by, learner)]
+}
+
+/** A joining server is started and promoted together, as one change. */
+const join = (input: PlannerInput, joiner: Member): RuleResult => {
+  const caWait = waitAgreedCa(input)
+  if (caWait !== null) return ruleResult([], [caWait])
+  const started = perMember(input, [joiner], () => start(input, joiner))
+  return started.kind === 'act'
+    ? { ...started, actions: [...started.actions, ...promote(input, joiner)] }
+    : started
+}
+
+const hasStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
+
+/**
+ * Picks the next server to join. One whose start was interrupted comes first, because its learner may already
+ * exist. Reachable servers come before offline ones, and permanently lost ones are skipped.
+ */
+const nextJoiner = (input: PlannerInput): Member | undefined => {
+  const newcomers = remainingServers(input).filter(
+    (server) => server.membership === 'none' || (server.membership === 'joining' && !hasStarted(server)),
+  )
+  const left = hostsSkippedByRestore(restoreRequestOf(input))
+  return (
+    newcomers.find(({ membership }) => membership === 'joining') ??
+    newcomers.find((server) => isReachable(input, server)) ??
+    newcomers.find(({ id }) => !left.has(id))
+  )
+}
+
+/**
+ * Returns the servers whose vote must be awaited. Before a join that is all of them, and none may have a full
+ * etcd. Otherwise offline servers aren't awaited, because they would block unrelated work.
+ */
+const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): readonly Member[] =>
+  startedServers(input).filter((server) => {
+    if (server.membership === 'stopped' || server.id === joiner?.id) return false
+    // A pending restart comes first if it is possible. A server that can't restart because it is offline
+    // isn't voting either.
+    if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
+    return joiner === undefined
+      ? !isLeaving(input, server.id) && !isVotingMember(server.own.etcd)
+      : server.membership !== 'voter' || server.own.etcd === 'full'
+  })
+
+const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult => {
+  const result = perMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
+  const learners = servers.filter(
+    ({ membership, own, heard }) =>
+      membership === 'joining' && (own.etcd === 'learner' || heard.listed === 'learner'),
+  )
+  return ruleResult(
+    learners.flatMap((learner) => promote(input, learner)),
+    result.kind === 'done' ? [] : result.waits,
+  )
+}
+
+/** Takes the first step that applies: remove a stuck learner, start a stopped server, promote, or join. */
+const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
+  const lost = remainingServers(input).find(({ membership }) => membership === 'lost')
+  const removal = lost === undefined || !isApiUp(input) ? [] : removeStuckLearner(input, lost)
+  if (removal.length > 0) return ruleResult(removal, [])
+  const stopped = remainingServers(input).find(
+    (server) => server.membership === 'stopped' && !needsRestart(input, server),
+  )
+  if (stopped !== undefined) return perMember(input, [stopped], () => start(input, stopped))
+  const joiner = nextJoiner(input)
+  const nonVoters = serversAwaitingVote(input, joiner)
+  if (nonVoters.length > 0) return awaitVotes(input, nonVoters)
+  if (joiner === undefined) return { kind: 'done' }
+  return isApiUp(input)
+    ? join(input, joiner)
+    : ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+}
+
+/** Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while. */
+const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
+  k3s?.state !== 'starting' && (node === 'ready' || node === 'cordoned')
+
+/**
+ * Returns the waits that don't block the next join: the API, and each online server's Node. An offline
+ * server's Node is NotReady anyway.
+ */
+const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
+  if (!isApiUp(input)) return [waitApi(preferredServerOf(input, firstServer))]
+  const late = remainingServers(input).filter(
+    (server) =>
+      server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
+  )
+  const result = perMember(input, late, (server) => ({ wait: waitNodeReady(server) }))
+  return result.kind === 'done' ? [] : result.waits
+}
+
+/**
+ * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
+ * can join it.
+ */
+const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
+  const { runs } = server.own.k3s ?? {}
+  const isCompatible =
+    runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
+  return isCompatible && membersWaitingForWindow(input, [server]).length > 0
+}
+
+/**
+ * True if a restart must come first: of a member that its settings keep down, or of voters before another
+ * server joins. A separate rule does the restarts.
+ */
+const restartsFirst = (input: PlannerInput): boolean => {
+  const changed = remainingServers(input).filter(
+    (server) =>
+      needsRestart(input, server) &&
+      missingPrerequisites(input, server) === null &&
+      !acceptsNewerJoiner(input, server),
+  )
+  if (changed.some(({ membership }) => membership !== 'voter')) return true
+  return (
+    changed.length > 0 &&
+    remainingServers(input).every(({ membership }) => membership === 'voter' || membership === 'none')
+  )
+}
+
+const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
+  if (restartsFirst(input)) return { kind: 'done' }
+  const result = nextStep(input, firstServer)
+  const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, firstServer)]
+  return ruleResult(result.kind === 'act' ? result.actions : [], waits)
+}
+
+/**
+ * Joins etcd servers one at a time in spec order, each once every member votes and the API is up. A Node
+ * becoming Ready is awaited in parallel with the next join.
+ */
+export const joinServers: Rule = {
+  independent: false,
+  decide: (input) => {
+    const firstServer = firstServerOf(input)
+    return firstServer === undefined || !isOnEtcd(input) || firstServer.membership === 'none'
+      ? { kind: 'done' }
+      : decide(input, firstServer)
+  },
+}

@@ -1,0 +1,52 @@
+import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { needsEtcdMigration } from '../cluster-state/datastore.ts'
+import { configAfterEtcdMigration } from '../host-setup/host-config.ts'
+import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
+import { unusedSnapshotName, hasSnapshot } from '../requests.ts'
+import { needsRestart } from '../actions/start-action.ts'
+import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { waitApi, waitPrepared } from '../waits/wait.ts'
+
+/** The name of the snapshot taken before the migration to etcd. */
+export const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-${String(incarnation)}`
+
+const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
+  const missing = missingPrerequisites(input, firstServer)
+  if (missing !== null) return { wait: waitPrepared(input, firstServer, missing) }
+  if (!isApiUp(input)) return { wait: waitApi(firstServer) }
+  const { incarnation } = input.settled
+  const name = unusedSnapshotName(input, preMigrationSnapshotName(incarnation))
+  if (!hasSnapshot(input, firstServer, name))
+    return {
+      action: takeSnapshotAction(input, firstServer, { name, why: createMessage('why.snapshot.to-etcd') }),
+    }
+  const params = { cluster: input.spec.cluster, incarnation, config: configAfterEtcdMigration(input) }
+  return {
+    action: makeAction(
+      ['k3s.to-etcd', firstServer.id],
+      params,
+      createMessage('why.to-etcd', { host: firstServer.name }),
+    ),
+  }
+}
+
+const decide = (input: PlannerInput, firstServer: Member): RuleResult =>
+  perMember(input, [firstServer], () => decideHost(input, firstServer))
+
+/**
+ * Migrates the first server from SQLite to etcd when the spec asks for it, after taking a snapshot. Any
+ * pending restart happens first.
+ */
+export const migrateToEtcd: Rule = {
+  independent: false,
+  decide: (input) => {
+    const firstServer = firstServerOf(input)
+    return firstServer === undefined || !needsEtcdMigration(input) || needsRestart(input, firstServer)
+      ? { kind: 'done' }
+      : decide(input, firstServer)
+  },
+}

@@ -1,0 +1,54 @@
+import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { removeEtcdMemberAction } from './removal-actions.ts'
+import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
+import { promoterOf, otherNonVoters } from '../cluster-state/join-order.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+import { waitEtcdVote } from '../waits/wait.ts'
+import { perMember } from '../actions/per-member.ts'
+
+const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResult => {
+  const by = promoterOf(input, movedServer.id)
+  const [nonVoter] = otherNonVoters(input, movedServer.id).filter(
+    (server) => previousEtcdAddressOf(input, server) === null,
+  )
+  if (by === undefined || nonVoter !== undefined)
+    return perMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
+  const { spec, settled: resolved } = input
+  const why = createMessage('why.moved', {
+    host: movedServer.name,
+    had,
+    ip: resolved.node[movedServer.id]?.ip ?? '',
+  })
+  const name = unusedSnapshotName(
+    input,
+    `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`,
+  )
+  if (!anyServerHasSnapshot(input, name))
+    return perMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
+  if (movedServer.own.k3s?.datastore !== 'etcd')
+    return perMember(input, [by], () => ({
+      action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
+    }))
+  const params = { cluster: spec.cluster, incarnation: resolved.incarnation, ip: had }
+  return perMember(input, [movedServer], () => ({
+    action: makeAction(['etcd.leave', movedServer.id], params, why),
+  }))
+}
+
+/**
+ * An etcd member can't change its address in place. After a snapshot, the server leaves etcd and another
+ * server removes its member. It then joins like a new server.
+ */
+export const rejoinAfterAddressChange: Rule = {
+  independent: false,
+  decide: (input) => {
+    const [first] = remainingMembersOf(input, 'server').flatMap((server) => {
+      const had = previousEtcdAddressOf(input, server)
+      return had === null ? [] : [decide(input, server, had)]
+    })
+    return first ?? { kind: 'done' }
+  },
+}

@@ -1,0 +1,69 @@
+import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { forceDrainParams } from '../actions/force-drain.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+
+/** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
+export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Member; readonly by: Member }
+
+const removalParams = ({ input, leaver: leavingMember }: MemberRemoval) => ({
+  cluster: input.spec.cluster,
+  incarnation: input.settled.incarnation,
+  member: leavingMember.id,
+  node: NameSchema.parse(leavingMember.name),
+})
+
+/** The step runs on another server, but counts as a change to the leaving host. */
+const asChangeOf = (action: Action, { id }: Member): Action => ({ ...action, change: id })
+
+/** Builds the action that evicts a leaving host's pods, or deletes them if the operator forced the drain. */
+export const drainAction = (removal: MemberRemoval): Action => {
+  const { input, leaver: leavingMember, by } = removal
+  const params = { ...removalParams(removal), ...forceDrainParams(input, leavingMember) }
+  return asChangeOf(
+    makeAction(['node.drain', by.id], params, createMessage('why.drain', { host: leavingMember.name })),
+    leavingMember,
+  )
+}
+
+/** Builds the action that uninstalls k3s from a leaving host. */
+export const uninstallAction = ({
+  input,
+  leaver: leavingMember,
+}: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
+  makeAction(
+    ['k3s.uninstall', leavingMember.id],
+    { role: leavingMember.role, cluster: input.spec.cluster },
+    createMessage('why.leave', { host: leavingMember.name }),
+  )
+
+/** Builds the action that deletes a removed host's Node. */
+export const deleteNodeAction = (removal: MemberRemoval): Action =>
+  asChangeOf(
+    makeAction(
+      ['node.delete', removal.by.id],
+      { ...removalParams(removal), role: removal.leaver.role },
+      createMessage('why.node.delete', { host: removal.leaver.name }),
+    ),
+    removal.leaver,
+  )
+
+/**
+ * Builds the action that removes a server's etcd member. With `only: learner`, a voting member is left in
+ * place.
+ */
+export const removeEtcdMemberAction = (
+  removal: MemberRemoval,
+  only: 'learner' | 'any',
+  why: Action['why'],
+): Action => {
+  const ip =
+    previousEtcdAddressOf(removal.input, removal.leaver) ??
+    removal.input.settled.node[removal.leaver.id]?.ip ??
+    ''
+  return asChangeOf(
+    makeAction(['etcd.remove', removal.by.id], { ...removalParams(removal), ip, only }, why),
+    removal.leaver,
+  )
+}

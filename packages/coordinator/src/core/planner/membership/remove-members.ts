@@ -1,0 +1,127 @@
+import { type PlannerInput, quorumOf, type Rule, createMessage } from '@drover/protocol'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { promoterOf, otherNonVoters } from '../cluster-state/join-order.ts'
+import {
+  drainAction,
+  type MemberRemoval,
+  removeEtcdMemberAction,
+  uninstallAction,
+} from './removal-actions.ts'
+import {
+  isLeaving,
+  type Member,
+  membersOf,
+  firstServerOf,
+  remainingMembersOf,
+} from '../cluster-state/members.ts'
+import type { HostDecision } from '../actions/per-member.ts'
+import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { asRemovalWait, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+import { waitQuorum } from '../waits/wait-quorum.ts'
+import {
+  whenServerAvailable,
+  isListedInEtcd,
+  cleanUpRemovedHost,
+  waitNodeStatus,
+} from './clean-up-removed-host.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+
+/** Counts the voting members, including the leaving one. */
+const countVoters = (input: PlannerInput): number =>
+  membersOf(input, 'server').filter(
+    ({ membership, heard }) => heard.listed === 'voter' || membership === 'voter',
+  ).length
+
+/**
+ * True if stopping the member first would lose quorum or leave no margin. Its vote counts until it is
+ * removed, and another host may fail meanwhile.
+ */
+const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean => {
+  if (!isOnEtcd(input) || !isListedInEtcd(leavingMember) || leavingMember.membership !== 'voter') return false
+  const voting = membersOf(input, 'server').filter((server) => server.membership === 'voter').length
+  return voting - 1 <= quorumOf(countVoters(input))
+}
+
+/** A Node is cordoned before its pods are evicted, and its kubelet must keep running until the drain ends. */
+const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): boolean =>
+  node === 'ready' ||
+  open.some(({ key, change, endedAt }) => key.startsWith('node.drain@') && change === id && endedAt === null)
+
+/**
+ * Returns the non-voting servers that block this removal. A server that is no longer an etcd member isn't
+ * blocked.
+ */
+const missingVotes = (input: PlannerInput, { id, role, heard }: Member): readonly Member[] =>
+  role === 'server' && isOnEtcd(input) && heard.listed !== 'none' ? otherNonVoters(input, id) : []
+
+/** Decides the next removal step while k3s is still installed on the host. */
+const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
+  const { input, leaver: leavingMember } = removal
+  const reachWait = waitReachable(input, leavingMember)
+  if (reachWait !== null) return { wait: asRemovalWait(reachWait) }
+  const nonVoters = missingVotes(input, leavingMember)
+  if (nonVoters.length > 0)
+    return { wait: waitQuorum(input, leavingMember, { nonVoters, code: 'wait.quorum.leave' }) }
+  if (leavingMember.heard.node === undefined && leavingMember.own.k3s?.wasActive === true)
+    return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
+  if (needsDrain(input, leavingMember)) return whenServerAvailable(removal, { action: drainAction(removal) })
+  if (!mustLeaveEtcdFirst(input, leavingMember)) return { action: uninstallAction(removal) }
+  return whenServerAvailable(removal, {
+    action: removeEtcdMemberAction(
+      removal,
+      'any',
+      createMessage('why.etcd.remove.first', { host: leavingMember.name, voters: countVoters(input) }),
+    ),
+  })
+}
+
+const decideHost = (removal: MemberRemoval): HostDecision =>
+  hasClusterFiles(removal.leaver, removal.input.spec.cluster)
+    ? decideWhileInstalled(removal)
+    : cleanUpRemovedHost(removal)
+
+/** Picks a tenth of the agents, at least one. Agents whose removal has begun come first. */
+const nextAgentBatch = (input: PlannerInput): readonly Member[] => {
+  const leaving = byProgress(input, 'agent')
+  const available = leaving.filter(
+    (leavingMember) =>
+      isReachable(input, leavingMember) || !hasClusterFiles(leavingMember, input.spec.cluster),
+  )
+  const now = available.slice(0, Math.max(1, Math.ceil(remainingMembersOf(input, 'agent').length / 10)))
+  return [...now, ...leaving.filter((leavingMember) => !available.includes(leavingMember))]
+}
+
+const progressOf = (input: PlannerInput, leavingMember: Member): number => {
+  if (!hasClusterFiles(leavingMember, input.spec.cluster)) return 0
+  if (leavingMember.heard.node === 'cordoned' || !isListedInEtcd(leavingMember)) return 1
+  return leavingMember.online.value ? 2 : 3
+}
+
+const byProgress = (input: PlannerInput, role: Member['role']): readonly Member[] =>
+  membersOf(input, role)
+    .filter(({ id }) => isLeaving(input, id))
+    .toSorted((a, b) => progressOf(input, a) - progressOf(input, b))
+
+/**
+ * Removes the hosts that left the spec: agents a tenth at a time, and servers one by one while all remaining
+ * servers vote.
+ */
+export const removeMembers: Rule = {
+  independent: false,
+  decide: (input) => {
+    const leaving = [...nextAgentBatch(input), ...byProgress(input, 'server').slice(0, 1)]
+    const firstServer = firstServerOf(input)
+    if (leaving.length === 0 || firstServer === undefined) return { kind: 'done' }
+    const decisions = leaving.map((leavingMember) => {
+      const by = isOnEtcd(input) ? promoterOf(input, leavingMember.id) : firstServer
+      return by === undefined
+        ? { wait: waitEtcdVote(firstServer) }
+        : decideHost({ input, leaver: leavingMember, by })
+    })
+    return ruleResult(
+      decisions.flatMap((decision) => (decision !== null && 'action' in decision ? [decision.action] : [])),
+      decisions.flatMap((decision) => (decision !== null && 'wait' in decision ? [decision.wait] : [])),
+    )
+  },
+}

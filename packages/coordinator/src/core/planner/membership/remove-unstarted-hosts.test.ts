@@ -1,0 +1,35 @@
+import type { HostId, PlannerInput } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { removeUnstartedHosts } from './remove-unstarted-hosts.ts'
+
+const names = ['one', 'two', 'three']
+const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')] as [HostId, HostId]
+const ran = convergedInput(
+  buildPlannerInput({
+    hosts: names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
+    spec: buildSpec({ servers: { names } }),
+  }).input,
+)
+const leaving: PlannerInput = { ...ran, settled: { ...ran.settled, leaving: [TWO] } }
+const does = (input: PlannerInput): readonly string[] => {
+  const result = removeUnstartedHosts.decide(input)
+  return result.kind === 'act'
+    ? result.actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? ''}`)
+    : [result.kind]
+}
+
+it('uninstalls a host that leaves before k3s was started anywhere', () => {
+  expect(does(withFacts(leaving, { [ONE]: { k3s: null }, [TWO]: { k3s: null } }))).toEqual([
+    'k3s.uninstall two',
+  ])
+})
+
+it('skips a host on which k3s has run, even in a new incarnation', () => {
+  expect(does(leaving)).toEqual(['done'])
+  expect(does({ ...leaving, settled: { ...leaving.settled, incarnation: 2 } })).toEqual(['done'])
+})

@@ -1,0 +1,28 @@
+import type { Rule } from '@drover/protocol'
+import { uninstallAction } from './removal-actions.ts'
+import { isLeaving, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { perMember } from '../actions/per-member.ts'
+import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { asRemovalWait } from '../waits/wait.ts'
+
+/**
+ * Uninstalls hosts that left the spec before k3s ever ran on them, which also drops their claims. Only then
+ * can another server initialize the cluster.
+ */
+export const removeUnstartedHosts: Rule = {
+  independent: false,
+  decide: (input) => {
+    const seed = firstServerOf(input)
+    if (seed === undefined || seed.membership !== 'none') return { kind: 'done' }
+    const leaving = membersOf(input).filter(
+      (member) =>
+        isLeaving(input, member.id) &&
+        member.own.k3s?.wasActive !== true &&
+        hasClusterFiles(member, input.spec.cluster),
+    )
+    const result = perMember(input, leaving, (leavingMember) => ({
+      action: uninstallAction({ input, leaver: leavingMember }),
+    }))
+    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asRemovalWait) }
+  },
+}

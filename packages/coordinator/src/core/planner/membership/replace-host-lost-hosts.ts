@@ -1,0 +1,63 @@
+import {
+  DEFAULT_OWN_FACTS,
+  type HostId,
+  type HostView,
+  type PlannerInput,
+  type Role,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { isSparedForVolumes } from '../cluster-state/local-volumes.ts'
+
+const roleOf = (
+  lost: NonNullable<ResolvedConfig['lost']>,
+  id: HostId,
+): readonly (readonly [HostId, Role])[] => {
+  const { role } = lost[id] ?? {}
+  return role === undefined ? [] : [[id, role]]
+}
+
+/** Adds the lost hosts that have come back to the resolved config, as leaving members. */
+const withReturned = (resolved: ResolvedConfig, returned: readonly HostId[]): ResolvedConfig => {
+  const { lost = {}, leaving = [], roles } = resolved
+  if (returned.every((id) => leaving.includes(id))) return resolved
+  return {
+    ...resolved,
+    roles: { ...Object.fromEntries(returned.flatMap((id) => roleOf(lost, id))), ...roles },
+    leaving: [...new Set([...leaving, ...returned])],
+  }
+}
+
+/** Deleting a cluster also removes it from spared hosts. */
+const isClusterDeleted = ({ requests }: PlannerInput): boolean =>
+  requests.some(({ kind, state }) => kind === 'delete-cluster' && (state === 'open' || state === 'done'))
+
+/**
+ * Adjusts the input for permanently lost hosts. An offline one is treated as bare, so nothing waits for it,
+ * and one that came back leaves like any member. A host now in another cluster is ignored, and one spared for
+ * its volumes counts as offline until the cluster is deleted.
+ */
+export const withLostHosts = (input: PlannerInput): PlannerInput => {
+  const { settled: resolved, view } = input
+  if (resolved.lost === undefined) return input
+  const { cluster } = input.spec
+  const ids = (Object.keys(resolved.lost) as HostId[]).filter((id) => {
+    const host = view.hosts[id]
+    return host !== undefined && (host.cluster ?? cluster) === cluster
+  })
+  const isKept = (id: HostId): boolean =>
+    !isClusterDeleted(input) && isSparedForVolumes(view.hosts[id], resolved.lost?.[id])
+  const returned = ids.filter((id) => view.hosts[id]?.online.value === true && !isKept(id))
+  const offline = new Set(ids.filter((id) => !returned.includes(id)))
+  const hosts = Object.entries(view.hosts).map(([id, host]): [string, HostView] => [
+    id,
+    offline.has(id as HostId)
+      ? { ...host, own: DEFAULT_OWN_FACTS, online: { ...host.online, value: false } }
+      : host,
+  ])
+  return {
+    ...input,
+    settled: withReturned(resolved, returned),
+    view: { ...view, hosts: Object.fromEntries(hosts) },
+    open: input.open.filter(({ host }) => !offline.has(host)),
+  }
+}

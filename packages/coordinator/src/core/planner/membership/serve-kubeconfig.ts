@@ -1,0 +1,65 @@
+import {
+  type Action,
+  type PlannerInput,
+  type RequestOf,
+  type Rule,
+  type RuleResult,
+  createMessage,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { apiUrl } from '../cluster-state/api-url.ts'
+import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { waitApi, waitReachable } from '../waits/wait.ts'
+
+type KubeconfigRequest = RequestOf<'kubeconfig'>
+
+const read = (input: PlannerInput, server: Member, request: KubeconfigRequest): Action => {
+  const { apiEndpoint, node } = input.settled
+  const named = request.params.server === undefined ? undefined : node[server.id]?.ip
+  const params = {
+    request: request.id,
+    server: apiUrl(named ?? apiEndpoint),
+    context: input.spec.cluster,
+  }
+  return makeAction(
+    ['kubeconfig.read', server.id],
+    params,
+    createMessage('why.kubeconfig', { who: request.askedBy }),
+  )
+}
+
+/**
+ * Reads from the requested server. By default it uses the first server, or another one if that is
+ * unreachable.
+ */
+const serve = (input: PlannerInput, firstServer: Member, request: KubeconfigRequest): RuleResult => {
+  const wanted = request.params.server
+  const server =
+    wanted === undefined
+      ? preferredServerOf(input, firstServer)
+      : membersOf(input, 'server').find(({ id }) => id === wanted)
+  if (server === undefined) return { kind: 'done' }
+  const reachWait = waitReachable(input, server)
+  if (reachWait !== null) return ruleResult([], [reachWait])
+  return isApiUp(input) ? ruleResult([read(input, server, request)], []) : ruleResult([], [waitApi(server)])
+}
+
+/** Reads the kubeconfig for each open request, once the API answers. */
+export const serveKubeconfig: Rule = {
+  independent: true,
+  decide: (input) => {
+    const wanted = input.requests
+      .filter(isRequestOfKind('kubeconfig'))
+      .filter((request) => request.state === 'open' && !isKubeconfigRead(input, request))
+    const firstServer = firstServerOf(input)
+    if (wanted.length === 0 || firstServer === undefined) return { kind: 'done' }
+    const all = wanted.map((request) => serve(input, firstServer, request))
+    return ruleResult(
+      all.flatMap((result) => (result.kind === 'act' ? result.actions : [])),
+      all.flatMap((result) => (result.kind === 'done' ? [] : result.waits)),
+    )
+  },
+}

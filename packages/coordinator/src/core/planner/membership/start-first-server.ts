@@ -1,0 +1,70 @@
+import type { PlannerInput, Rule, RuleResult, Wait } from '@drover/protocol'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import {
+  hasCurrentClaim,
+  isRunningCurrentConfig,
+  missingPrerequisites,
+} from '../host-setup/start-prerequisites.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { needsRestart, startAction } from '../actions/start-action.ts'
+import {
+  waitApi,
+  waitClaim,
+  waitEtcdVote,
+  waitNodeReady,
+  waitPrepared,
+  waitReachable,
+} from '../waits/wait.ts'
+
+/**
+ * Every planned server must confirm its claim before the cluster is initialized. Servers added later confirm
+ * before they join.
+ */
+const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =>
+  (firstServer.membership !== 'none' ? [firstServer] : remainingMembersOf(input, 'server')).flatMap(
+    (server) => {
+      const reachWait = waitReachable(input, server)
+      if (reachWait !== null) return [reachWait]
+      return hasCurrentClaim(input, server) ? [] : [waitClaim(input, server)]
+    },
+  )
+
+const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
+  if (!isApiUp(input)) return [waitApi(firstServer)]
+  if (isOnEtcd(input)) return firstServer.membership === 'voter' ? [] : [waitEtcdVote(firstServer)]
+  return firstServer.heard.node === 'ready' || firstServer.heard.node === 'cordoned'
+    ? []
+    : [waitNodeReady(firstServer)]
+}
+
+/** Once there are other etcd members, the first server is started and awaited like any of them. */
+const isOneOfMany = (input: PlannerInput, firstServer: Member): boolean =>
+  isOnEtcd(input) && firstServer.membership !== 'none' && startedServers(input).length > 1
+
+const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
+  if (isOneOfMany(input, firstServer)) return { kind: 'done' }
+  const claims = waitClaims(input, firstServer)
+  if (claims.length > 0) return ruleResult([], claims)
+  if (firstServer.own.k3s?.state === 'starting') return ruleResult([], [waitApi(firstServer)])
+  if (isRunningCurrentConfig(firstServer)) return ruleResult([], waitUp(input, firstServer))
+  const missing = missingPrerequisites(input, firstServer)
+  if (missing !== null) return ruleResult([], [waitPrepared(input, firstServer, missing)])
+  return needsRestart(input, firstServer)
+    ? { kind: 'done' }
+    : ruleResult([startAction(input, firstServer, false)], [])
+}
+
+/**
+ * Initializes the cluster on the first server, once every planned server has confirmed its claim. Then waits
+ * for its API and its Node, or its vote on etcd.
+ */
+export const startFirstServer: Rule = {
+  independent: false,
+  decide: (input) => {
+    const firstServer = firstServerOf(input)
+    return firstServer === undefined ? { kind: 'done' } : decide(input, firstServer)
+  },
+}

@@ -1,0 +1,125 @@
+import type { Round, PlannerInput, Rule } from '@drover/protocol'
+import { checkAgentCapabilities } from './preflight/agent-too-old.ts'
+import { runPreflight } from './preflight/preflight.ts'
+import { checkInvariants } from './invariants/check-invariants.ts'
+import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from './requests.ts'
+import { adoptExisting } from './adoption/adopt-existing.ts'
+import { applyRules } from './apply-rules.ts'
+import { awaitQuorum } from './membership/await-quorum.ts'
+import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
+import { commitFirewall } from './firewall/commit-firewall.ts'
+import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
+import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
+import { migrateToEtcd } from './membership/migrate-to-etcd.ts'
+import { installBinary } from './host-setup/install-binary.ts'
+import { installPackages } from './host-setup/install-packages.ts'
+import { joinServers } from './membership/join-servers.ts'
+import { ensureDefaultRoute } from './host-setup/ensure-default-route.ts'
+import { labelNodes } from './host-setup/label-nodes.ts'
+import { rejoinAfterAddressChange } from './membership/rejoin-after-address-change.ts'
+import { removeFirewall } from './firewall/remove-firewall.ts'
+import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
+import { removeMembers } from './membership/remove-members.ts'
+import { repairSettings } from './adoption/repair-settings.ts'
+import { replaceFirewallFrontEnd } from './firewall/replace-front-end.ts'
+import { restartChanged } from './host-setup/restart-changed.ts'
+import { rotateDatastore } from './rotation/rotate-datastore.ts'
+import { deleteClusterRule } from './membership/delete-cluster.ts'
+import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
+import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
+import { setAsideOldMembers } from './restore/set-aside-old-members.ts'
+import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
+import { setSnapshotSchedule } from './snapshots/set-schedule.ts'
+import { setSysctls } from './host-setup/set-sysctls.ts'
+import { setVip } from './vip/set-vip.ts'
+import { snapshotBeforeChange } from './snapshots/snapshot-before-change.ts'
+import { stageFirewall } from './firewall/stage-firewall.ts'
+import { startAgents } from './membership/start-agents.ts'
+import { startFirstServer } from './membership/start-first-server.ts'
+import { takeSnapshots } from './snapshots/take-snapshots.ts'
+import { uncordonUpgraded } from './upgrade/uncordon-upgraded.ts'
+import { updateFirewallMembers } from './firewall/update-firewall-members.ts'
+import { writeConfig } from './host-setup/write-config.ts'
+import { isAwaitingAdoptedTokens, membersToAdopt } from './adoption/adoption-state.ts'
+import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
+
+/**
+ * The rules that decide what a cluster does next, from top to bottom. A rule that isn't done blocks the rules
+ * below it.
+ */
+const RULES: readonly Rule[] = [
+  // First, so that k3s is never restarted with settings known to be damaged.
+  repairSettings,
+  // Requests that affect the whole cluster, and data left from before a restore.
+  deleteClusterRule,
+  restoreSnapshotRule,
+  setAsideOldMembers,
+  // Prepare each host and set up its firewall.
+  installBinary,
+  setSysctls,
+  writeConfig,
+  setEarlyManifests,
+  ensureDefaultRoute,
+  setVip,
+  stageFirewall,
+  commitFirewall,
+  updateFirewallMembers,
+  replaceFirewallFrontEnd,
+  removeFirewall,
+  // Start k3s, provided etcd has quorum: the first server, the other servers one by one, then the agents.
+  awaitQuorum,
+  removeLostHosts,
+  rejoinAfterAddressChange,
+  removeUnstartedHosts,
+  startFirstServer,
+  migrateToEtcd,
+  joinServers,
+  startAgents,
+  // Update running hosts, and remove the hosts that are no longer in the spec.
+  uncordonUpgraded,
+  labelNodes,
+  snapshotBeforeChange,
+  rotateDatastore,
+  restartChanged,
+  removeMembers,
+  deleteStaleNodes,
+  // Install add-ons, one at a time.
+  installPackages,
+  setManifests,
+  // Snapshots and user requests.
+  setSnapshotSchedule,
+  takeSnapshots,
+  deleteSnapshots,
+  serveKubeconfig,
+]
+
+/**
+ * Returns the rules that apply now. Deletion, adoption and restore (until the snapshot is in place) each
+ * suspend the other rules. No rule runs until an adopted cluster's tokens are stored.
+ */
+const rulesFor = (input: PlannerInput): readonly Rule[] => {
+  if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]
+  if (isAwaitingAdoptedTokens(input)) return []
+  const pending = membersToAdopt(input)
+  if (pending.some(({ role }) => role === 'server')) return [adoptExisting]
+  // An offline agent can delay the adoption for a long time, so snapshots don't wait for it.
+  if (pending.length > 0) return [adoptExisting, setSnapshotSchedule, takeSnapshots]
+  return restoreRequestOf(input) !== undefined && !isSnapshotRestored(input)
+    ? [repairSettings, restoreSnapshotRule]
+    : RULES
+}
+
+/**
+ * Plans one round: the actions to take now, the waits and the findings. It is pure and total, and never
+ * repeats an order in flight. A `fatal` finding means that none of the actions may be sent.
+ */
+export const planRound = (rawInput: PlannerInput): Round => {
+  const input = withoutRemovedHosts(rawInput)
+  const { actions, waits } = applyRules(input, rulesFor(input))
+  const before = input.isPredicted === true ? [] : runPreflight(input)
+  return {
+    actions,
+    waits,
+    findings: [...before, ...checkAgentCapabilities(input, actions), ...checkInvariants(input, actions)],
+  }
+}

@@ -1,0 +1,62 @@
+import {
+  HOST_CHECKS,
+  type CheckCode,
+  type CheckText,
+  type Finding,
+  type HostView,
+  type PlannerInput,
+  createMessage,
+} from '@drover/protocol'
+import { isAdopted } from '../adoption/adoption-state.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import type { HostCheckInput } from './checks/check.ts'
+import { HOST_CHECK_EVALUATORS } from './checks/index.ts'
+import { finding } from './finding.ts'
+
+/** The result of one host check. `faults` is null if the host hasn't reported the data. */
+export type HostCheckResult = {
+  readonly code: CheckCode
+  readonly faults: readonly Pick<Finding, 'level' | 'said'>[] | null
+}
+
+/** Runs all checks on a host, in the order they are listed. */
+export const runHostChecks = (target: HostCheckInput): readonly HostCheckResult[] =>
+  (Object.keys(HOST_CHECKS) as CheckCode[]).map((code) => ({
+    code,
+    faults:
+      HOST_CHECK_EVALUATORS[code](target)?.map(([level, args]) => ({
+        level,
+        said: createMessage(code, { host: target.host.name, ...args }),
+      })) ?? null,
+  }))
+
+/**
+ * True once k3s has started on the host. From then on k3s itself uses the ports and disk, and has proved that
+ * it can run.
+ */
+export const hasK3sStarted = ({ own: { k3s }, measured }: HostView): boolean =>
+  k3s !== null &&
+  (k3s.wasActive || k3s.state !== 'stopped') &&
+  (measured?.value.foreignK3s ?? []).length === 0
+
+/** Conditions that are true on most hosts aren't shown in a plan. */
+const isShownInPlan = (code: CheckCode): boolean => {
+  const text: CheckText = HOST_CHECKS[code]
+  return text.isCommon !== true
+}
+
+/** Checks that a host meets the requirements of its role. Skipped once k3s runs on it. */
+export const checkHostRequirements = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const measured = member.measured?.value
+  if (measured === undefined || hasK3sStarted(member) || isAdopted(input, member.id)) return []
+  return runHostChecks({
+    host: member,
+    measured,
+    role: member.role,
+    spec: input.spec,
+    servers: remainingMembersOf(input, 'server'),
+  })
+    .filter(({ code }) => isShownInPlan(code))
+    .flatMap(({ faults }) => faults ?? [])
+    .map(({ level, said: message }) => finding(level, message, [member.id]))
+}

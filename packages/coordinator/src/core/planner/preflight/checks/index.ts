@@ -1,0 +1,58 @@
+import type { CheckCode } from '@drover/protocol'
+import type { HostCheck } from './check.ts'
+import { checkFilesystem, checkDiskLatency, checkNoexec, checkReadOnly, checkDiskSpace } from './disk.ts'
+import {
+  checkCgroupVersion,
+  checkClock,
+  checkClockSkew,
+  checkCgroupControllers,
+  checkInotify,
+  checkMemory,
+  checkKernelModules,
+  checkSwap,
+} from './machine.ts'
+import { checkNvidiaRestart, checkNvidiaRuntime, checkPageSize } from './gpu.ts'
+import {
+  checkCloudSetup,
+  checkOtherFirewall,
+  checkCidrOverlap,
+  checkDefaultRoute,
+  checkWebPorts,
+} from './network.ts'
+import {
+  checkForeignK3s,
+  checkHostname,
+  checkOtherKubernetes,
+  checkUsedPorts,
+  checkSelinux,
+} from './conflicts.ts'
+
+/** The implementation of each host check that the protocol lists in `CHECKS`. */
+export const HOST_CHECK_EVALUATORS: Readonly<Record<CheckCode, HostCheck>> = {
+  'finding.controllers': checkCgroupControllers,
+  'finding.cgroup': checkCgroupVersion,
+  'finding.modules': checkKernelModules,
+  'finding.memory': checkMemory,
+  'finding.disk': checkDiskSpace,
+  'finding.read-only': checkReadOnly,
+  'finding.noexec': checkNoexec,
+  'finding.filesystem': checkFilesystem,
+  'finding.latency': checkDiskLatency,
+  'finding.clock': checkClock,
+  'finding.clock-apart': checkClockSkew,
+  'finding.hostname': checkHostname,
+  'finding.selinux': checkSelinux,
+  'finding.cloud-setup': checkCloudSetup,
+  'finding.firewall-in-charge': checkOtherFirewall,
+  'finding.cidr-overlap': checkCidrOverlap,
+  'finding.no-route': checkDefaultRoute,
+  'finding.inotify': checkInotify,
+  'finding.page-size': checkPageSize,
+  'finding.nvidia-runtime': checkNvidiaRuntime,
+  'finding.nvidia-restart': checkNvidiaRestart,
+  'finding.swap': checkSwap,
+  'finding.web-port': checkWebPorts,
+  'finding.used-port': checkUsedPorts,
+  'finding.foreign-k3s': checkForeignK3s,
+  'finding.other-kubernetes': checkOtherKubernetes,
+}

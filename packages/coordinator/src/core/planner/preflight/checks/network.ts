@@ -1,0 +1,78 @@
+import { type Cidr, cidrContains, cidrsOverlap, parseCidr } from '@drover/protocol'
+import { disabledComponentsOf } from '../../../spec/options/options.ts'
+import type { HostCheck, HostCheckInput } from './check.ts'
+
+const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, cidr: string])[] => [
+  ['network.pods', spec.network.pods],
+  ['network.services', spec.network.services],
+]
+
+/**
+ * A network that the host is on must not overlap a cluster CIDR. Other routes matter only if they lie inside
+ * the CIDR, because k3s's own routes are more specific than a wider one.
+ */
+const overlapping = (
+  { measured }: HostCheckInput,
+  range: Cidr,
+): readonly (readonly ['fatal' | 'asks', string])[] => {
+  const own = measured.addresses.map(({ ip, prefix }) => `${ip}/${String(prefix)}`)
+  const isOwn = (route: Cidr): boolean => measured.addresses.some(({ ip }) => cidrContains(route, ip))
+  const isWithin = (text: string): boolean => {
+    const route = parseCidr(text)
+    return route !== null && !isOwn(route) && route.prefix >= range.prefix && cidrsOverlap(range, route)
+  }
+  const touches = (text: string): boolean => {
+    const network = parseCidr(text)
+    return network !== null && cidrsOverlap(range, network)
+  }
+  return [
+    ...own.filter(touches).map((text) => ['fatal', text] as const),
+    ...(measured.routes ?? []).filter(isWithin).map((text) => ['asks', text] as const),
+  ]
+}
+
+export const checkCidrOverlap: HostCheck = (target) =>
+  rangesOf(target).flatMap(([field, cidr]) => {
+    const range = parseCidr(cidr)
+    return range === null
+      ? []
+      : overlapping(target, range).map(([level, network]) => [level, { field, cidr, network }] as const)
+  })
+
+export const checkDefaultRoute: HostCheck = ({ measured: { defaultInterface } }) =>
+  defaultInterface === null ? [['note']] : []
+
+export const checkCloudSetup: HostCheck = ({ measured: { traits } }) => {
+  const units = traits?.cloudSetup
+  if (units === undefined) return null
+  return units.length === 0 ? [] : [['asks', { units: units.join(' ') }]]
+}
+
+const MERGE_ADVICE = 'add firewall to the spec, which opens the ports in it'
+
+const disableFirewallAdvice = (other: string): string => {
+  if (other.startsWith('ufw')) return `${MERGE_ADVICE}, or turn it off with sudo ufw disable`
+  return other.startsWith('firewalld')
+    ? `${MERGE_ADVICE}, or turn it off with sudo systemctl disable --now firewalld`
+    : 'take away the rule that drops everything else'
+}
+
+/** If the spec has a firewall, another active firewall is an error that a separate finding reports. */
+export const checkOtherFirewall: HostCheck = ({ host: { own, seenAt }, spec }) => {
+  if (seenAt === null) return null
+  const other = own.firewall.inCharge
+  return other === null || spec.firewall !== undefined
+    ? []
+    : [['asks', { other, command: disableFirewallAdvice(other) }]]
+}
+
+/** ServiceLB forwards these ports on every host to Traefik, ahead of any local listener. */
+const WEB_PORTS = ['tcp/80', 'tcp/443']
+
+export const checkWebPorts: HostCheck = ({ measured: { usedPorts }, spec }) => {
+  const disabled = disabledComponentsOf(spec)
+  if (disabled.includes('traefik') || disabled.includes('servicelb')) return []
+  return usedPorts
+    .filter((port) => WEB_PORTS.includes(port.split(' ')[0] ?? ''))
+    .map((port) => ['asks', { port }] as const)
+}

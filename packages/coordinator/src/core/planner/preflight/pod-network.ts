@@ -1,0 +1,52 @@
+import { type Finding, type HostId, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
+import { finding } from './finding.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+
+/** The controller gives each node a /24 of IPv4 pods, a /64 of IPv6 pods. */
+const NODE_PREFIX = { 4: 24, 6: 64 } as const
+
+const checkPodCidrSize = (input: PlannerInput, hosts: number): readonly Finding[] => {
+  const pods = parseCidr(input.spec.network.pods)
+  if (pods === null) return []
+  const room = 2 ** Math.max(0, Math.min(30, NODE_PREFIX[pods.family] - pods.prefix))
+  return room >= hosts
+    ? []
+    : [
+        finding(
+          'fatal',
+          createMessage('finding.cidr-small', {
+            field: 'network.pods',
+            cidr: input.spec.network.pods,
+            room,
+            hosts,
+          }),
+        ),
+      ]
+}
+
+const checkDuplicateAddresses = (input: PlannerInput, members: readonly Member[]): readonly Finding[] => {
+  const holder = new Map<string, Member>()
+  const findings: Finding[] = []
+  for (const member of members) {
+    const ip = input.settled.node[member.id]?.ip ?? ''
+    if (ip === '') continue
+    const other = holder.get(ip)
+    const on: HostId[] = [member.id]
+    if (other === undefined) holder.set(ip, member)
+    else
+      findings.push(
+        finding(
+          'fatal',
+          createMessage('finding.same-address', { host: member.name, other: other.name, ip }),
+          on,
+        ),
+      )
+  }
+  return findings
+}
+
+/** Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. */
+export const checkNodeNetwork = (input: PlannerInput): readonly Finding[] => {
+  const members = membersOf(input)
+  return [...checkPodCidrSize(input, members.length), ...checkDuplicateAddresses(input, members)]
+}

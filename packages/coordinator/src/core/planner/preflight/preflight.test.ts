@@ -1,0 +1,299 @@
+import { type HostFacts, type HostView, NO_SYSCTLS, type PlannerInput, formatMessage } from '@drover/protocol'
+import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { buildRequest } from '@drover/test/kit/builders/request.ts'
+import { describe, expect, it } from 'vitest'
+import { runPreflight } from './preflight.ts'
+
+const ONE = hostIdOf('one')
+const worker = { role: 'worker' }
+const findingsOf = (input: PlannerInput): readonly string[] =>
+  runPreflight(input).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
+const server = (
+  patch: Partial<HostPatch>,
+  options: Readonly<Record<string, boolean | string | string[]>> = {},
+): readonly string[] =>
+  findingsOf(
+    buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input,
+  )
+const agent = (patch: Partial<HostPatch>): readonly string[] =>
+  findingsOf(
+    buildPlannerInput({
+      hosts: [
+        buildHost({ name: 'one' }),
+        buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),
+      ],
+    }).input,
+  )
+
+describe('host requirements', () => {
+  it('reports nothing for a host that meets the requirements', () => expect(server({})).toEqual([]))
+
+  it.each<[string, HostPatch['measured'], readonly string[]]>([
+    [
+      'a used port',
+      { usedPorts: ['tcp/6443 (nginx)'] },
+      ['fatal tcp/6443 (nginx) is already in use on one; k3s needs it'],
+    ],
+    ['a port that k3s does not use', { usedPorts: ['tcp/8443', 'tcp/2379'] }, []],
+    [
+      'too little disk',
+      { diskFreeMb: 2_047 },
+      ['fatal one has 2047 MB free for k3s and needs 2048 MB; on a full disk pods are evicted'],
+    ],
+    [
+      'little disk',
+      { diskFreeMb: 10_239 },
+      ['note one has 10239 MB free for k3s and needs 10240 MB; on a full disk pods are evicted'],
+    ],
+    ['enough disk', { diskFreeMb: 10_240 }, []],
+    [
+      'little memory',
+      { memoryMb: 2_047 },
+      ['note one has 2047 MB of memory; for the role server it needs 2048 MB; pods may get killed'],
+    ],
+    [
+      'a clock that is off',
+      { clockOffsetMs: -300_001 },
+      ['fatal the clock on one is off by -300001 ms; certificates of other hosts may not be valid there yet'],
+    ],
+    [
+      'a clock that is a little off',
+      { clockOffsetMs: 30_001 },
+      ['note the clock on one is off by 30001 ms; certificates of other hosts may not be valid there yet'],
+    ],
+    ['a clock that is right', { clockOffsetMs: -30_000 }, []],
+    [
+      'a slow disk',
+      { fsyncP99Us: 10_001 },
+      ['note the disk of one is slow: its fsync p99 is 10001 us; every change in the cluster waits for it'],
+    ],
+    ['a disk that was not measured', { fsyncP99Us: null }, []],
+    [
+      'foreign k3s',
+      { foreignK3s: ['/usr/local/bin/k3s', 'k3s.service'] },
+      [
+        "fatal one has a k3s that Drover didn't install: /usr/local/bin/k3s, k3s.service; a plan would install another one beside it",
+      ],
+    ],
+    [
+      'cgroup v1',
+      { cgroup: 'v1' },
+      [
+        'note one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
+      ],
+    ],
+  ])('checks a server with %s', (_what, measured, findings) =>
+    expect(server({ measured: measured ?? {} })).toEqual(findings),
+  )
+
+  it('requires less memory, fewer ports and no fast disk for an agent', () => {
+    expect(agent({ measured: { memoryMb: 600, fsyncP99Us: 90_000, usedPorts: ['tcp/6443 (x)'] } })).toEqual(
+      [],
+    )
+    expect(agent({ measured: { usedPorts: ['tcp/10250 (x)', 'udp/8472 (y)'] } })).toEqual([
+      'fatal tcp/10250 (x) is already in use on two; k3s needs it',
+      'fatal udp/8472 (y) is already in use on two; k3s needs it',
+    ])
+  })
+
+  it('accepts cgroup v1 with fail-cgroupv1=false, or on Kubernetes before 1.35', () => {
+    expect(server({ measured: { cgroup: 'v1' } }, { 'kubelet-arg': ['fail-cgroupv1=false'] })).toEqual([])
+    const spec = buildSpec({ k3s: { version: 'v1.34.1+k3s1' } })
+    expect(
+      findingsOf(
+        buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { cgroup: 'v1' } })], spec }).input,
+      ),
+    ).toEqual([])
+  })
+
+  it('skips the checks once k3s has started, because k3s itself uses the ports and disk', () => {
+    const used = { measured: { usedPorts: ['tcp/6443 (k3s)'], diskFreeMb: 100 } }
+    const input = convergedInput(buildPlannerInput({ hosts: [buildHost({ name: 'one', ...used })] }).input)
+    expect(findingsOf(input)).toEqual([])
+    expect(
+      findingsOf(
+        withFacts(input, {
+          [ONE]: {
+            k3s: { role: 'server', state: 'starting', wasActive: false, current: true, incarnation: 1 },
+          },
+        }),
+      ),
+    ).toEqual([])
+  })
+
+  it('skips the checks for a host without an inventory', () => {
+    const { input } = buildPlannerInput({
+      hosts: [buildHost({ name: 'one' })],
+      spec: buildSpec({ options: { 'protect-kernel-defaults': true } }),
+    })
+    const { measured: _measured, ...withoutInventory } = buildHost({ name: 'one' })
+    expect(findingsOf({ ...input, view: { ...input.view, hosts: { [ONE]: withoutInventory } } })).toEqual([])
+  })
+})
+
+describe('protect-kernel-defaults', () => {
+  const option = { 'protect-kernel-defaults': true }
+  const kernel = { 'kernel.keys.root_maxkeys': 200, 'kernel.keys.root_maxbytes': 25_000_000 }
+  const later = {
+    'kernel.panic': { file: '/etc/sysctl.d/99-mine.conf', value: '60' },
+    'vm.panic_on_oom': { file: '/etc/sysctl.conf', value: '0' },
+  }
+  const sysctls = { ...NO_SYSCTLS, later }
+
+  it('reports nothing about sysctls that a step will set', () => expect(server({}, option)).toEqual([]))
+
+  it('rejects a host with a wrong kernel value that no step sets', () => {
+    expect(server({ measured: { kernel } }, option)).toEqual([
+      'fatal protect-kernel-defaults needs kernel.keys.root_maxkeys = 1000000, but one has 200',
+    ])
+    expect(server({ measured: { kernel } })).toEqual([])
+  })
+
+  it('rejects a host where a later sysctl file would override a value at boot', () => {
+    const refusal =
+      'fatal on one, /etc/sysctl.d/99-mine.conf sets kernel.panic = 60 at every boot and so overrides /etc/sysctl.d/90-drover.conf; protect-kernel-defaults needs 10'
+    expect(server({ facts: { sysctls } }, option)).toEqual([refusal])
+    expect(server({ facts: { sysctls } })).toEqual([])
+  })
+
+  it("doesn't block a running cluster, but warns about the next boot", () => {
+    const spec = buildSpec({ options: option })
+    const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
+    const resolved = convergedInput(input)
+    expect(findingsOf(resolved)).toEqual([])
+    expect(findingsOf(withFacts(resolved, { [ONE]: { sysctls } }))).toEqual([
+      expect.stringMatching(/^note on one, .*99-mine.conf sets kernel.panic = 60/),
+    ])
+  })
+})
+
+describe('host ownership', () => {
+  const claim = { cluster: 'shop', incarnation: 1, seed: ONE } as unknown as HostFacts['claim']
+  it.each<[string, Partial<HostPatch>, readonly string[]]>([
+    ['given to another cluster', { cluster: 'shop' }, ['fatal one belongs to cluster shop']],
+    ['claimed by another cluster', { facts: { claim } }, ['fatal one belongs to cluster shop']],
+    [
+      'claimed by another although given to this',
+      { cluster: 'home', facts: { claim } },
+      ['fatal one belongs to cluster shop'],
+    ],
+    ['ours', { cluster: 'home' }, []],
+    ['pending', { state: 'pending' }, ['fatal one is pending']],
+    ['revoked', { state: 'revoked' }, ['fatal one is revoked']],
+  ])('checks a host that is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
+
+  it('lists the config keys that a later drop-in overrides', () => {
+    const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+    const config = convergedFacts(input, ONE).config
+    const facts = {
+      config:
+        config === null
+          ? null
+          : { ...config, overridden: { disable: '/etc/rancher/k3s/config.yaml.d/90-mine.yaml' } },
+    }
+    expect(findingsOf(withFacts(convergedInput(input), { [ONE]: facts }))).toEqual([
+      'note on one, /etc/rancher/k3s/config.yaml.d/90-mine.yaml overrides disable',
+    ])
+  })
+})
+
+describe('networks', () => {
+  const with2 = (patch: Partial<HostPatch>, network: object = {}): readonly string[] => {
+    const hosts: readonly HostView[] = [
+      buildHost({ name: 'one' }),
+      buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),
+    ]
+    return findingsOf(buildPlannerInput({ hosts, spec: buildSpec({ network }) }).input)
+  }
+  it("rejects a pod or service CIDR that overlaps a host's network", () => {
+    expect(with2({ ip: '10.42.9.9' })).toEqual([
+      "fatal network.pods 10.42.0.0/16 overlaps the network 10.42.9.9/24 of two; pods couldn't reach what is there",
+    ])
+    expect(with2({ ip: '10.43.9.9' })).toEqual([
+      "fatal network.services 10.43.0.0/16 overlaps the network 10.43.9.9/24 of two; pods couldn't reach what is there",
+    ])
+  })
+  it('rejects two hosts with the same address', () =>
+    expect(with2({ ip: '10.0.0.11' })).toEqual(['fatal two and one both have the address 10.0.0.11']))
+  it("doesn't report a duplicate address when neither host has an address", () =>
+    expect(with2({}, { node: '192.168.7.0/24' })).toEqual([]))
+  it('rejects a pod CIDR that is too small for the hosts', () => {
+    expect(with2({}, { pods: '10.60.0.0/24' })).toEqual([
+      'fatal network.pods 10.60.0.0/24 has room for 1 nodes, but the cluster has 2',
+    ])
+  })
+})
+
+const noWayBack = (to: string): string =>
+  `note home can't go back from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way back is before-${to}-k3s1-1, a snapshot that Drover takes first`
+
+describe('changes to an existing cluster', () => {
+  const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+  const running = convergedInput(input)
+  const changed = (patch: Parameters<typeof buildSpec>[0]): readonly string[] =>
+    findingsOf({ ...running, spec: buildSpec(patch) })
+
+  it.each<[string, Parameters<typeof buildSpec>[0], readonly string[]]>([
+    [
+      'pods',
+      { network: { pods: '10.60.0.0/16' } },
+      ['fatal network.pods can\'t be changed on an existing cluster; it is "10.42.0.0/16"'],
+    ],
+    [
+      'services',
+      { network: { services: '10.61.0.0/16' } },
+      ['fatal network.services can\'t be changed on an existing cluster; it is "10.43.0.0/16"'],
+    ],
+    [
+      'secrets encryption',
+      { options: { 'secrets-encryption': true } },
+      ["fatal options.secrets-encryption can't be changed on an existing cluster; it is not set"],
+    ],
+    ['what may change', { options: { disable: ['traefik'] }, tlsSans: ['a.example.org'] }, []],
+    [
+      'an older release of the same minor version',
+      { k3s: { version: 'v1.36.1+k3s1' } },
+      ['asks k3s on one goes back from v1.36.2+k3s1 to v1.36.1+k3s1'],
+    ],
+    [
+      'an older minor version',
+      { k3s: { version: 'v1.35.9+k3s1' } },
+      ["fatal k3s can't be downgraded from v1.36.2+k3s1 to v1.35.9+k3s1"],
+    ],
+    [
+      'a newer release of the same minor version',
+      { k3s: { version: 'v1.36.3+k3s1' } },
+      ['note if k3s v1.36.3+k3s1 causes trouble, you can go back to v1.36.2+k3s1 and keep all data'],
+    ],
+    ['the next minor version', { k3s: { version: 'v1.37.0+k3s1' } }, [noWayBack('v1.37.0')]],
+    [
+      'one minor version left out',
+      { k3s: { version: 'v1.38.0+k3s1' } },
+      [
+        noWayBack('v1.38.0'),
+        'fatal going from k3s v1.36.2+k3s1 to v1.38.0+k3s1 skips a minor version: upgrade to v1.37 first',
+      ],
+    ],
+  ])('checks a spec change: %s', (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
+
+  it('allows any change if k3s has never run', () => {
+    const fresh = withFacts(running, { [ONE]: { k3s: null } })
+    expect(
+      findingsOf({
+        ...fresh,
+        spec: buildSpec({ network: { pods: '10.60.0.0/16' }, k3s: { version: 'v1.35.1+k3s1' } }),
+      }),
+    ).toEqual([])
+  })
+
+  it('skips the checks for a cluster that is being deleted', () => {
+    const requests = [buildRequest('delete-cluster')]
+    expect(
+      findingsOf({ ...running, requests, spec: buildSpec({ network: { pods: '10.60.0.0/16' } }) }),
+    ).toEqual([])
+  })
+})

@@ -1,0 +1,51 @@
+import type { Finding, PlannerInput } from '@drover/protocol'
+import { checkAddonRequirements } from '../addons/check-addons.ts'
+import { checkAdoption } from '../adoption/check-adoption.ts'
+import { checkClonedHost } from './cloned-host.ts'
+import { checkImmutableSettings } from './cluster-changes.ts'
+import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
+import { checkFirewallFrontEnd } from '../firewall/check-front-end.ts'
+import { checkSkippedHosts } from '../membership/check-skipped-hosts.ts'
+import { checkHostRequirements } from './check-host.ts'
+import { checkKernelDefaults } from '../host-setup/check-sysctls.ts'
+import { checkImageArchives, checkUnknownNodeNames } from '../host-setup/check-nodes-and-images.ts'
+import { checkNodeNetwork } from './pod-network.ts'
+import { checkOwnership } from './owner.ts'
+import { checkClusterRelease } from '../adoption/check-release.ts'
+import { checkRestore } from '../restore/check-restore.ts'
+import { checkUpgrade } from '../upgrade/check-upgrade.ts'
+import { checkVersionChange } from '../upgrade/check-version-change.ts'
+import { remainingMembersOf } from '../cluster-state/members.ts'
+import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+
+/**
+ * Checks the resolved cluster before anything changes: hosts owned by another cluster, machines that can't
+ * run k3s, and changes that a running cluster can't take. For a deletion, it only lists the hosts that are
+ * left untouched.
+ */
+export const runPreflight = (input: PlannerInput): readonly Finding[] => {
+  const deletion = deletionRequestOf(input)
+  if (deletion !== undefined)
+    return deletion.params.release === true ? checkClusterRelease(input) : checkSkippedHosts(input, deletion)
+  const restore = isSnapshotRestored(input) ? undefined : restoreRequestOf(input)
+  const hostFindings = remainingMembersOf(input).flatMap((member) => [
+    ...checkOwnership(input, member),
+    ...checkClonedHost(member),
+    ...checkHostRequirements(input, member),
+    ...checkFirewallFrontEnd(input, member),
+    ...checkKernelDefaults(input, member),
+    ...checkVersionChange(input, member),
+    ...checkImageArchives(input, member),
+  ])
+  return [
+    ...checkAdoption(input),
+    ...checkNodeNetwork(input),
+    ...checkImmutableSettings(input),
+    ...checkUnknownNodeNames(input),
+    ...checkUpgrade(input),
+    ...checkFirewallRequirements(input),
+    ...checkAddonRequirements(input),
+    ...(restore === undefined ? [] : checkRestore(input, restore)),
+    ...hostFindings,
+  ]
+}

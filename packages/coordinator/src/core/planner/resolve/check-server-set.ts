@@ -1,0 +1,135 @@
+import {
+  datastoreOf,
+  type Finding,
+  type HostId,
+  quorumOf,
+  createMessage,
+  desiredServerCount,
+  type ResolvedConfig,
+  toleratedFailures,
+} from '@drover/protocol'
+import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
+import { finding } from '../preflight/finding.ts'
+import { hasClusterRun } from './has-cluster-run.ts'
+import { keepsAssignment } from './roles/candidate.ts'
+import { type ServerPair, serverPairsOf, rttUsOf } from './server-latency.ts'
+import { measuredEtcdTiming } from './etcd-timing.ts'
+import type { ResolveInput } from './resolve-input.ts'
+
+/**
+ * Limits for the round trip between servers, by finding level. Every etcd write waits for a majority to
+ * respond.
+ */
+export const SERVER_RTT_LIMITS_MS = { note: 10, asks: 50, fatal: 100 } as const
+
+const levelOf = (ms: number): Finding['level'] | null => {
+  if (ms > SERVER_RTT_LIMITS_MS.fatal) return 'fatal'
+  if (ms > SERVER_RTT_LIMITS_MS.asks) return 'asks'
+  return ms > SERVER_RTT_LIMITS_MS.note ? 'note' : null
+}
+
+/** Existing servers can't be chosen again, so high latency between them is only a note. */
+const checkLatency = (input: ResolveInput, pair: ServerPair): readonly Finding[] => {
+  const { view, previous } = input
+  const us = rttUsOf(view, pair)
+  const level = us === null ? null : levelOf(us / 1000)
+  if (us === null || level === null) return []
+  const areExisting =
+    previous !== null &&
+    pair.every((id) => previous.roles[id] === 'server' && keepsAssignment(view, previous, id))
+  const [a, b] = pair.map((id) => view.hosts[id]?.name ?? id)
+  const args = { a: a ?? '', b: b ?? '', rtt: (us / 1000).toFixed(1), most: SERVER_RTT_LIMITS_MS.fatal }
+  const why = input.spec.servers.accept?.distance
+  if (why !== undefined) return [finding('note', createMessage('finding.rtt.meant', { ...args, why }), pair)]
+  return [finding(areExisting ? 'note' : level, createMessage('finding.rtt', args), pair)]
+}
+
+/**
+ * An even number of servers needs one more vote per write than the odd number below it, and tolerates no more
+ * failures. The spec must accept it explicitly.
+ */
+const checkEvenCount = (input: ResolveInput, servers: number): readonly Finding[] => {
+  const count = Math.max(servers, desiredServerCount(input.spec))
+  if (count < 2 || count % 2 === 1) return []
+  const args = { count, quorum: quorumOf(count), tolerates: toleratedFailures(count), less: count - 1 }
+  const why = input.spec.servers.accept?.even
+  return [
+    why === undefined
+      ? finding('fatal', createMessage('finding.even', args))
+      : finding('note', createMessage('finding.even.meant', { ...args, why })),
+  ]
+}
+
+/** A cluster can migrate from SQLite to etcd, but never back. */
+const checkDatastoreChange = (input: ResolveInput): readonly Finding[] => {
+  const { previous, spec } = input
+  if (previous === null || !hasClusterRun(input, previous)) return []
+  const data = reportedDatastoreOf(input.view, previous.seed)
+  const [was, wanted] = [data ?? (previous.etcd === undefined ? 'sqlite' : 'etcd'), datastoreOf(spec)]
+  if (was === wanted) return []
+  if (wanted === 'sqlite')
+    return [finding('fatal', createMessage('finding.to-sqlite', { cluster: spec.cluster }))]
+  const args = { cluster: spec.cluster, host: input.view.hosts[previous.seed]?.name ?? previous.seed }
+  return [
+    data === undefined
+      ? finding('fatal', createMessage('finding.to-etcd-unknown', args), [previous.seed])
+      : finding('note', createMessage('finding.to-etcd', args), [previous.seed]),
+  ]
+}
+
+/**
+ * Reports an etcd timing that was chosen for faster links or disks than the servers now have. If a server is
+ * joining, the operator must confirm.
+ */
+const checkEtcdTiming = (
+  input: ResolveInput,
+  resolved: ResolvedConfig,
+  servers: readonly HostId[],
+): readonly Finding[] => {
+  const { timing } = measuredEtcdTiming(input, servers)
+  const { etcd } = resolved
+  if (etcd === undefined || timing.electionMs <= etcd.electionMs || timing === etcd) return []
+  const isJoining = servers.some((id) => input.previous?.roles[id] !== 'server')
+  return [
+    finding(
+      isJoining ? 'asks' : 'note',
+      createMessage('finding.etcd-timing', { has: etcd.electionMs, want: timing.electionMs }),
+      servers,
+    ),
+  ]
+}
+
+/**
+ * Notes, when a second server is first added, that kubeconfigs point to one server's address and fail while
+ * it is down.
+ */
+const checkSingleEndpoint = (
+  { previous, spec, view }: ResolveInput,
+  { apiEndpoint, seed }: ResolvedConfig,
+  servers: readonly HostId[],
+): readonly Finding[] => {
+  const had = Object.values(previous?.roles ?? {}).filter((role) => role === 'server').length
+  const isShared = spec.apiEndpoint !== undefined || spec.vip !== undefined
+  if (servers.length < 2 || had > 1 || isShared || apiEndpoint === '') return []
+  return [
+    finding(
+      'note',
+      createMessage('finding.endpoint', { host: view.hosts[seed]?.name ?? seed, endpoint: apiEndpoint }),
+      [seed],
+    ),
+  ]
+}
+
+/** Checks the servers as a group: their number, the latency between them, and a change of datastore. */
+export const checkServerSet = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const servers = (Object.keys(resolved.roles) as HostId[]).filter(
+    (id) => resolved.roles[id] === 'server' && resolved.leaving?.includes(id) !== true,
+  )
+  return [
+    ...checkEvenCount(input, servers.length),
+    ...checkDatastoreChange(input),
+    ...serverPairsOf(servers).flatMap((pair) => checkLatency(input, pair)),
+    ...checkEtcdTiming(input, resolved, servers),
+    ...checkSingleEndpoint(input, resolved, servers),
+  ]
+}

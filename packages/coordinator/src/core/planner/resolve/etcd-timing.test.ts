@@ -1,0 +1,118 @@
+import { type HostView, type HostMeasurements, formatMessage } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { resolveConfig, type ResolveResult } from './resolve-config.ts'
+
+const NAMES = ['one', 'two', 'three']
+const spec = (names: readonly string[]) => buildSpec({ datastore: 'etcd', servers: { names: [...names] } })
+const rtt = (ms: number) => ({ rttUs: Object.fromEntries(NAMES.map((name) => [hostIdOf(name), ms * 1000])) })
+const server = (name: string, measured: Partial<HostMeasurements>): HostView =>
+  buildHost({ name, ip: `10.0.0.${String(11 + NAMES.indexOf(name))}`, measured })
+const timingOf = ({ settled: resolved }: ResolveResult): readonly (number | undefined)[] => [
+  resolved.etcd?.heartbeatMs,
+  resolved.etcd?.electionMs,
+]
+const whyOf = ({ settled: resolved }: ResolveResult): string =>
+  resolved.why
+    .filter(({ code }) => code.startsWith('etcd.'))
+    .map(formatMessage)
+    .join()
+const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
+  findings.map(({ level, said: text }) => `${level} ${text.code}`)
+
+const three = (measured: Partial<HostMeasurements>, names = NAMES): ReturnType<typeof buildPlannerInput> =>
+  buildPlannerInput({ hosts: names.map((name) => server(name, measured)), spec: spec(names) })
+
+describe('resolveEtcdTiming', () => {
+  it.each<
+    readonly [
+      what: string,
+      measured: readonly [rttMs: number, fsyncUs: number],
+      timing: readonly [heartbeat: number, election: number],
+    ]
+  >([
+    ['quick links and disks: as quick as etcd goes', [0.4, 1_200], [100, 1_000]],
+    ['a slow link: one round trip, elections after ten heartbeats', [92.5, 1_200], [100, 1_000]],
+    ['a link slower than the quickest heartbeat', [100.1, 1_200], [110, 1_100]],
+    ['a slow disk: fifty writes', [0.4, 60_000], [100, 3_000]],
+    ['beyond what k3s itself takes', [0.4, 120_000], [500, 5_000]],
+  ])('chooses the timing for %s', (_what, [ms, fsyncP99Us], timing) =>
+    expect(timingOf(three({ ...rtt(ms), fsyncP99Us }))).toEqual(timing),
+  )
+
+  it("uses k3s's default when a link or disk wasn't measured, and says which", () => {
+    const [links, disks] = [three({}), three({ ...rtt(1), fsyncP99Us: null })]
+    expect([timingOf(links), timingOf(disks)]).toEqual([
+      [500, 5_000],
+      [500, 5_000],
+    ])
+    expect([whyOf(links), whyOf(disks)]).toEqual([
+      expect.stringContaining('round trip between some'),
+      expect.stringContaining('fsync time of some'),
+    ])
+  })
+
+  it('needs no link for one server, and accepts a link measured from either end', () => {
+    expect(timingOf(three({}, ['one']))).toEqual([100, 1_000])
+    const hosts = [server('one', {}), server('two', rtt(1)), server('three', rtt(1))]
+    expect(timingOf(buildPlannerInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])
+  })
+
+  it('returns no timing on SQLite', () =>
+    expect(buildPlannerInput({ hosts: [server('one', {})] }).settled.etcd).toBeUndefined())
+})
+
+describe('a cluster that has run', () => {
+  const before = three(rtt(0.4), ['one'])
+  const ran = withFacts(
+    before.input,
+    { [hostIdOf('one')]: convergedFacts(before.input, hostIdOf('one')) },
+    'up',
+  )
+  const slow = { ...rtt(0.4), fsyncP99Us: 70_000 }
+  const again = (
+    names: readonly string[],
+    {
+      sqlite = false,
+      previous = before.settled,
+    }: { readonly sqlite?: boolean; readonly previous?: ResolveResult['settled'] } = {},
+  ): ResolveResult => {
+    const hosts = Object.fromEntries(
+      names.filter((name) => name !== 'one').map((name) => [hostIdOf(name), server(name, slow)]),
+    )
+    const base = { ...ran, view: { ...ran.view, hosts: { ...ran.view.hosts, ...hosts } } }
+    return resolveConfig({
+      ...base,
+      spec: sqlite ? buildSpec() : spec(names),
+      incarnation: 1,
+      artifacts: before.settled.artifacts,
+      previous,
+    })
+  }
+
+  it('keeps its etcd timing when it grows, and asks before a slower server joins', () => {
+    const grown = again(NAMES)
+    expect([timingOf(grown), whyOf(grown)]).toEqual([[100, 1_000], whyOf(before)])
+    expect(findingsOf(grown)).toContain('asks finding.etcd-timing')
+    expect(findingsOf(again(NAMES, { previous: grown.settled }))).toContain('note finding.etcd-timing')
+    expect(findingsOf(again(['one']))).toEqual([])
+  })
+
+  it('rejects going back from etcd to SQLite', () =>
+    expect(findingsOf(again(['one'], { sqlite: true }))).toContain('fatal finding.to-sqlite'))
+
+  it('allows changing the datastore while nothing has been written', () => {
+    const base = {
+      ...before.input,
+      spec: buildSpec(),
+      incarnation: 1,
+      artifacts: before.settled.artifacts,
+      previous: before.settled,
+    }
+    expect(findingsOf(resolveConfig(base))).toEqual([])
+  })
+})

@@ -1,0 +1,27 @@
+import { type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { hasAutoGpuLabel } from '../host-setup/node-labels.ts'
+import type { ResolveInput } from './resolve-input.ts'
+
+/**
+ * Resolves the GPU vendor of each host with `gpu: auto`. A host that doesn't report its GPUs keeps the
+ * previously approved value.
+ */
+export const resolveGpus = (
+  input: ResolveInput,
+  roles: ResolvedConfig['roles'],
+): { readonly gpus: NonNullable<ResolvedConfig['gpus']>; readonly why: readonly Message[] } => {
+  const found = (Object.keys(roles) as HostId[]).flatMap((id) => {
+    const host = input.view.hosts[id]
+    if (host === undefined || !hasAutoGpuLabel(input.spec, roles[id] ?? 'agent', host.name)) return []
+    const reported = host.measured?.value.traits?.gpus
+    const gpu = reported === undefined ? input.previous?.gpus?.[id] : reported[0]
+    return [{ id, gpu, host: host.name, isTold: reported !== undefined }]
+  })
+  return {
+    gpus: Object.fromEntries(found.flatMap(({ id, gpu }) => (gpu === undefined ? [] : [[id, gpu]]))),
+    why: found.map(({ host, gpu, isTold: isReported }) => {
+      if (gpu !== undefined) return createMessage('gpu.found', { host, gpu })
+      return createMessage(isReported ? 'gpu.none' : 'gpu.unknown', { host })
+    }),
+  }
+}

@@ -1,0 +1,15 @@
+import type { HostId, ResolvedConfig } from '@drover/protocol'
+import type { ResolveInput } from './resolve-input.ts'
+
+/**
+ * True once a server of an earlier approval may have written to its datastore. Choices that can only be made
+ * before the first start are then fixed.
+ */
+export const hasClusterRun = ({ view }: Pick<ResolveInput, 'view'>, { roles }: ResolvedConfig): boolean =>
+  (Object.keys(roles) as HostId[]).some((id) => {
+    if (roles[id] !== 'server') return false
+    const host = view.hosts[id]
+    if (host === undefined || host.seenAt === null) return true
+    const { k3s } = host.own
+    return k3s !== null && (k3s.wasActive || k3s.state !== 'stopped')
+  })

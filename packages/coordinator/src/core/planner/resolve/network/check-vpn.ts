@@ -1,0 +1,69 @@
+import {
+  rulesetAllows,
+  type Finding,
+  cidrContains,
+  type HostId,
+  type HostView,
+  parseCidr,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../../preflight/finding.ts'
+import { desiredFirewall } from '../../firewall/ruleset.ts'
+import { podNetworkOf } from '../../../spec/pod-network.ts'
+import type { ResolveInput } from '../resolve-input.ts'
+
+/** Tailscale drops packets from this range on every other interface. */
+const CGNAT = parseCidr('100.64.0.0/10')
+
+type NodeAddress = ResolvedConfig['node'][HostId]
+type Vpn = NonNullable<NonNullable<HostView['measured']>['value']['vpns']>[number]
+
+/** Like an open connection, a tunnel survives a firewall trial that closes its port, and only fails later. */
+const closedPortMessage = (
+  { spec }: ResolveInput,
+  resolved: ResolvedConfig,
+  { id, host, vpn }: { readonly id: HostId; readonly host: string; readonly vpn: Vpn },
+): Message | null => {
+  const { iface, port } = vpn
+  const ruleset = desiredFirewall({ spec, settled: resolved }, id)?.ruleset
+  if (ruleset === undefined) return null
+  if (port !== null)
+    return rulesetAllows(ruleset, { from: '0.0.0.0', proto: 'udp', port })
+      ? null
+      : createMessage('finding.vpn-closed', { host, iface, port })
+  const isAnyOpen = ruleset.admit.some(({ from, proto }) => from === 'anyone' && proto === 'udp')
+  return iface === resolved.node[id]?.iface && !isAnyOpen
+    ? createMessage('finding.vpn-port', { host, iface })
+    : null
+}
+
+const conflictMessage = (
+  { spec }: ResolveInput,
+  { host, ip, iface }: NodeAddress & { readonly host: string },
+  vpn: Vpn,
+): Message | null => {
+  if (vpn.iface === 'tailscale0' && iface !== vpn.iface && CGNAT !== null && cidrContains(CGNAT, ip))
+    return createMessage('finding.vpn-cgnat', { host, ip, iface })
+  const { backend, ports } = podNetworkOf(spec)
+  return vpn.port !== null && ports.includes(vpn.port)
+    ? createMessage('finding.vpn-same-port', { host, iface: vpn.iface, port: vpn.port, backend })
+    : null
+}
+
+/** Reports conflicts between a host's VPN and the cluster's addresses, ports or firewall. */
+export const checkVpnConflicts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] =>
+  (Object.entries(resolved.node) as [HostId, NodeAddress][]).flatMap(([id, nodeAddress]) => {
+    const { name: host = id, measured } = input.view.hosts[id] ?? {}
+    return (measured?.value.vpns ?? []).flatMap((vpn) => {
+      const [fatal, asks] = [
+        conflictMessage(input, { ...nodeAddress, host }, vpn),
+        closedPortMessage(input, resolved, { id, host, vpn }),
+      ]
+      return [
+        ...(fatal === null ? [] : [finding('fatal', fatal, [id])]),
+        ...(asks === null ? [] : [finding('asks', asks, [id])]),
+      ]
+    })
+  })

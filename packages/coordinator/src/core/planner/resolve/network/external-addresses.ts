@@ -1,0 +1,60 @@
+import {
+  type Finding,
+  type HostId,
+  parseCidr,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../../preflight/finding.ts'
+import { chooseAddress } from './choose-address.ts'
+import type { ResolveInput } from '../resolve-input.ts'
+
+type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
+type ExternalAddresses = NonNullable<ResolvedConfig['external']>
+type HostAddress = { readonly id: HostId; readonly host: string; readonly address: ExternalAddresses[HostId] }
+
+const find = (input: ResolveInput, network: string, id: HostId): readonly HostAddress[] => {
+  const host = input.view.hosts[id]
+  if (host === undefined) return []
+  const family = parseCidr(network)?.family ?? parseCidr(input.spec.network.pods)?.family ?? 4
+  const chosen = chooseAddress(host, { network, family })
+  const address = chosen === null ? input.previous?.external?.[id] : { ip: chosen.ip, iface: chosen.iface }
+  return address === undefined ? [] : [{ id, host: host.name, address }]
+}
+
+/** The external interface must differ from the node interface, and at least one host must have one. */
+const checkExternalAddresses = (
+  network: string,
+  found: readonly HostAddress[],
+  node: ResolvedConfig['node'],
+): readonly Finding[] => {
+  if (found.length === 0) return [finding('fatal', createMessage('finding.external-none', { network }))]
+  return found
+    .filter(({ id, address }) => node[id]?.iface === address.iface)
+    .map(({ id, host, address: { iface } }) =>
+      finding('fatal', createMessage('finding.external-same', { host, iface, network }), [id]),
+    )
+}
+
+/**
+ * Chooses each host's external address if the spec sets `network.external`. A host without one is reachable
+ * by nodes only.
+ */
+export const resolveExternalAddresses = (
+  input: ResolveInput,
+  { roles, node }: ResolvedNodes,
+): {
+  readonly external: ExternalAddresses
+  readonly why: readonly Message[]
+  readonly findings: readonly Finding[]
+} => {
+  const { external: network } = input.spec.network
+  if (network === undefined) return { external: {}, why: [], findings: [] }
+  const found = (Object.keys(roles) as HostId[]).flatMap((id) => find(input, network, id))
+  return {
+    external: Object.fromEntries(found.map(({ id, address }) => [id, address])),
+    why: found.map(({ host, address }) => createMessage('external.found', { host, network, ...address })),
+    findings: checkExternalAddresses(network, found, node),
+  }
+}

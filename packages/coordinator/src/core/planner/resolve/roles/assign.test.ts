@@ -1,0 +1,309 @@
+import { type HostView, type PlannerInput, formatMessage } from '@drover/protocol'
+import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { resolveConfig, type ResolveResult } from '../resolve-config.ts'
+
+const worker = { role: 'worker' }
+const one = buildHost({ name: 'one' })
+const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
+
+const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
+  findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
+const rolesOf = (
+  { settled: resolved }: ResolveResult,
+  names: readonly string[],
+): readonly (string | undefined)[] => names.map((name) => resolved.roles[hostIdOf(name)])
+
+describe('assignRoles', () => {
+  it('assigns roles from names and labels without mutating the input', () => {
+    const result = buildPlannerInput({ hosts: deepFreeze([one, two]), spec: deepFreeze(buildSpec()) })
+    expect(result.findings).toEqual([])
+    expect(rolesOf(result, ['one', 'two'])).toEqual(['server', 'agent'])
+    expect(result.settled.seed).toBe(hostIdOf('one'))
+  })
+
+  it("reports a named host that doesn't exist", () => {
+    const result = buildPlannerInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
+    expect(findingsOf(result)).toEqual(['fatal there is no host called nobody'])
+  })
+
+  const ungraded = buildSpec({ servers: { count: 1 } })
+  const agentOnly = buildHost({
+    name: 'big',
+    labels: worker,
+    mayBe: 'agent',
+    measured: { memoryMb: 999_999 },
+  })
+  const serverOnly = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, mayBe: 'server' })
+
+  it('gives a host only a role that its join token allows', () => {
+    const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec: ungraded })
+    expect(rolesOf(result, ['big', 'two'])).toEqual(['agent', 'server'])
+    expect([findingsOf(result), result.runnersUp]).toEqual([[], []])
+  })
+
+  it('notes a selected host whose join token forbids the role', () => {
+    const result = buildPlannerInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
+    expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
+    expect(findingsOf(result)).toEqual([
+      'note the install line of two only allows the role server, not agent',
+    ])
+    const none = buildPlannerInput({
+      hosts: [agentOnly],
+      spec: buildSpec({ servers: { count: 1, select: worker }, agents: undefined }),
+    })
+    expect(findingsOf(none)).toEqual([
+      'note the install line of big only allows the role agent, not server',
+      expect.stringMatching(/^fatal not enough hosts can become servers/),
+    ])
+  })
+
+  it('rejects a named host whose join token forbids the role, unless it already has that role', () => {
+    const spec = buildSpec({ servers: { names: ['big'] }, agents: { names: ['two'] } })
+    const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec })
+    expect(result.settled.roles).toEqual({})
+    expect(findingsOf(result)).toEqual([
+      'fatal the install line of big only allows the role agent, not server',
+      'fatal the install line of two only allows the role server, not agent',
+    ])
+    const previous = buildPlannerInput({
+      hosts: [buildHost({ name: 'big' })],
+      spec: buildSpec({ servers: { names: ['big'] } }),
+    }).settled
+    const claim = { cluster: 'home', incarnation: 1, seed: previous.seed } as never
+    const kept = buildPlannerInput({
+      hosts: [{ ...agentOnly, own: buildHost({ name: 'big', facts: { claim } }).own }],
+      spec: buildSpec({ servers: { names: ['big'] } }),
+      previous,
+    })
+    expect([rolesOf(kept, ['big']), findingsOf(kept)]).toEqual([['server'], []])
+  })
+
+  it.each<[string, Partial<Parameters<typeof buildHost>[0]>]>([
+    ['more memory', { measured: { memoryMb: 32_768 } }],
+    ['more CPUs', { measured: { cpus: 16 } }],
+    ['a quicker disk than one that is slow', {}],
+  ])('prefers the server with %s', (what, better) => {
+    const rest = what.startsWith('a quicker') ? { measured: { fsyncP99Us: 90_000, memoryMb: 64_000 } } : {}
+    const result = buildPlannerInput({
+      hosts: [buildHost({ name: 'aaa', ...rest }), buildHost({ name: 'bbb', ip: '10.0.0.12', ...better })],
+      spec: ungraded,
+    })
+    expect(rolesOf(result, ['aaa', 'bbb'])).toEqual([undefined, 'server'])
+    expect(result.runnersUp.map(formatMessage)).toEqual([
+      expect.stringMatching(/^aaa wasn't chosen as a server: /),
+    ])
+  })
+
+  it('ranks an unmeasured disk below a fast one and above a slow one', () => {
+    const unmeasured = buildHost({ name: 'bbb', ip: '10.0.0.12', measured: { fsyncP99Us: null } })
+    const slow = buildHost({ name: 'aaa', measured: { fsyncP99Us: 50_000 } })
+    expect(rolesOf(buildPlannerInput({ hosts: [slow, unmeasured], spec: ungraded }), ['bbb'])).toEqual([
+      'server',
+    ])
+    expect(
+      rolesOf(
+        buildPlannerInput({
+          hosts: [unmeasured, buildHost({ name: 'ccc', ip: '10.0.0.13' })],
+          spec: ungraded,
+        }),
+        ['ccc'],
+      ),
+    ).toEqual(['server'])
+  })
+
+  it("chooses a host last if it is selected as an agent or couldn't start k3s", () => {
+    const big = buildHost({ name: 'big', labels: worker, measured: { memoryMb: 999_999 } })
+    const taken = buildHost({
+      name: 'taken',
+      ip: '10.0.0.12',
+      measured: { memoryMb: 99_999, usedPorts: ['tcp/6443 (nginx)'] },
+    })
+    const small = buildHost({ name: 'small', ip: '10.0.0.13', measured: { memoryMb: 1_000, cpus: 1 } })
+    expect(
+      rolesOf(buildPlannerInput({ hosts: [big, taken, small], spec: ungraded }), ['big', 'taken', 'small']),
+    ).toEqual(['agent', undefined, 'server'])
+  })
+
+  it('breaks ties between equal machines by name', () => {
+    const pair = [buildHost({ name: 'bbb', ip: '10.0.0.12' }), buildHost({ name: 'aaa' })]
+    expect(rolesOf(buildPlannerInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
+  })
+
+  it('spreads servers across failure domains', () => {
+    const at = (name: string, site: string, index: number): HostView =>
+      buildHost({ name, ip: `10.0.0.${index}`, labels: { site } })
+    const hosts = [
+      at('a1', 'a', 11),
+      at('a2', 'a', 12),
+      at('a3', 'a', 13),
+      at('b1', 'b', 14),
+      at('c1', 'c', 15),
+    ]
+    const result = buildPlannerInput({
+      hosts,
+      spec: buildSpec({ servers: { count: 3, spread: 'site' }, apiEndpoint: 'k3s.example.org' }),
+    })
+    expect(rolesOf(result, ['a1', 'a2', 'a3', 'b1', 'c1'])).toEqual([
+      'server',
+      undefined,
+      undefined,
+      'server',
+      'server',
+    ])
+    expect(findingsOf(result)).toEqual([])
+  })
+
+  it('notes once that kubeconfigs point to one server when there are several and no apiEndpoint', () => {
+    const spec = buildSpec({ servers: { names: ['one', 'two', 'three'] } })
+    const hosts = ['one', 'two', 'three'].map((name, index) =>
+      buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
+    )
+    const noted =
+      "note kubeconfigs point only to one (10.0.0.11): while it's down they don't work, even if the cluster does"
+    const result = buildPlannerInput({ hosts, spec })
+    expect(findingsOf(result)).toContain(noted)
+    expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.settled }))).not.toContain(
+      noted,
+    )
+    expect(
+      findingsOf(
+        buildPlannerInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }),
+      ),
+    ).not.toContain(noted)
+  })
+
+  describe('the first server', () => {
+    const names = ['one', 'two', 'three']
+    const hosts = names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
+    const without = buildSpec({ servers: { names: ['three', 'two'] } })
+    const { input } = buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) })
+    const seedOf = (view: PlannerInput['view']): readonly unknown[] => {
+      const { settled: resolved } = resolveConfig({
+        ...input,
+        view,
+        spec: without,
+        artifacts: {},
+        incarnation: 1,
+        previous: input.settled,
+      })
+      return [view.hosts[resolved.seed]?.name, resolved.incarnation, resolved.apiEndpoint]
+    }
+
+    it("passes the first server's position and API endpoint to the next voter when it leaves", () => {
+      const running = convergedInput(input)
+      expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
+      expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
+        'two',
+        1,
+        '10.0.0.12',
+      ])
+    })
+
+    it('keeps the first server when no other server is voting', () => {
+      const silent = withFacts(convergedInput(input), {
+        [hostIdOf('three')]: { etcd: 'unhealthy' },
+        [hostIdOf('two')]: { etcd: 'none' },
+      })
+      expect(seedOf(silent.view)[0]).toBe('one')
+    })
+
+    it('never keeps a first server that is no longer a member', () => {
+      const view = {
+        ...input.view,
+        hosts: {
+          [hostIdOf('one')]: buildHost({ name: 'one' }),
+          [hostIdOf('four')]: buildHost({ name: 'four', ip: '10.0.0.14' }),
+        },
+      }
+      const { settled: resolved } = resolveConfig({
+        ...input,
+        view,
+        spec: buildSpec({ servers: { names: ['four'] } }),
+        artifacts: {},
+        incarnation: 1,
+        previous: input.settled,
+      })
+      expect([resolved.seed, resolved.incarnation]).toEqual([hostIdOf('four'), 2])
+    })
+
+    it('picks a new first server in a new incarnation if nothing has started', () => {
+      const claim = { cluster: input.spec.cluster, incarnation: 1, seed: hostIdOf('one') }
+      expect(
+        seedOf(withFacts(input, { [hostIdOf('one')]: { claim }, [hostIdOf('two')]: { claim } }).view).slice(
+          0,
+          2,
+        ),
+      ).toEqual(['two', 2])
+    })
+  })
+
+  it('rejects an even number of servers unless the spec gives a reason', () => {
+    const names = ['one', 'two']
+    const refusal =
+      'with 2 servers the cluster can lose 0, no more than with 1, and 2 must agree on every write'
+    expect(
+      findingsOf(buildPlannerInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) })),
+    ).toContain(`fatal ${refusal}`)
+    expect(
+      findingsOf(
+        buildPlannerInput({
+          hosts: [one, two],
+          spec: buildSpec({ servers: { names, accept: { even: 'a third one comes' } } }),
+        }),
+      ),
+    ).toContain(`note ${refusal}; the reason in the spec: a third one comes`)
+  })
+
+  it('chooses servers by selector, and reports when too few hosts match', () => {
+    const spec = buildSpec({ servers: { select: { role: 'server' } } })
+    const result = buildPlannerInput({
+      hosts: [one, buildHost({ name: 'three', ip: '10.0.0.13', labels: { role: 'server' } })],
+      spec,
+    })
+    expect(rolesOf(result, ['one', 'three'])).toEqual([undefined, 'server'])
+    expect(result.settled.why.map(formatMessage)).toContain(
+      'three has the role server, chosen by selector: role=server',
+    )
+    expect(findingsOf(buildPlannerInput({ hosts: [one], spec }))).toEqual([
+      'fatal not enough hosts can become servers: 0 of 1 found (selector: role=server); nearest: one (without the label role=server)',
+    ])
+    expect(findingsOf(buildPlannerInput({ hosts: [], spec: ungraded }))).toEqual([
+      'fatal not enough hosts can become servers: 0 of 1 found (selector: any host), and there are no other hosts',
+    ])
+  })
+
+  it('treats an empty selector as matching any host', () => {
+    const result = buildPlannerInput({
+      hosts: [one, buildHost({ name: 'x', ip: '10.0.0.12' })],
+      spec: buildSpec({ agents: { select: {} } }),
+    })
+    expect(rolesOf(result, ['x'])).toEqual(['agent'])
+    expect(result.settled.why.map(formatMessage)).toContain(
+      'x has the role agent, chosen by selector: any host',
+    )
+  })
+
+  it.each<[string, HostView, string]>([
+    [
+      "another cluster's",
+      buildHost({ name: 'two', labels: worker, cluster: 'shop' }),
+      'note two belongs to cluster shop',
+    ],
+    ['not let in yet', buildHost({ name: 'two', labels: worker, state: 'pending' }), 'note two is pending'],
+    [
+      'of old inventory',
+      { ...two, measured: { ...two.measured, seenAt: -900_001 } as never },
+      "note two hasn't sent a recent inventory, so it isn't in this plan",
+    ],
+  ])('skips a selected host that is %s', (_what, host, finding) => {
+    const result = buildPlannerInput({ hosts: [one, host] })
+    expect(rolesOf(result, ['two'])).toEqual([undefined])
+    expect(findingsOf(result)).toEqual([finding])
+  })
+})

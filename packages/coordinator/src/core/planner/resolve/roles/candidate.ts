@@ -1,0 +1,77 @@
+import {
+  type HostId,
+  type HostView,
+  formatMessage,
+  type Role,
+  createMessage,
+  type ResolvedConfig,
+  type View,
+} from '@drover/protocol'
+import type { ResolveInput } from '../resolve-input.ts'
+import { hasFreshInventory } from '../../cluster-state/freshness.ts'
+
+/** A host that could be given a role in the cluster. */
+export type RoleCandidate = { readonly id: HostId; readonly host: HostView }
+
+const byName = (a: RoleCandidate, b: RoleCandidate): number => (a.host.name < b.host.name ? -1 : 1)
+
+/** Returns all hosts in the view sorted by name, so that the choice is deterministic. */
+export const candidatesOf = (view: View): readonly RoleCandidate[] =>
+  Object.entries(view.hosts)
+    .map(([id, host]) => ({ id: id as HostId, host }))
+    .toSorted(byName)
+
+/** Returns the cluster that owns a host through an approval or its claim, or null if it is free. */
+export const owningClusterOf = (host: HostView): string | null =>
+  host.cluster ?? host.own.claim?.cluster ?? null
+
+/** True for a host that the operator declared permanently lost, until it has been cleaned up. */
+export const isDeclaredLost = ({ previous }: Pick<ResolveInput, 'previous'>, id: HostId): boolean =>
+  Object.hasOwn(previous?.lost ?? {}, id)
+
+/**
+ * True if a host can be given a role: it is active, isn't lost or in another cluster, and has a fresh
+ * inventory.
+ */
+export const isAssignable = (input: ResolveInput, { id, host }: RoleCandidate): boolean => {
+  const owner = owningClusterOf(host)
+  return (
+    !isDeclaredLost(input, id) &&
+    host.state === undefined &&
+    (owner === null || owner === input.spec.cluster) &&
+    hasFreshInventory(host, input.now)
+  )
+}
+
+/** True if the host's join token allows the role. */
+export const mayTakeRole = (host: HostView, role: Role): boolean =>
+  host.mayBe === 'any' || host.mayBe === role
+
+/** Formats a label selector as `key=value,key=value`. */
+export const formatSelector = (select: Readonly<Record<string, string>>): string =>
+  Object.entries(select)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(',') || formatMessage(createMessage('selector.any'))
+
+/** True if the host has all of the selector's labels. */
+export const matchesSelector = (host: HostView, select: Readonly<Record<string, string>>): boolean =>
+  Object.entries(select).every(([key, value]) => host.labels[key] === value)
+
+const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
+  seenAt !== null && claim === null && k3s === null
+
+/**
+ * True if a previously approved host keeps its role and address, which it does unless it is known to be bare.
+ * A bare first server is also kept once another host has run, because only it may initialize the cluster.
+ */
+export const keepsAssignment = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
+  const host = view.hosts[id]
+  if (host === undefined || !isBare(host)) return true
+  return (
+    id === previous.seed &&
+    Object.keys(previous.roles).some((other) => {
+      const seen = view.hosts[other as HostId]
+      return other !== id && seen !== undefined && seen.own.k3s?.wasActive === true
+    })
+  )
+}

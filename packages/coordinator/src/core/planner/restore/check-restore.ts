@@ -1,0 +1,40 @@
+import { type Finding, type PlannerInput, type RequestOf, createMessage } from '@drover/protocol'
+import { finding } from '../preflight/finding.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { type UnreachableOldMembers, unreachableOldMembersOf } from './old-members.ts'
+
+const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
+
+const argsOf = ({
+  away,
+  members,
+  quorum,
+}: UnreachableOldMembers): {
+  readonly hosts: string
+  readonly away: number
+  readonly members: number
+  readonly quorum: number
+} => ({
+  hosts: namesOf(away),
+  away: away.length,
+  members,
+  quorum,
+})
+
+/**
+ * Reports the unreachable servers in an etcd restore: whether they could keep the old cluster running, and
+ * what will happen to them.
+ */
+export const checkRestore = (input: PlannerInput, request: RequestOf<'restore'>): readonly Finding[] => {
+  const waited = unreachableOldMembersOf(input, request)
+  const all = unreachableOldMembersOf(input, undefined)
+  const on = all.away.map(({ id }) => id)
+  if (all.away.length === 0) return []
+  if (waited.couldFormQuorum)
+    return [finding('asks', createMessage('finding.restore-absent', argsOf(waited)), on)]
+  return [
+    all.couldFormQuorum
+      ? finding('asks', createMessage('finding.restore-without', argsOf(all)), on)
+      : finding('note', createMessage('finding.restore-late', argsOf(all)), on),
+  ]
+}

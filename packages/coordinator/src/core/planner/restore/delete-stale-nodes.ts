@@ -1,0 +1,35 @@
+import { NameSchema, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { firstServerOf } from '../cluster-state/members.ts'
+import { waitApi } from '../waits/wait.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+
+/**
+ * Deletes the Nodes of former members that a restored snapshot brought back. A plan can't list them, because
+ * they only appear once the restored API is up.
+ */
+export const deleteStaleNodes: Rule = {
+  independent: false,
+  decide: (input) => {
+    const { staleNodes = [], spec, settled: resolved } = input
+    const seed = firstServerOf(input)
+    if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
+    if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitApi(seed)])
+    const actions = staleNodes.map(({ host, node, role }) => {
+      const params = {
+        cluster: spec.cluster,
+        incarnation: resolved.incarnation,
+        member: host,
+        node: NameSchema.parse(node),
+        role,
+      }
+      return {
+        ...makeAction(['node.delete', seed.id], params, createMessage('why.node.stale', { host: node })),
+        change: host,
+      }
+    })
+    return ruleResult(actions, [])
+  },
+}

@@ -1,0 +1,57 @@
+import { type HostId, type PlannerInput, quorumOf, type RequestOf } from '@drover/protocol'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+
+/** True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation. */
+export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
+  isOnEtcd(input) &&
+  role === 'server' &&
+  id !== input.settled.seed &&
+  claim !== null &&
+  claim.cluster === input.spec.cluster &&
+  claim.incarnation < input.settled.incarnation
+
+/** Returns the servers that still belong to an earlier incarnation. */
+export const oldMembersOf = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').filter((server) => isOldMember(input, server))
+
+/**
+ * True once the first server has started in the new incarnation. Servers that return after that join it one
+ * by one.
+ */
+export const hasRestoredClusterStarted = (input: PlannerInput): boolean => {
+  const firstServer = firstServerOf(input)
+  return (
+    firstServer !== undefined && firstServer.membership !== 'none' && firstServer.membership !== 'stopped'
+  )
+}
+
+/** Returns the servers that the operator declared permanently offline in a restore request. */
+export const hostsSkippedByRestore = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
+  new Set(request?.params.without)
+
+/** The unreachable members of the previous incarnation, and whether they could form its quorum on their own. */
+export type UnreachableOldMembers = {
+  readonly away: readonly Member[]
+  readonly members: number
+  readonly quorum: number
+  readonly couldFormQuorum: boolean
+}
+
+/**
+ * Returns the unreachable servers that have data of the previous incarnation, except those declared
+ * permanently offline.
+ */
+export const unreachableOldMembersOf = (
+  input: PlannerInput,
+  request: RequestOf<'restore'> | undefined,
+): UnreachableOldMembers => {
+  const skipped = hostsSkippedByRestore(request)
+  const away = oldMembersOf(input).filter((server) => !skipped.has(server.id) && !isReachable(input, server))
+  const members = membersOf(input, 'server').filter(
+    ({ own: { claim } }) => claim?.cluster === input.spec.cluster,
+  ).length
+  const quorum = quorumOf(members)
+  return { away, members, quorum, couldFormQuorum: away.length >= quorum }
+}

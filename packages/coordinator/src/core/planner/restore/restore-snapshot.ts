@@ -1,0 +1,89 @@
+import {
+  type Action,
+  hasCredentialGenerations,
+  type PlannerInput,
+  type RequestOf,
+  type Rule,
+  type Message,
+  createMessage,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { configAction } from '../host-setup/config-action.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { unreachableOldMembersOf } from './old-members.ts'
+import { installBinaryAction } from '../host-setup/install-binary.ts'
+import { perMember } from '../actions/per-member.ts'
+import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+import { credentialGenerationsFor, desiredGenerationOf } from '../rotation/credentials.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { waitOldMembers } from './wait-old-members.ts'
+
+/**
+ * Ensures that the first server has the right k3s binary and config for the snapshot. A host new to the
+ * cluster, or with a server token that can't decrypt the snapshot, is first configured in the previous
+ * incarnation. It claims the new one only with the restored data.
+ */
+const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
+  const isMember = firstServer.own.claim?.cluster === input.spec.cluster
+  const held = credentialGenerationsFor(input, 'server', desiredGenerationOf)
+  if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
+    return installBinaryAction(input, firstServer)
+  const incarnation = input.settled.incarnation - 1
+  const why = (): Message =>
+    isMember
+      ? createMessage('why.config.snapshot-token', { host: firstServer.name })
+      : createMessage('why.config', { host: firstServer.name })
+  const asServer = { ...firstServer, role: 'server' as const }
+  const options = { incarnation, seed: firstServer.id, why, held }
+  return installBinaryAction(input, firstServer) ?? configAction(input, asServer, options)
+}
+
+/** If the host no longer has the snapshot, it is fetched from the backup first. */
+const restore = (input: PlannerInput, firstServer: Member, request: RequestOf<'restore'>): Action => {
+  const { cluster } = input.spec
+  const { incarnation } = input.settled
+  const { fetch, snapshot, sha256 } = request.params
+  const { id } = request
+  if (fetch !== undefined && !hasSnapshot(input, firstServer, fetch.name)) {
+    return makeAction(
+      ['snapshot.fetch', firstServer.id],
+      { snapshot: fetch, request: id },
+      createMessage('why.snapshot.fetch', { host: firstServer.name }),
+    )
+  }
+  const params = {
+    snapshot,
+    sha256,
+    cluster,
+    incarnation,
+    seed: firstServer.id,
+    datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
+    request: id,
+  }
+  return makeAction(
+    ['k3s.restore', firstServer.id],
+    params,
+    createMessage('why.restore', { who: request.askedBy }),
+  )
+}
+
+/**
+ * Replaces the first server's data with the requested snapshot. Other rules are suspended until then, and
+ * bring the cluster up afterwards. On etcd the other members keep running meanwhile, so a bad snapshot loses
+ * nothing.
+ */
+export const restoreSnapshotRule: Rule = {
+  independent: false,
+  decide: (input) => {
+    const request = restoreRequestOf(input)
+    const firstServer = firstServerOf(input)
+    if (request === undefined || firstServer === undefined || isSnapshotRestored(input))
+      return { kind: 'done' }
+    const absent = waitOldMembers(unreachableOldMembersOf(input, request))
+    if (absent.length > 0) return ruleResult([], absent)
+    return perMember(input, [firstServer], () => ({
+      action: prepare(input, firstServer) ?? restore(input, firstServer, request),
+    }))
+  },
+}

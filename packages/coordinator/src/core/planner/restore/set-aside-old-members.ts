@@ -1,0 +1,46 @@
+import { type Action, type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { unreachableOldMembersOf, hasRestoredClusterStarted, oldMembersOf } from './old-members.ts'
+import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { waitOldMembers } from './wait-old-members.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+
+const setAside = (input: PlannerInput, { id, name }: Member): Action => {
+  const { incarnation, seed } = input.settled
+  const action = makeAction(
+    ['k3s.set-aside', id],
+    { cluster: input.spec.cluster, incarnation, seed },
+    createMessage(hasRestoredClusterStarted(input) ? 'why.set-aside.late' : 'why.set-aside', {
+      host: name,
+      incarnation,
+    }),
+  )
+  // Until the first server starts, all these actions count as one change, which ends the previous
+  // incarnation.
+  return hasRestoredClusterStarted(input) ? action : { ...action, change: seed }
+}
+
+const decide = (input: PlannerInput): RuleResult => {
+  const reachable = oldMembersOf(input).filter((server) => isReachable(input, server))
+  if (hasRestoredClusterStarted(input))
+    return ruleResult(
+      reachable.slice(0, 1).map((server) => setAside(input, server)),
+      [],
+    )
+  const request = restoreRequestOf(input)
+  return ruleResult(
+    reachable.map((server) => setAside(input, server)),
+    request === undefined ? [] : waitOldMembers(unreachableOldMembersOf(input, request)),
+  )
+}
+
+/**
+ * Stops the previous incarnation on all reachable servers before the restored first server starts, so that
+ * two clusters never run at once. A server that returns later is treated the same way and then joins.
+ */
+export const setAsideOldMembers: Rule = {
+  independent: false,
+  decide: (input) => (isSnapshotRestored(input) ? decide(input) : { kind: 'done' }),
+}

@@ -1,0 +1,21 @@
+import { createMessage, type Wait } from '@drover/protocol'
+import type { UnreachableOldMembers } from './old-members.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
+
+/** Waits for unreachable members of the previous incarnation if there are enough of them to form its quorum. */
+export const waitOldMembers = ({
+  away,
+  members,
+  quorum,
+  couldFormQuorum: mayGoOn,
+}: UnreachableOldMembers): readonly Wait[] =>
+  mayGoOn
+    ? away.map(({ id, name, own, heard }) => ({
+        key: `absent@${id}`,
+        reason: createMessage('wait.absent', { host: name, away: away.length, members, quorum }),
+        on: [id],
+        endsWhen: createMessage('wait.absent.ends'),
+        limit: WAIT_LIMITS_MS.offline,
+        assume: { hosts: { [id]: { ...own, ...heard } } },
+      }))
+    : []

@@ -1,0 +1,18 @@
+import type { PlannerInput } from '@drover/protocol'
+import { currentGenerationOf } from './credentials.ts'
+import type { RotationKind } from './rotation-kind.ts'
+
+/** Returns the certificate generation that k3s should use. It also advances with each new CA in the datastore. */
+export const desiredCertificateGeneration = (input: PlannerInput): number =>
+  (input.settled.rotated?.certificates ?? 0) +
+  (input.settled.rotated?.ca === undefined ? 0 : currentGenerationOf(input, 'ca'))
+
+/** Rotation of each host's k3s certificates and their keys. A host gets new ones by restarting k3s. */
+export const certificateRotation: RotationKind = {
+  name: 'rotation.certificates',
+  isBehind: (input, { own: { k3s } }) =>
+    k3s?.wasActive === true &&
+    k3s.certificates !== undefined &&
+    k3s.certificates < desiredCertificateGeneration(input),
+  roles: ['server', 'agent'],
+}

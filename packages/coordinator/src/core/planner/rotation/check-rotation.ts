@@ -1,0 +1,82 @@
+import {
+  compareNames,
+  Capability,
+  type Finding,
+  type PlannerInput,
+  formatMessage,
+  type Rotation,
+  type MessageCode,
+  createMessage,
+} from '@drover/protocol'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
+import { needsRestart } from '../actions/start-action.ts'
+import { ROTATION_KINDS } from './index.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+import { agentTooOldFinding } from '../preflight/agent-too-old.ts'
+import { finding } from '../preflight/finding.ts'
+
+type Code = Extract<MessageCode, `finding.rotate-${string}`>
+
+/** True for a server that is unreachable or not voting. It would miss a change that needs every server. */
+const isUnavailable = (input: PlannerInput, server: Member): boolean =>
+  !isReachable(input, server) || server.membership === 'stopped' || server.membership === 'silent'
+
+/** A join, removal, config change or upgrade must finish before a rotation starts. */
+const hasPendingChange = (input: PlannerInput, member: Member): boolean =>
+  isLeaving(input, member.id) ||
+  (member.role === 'server' && (member.membership === 'none' || member.membership === 'joining')) ||
+  (isReachable(input, member) &&
+    (missingPrerequisites(input, member) !== null || needsRestart(input, member)))
+
+/**
+ * Reports what prevents a rotation from starting. `input` is the state before the rotation is resolved, and
+ * hosts that go offline later are waited for. `hostless` lists the server Nodes that belong to no host.
+ */
+export const checkRotation = (
+  input: PlannerInput,
+  kind: Rotation,
+  hostless: readonly string[] = [],
+): readonly Finding[] => {
+  const { name, roles, waitsForAllServerNodes: asksNodes, precondition: against } = ROTATION_KINDS[kind]
+  const code = against?.(input) ?? null
+  if (code !== null) return [finding('fatal', createMessage(code, { cluster: input.spec.cluster }), [])]
+  const servers = membersOf(input, 'server')
+  const findingsFor = (code: Code, members: readonly Member[]): readonly Finding[] => {
+    if (members.length === 0) return []
+    const hosts = members.map((member) => member.name).toSorted(compareNames)
+    const args = {
+      what: formatMessage(createMessage(name)),
+      cluster: input.spec.cluster,
+      hosts: hosts.join(', '),
+    }
+    return [
+      finding(
+        'fatal',
+        createMessage(code, args),
+        members.map(({ id }) => id),
+      ),
+    ]
+  }
+  const away = servers.filter((server) => isUnavailable(input, server))
+  const blocking = {
+    what: formatMessage(createMessage(name)),
+    cluster: input.spec.cluster,
+    nodes: hostless.join(' '),
+  }
+  return [
+    ...(asksNodes === true && hostless.length > 0
+      ? [finding('fatal', createMessage('finding.rotate-hostless', blocking), [])]
+      : []),
+    ...findingsFor('finding.rotate-away', away),
+    ...findingsFor(
+      'finding.rotate-changing',
+      membersOf(input).filter((member) => !away.includes(member) && hasPendingChange(input, member)),
+    ),
+    ...membersOf(input)
+      .filter(({ role, capability }) => roles.includes(role) && capability < Capability.rotation)
+      .map((member) =>
+        agentTooOldFinding(member, createMessage('agent-too-old.rotation', { what: blocking.what })),
+      ),
+  ]
+}

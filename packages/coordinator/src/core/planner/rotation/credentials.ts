@@ -1,0 +1,106 @@
+import {
+  type CredentialGenerations,
+  hasCredentialGenerations,
+  KEY_ROTATION_STAGES,
+  type PlannerInput,
+  type Role,
+  type Rotation,
+  type Message,
+  type MessageCode,
+  createMessage,
+} from '@drover/protocol'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import type { RotationKind } from './rotation-kind.ts'
+
+/** The roles that store a credential on disk, and its display name. */
+type CredentialInfo = { readonly roles: readonly Role[]; readonly name: MessageCode }
+
+/** The rotatable credentials that the cluster distributes to its hosts. */
+const CREDENTIALS: { readonly [K in Exclude<Rotation, 'certificates'>]: CredentialInfo } = {
+  // Servers read the CAs from the datastore at startup, and agents get them with their certificates.
+  ca: { roles: ['server'], name: 'rotation.ca' },
+  // Servers join with this token, and it decrypts the datastore and its snapshots.
+  'server-token': { roles: ['server'], name: 'rotation.server-token' },
+  // Agents join with this token. k3s reads it at startup.
+  'agent-token': { roles: ['server', 'agent'], name: 'rotation.agent-token' },
+  // The keys that encrypt Secrets.
+  'encryption-keys': { roles: ['server'], name: 'rotation.encryption-keys' },
+}
+
+export type CredentialKind = keyof typeof CREDENTIALS
+const CREDENTIAL_KINDS = Object.keys(CREDENTIALS) as readonly CredentialKind[]
+
+/**
+ * The credentials that must change in the datastore before any server starts with them, each with its number
+ * of stages and its reason.
+ */
+export const DATASTORE_CREDENTIALS = {
+  ca: { stages: 1, why: createMessage('why.k3s.rotate.ca') },
+  'server-token': { stages: 1, why: createMessage('why.k3s.rotate.server-token') },
+  'encryption-keys': { stages: KEY_ROTATION_STAGES, why: createMessage('why.k3s.rotate.encryption-keys') },
+} as const satisfies { readonly [K in CredentialKind]?: { readonly stages: number; readonly why: Message } }
+
+export type DatastoreCredentialKind = keyof typeof DATASTORE_CREDENTIALS
+export const DATASTORE_CREDENTIAL_KINDS = Object.keys(
+  DATASTORE_CREDENTIALS,
+) as readonly DatastoreCredentialKind[]
+
+const isInDatastore = (kind: CredentialKind): kind is DatastoreCredentialKind => kind in DATASTORE_CREDENTIALS
+
+/** Returns the generation of a credential that the cluster should have. The first one is 0. */
+export const desiredGenerationOf = (
+  { settled: resolved }: Pick<PlannerInput, 'settled'>,
+  kind: CredentialKind,
+): number => (resolved.rotated?.[kind] ?? 0) * (isInDatastore(kind) ? DATASTORE_CREDENTIALS[kind].stages : 1)
+
+/**
+ * Returns the generation of a credential that hosts may be given now. That is the desired one as soon as any
+ * server has it, because the first server to get it also updates the datastore.
+ */
+export const currentGenerationOf = (input: PlannerInput, kind: CredentialKind): number => {
+  const wanted = desiredGenerationOf(input, kind)
+  if (!isInDatastore(kind)) return wanted
+  const reported = remainingMembersOf(input, 'server').flatMap(({ own: { k3s, config } }) =>
+    k3s?.wasActive === true && k3s.incarnation === input.settled.incarnation && config?.held !== undefined
+      ? [config.held[kind] ?? 0]
+      : [],
+  )
+  return reported.length === 0 || reported.includes(wanted) ? wanted : Math.max(...reported)
+}
+
+/** Returns the generation that the datastore must take next. Encryption keys go through every stage. */
+export const nextGenerationOf = (input: PlannerInput, kind: DatastoreCredentialKind): number =>
+  DATASTORE_CREDENTIALS[kind].stages === 1
+    ? desiredGenerationOf(input, kind)
+    : currentGenerationOf(input, kind) + 1
+
+/**
+ * Returns the credential generations for a role. Undefined until something has been rotated, which is what
+ * older Drover agents expect.
+ */
+export const credentialGenerationsFor = (
+  input: PlannerInput,
+  role: Role,
+  generationOf: typeof currentGenerationOf = currentGenerationOf,
+): CredentialGenerations | undefined => {
+  const kinds = CREDENTIAL_KINDS.filter(
+    (kind) => input.settled.rotated?.[kind] !== undefined && CREDENTIALS[kind].roles.includes(role),
+  )
+  return kinds.length === 0
+    ? undefined
+    : Object.fromEntries(kinds.map((kind) => [kind, generationOf(input, kind)]))
+}
+
+/** True if a host has the credential generations that it should have. */
+export const hasCurrentCredentials = (input: PlannerInput, { role, own: { config } }: Member): boolean =>
+  hasCredentialGenerations(credentialGenerationsFor(input, role), config?.held)
+
+/** Builds the rotation definition for a credential that hosts store. */
+export const credentialRotation = (kind: CredentialKind): RotationKind => ({
+  name: CREDENTIALS[kind].name,
+  isBehind: (input, { role, own: { config } }) =>
+    config?.held !== undefined &&
+    CREDENTIALS[kind].roles.includes(role) &&
+    (config.held[kind] ?? 0) !== desiredGenerationOf(input, kind),
+  roles: CREDENTIALS[kind].roles,
+})

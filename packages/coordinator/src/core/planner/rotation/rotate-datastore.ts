@@ -1,0 +1,50 @@
+import type { PlannerInput, Rule } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { needsRestart } from '../actions/start-action.ts'
+import {
+  DATASTORE_CREDENTIAL_KINDS,
+  type DatastoreCredentialKind,
+  DATASTORE_CREDENTIALS,
+  nextGenerationOf,
+  currentGenerationOf,
+  desiredGenerationOf,
+} from './credentials.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { otherNonVoters } from '../cluster-state/join-order.ts'
+import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { waitApi } from '../waits/wait.ts'
+import { waitQuorum } from '../waits/wait-quorum.ts'
+import { type HostDecision, perMember } from '../actions/per-member.ts'
+
+const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKind): HostDecision => {
+  if (!isApiUp(input)) return { wait: waitApi(server) }
+  const nonVoters = isOnEtcd(input) ? otherNonVoters(input, server.id) : []
+  if (nonVoters.length > 0) return { wait: waitQuorum(input, server, { nonVoters, code: 'wait.quorum' }) }
+  const { spec, settled: resolved } = input
+  const params = {
+    cluster: spec.cluster,
+    incarnation: resolved.incarnation,
+    what,
+    to: nextGenerationOf(input, what),
+  }
+  return { action: makeAction(['k3s.rotate', server.id], params, DATASTORE_CREDENTIALS[what].why) }
+}
+
+/**
+ * Rotates a credential in the datastore first, from one server while all are up. The other servers receive it
+ * before any of them restarts. Every server must have started with one change before the next is made.
+ */
+export const rotateDatastore: Rule = {
+  independent: false,
+  decide: (input) => {
+    const firstServer = firstServerOf(input)
+    const what = DATASTORE_CREDENTIAL_KINDS.find(
+      (kind) => currentGenerationOf(input, kind) !== desiredGenerationOf(input, kind),
+    )
+    if (firstServer === undefined || what === undefined) return { kind: 'done' }
+    if (remainingMembersOf(input, 'server').some((server) => needsRestart(input, server)))
+      return { kind: 'done' }
+    return perMember(input, [preferredServerOf(input, firstServer)], (server) => rotate(input, server, what))
+  },
+}

@@ -1,0 +1,41 @@
+import { type PlannerInput, type RequestOf, type Rule, createMessage } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { hasSnapshot, isRequestOfKind } from '../requests.ts'
+
+type Deletion = RequestOf<'delete-snapshot'>
+
+/**
+ * Without a named host, the snapshot is deleted from every server that has it. A named host gets the order
+ * regardless of its facts.
+ */
+const appliesTo = (input: PlannerInput, member: Member, { params: { snapshot, host } }: Deletion): boolean =>
+  host === undefined ? hasSnapshot(input, member, snapshot) : host === member.id
+
+const isDeleted = (input: PlannerInput, { params: { snapshot, host } }: Deletion): boolean =>
+  membersOf(input).every(
+    (member) => (host ?? member.id) !== member.id || !hasSnapshot(input, member, snapshot),
+  )
+
+/** Deletes one snapshot per host at a time, because each deletion must check whether it is the last good one. */
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const request = input.requests
+    .filter(isRequestOfKind('delete-snapshot'))
+    .find((one) => one.state === 'open' && !isDeleted(input, one) && appliesTo(input, member, one))
+  if (request === undefined) return null
+  const params = { name: request.params.snapshot, cluster: input.spec.cluster }
+  return {
+    action: makeAction(
+      ['snapshot.delete', member.id],
+      params,
+      createMessage('why.snapshot.delete', { who: request.askedBy }),
+    ),
+  }
+}
+
+/** Serves user requests to delete snapshots. */
+export const deleteSnapshots: Rule = {
+  independent: true,
+  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+}

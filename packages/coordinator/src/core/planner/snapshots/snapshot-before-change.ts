@@ -1,0 +1,103 @@
+import {
+  type PlannerInput,
+  formatMessage,
+  type Rotation,
+  ROTATIONS,
+  type Rule,
+  createMessage,
+} from '@drover/protocol'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { serversInJoinOrder } from '../cluster-state/join-order.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { perMember } from '../actions/per-member.ts'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
+import { unusedSnapshotName, anyServerHasSnapshot, isRequestOfKind, restoreRequestOf } from '../requests.ts'
+import { ROTATION_KINDS } from '../rotation/index.ts'
+import { snapshotServers } from './snapshot-servers.ts'
+import { needsRestart } from '../actions/start-action.ts'
+import { takeSnapshotAction, serverTakingSnapshot, type SnapshotOptions } from './take-snapshot-action.ts'
+import { preUpgradeSnapshotName } from '../upgrade/rollback.ts'
+import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
+
+/**
+ * A requested rotation counts as pending until the server restarts, because the new tokens are on its disk
+ * before that.
+ */
+const pendingRotationOf = (input: PlannerInput, server: Member): Rotation | undefined => {
+  const request = input.requests.filter(isRequestOfKind('rotate')).find(({ state }) => state === 'open')
+  return request !== undefined && needsRestart(input, server)
+    ? request.params.what
+    : ROTATIONS.find((one) => ROTATION_KINDS[one].isBehind(input, server))
+}
+
+/** Returns the snapshot needed before any server restarts for a rotation. */
+const snapshotForRotation = (input: PlannerInput, server: Member): SnapshotOptions | null => {
+  const what = pendingRotationOf(input, server)
+  if (what === undefined) return null
+  const revision = String(input.settled.rotated?.[what] ?? 0)
+  const name = unusedSnapshotName(input, `before-${what}-${revision}-${String(input.settled.incarnation)}`)
+  const why = createMessage('why.snapshot.rotate', {
+    what: formatMessage(createMessage(ROTATION_KINDS[what].name)),
+  })
+  return anyServerHasSnapshot(input, name) ? null : { name, why }
+}
+
+/**
+ * Returns the snapshot needed before a server restarts with another k3s version, which would write to its
+ * datastore.
+ */
+const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOptions | null => {
+  const { binary, k3s } = server.own
+  const [have, want] = [k3s?.runs, binary?.version]
+  if (
+    have === undefined ||
+    want === undefined ||
+    have === want ||
+    !needsRestart(input, server) ||
+    missingPrerequisites(input, server) !== null
+  )
+    return null
+  const name = unusedSnapshotName(input, preUpgradeSnapshotName(want, input.settled.incarnation))
+  return anyServerHasSnapshot(input, name)
+    ? null
+    : { name, why: createMessage('why.snapshot.first', { have, want }) }
+}
+
+const requiredSnapshot = (input: PlannerInput, server: Member): SnapshotOptions | null =>
+  snapshotForUpgrade(input, server) ?? snapshotForRotation(input, server)
+
+/**
+ * Picks the server that takes the snapshot: the one about to restart, or on etcd another one if that isn't
+ * voting.
+ */
+const snapshotServerFor = (
+  input: PlannerInput,
+  server: Member,
+  { name }: SnapshotOptions,
+): Member | undefined =>
+  serverTakingSnapshot(input, name) ??
+  (!isOnEtcd(input) || server.membership === 'voter' ? server : snapshotServers(input)[0])
+
+/**
+ * Takes a snapshot before any server restarts for an upgrade or rotation. It doesn't wait for the API, since
+ * the new version may be the fix, and is skipped if no etcd member votes. An upgrade with a window takes it
+ * when the window opens.
+ */
+export const snapshotBeforeChange: Rule = {
+  independent: false,
+  decide: (input) => {
+    // During a restore, the data already comes from a snapshot.
+    if (restoreRequestOf(input) !== undefined) return { kind: 'done' }
+    const servers = isOnEtcd(input) ? serversInJoinOrder(input) : membersOf(input, 'server')
+    const waitingForWindow = membersWaitingForWindow(input, servers)
+    const [first] = servers.flatMap((server) => {
+      const snapshot = waitingForWindow.includes(server) ? null : requiredSnapshot(input, server)
+      const source = snapshot === null ? undefined : snapshotServerFor(input, server, snapshot)
+      return snapshot === null || source === undefined ? [] : [{ taking: snapshot, giver: source }]
+    })
+    if (first === undefined) return { kind: 'done' }
+    return perMember(input, [first.giver], () => ({
+      action: takeSnapshotAction(input, first.giver, first.taking),
+    }))
+  },
+}

@@ -1,0 +1,95 @@
+import {
+  type Action,
+  type PlannerInput,
+  type Request,
+  type Rule,
+  createMessage,
+  snapshotNameForRequest,
+  type Wait,
+} from '@drover/protocol'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { serversInJoinOrder } from '../cluster-state/join-order.ts'
+import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { isRunningCurrentConfig } from '../host-setup/start-prerequisites.ts'
+import {
+  postRestoreSnapshotName,
+  hasSnapshot,
+  anyServerHasSnapshot,
+  isSnapshotRestored,
+  restoreRequestOf,
+} from '../requests.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { snapshotServers } from './snapshot-servers.ts'
+import { takeSnapshotAction, type SnapshotOptions } from './take-snapshot-action.ts'
+import { waitApi, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+
+/** A snapshot to take and the server to take it on, or null if no server can right now. */
+type PendingSnapshot = { readonly snapshot: SnapshotOptions; readonly server: Member | null }
+
+const optionsOf = ({ id, askedBy }: Request): SnapshotOptions => ({
+  name: snapshotNameForRequest(id),
+  why: createMessage('why.snapshot', { who: askedBy }),
+  request: id,
+})
+
+/** Returns the snapshots that users requested, each on the best server that hasn't failed to take it. */
+const requestedSnapshots = (input: PlannerInput): readonly PendingSnapshot[] =>
+  input.requests.flatMap((request) => {
+    if (request.kind !== 'snapshot' || request.state !== 'open') return []
+    const { failed } = request.params
+    const snapshot = optionsOf(request)
+    return anyServerHasSnapshot(input, snapshot.name)
+      ? []
+      : [{ snapshot, server: snapshotServers(input).find(({ id }) => !failed.includes(id)) ?? null }]
+  })
+
+/**
+ * Earlier snapshots are set aside with the old data, so a restored cluster takes a new one, which also counts
+ * the restored objects.
+ */
+const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
+  const firstServer = firstServerOf(input)
+  if (
+    firstServer === undefined ||
+    restoreRequestOf(input) === undefined ||
+    !isSnapshotRestored(input) ||
+    !isRunningCurrentConfig(firstServer)
+  )
+    return []
+  const name = postRestoreSnapshotName(input)
+  if (hasSnapshot(input, firstServer, name)) return []
+  return [
+    {
+      snapshot: { name, why: createMessage('why.snapshot.after') },
+      server: snapshotServers(input).find(({ id }) => id === firstServer.id) ?? null,
+    },
+  ]
+}
+
+/** Returns the wait that blocks a snapshot: its server is unreachable, the API is down, or no member votes. */
+const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null => {
+  const awaited = server ?? serversInJoinOrder(input)[0]
+  if (awaited === undefined) return null
+  const reachWait = waitReachable(input, awaited)
+  if (reachWait !== null) return reachWait
+  if (server === null) return waitEtcdVote(awaited)
+  return isOnEtcd(input) || isApiUp(input) ? null : waitApi(awaited)
+}
+
+const decide = (input: PlannerInput, wanted: readonly PendingSnapshot[]): ReturnType<Rule['decide']> => {
+  const actions: Action[] = []
+  const waits = new Map<string, Wait>()
+  for (const one of wanted) {
+    const wait = waitFor(input, one)
+    if (wait !== null) waits.set(wait.key, wait)
+    else if (one.server !== null) actions.push(takeSnapshotAction(input, one.server, one.snapshot))
+  }
+  return ruleResult(actions, [...waits.values()])
+}
+
+/** Takes requested snapshots, and the first snapshot after a restore. On SQLite it waits for the API. */
+export const takeSnapshots: Rule = {
+  independent: true,
+  decide: (input) => decide(input, [...requestedSnapshots(input), ...afterRestore(input)]),
+}

@@ -1,0 +1,70 @@
+import {
+  compareVersions,
+  type Finding,
+  type PlannerInput,
+  type Message,
+  createMessage,
+  versionParts,
+} from '@drover/protocol'
+import { restoreRequestOf } from '../requests.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { canDowngradeInPlace, LAST_K3S_WITH_ETCD_3_5 } from './rollback.ts'
+import { finding } from '../preflight/finding.ts'
+import { runningVersionOf } from './check-upgrade.ts'
+
+/**
+ * The first release of each line whose etcd (3.5.26) repairs its stored member list. Later releases have etcd
+ * 3.6, which trusts that list, so long-removed members would come back and quorum would be lost.
+ */
+const MEMBER_LIST_FIX_VERSIONS = ['v1.32.11+k3s3', LAST_K3S_WITH_ETCD_3_5] as const
+const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS
+
+/** Returns the next minor version as a spec may write it, e.g. `v1.35` for v1.34.3+k3s1. */
+const nextMinor = (version: string): string => {
+  const [major, minor] = versionParts(version)
+  return `v${String(major)}.${String(minor + 1)}`
+}
+
+/** Returns the release that an etcd server must run first, or null if it can upgrade directly. */
+const requiredIntermediateVersion = (have: string, want: string): string | null => {
+  const minorOf = (version: string): number => versionParts(version)[1]
+  const hasFix =
+    compareVersions(have, MEMBER_LIST_FIX_VERSIONS.find((one) => minorOf(one) === minorOf(have)) ?? OLDEST) >=
+    0
+  return hasFix || compareVersions(want, LAST) <= 0 ? null : LAST
+}
+
+/** Returns why a host can't go directly from one release to another, or null if it can. */
+const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean): Message | null => {
+  if (compareVersions(want, have) < 0)
+    return canDowngradeInPlace({ from: have, to: want }, isEtcdMember)
+      ? null
+      : createMessage('finding.downgrade', { want, have })
+  if (versionParts(want)[1] - versionParts(have)[1] > 1)
+    return createMessage('finding.skips-minor', { want, have, next: nextMinor(have) })
+  const first = isEtcdMember ? requiredIntermediateVersion(have, want) : null
+  return first === null ? null : createMessage('finding.etcd-first', { want, have, first })
+}
+
+/**
+ * Reports a version that the host can't move to from its current one, or that has no known hash for its
+ * architecture.
+ */
+export const checkVersionChange = (
+  input: PlannerInput,
+  { id, name, arch, own, role }: Member,
+): readonly Finding[] => {
+  const want = input.spec.k3s.version
+  if (input.settled.artifacts[arch] === undefined)
+    return [finding('fatal', createMessage('finding.no-hash', { version: want, arch }), [id])]
+  const have = runningVersionOf({ own })
+  if (have === undefined || have === want) return []
+  // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
+  if (restoreRequestOf(input) !== undefined && compareVersions(want, have) < 0) return []
+  const message = versionChangeBlocker(have, want, role === 'server' && isOnEtcd(input))
+  if (message !== null) return [finding('fatal', message, [id])]
+  return compareVersions(want, have) < 0
+    ? [finding('asks', createMessage('finding.goes-back', { host: name, have, want }), [id])]
+    : []
+}

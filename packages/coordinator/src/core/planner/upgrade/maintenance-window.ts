@@ -1,0 +1,89 @@
+import {
+  compareVersions,
+  nextWindowOpening,
+  type PlannerInput,
+  createMessage,
+  type Time,
+  type Wait,
+  wallClockOf,
+} from '@drover/protocol'
+import { hasOutdatedSharedSettings } from '../actions/start-action.ts'
+import { certificateRotation } from '../rotation/certificates.ts'
+import type { Member } from '../cluster-state/members.ts'
+
+const WINDOW_WAIT_KEY = 'window@upgrade'
+
+type Spec = Pick<PlannerInput['spec'], 'upgrade'>
+
+/** True for the wait for the maintenance window, which ends on its own. */
+export const isWindowWait = ({ key }: Pick<Wait, 'key'>): boolean => key === WINDOW_WAIT_KEY
+
+/** True if the previous round was waiting for the maintenance window. */
+export const waitedForWindow = (waiting: PlannerInput['waiting']): boolean =>
+  Object.hasOwn(waiting, WINDOW_WAIT_KEY)
+
+const nextOpening = ({ upgrade }: Spec, now: Time): Time | null => {
+  const clock = upgrade?.window === undefined ? null : wallClockOf(upgrade.timeZone)
+  return upgrade?.window === undefined || clock === null
+    ? null
+    : nextWindowOpening(upgrade.window, clock, now)
+}
+
+/** True while the spec's maintenance window is open. False without a window, so nothing starts automatically. */
+export const isWindowOpen = (spec: Spec, now: Time): boolean =>
+  spec.upgrade?.window !== undefined && nextOpening(spec, now) === null
+
+/** Returns when upgrades may begin, or null for now. Plan prediction continues as if the window had opened. */
+const opensAt = ({ spec, view, now }: PlannerInput): Time | null =>
+  view.facts.window?.value === 'open' ? null : nextOpening(spec, now)
+
+/** Formats a time as `2026-12-26 at 02:00` in the window's time zone. */
+const formatDate = (timeZone: string, at: Time): string =>
+  new Date(wallClockOf(timeZone)?.(at) ?? at).toISOString().slice(0, 16).replace('T', ' at ')
+
+const isNewer = ({ own: { k3s, binary } }: Member): boolean =>
+  compareVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
+
+/** True if a host restarts only for new certificates, and no user asked for them immediately. */
+const isRenewal = (input: PlannerInput, member: Member): boolean =>
+  member.own.k3s?.current === true &&
+  certificateRotation.isBehind(input, member) &&
+  !hasOutdatedSharedSettings(input, member) &&
+  !input.requests.some(
+    ({ kind, state, params }) => kind === 'rotate' && state === 'open' && params.inWindow !== true,
+  )
+
+/**
+ * Only a running k3s can wait for the window. A host that is down, already drained or being downgraded
+ * restarts immediately.
+ */
+const mayWait = (input: PlannerInput, member: Member): boolean =>
+  member.own.k3s?.state === 'active' &&
+  member.heard.drained !== true &&
+  (isNewer(member) || isRenewal(input, member))
+
+/** Returns the members whose restart must wait for the maintenance window. Empty while it is open. */
+export const membersWaitingForWindow = (
+  input: PlannerInput,
+  members: readonly Member[],
+): readonly Member[] => {
+  const waiting =
+    input.spec.upgrade?.window === undefined ? [] : members.filter((member) => mayWait(input, member))
+  return waiting.length === 0 || opensAt(input) === null ? [] : waiting
+}
+
+/** Waits until the maintenance window opens, however long that takes. */
+export const waitWindow = (input: PlannerInput, waiting: readonly Member[]): Wait => {
+  const { window = '', timeZone = 'UTC' } = input.spec.upgrade ?? {}
+  const opens = opensAt(input) ?? input.now
+  return {
+    key: WINDOW_WAIT_KEY,
+    reason: waiting.some(isNewer)
+      ? createMessage('wait.window', { version: input.spec.k3s.version, window, timeZone })
+      : createMessage('wait.window.renew', { window, timeZone }),
+    on: waiting.map(({ id }) => id),
+    endsWhen: createMessage('wait.window.ends', { opens: formatDate(timeZone, opens) }),
+    limit: opens - (input.waiting[WINDOW_WAIT_KEY] ?? input.now),
+    assume: { cluster: { window: 'open' } },
+  }
+}

@@ -1,0 +1,86 @@
+import {
+  type Finding,
+  type HostId,
+  cidrContains,
+  type HostView,
+  parseCidr,
+  type Message,
+  createMessage,
+  desiredServerCount,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { usesKubeVip, serverInterfaces } from './kube-vip.ts'
+import { finding } from '../preflight/finding.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+
+type VipHost = { readonly id: HostId; readonly host: HostView; readonly vip: string }
+
+/** The address can't be a virtual IP if a host or its gateway already has it. */
+const addressInUseMessage = ({ host, vip }: Omit<VipHost, 'id'>): Message | null => {
+  const { addresses = [], defaultEvidence = '' } = host.measured?.value ?? {}
+  if (addresses.some(({ ip }) => ip === vip))
+    return createMessage('finding.vip-host', { host: host.name, vip })
+  return / via (\S+)/.exec(defaultEvidence)?.[1] === vip
+    ? createMessage('finding.vip-gateway', { host: host.name, vip })
+    : null
+}
+
+/** Clients find the virtual IP by ARP, so it must be in the server's own network. */
+const outsideNetworkMessage = (
+  { host, vip }: VipHost,
+  nodeAddress: ResolvedConfig['node'][HostId] | undefined,
+): Message | null => {
+  const own = host.measured?.value.addresses.find(({ ip }) => ip === nodeAddress?.ip)
+  if (own === undefined) return null
+  const network = `${own.ip}/${String(own.prefix)}`
+  const args = { host: host.name, vip, network, iface: own.iface }
+  if (own.prefix === 32) return createMessage('finding.vip-alone', args)
+  const cidr = parseCidr(network)
+  return cidr === null || cidrContains(cidr, vip) ? null : createMessage('finding.vip-outside', args)
+}
+
+/** A server that already runs keepalived for it needs no further packages. */
+const missingToolsMessage = ({ host, vip }: VipHost): Message | null => {
+  const { text, lacks } = host.own.vip
+  return text !== null || lacks === null
+    ? null
+    : createMessage('finding.vip-tools', { host: host.name, vip, packages: lacks })
+}
+
+/** kube-vip's lease needs a majority of the servers, and all its pods use the same interface name. */
+const checkKubeVip = ({ spec }: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const vip = spec.vip?.address ?? ''
+  const nics = serverInterfaces(resolved)
+  return [
+    ...(desiredServerCount(spec) === 2 ? [finding('fatal', createMessage('finding.vip-two', { vip }))] : []),
+    ...(desiredServerCount(spec) === 1 ? [finding('note', createMessage('finding.vip-one', { vip }))] : []),
+    ...(nics.length > 1
+      ? [finding('fatal', createMessage('finding.vip-nics', { vip, nics: nics.join(', ') }))]
+      : []),
+  ]
+}
+
+/**
+ * Reports problems with the virtual IP: it is already in use, it is outside a server's network, or a server
+ * can't hold it.
+ */
+export const checkVipUsable = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const { roles, node, leaving } = resolved
+  const isKubeVip = usesKubeVip(input.spec)
+  const vip = input.spec.vip?.address
+  if (vip === undefined) return []
+  const hosts = Object.entries(input.view.hosts) as [HostId, HostView][]
+  const taken = hosts.flatMap(([id, host]) => {
+    const message = addressInUseMessage({ host, vip })
+    return message === null ? [] : [finding('fatal', message, [id])]
+  })
+  const serverFindings = hosts
+    .filter(([id]) => roles[id] === 'server' && leaving?.includes(id) !== true)
+    .flatMap(([id, host]) => {
+      const at = { id, host, vip }
+      return [outsideNetworkMessage(at, node[id]), isKubeVip ? null : missingToolsMessage(at)].flatMap(
+        (message) => (message === null ? [] : [finding('fatal', message, [id])]),
+      )
+    })
+  return [...taken.slice(0, 1), ...serverFindings, ...(isKubeVip ? checkKubeVip(input, resolved) : [])]
+}

@@ -1,0 +1,32 @@
+import { type HostId, type PlannerInput, type VipConfig } from '@drover/protocol'
+import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+
+const peerServerIps = (input: PlannerInput, id: HostId): readonly string[] =>
+  (Object.keys(input.settled.roles) as HostId[])
+    .filter((other) => other !== id && input.settled.roles[other] === 'server' && !isLeaving(input, other))
+    .flatMap((other) => input.settled.node[other]?.ip ?? [])
+
+/** Returns a member's keepalived settings for the virtual IP, or null if it doesn't run keepalived. */
+export const desiredVip = (
+  input: PlannerInput,
+  { id, role }: Pick<Member, 'id' | 'role'>,
+): VipConfig | null => {
+  const { vip } = input.spec
+  const address = input.settled.node[id]
+  return vip?.by !== 'keepalived' || role === 'agent' || address === undefined
+    ? null
+    : {
+        address: vip.address,
+        iface: address.iface,
+        self: address.ip,
+        peers: peerServerIps(input, id).toSorted(),
+      }
+}
+
+/** Returns the online servers that hold the virtual IP. An unreachable holder may be dead. */
+export const vipHolders = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').filter(({ own, online }) => own.vip.holds && online.value)
+
+/** True if a server holds the virtual IP or the cluster has none. Predicted rounds assume that it is held. */
+export const isVipHeld = (input: PlannerInput): boolean =>
+  input.spec.vip === undefined || input.isPredicted === true || vipHolders(input).length > 0

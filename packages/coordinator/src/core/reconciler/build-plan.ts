@@ -1,0 +1,137 @@
+import {
+  type Finding,
+  type Plan,
+  type PlannedAction,
+  type PlanPhase,
+  type Round,
+  type PlannerInput,
+  createMessage,
+  type View,
+  type Wait,
+} from '@drover/protocol'
+import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
+import { finding } from '../planner/preflight/finding.ts'
+import { checkOverwrittenManifests } from '../planner/preflight/overwritten-manifests.ts'
+import { MAX_STEP_RETRIES } from './check-approval.ts'
+import { decideRound } from './decide-round.ts'
+import { stepDefinitionOf } from '../planner/actions/step-of.ts'
+import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
+import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
+
+type Prediction = {
+  readonly phases: readonly PlanPhase[]
+  readonly plans: readonly Round[]
+  readonly converges: boolean
+}
+
+const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[] => {
+  const tolerance = faultToleranceOf({ ...input, view: after })
+  return plan.actions.map((action) => ({
+    action,
+    touches: stepDefinitionOf(action.kind).touches(action.params),
+    waits: [],
+    ...tolerance,
+  }))
+}
+
+type DraftPhase = { readonly lines: PlannedAction[]; readonly waits: Wait[] }
+
+/**
+ * Attaches each wait to the last line of each host that it waits for, or to the last phase if those hosts
+ * have no line.
+ */
+const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
+  const lastLineByHost = new Map(
+    phases.flatMap(({ lines }) => lines.map((line, index) => [line.action.host, { lines, index }] as const)),
+  )
+  for (const wait of waits) {
+    const places = wait.on.flatMap((host) => lastLineByHost.get(host) ?? [])
+    for (const { lines, index } of places) {
+      const line = lines[index]
+      if (line !== undefined) lines[index] = { ...line, waits: [...line.waits, wait] }
+    }
+    if (places.length > 0) continue
+    if (phases.length === 0) phases.push({ lines: [], waits: [] })
+    phases.at(-1)?.waits.push(wait)
+  }
+}
+
+/** Plans a round, applies its predicted effects and repeats, until there are no actions or waits left. */
+const predict = (input: PlannerInput, rounds: number): Prediction => {
+  const phases: DraftPhase[] = []
+  const plans: Round[] = []
+  let { view } = input
+  for (let round = 0; round < rounds; round += 1) {
+    const now: PlannerInput = round === 0 ? input : { ...input, view, isPredicted: true }
+    const { plan } = decideRound(now, null, null)
+    plans.push(plan)
+    if (plan.actions.length > 0) {
+      view = applyEffects(view, plan.actions, input.now)
+      phases.push({ lines: linesOf(input, plan, view), waits: [] })
+    } else if (plan.waits.length > 0) {
+      view = applyPatches(
+        view,
+        plan.waits.map((wait) => wait.assume),
+        input.now,
+      )
+      addWaits(phases, plan.waits)
+    } else return { phases, plans, converges: true }
+  }
+  return { phases, plans, converges: false }
+}
+
+const textOf = ({ level, said: message }: Finding): string =>
+  `${level} ${message.code} ${JSON.stringify(message.args)}`
+
+/** Removes duplicate findings. */
+const distinct = (findings: readonly Finding[]): readonly Finding[] => [
+  ...new Map(findings.map((found) => [textOf(found), found])).values(),
+]
+
+/**
+ * The number of rounds after which prediction gives up: several per host, plus a fixed number for the
+ * cluster.
+ */
+export const maxRoundsOf = (input: PlannerInput): number => 4 * Object.keys(input.settled.roles).length + 50
+
+/** The results of resolving the config that a plan displays besides its steps. */
+export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }
+
+/**
+ * Predicts the whole run: every action in order, with the waits between them. Orders in flight are ignored,
+ * because a new approval supersedes the run that sent them. The plan can be approved unless it has a fatal
+ * finding.
+ */
+export const buildPlan = (
+  rawInput: PlannerInput,
+  outcome: ResolveOutcome = { runnersUp: [], findings: [] },
+): Plan => {
+  const input = withLostHosts(rawInput)
+  const hasFatalFinding = outcome.findings.some((found) => found.level === 'fatal')
+  const { phases, plans, converges } = predict(
+    { ...input, open: [] },
+    hasFatalFinding ? 1 : maxRoundsOf(input),
+  )
+  const planned = plans.flatMap((plan) => plan.findings)
+  const isExplained = hasFatalFinding || planned.some(({ level }) => level === 'fatal')
+  const notConverging =
+    converges || isExplained
+      ? []
+      : [finding('fatal', createMessage('finding.unsettled', { rounds: maxRoundsOf(input) }))]
+  const joins = phases.some(({ lines }) => lines.some(({ action: { kind } }) => kind === 'etcd.promote'))
+  return {
+    cluster: input.spec.cluster,
+    spec: input.spec,
+    settled: rawInput.settled,
+    requests: input.requests.filter((request) => request.state === 'open').map((request) => request.id),
+    phases,
+    ifItFails: { retries: MAX_STEP_RETRIES, ...(joins ? { removesLearner: true } : {}) },
+    findings: distinct([
+      ...outcome.findings,
+      ...planned,
+      ...checkOverwrittenManifests(input, phases),
+      ...notConverging,
+    ]),
+    runnersUp: outcome.runnersUp,
+  }
+}

@@ -1,0 +1,211 @@
+import {
+  type Action,
+  type Plan,
+  type HostId,
+  RequestIdSchema,
+  type Run,
+  createMessage,
+  STEPS,
+} from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { describe, expect, it } from 'vitest'
+import { startRun, transitionRun } from '../run/run.ts'
+import { type ApprovalContext, checkApprovals, plannedToleranceBefore } from './check-approval.ts'
+import { buildPlan } from './build-plan.ts'
+import { makeAction } from '../planner/actions/action.ts'
+import { planRound } from '../planner/plan-round.ts'
+
+const built = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
+const predicted = buildPlan(built.input, built)
+const actionsOf = ({ phases }: Plan): readonly Action[] =>
+  phases.flatMap(({ lines }) => lines.map(({ action }) => action))
+const [install, , start] = actionsOf(predicted)
+if (install === undefined || start === undefined) throw new Error('the forecast is not as expected')
+const run = startRun('run-1', 'fc')
+const buildContext = (patch: Partial<ApprovalContext> = {}): ApprovalContext => ({
+  run,
+  forecast: predicted,
+  tolerates: 0,
+  tried: {},
+  ...patch,
+})
+const sent = (count: number): Run =>
+  Array.from({ length: count }).reduce<Run>(
+    (one) => transitionRun(one, { kind: 'sent', key: install.key }),
+    run,
+  )
+
+const verdictOf = (action: Action, context: ApprovalContext): unknown =>
+  checkApprovals([action], context)[0]?.verdict
+
+describe('an action in the approved plan', () => {
+  it('allows it once, then three retries, then asks the operator', () => {
+    expect([0, 1, 2, 3, 4, 5].map((count) => verdictOf(install, buildContext({ run: sent(count) })))).toEqual(
+      ['yes', 'retry', 'retry', 'retry', 'ask', 'ask'],
+    )
+  })
+
+  it('allows two sends when the plan contains the action twice', () => {
+    const [phase] = predicted.phases
+    const twice = { ...predicted, phases: phase === undefined ? [] : [phase, ...predicted.phases] }
+    expect(
+      [0, 1, 2].map((count) => verdictOf(install, buildContext({ run: sent(count), forecast: twice }))),
+    ).toEqual(['yes', 'yes', 'retry'])
+  })
+
+  it.each(['asking', 'failed', 'cancelled', 'superseded', 'done'] as const)(
+    'holds the action back while the run is %s',
+    (kind) => {
+      const message = { code: 'run.done', args: {} } as const
+      const state =
+        kind === 'asking' || kind === 'failed'
+          ? { kind, said: message }
+          : kind === 'done'
+            ? { kind }
+            : { kind, by: 'anna' }
+      expect(verdictOf(install, buildContext({ run: { ...run, state } }))).toBe('ask')
+    },
+  )
+
+  it('returns the planned fault tolerance before an action, and null for an unplanned one', () => {
+    expect(plannedToleranceBefore(install, predicted)).toBe(0)
+    expect(plannedToleranceBefore({ ...install, key: 'other' as typeof install.key }, predicted)).toBeNull()
+  })
+
+  it('allows a config write to differ from the plan in its join URL only', () => {
+    const config = actionsOf(predicted).find((action) => action.kind === 'k3s.config')
+    if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
+    const other = (more: object): Action =>
+      makeAction(
+        ['k3s.config', config.host],
+        { ...config.params, config: { ...config.params.config, ...more } },
+        config.why,
+      )
+    expect(
+      [{ server: 'https://10.0.0.12:6443' }, { debug: true }].map((more) =>
+        verdictOf(other(more), buildContext()),
+      ),
+    ).toEqual(['yes', 'ask'])
+  })
+
+  it('allows a different server than planned to take a snapshot', () => {
+    const take = (host: HostId, name = 'before'): Action =>
+      makeAction(
+        ['snapshot.take', host],
+        { name, cluster: built.input.spec.cluster, incarnation: 1, datastore: 'etcd' },
+        install.why,
+      )
+    const [phase] = predicted.phases
+    const lines = (phase?.lines ?? []).slice(0, 1).map((line) => ({ ...line, action: take(install.host) }))
+    const approved: Plan = { ...predicted, phases: [{ lines, waits: [] }] }
+    const other = 'h-cccccccccccccccc' as HostId
+    expect(verdictOf(take(other), buildContext({ forecast: approved }))).toBe('yes')
+    expect(verdictOf(take(other, 'after'), buildContext({ forecast: approved }))).toBe('ask')
+  })
+
+  it('allows the action while the run is waiting', () =>
+    expect(verdictOf(install, buildContext({ run: { ...run, state: { kind: 'waiting' } } }))).toBe('yes'))
+
+  it('holds a server change back while fault tolerance is lower than planned', () => {
+    const [first, second, ...rest] = predicted.phases
+    const prepare = [first, second].flatMap((phase) =>
+      phase === undefined
+        ? []
+        : [{ ...phase, lines: phase.lines.map((line) => ({ ...line, tolerates: 1 })) }],
+    )
+    const tolerant: Plan = { ...predicted, phases: [...prepare, ...rest] }
+    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('ask')
+    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 1 }))).toBe('yes')
+    expect(
+      verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0, voteless: new Set([start.host]) })),
+    ).toBe('yes')
+    expect(verdictOf(install, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('yes')
+  })
+})
+
+describe("an action that isn't in the approved plan", () => {
+  it('asks the operator when the params differ from the plan', () => {
+    const hosts = Object.fromEntries(
+      Object.keys(built.settled.roles).map((id) => [
+        id,
+        { binary: convergedFacts(built.input, id as HostId).binary },
+      ]),
+    )
+    const other = {
+      ...withFacts(built.input, hosts),
+      spec: { ...built.input.spec, options: { debug: true } },
+    }
+    const config = planRound(other).actions.find(({ kind }) => kind === 'k3s.config')
+    expect(config === undefined ? null : verdictOf(config, buildContext())).toBe('ask')
+  })
+
+  it('asks the operator when nothing was approved', () => {
+    expect(verdictOf(install, buildContext({ run: null, forecast: null }))).toBe('ask')
+  })
+
+  it("allows a non-disruptive action for a user's request, with or without a run", () => {
+    const request = RequestIdSchema.parse(`req-${'a'.repeat(16)}`)
+    const read = makeAction(
+      ['kubeconfig.read', install.host],
+      { request, server: 'https://10.0.0.11:6443', context: built.input.spec.cluster },
+      install.why,
+    )
+    expect(verdictOf(read, buildContext())).toBe('yes')
+    expect(verdictOf(read, buildContext({ run: null, forecast: null }))).toBe('yes')
+    const take = {
+      name: 'a',
+      cluster: built.input.spec.cluster,
+      incarnation: 1,
+      datastore: 'sqlite',
+    } as const
+    const taking = (params: object): Action =>
+      makeAction(['snapshot.take', install.host], { ...take, ...params }, install.why)
+    expect(verdictOf(taking({}), buildContext())).toBe('ask')
+    expect(verdictOf(taking({ request }), buildContext({ run: null, forecast: null }))).toBe('yes')
+    expect(verdictOf({ ...read, class: 'destroy' }, buildContext())).toBe('ask')
+    const attempts = { ...run, attempts: { [read.key]: { sent: 4, done: 0, failed: 4 } } }
+    expect(verdictOf(read, buildContext({ run: attempts }))).toBe('ask')
+  })
+})
+
+describe('a config write that pins tokens to another CA', () => {
+  const config = actionsOf(predicted).find(({ kind }) => kind === 'k3s.config')
+  if (config?.kind !== 'k3s.config') throw new Error('the forecast writes no settings')
+  const { cluster, incarnation } = config.params.claim
+  const renamed = makeAction(
+    ['k3s.config', config.host],
+    { ...config.params, held: { ca: 1 } },
+    createMessage('why.config.ca', { host: 'one', cluster }),
+  )
+  const rotate = (what: 'ca' | 'server-token'): Plan => {
+    const action = makeAction(['k3s.rotate', config.host], { cluster, incarnation, what, to: 1 }, config.why)
+    const [phase] = predicted.phases
+    const [line] = phase?.lines ?? []
+    return phase === undefined || line === undefined
+      ? predicted
+      : { ...predicted, phases: [{ ...phase, lines: [{ ...line, action }] }] }
+  }
+
+  it('allows the write only when the plan rotates the CA', () => {
+    expect(verdictOf(renamed, buildContext({ forecast: rotate('ca') }))).toBe('yes')
+    expect(verdictOf(renamed, buildContext({ forecast: rotate('server-token') }))).toBe('ask')
+    const other = { ...renamed, why: createMessage('why.config', { host: 'one' }) }
+    expect(verdictOf(other, buildContext({ forecast: rotate('ca') }))).toBe('ask')
+  })
+})
+
+it('resets the retry count for cleaning up a lost host when the run is resumed', () => {
+  const gone = hostIdOf('gone')
+  const params = { ...STEPS['node.delete'].example, member: gone }
+  const made = makeAction(['node.delete', install.host], params, createMessage('why.leave', { host: 'gone' }))
+  const clean = { ...made, change: gone }
+  const exhausted = {
+    lost: { [gone]: { role: 'server', at: 1 } },
+    tried: { [clean.key]: { sent: 4, said: '' } },
+  } as const
+  expect(verdictOf(clean, buildContext(exhausted))).toBe('yes')
+  expect(verdictOf(clean, buildContext({ ...exhausted, run: null }))).toBe('ask')
+})

@@ -1,0 +1,148 @@
+import {
+  type Action,
+  type Plan,
+  type Round,
+  type PlannerInput,
+  type Run,
+  type ResolvedConfig,
+  type Wait,
+} from '@drover/protocol'
+import { type ApprovalContext, checkApprovals } from './check-approval.ts'
+import { planRound } from '../planner/plan-round.ts'
+import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/tolerance.ts'
+import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
+import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
+import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
+import { withFindingWaits } from '../planner/waits/wait-findings.ts'
+import { isRunActive, transitionRun } from '../run/run.ts'
+import { nextRunEvent } from './next-event.ts'
+
+/** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
+export type RunCompletion = {
+  /** The IDs of the served requests. */
+  readonly served: readonly string[]
+  /** The cluster's resolved config from now on, or null if the cluster was deleted. */
+  readonly settled: ResolvedConfig | null
+}
+
+/** The result of one reconciler round for one cluster. */
+export type RoundDecision = {
+  readonly plan: Round
+  /** When each wait started, by wait key. */
+  readonly waiting: PlannerInput['waiting']
+  /** The actions to send to hosts now, as orders. */
+  readonly send: readonly Action[]
+  /** The run's state after those actions are sent. */
+  readonly run: Run | null
+  /** Set in the round that ends the run. */
+  readonly end: RunCompletion | null
+}
+
+/**
+ * While the run waits for a maintenance window, the timers of all other waits restart, so none times out
+ * before the window opens.
+ */
+const waitStartTimes = ({ waiting, now }: PlannerInput, waits: readonly Wait[]): PlannerInput['waiting'] =>
+  Object.fromEntries(
+    waits.map((wait) => {
+      const since = waitedForWindow(waiting) && !isWindowWait(wait) ? now : waiting[wait.key]
+      return [wait.key, since ?? now]
+    }),
+  )
+
+/** Removes from the resolved config the permanently lost hosts that came back and have been cleaned up. */
+const forgetCleanedHosts = (
+  { settled: resolved }: PlannerInput,
+  input: PlannerInput,
+): RunCompletion | null => {
+  const { lost } = resolvedWithoutRemovedHosts(input)
+  const count = (of: ResolvedConfig['lost']): number => Object.keys(of ?? {}).length
+  if (count(lost) === count(resolved.lost)) return null
+  const { lost: _before, ...rest } = resolved
+  return { served: [], settled: lost === undefined ? rest : { ...rest, lost } }
+}
+
+/**
+ * Without a run, only reads and snapshots for a user's request, and cleanup of permanently lost hosts, are
+ * sent.
+ */
+const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecision => {
+  const input = withLostHosts(rawInput)
+  const plan = planRound(input)
+  const lost = rawInput.settled.lost ?? {}
+  const noApproval: ApprovalContext = {
+    run: null,
+    forecast: null,
+    tolerates: 0,
+    tried: input.tried ?? {},
+    lost,
+  }
+  const verdicts = checkApprovals(plan.actions, noApproval)
+  const send = verdicts.flatMap(({ action, verdict }) => (verdict === 'yes' ? [action] : []))
+  return {
+    plan,
+    waiting: waitStartTimes(input, plan.waits),
+    send,
+    run,
+    end: forgetCleanedHosts(rawInput, input),
+  }
+}
+
+/** A forced drain applies to one run only. */
+const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
+  const { forced, ...rest } = resolved
+  return forced === undefined ? resolved : rest
+}
+
+const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
+  const served = input.requests.filter(({ id }) => plan.requests.includes(id))
+  const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
+  return {
+    served: served.map(({ id }) => id),
+    settled: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
+  }
+}
+
+/**
+ * Decides one reconciler round: plans from the current state, picks the approved actions to send, and
+ * advances the run. It is pure, so the product, plan prediction, scenarios and the simulated site all share
+ * it.
+ */
+export const decideRound = (
+  rawInput: PlannerInput,
+  run: Run | null,
+  fullPlan: Plan | null,
+): RoundDecision => {
+  if (run === null || fullPlan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
+  const input = withLostHosts(rawInput)
+  const plan = withFindingWaits(planRound(input))
+  const waiting = waitStartTimes(input, plan.waits)
+  const { tolerates } = faultToleranceOf(input)
+  const voteless = nonVotersOf(input)
+  const verdicts = checkApprovals(plan.actions, {
+    run,
+    forecast: fullPlan,
+    tolerates,
+    voteless,
+    tried: input.tried ?? {},
+    lost: rawInput.settled.lost ?? {},
+  })
+  const isForbidden = plan.findings.some(({ level }) => level === 'fatal')
+  const send = isForbidden
+    ? []
+    : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
+  const needApproval = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
+  const sent = send.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
+  const event = nextRunEvent(
+    { ...input, waiting },
+    { run: sent, forecast: fullPlan, plan, tolerates, voteless, sent: send.length, asks: needApproval },
+  )
+  const next = transitionRun(sent, event)
+  return {
+    plan,
+    waiting,
+    send,
+    run: next,
+    end: next.state.kind === 'done' ? completionOf(input, fullPlan) : null,
+  }
+}

@@ -1,0 +1,92 @@
+import {
+  type Action,
+  type Plan,
+  type HostId,
+  type Round,
+  type PlannerInput,
+  formatMessage,
+  type Run,
+  type Message,
+  createMessage,
+  type Wait,
+} from '@drover/protocol'
+import { isBelowPlannedTolerance, plannedToleranceBefore } from './check-approval.ts'
+import { isFindingWait } from '../planner/waits/wait-findings.ts'
+import { isSkippedAgentWait, skippedAgentsOf } from '../planner/waits/wait-skipped-agent.ts'
+import { expiredWaits } from '../planner/waits/wait.ts'
+import { type RunEvent, approvalNeededMessage } from '../run/run.ts'
+import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
+import { hostNameOf } from '../planner/cluster-state/name-of.ts'
+
+/**
+ * A round's outcome for its run: the current fault tolerance, how many actions were sent, and which ones need
+ * the operator.
+ */
+export type RoundOutcome = {
+  readonly run: Run
+  readonly forecast: Plan
+  readonly plan: Round
+  readonly tolerates: number
+  readonly voteless: ReadonlySet<HostId>
+  readonly sent: number
+  readonly asks: readonly Action[]
+}
+
+/** A wait on a finding already states the problem. Any other wait is reported as having timed out. */
+const timeoutMessage = (input: PlannerInput, wait: Wait): Message => {
+  if (isFindingWait(wait)) return wait.reason
+  const hosts = wait.on.map((id) => hostNameOf(input, id)).join(', ')
+  return createMessage('run.asks.wait', {
+    reason: `${hosts}: ${formatMessage(wait.reason)}`,
+    seconds: Math.round(wait.limit / 1000),
+  })
+}
+
+/** Reports that fault tolerance is lower than approved, and names the unreachable servers that cause it. */
+const reducedToleranceMessage = (
+  input: PlannerInput,
+  counts: { readonly now: number; readonly forecast: number },
+): Message => {
+  const unreachable = (Object.keys(input.settled.roles) as HostId[]).filter((id) => {
+    const host = input.view.hosts[id]
+    return input.settled.roles[id] === 'server' && host !== undefined && isOfflinePastGrace(input, host)
+  })
+  return unreachable.length === 0
+    ? createMessage('run.asks.tolerance', counts)
+    : createMessage('run.asks.tolerance.silent', {
+        ...counts,
+        hosts: unreachable.map((id) => hostNameOf(input, id)).join(', '),
+      })
+}
+
+/** Explains why an action needs the operator, including the host's last error if there is one. */
+const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Action): Message => {
+  const { run, forecast: plan, tolerates } = outcome
+  const before = plannedToleranceBefore(action, plan)
+  if (before !== null && isBelowPlannedTolerance(outcome, action, before))
+    return reducedToleranceMessage(input, { now: tolerates, forecast: before })
+  const msg = approvalNeededMessage(run, action, hostNameOf(input, action.host))
+  const message = input.tried?.[action.key]?.said ?? null
+  return message === null ? msg : { ...msg, args: { ...msg.args, message } }
+}
+
+/** Open orders may finish before the operator is asked, unless their host has been unreachable for a while. */
+const hasOrdersInProgress = (input: PlannerInput): boolean =>
+  input.open.some(({ host: id }) => {
+    const host = input.view.hosts[id]
+    return host === undefined || !isOfflinePastGrace(input, host)
+  })
+
+/** Returns the event that a planning round causes in the run's state machine. */
+export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
+  const { plan, sent, asks } = outcome
+  const left = skippedAgentsOf(plan.waits)
+  const waits = plan.waits.filter((wait) => !isSkippedAgentWait(wait))
+  const [expired] = expiredWaits(waits, input.waiting, input.now)
+  if (expired !== undefined) return { kind: 'asks', said: timeoutMessage(input, expired) }
+  const [first] = asks
+  if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))
+    return { kind: 'asks', said: attentionReason(input, outcome, first) }
+  const open = input.open.filter(({ host }) => !left.includes(host))
+  return { kind: 'planned', actions: sent, waits: waits.length, open: open.length, left }
+}

@@ -1,0 +1,19 @@
+import { type ClusterSpec, compareVersions, type Finding, createMessage } from '@drover/protocol'
+import { isNewerThanKnown, NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
+
+/** The first k3s release that puts `*.example.com` into its certificate (dynamiclistener 0.9.0, k3s #14312). */
+const WILDCARDS_FROM = 'v1.36.3+k3s1'
+
+/** Returns warnings about a valid spec that the operator should see before approving it. */
+export const specWarningsOf = ({ k3s: { version }, tlsSans }: ClusterSpec): readonly Finding[] => {
+  const wildcards =
+    compareVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []
+  return [
+    ...(isNewerThanKnown(version)
+      ? [createMessage('spec.version-newer', { version, known: NEWEST_KNOWN_K3S_MINOR })]
+      : []),
+    ...(wildcards.length > 0
+      ? [createMessage('spec.wildcard', { version, names: wildcards.join(', '), from: WILDCARDS_FROM })]
+      : []),
+  ].map((message) => ({ level: 'asks', said: message, on: [] }))
+}

@@ -1,0 +1,39 @@
+import type { AddonSpec, ClusterSpec } from '@drover/protocol'
+import { knownAddon } from '../known-addons.ts'
+import type { HostPort } from './manifest-ports.ts'
+import { approvedManifest } from './manifest-summary.ts'
+import { disabledComponentsOf } from '../options/options.ts'
+
+const WEB_PORTS = ['tcp/80', 'tcp/443']
+
+const manifestHostPorts = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boolean): readonly HostPort[] =>
+  approvedManifest(manifest)
+    .ports.filter(({ isService }) => hasServiceLb || !isService)
+    .map(({ by, port, isEverywhere }) => ({ by: `${by} of add-on ${name}`, port, isEverywhere }))
+
+/** Chart values in the spec may move a chart to other ports or hosts. */
+const chartHostPorts = (addon: AddonSpec, hasMetallb: boolean): readonly HostPort[] =>
+  [
+    ...(knownAddon(addon)?.ports ?? []).map(({ proto, port }) => `${proto}/${String(port)}`),
+    ...(addon.name === 'traefik' && !hasMetallb ? WEB_PORTS : []),
+  ].map((port) => ({ by: `add-on ${addon.name}`, port, isEverywhere: addon.values === undefined }))
+
+/** Returns the host ports used by a spec's add-ons and by k3s's bundled Traefik. */
+export const hostPortsIn = (spec: ClusterSpec): readonly HostPort[] => {
+  const { addons = [] } = spec
+  const disabled = disabledComponentsOf(spec)
+  const [hasServiceLb, hasMetallb] = [
+    !disabled.includes('servicelb'),
+    addons.some(({ name }) => name === 'metallb'),
+  ]
+  const own = hasServiceLb && !disabled.includes('traefik') ? WEB_PORTS : []
+  return [
+    // A HelmChartConfig may have changed these ports.
+    ...own.map((port) => ({ by: "k3s's own Traefik", port, isEverywhere: false })),
+    ...addons.flatMap((addon) =>
+      addon.manifest === undefined
+        ? chartHostPorts(addon, hasMetallb)
+        : manifestHostPorts(addon, hasServiceLb),
+    ),
+  ]
+}

@@ -1,0 +1,44 @@
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { haveSameInheritedOptions } from './inherited-options.ts'
+
+it.each([
+  ['another flannel backend', { 'flannel-backend': 'host-gw' }, false],
+  ['a registry of the cluster', { 'embedded-registry': true }, false],
+  ['the same backend', { 'flannel-backend': 'wireguard-native' }, true],
+  [
+    'what concerns servers alone',
+    { 'flannel-backend': 'wireguard-native', 'disable-helm-controller': true },
+    true,
+  ],
+])('compares the options that agents inherit after a change to %s', (_what, serverOptions, expected) => {
+  const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
+  expect(haveSameInheritedOptions(before, buildSpec({ serverOptions }))).toBe(expected)
+})
+
+it('increments the generation only when the settings that agents inherit change', () => {
+  const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
+  const next = (
+    previous: ReturnType<typeof buildPlannerInput> | null,
+    approved: ReturnType<typeof buildSpec>,
+    spec: ReturnType<typeof buildSpec>,
+  ) =>
+    buildPlannerInput({
+      hosts: [buildHost({ name: 'one' })],
+      spec,
+      previous: previous?.settled ?? null,
+      approved,
+    })
+  const first = next(null, vxlan, vxlan)
+  const changed = next(first, vxlan, hostGw)
+  const again = next(changed, hostGw, hostGw)
+  const back = next(again, hostGw, vxlan)
+  expect([first, changed, again, back].map(({ settled: resolved }) => resolved.shared)).toEqual([
+    undefined,
+    1,
+    1,
+    2,
+  ])
+})

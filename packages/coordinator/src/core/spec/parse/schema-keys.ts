@@ -1,0 +1,28 @@
+import * as z from 'zod'
+import type { SpecPath } from '../errors/spec-error.ts'
+
+/** Returns the schema inside `optional`, `default` and `prefault` wrappers. */
+export const unwrapSchema = (schema: unknown): unknown =>
+  schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
+    ? unwrapSchema(schema.unwrap())
+    : schema
+
+/** Unwraps a schema and, if it is a union, returns its object branch. */
+export const unwrapToObject = (schema: unknown): unknown => {
+  const inner = unwrapSchema(schema)
+  return inner instanceof z.ZodUnion ? inner.options.find((option) => option instanceof z.ZodObject) : inner
+}
+
+const childSchema = (schema: unknown, key: PropertyKey): unknown => {
+  if (schema instanceof z.ZodObject) return (schema.shape as Record<PropertyKey, unknown>)[key]
+  return schema instanceof z.ZodArray ? schema.element : undefined
+}
+
+/** Returns the keys that the schema allows at a path. Empty if there is no object at that path. */
+export const schemaKeysAt = (schema: unknown, path: SpecPath): readonly string[] => {
+  const found = path.reduce<unknown>(
+    (inner, key) => unwrapToObject(childSchema(inner, key)),
+    unwrapToObject(schema),
+  )
+  return found instanceof z.ZodObject ? Object.keys(found.shape) : []
+}

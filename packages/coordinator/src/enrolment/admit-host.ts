@@ -1,0 +1,220 @@
+import {
+  capabilityOf,
+  DroverError,
+  type HostId,
+  type Message,
+  createMessage,
+  type Time,
+} from '@drover/protocol'
+import type { HelloBody } from '@drover/protocol/wire'
+import type {
+  AdmissionPolicy,
+  AdmissionDecision,
+  EnrolHello,
+  AuthenticatedHello,
+  ResumeHello,
+} from '@drover/protocol/node'
+import { commit, commitHostReport } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { hostIdOf } from '../system/ids.ts'
+import { canIssueJoinTokens } from '../store/api-tokens.ts'
+import type { Changes } from '../store/changes.ts'
+import { type HostRow, readHostByKey } from '../store/hosts.ts'
+import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
+import { clusterOfHost, hostByName } from '../state/fleet-state.ts'
+import { isAddressInCidr } from './address-in-cidr.ts'
+import { detectOlderDatabase, firstFence } from './detect-older-database.ts'
+import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
+import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
+import { recordSerialOf, stateFromRecordSerial } from './record-serial.ts'
+
+const refused = (
+  code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended',
+  retryAfterMs = 60_000,
+): AdmissionDecision => ({ ok: false, code, retryAfterMs })
+
+/**
+ * Decides which hosts may connect. Consumes join tokens, recognises known hosts, and readmits hosts that are
+ * missing from a restored database backup.
+ */
+export const createHostAdmission = (context: Context): AdmissionPolicy => ({
+  tokenKey: async (id) => (await readJoinToken(context.db, id))?.publicKey ?? null,
+  enrol: (greeting) =>
+    context.withLock(async () => refuseIfRemoved(context, greeting) ?? enrol(context, greeting)),
+  resume: (greeting) =>
+    context.withLock(async () => refuseIfRemoved(context, greeting) ?? resume(context, greeting)),
+})
+
+/** Refuses a removed host, even if an older database backup has no record of its removal. */
+const refuseIfRemoved = ({ removals }: Context, { nodePub }: AuthenticatedHello): AdmissionDecision | null =>
+  removals.has(hostIdOf(nodePub)) ? refused('revoked', 3_600_000) : null
+
+/**
+ * Enrols a host. A host whose key is already known needs and consumes no token, because it only lost the
+ * response or its enrolment record.
+ */
+const enrol = async (context: Context, greeting: EnrolHello): Promise<AdmissionDecision> => {
+  const now = context.now()
+  const known = await readHostByKey(context.db, greeting.nodePub)
+  if (known !== null) return resume(context, { ...greeting, claimed: null })
+  const token = await readJoinToken(context.db, greeting.tokenId)
+  if (token === null || !(await canIssueJoinTokens(context.db, token.createdBy, context.wallTime())))
+    return refused('token-refused')
+  const replaced = hostToReplace(context, token)
+  const host = newHost(context, { greeting, token, replaced, now })
+  const message = createMessage('host.enrolled', { host: host.name, address: greeting.remoteAddress })
+  const isEnrolled = await commitEnrolment(context, {
+    tokenUses: [{ id: token.id, host: host.id, now: context.wallTime() }],
+    hosts: [...(replaced === null ? [] : [asRemovedHost(replaced)]), host],
+    fences: firstFence(host),
+    events: [{ at: now, host: host.name, said: message }],
+  })
+  if (!isEnrolled) return refused('token-refused')
+  if (replaced !== null) disconnectRemovedHost(context, replaced.id)
+  context.log.info({ host: host.name, address: greeting.remoteAddress }, 'host enrolled')
+  return admitted(host)
+}
+
+/** Returns false, without changing anything, if the token has no uses left. */
+const commitEnrolment = async (context: Context, changes: Changes): Promise<boolean> => {
+  try {
+    await commit(context, changes)
+    return true
+  } catch (error) {
+    if (error instanceof DroverError && error.code === 'enrol.token') return false
+    throw error
+  }
+}
+
+/** Returns the reinstalled host that a token replaces, or null if that host is connected or in a cluster. */
+const hostToReplace = ({ state }: Context, token: JoinTokenRow): HostRow | null => {
+  const host = token.replaces === null ? null : hostByName(state, token.replaces)
+  return host === null || state.live.get(host.id)?.online === true || clusterOfHost(state, host.id) !== null
+    ? null
+    : host
+}
+
+const newHost = (
+  context: Context,
+  options: { greeting: EnrolHello; token: JoinTokenRow; replaced: HostRow | null; now: Time },
+): HostRow => {
+  const { greeting, token, replaced, now } = options
+  const { hostname } = greeting.body
+  const isOutside =
+    token.cidrs.length > 0 && !token.cidrs.some((cidr) => isAddressInCidr(greeting.remoteAddress, cidr))
+  const others = [...context.state.hosts.values()].filter((host) => host !== replaced)
+  return {
+    ...identity(greeting, hostIdOf(greeting.nodePub)),
+    name: replaced?.name ?? uniqueHostName(others, token.replaces ?? hostname),
+    state: token.approve === 'manual' || isOutside ? 'pending' : 'active',
+    labels: { ...replaced?.labels, ...token.labels },
+    role: token.role,
+    clusterLimit: token.cluster,
+    tokenId: token.id,
+    enrolledAt: now,
+    lastSeen: now,
+    findings: duplicateMachineFindings(others, greeting.body),
+    inventory: { sections: {}, seenAt: {} },
+    facts: null,
+  }
+}
+
+type Identity = Pick<
+  HostRow,
+  | 'id'
+  | 'publicKey'
+  | 'sealKey'
+  | 'sealSerial'
+  | 'address'
+  | 'hostname'
+  | 'agentVersion'
+  | 'capability'
+  | 'machine'
+  | 'bootCount'
+  | 'journalCount'
+>
+
+const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
+  id,
+  publicKey: greeting.nodePub,
+  sealKey: greeting.sealPub,
+  sealSerial: greeting.body.sealSerial,
+  address: greeting.remoteAddress,
+  hostname: greeting.body.hostname,
+  agentVersion: greeting.body.agentVersion,
+  capability: capabilityOf(greeting.body),
+  machine: greeting.body.machine,
+  bootCount: greeting.body.bootCount,
+  journalCount: greeting.body.journalHead.count,
+})
+
+const resume = async (context: Context, greeting: ResumeHello): Promise<AdmissionDecision> => {
+  const known = await readHostByKey(context.db, greeting.nodePub)
+  if (known === null)
+    return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
+  await detectOlderDatabase(context, known, greeting.body)
+  const findings = detectRollback(known, greeting.body)
+  const row: HostRow = {
+    ...known,
+    ...identity(greeting, known.id),
+    ...inMemoryReports(context, known),
+    lastSeen: context.now(),
+    findings: [...known.findings, ...findings],
+  }
+  const events = findings.map((message) => ({ at: context.now(), host: row.name, said: message }))
+  await commitHostReport(context, { hosts: [row], events })
+  return admitted(row)
+}
+
+const inMemoryReports = (context: Context, known: HostRow): Partial<HostRow> => {
+  const current = context.state.hosts.get(known.id)
+  return current === undefined ? {} : { inventory: current.inventory, facts: current.facts }
+}
+
+/**
+ * Reports a host as rolled back if its boot or order count has decreased. The finding is stored until the
+ * operator acknowledges it, because the next session would report the same counts and look normal.
+ */
+const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
+  const isOlder = hello.bootCount < known.bootCount || hello.journalHead.count < known.journalCount
+  return isOlder && !known.findings.some((message) => message.code === 'host.rolled-back')
+    ? [createMessage('host.rolled-back', { host: known.name })]
+    : []
+}
+
+/**
+ * Readmits a host that is missing from a restored database, on the strength of an enrolment record that this
+ * coordinator signed. The host is active only if the record says that it was unrestricted.
+ */
+const readmitFromRecord = async (context: Context, greeting: ResumeHello): Promise<AdmissionDecision> => {
+  const others = [...context.state.hosts.values()]
+  const row: HostRow = {
+    ...identity(greeting, hostIdOf(greeting.nodePub)),
+    name: uniqueHostName(others, greeting.body.hostname),
+    state: stateFromRecordSerial(greeting.claimed?.serial),
+    labels: {},
+    role: 'any',
+    clusterLimit: null,
+    tokenId: null,
+    enrolledAt: greeting.claimed?.at ?? context.now(),
+    lastSeen: context.now(),
+    findings: duplicateMachineFindings(others, greeting.body),
+    inventory: { sections: {}, seenAt: {} },
+    facts: null,
+  }
+  const message = createMessage('host.enrolled', { host: row.name, address: greeting.remoteAddress })
+  await commit(context, {
+    hosts: [row],
+    fences: firstFence(row),
+    events: [{ at: row.lastSeen ?? row.enrolledAt, host: row.name, said: message }],
+  })
+  return admitted(row)
+}
+
+const admitted = (host: HostRow): AdmissionDecision => ({
+  ok: true,
+  nodeId: host.id,
+  state: host.state === 'pending' ? 'pending' : host.state === 'suspended' ? 'suspended' : 'active',
+  serial: recordSerialOf(host),
+  enrolledAt: host.enrolledAt,
+})

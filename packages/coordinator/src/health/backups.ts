@@ -1,0 +1,86 @@
+import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
+import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { isMisdated } from '../core/backups/misdated.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../state/backups.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+import { nextSnapshotAfter } from './overdue-snapshot.ts'
+
+/** Long enough for an upload's first retries, and for a run that delays uploads. */
+const UPLOAD_GRACE_MS = 3_600_000
+
+/**
+ * Returns when a backup became due, or null if none is. A backup is due once the servers have a good snapshot
+ * newer than the newest backup. They may have pruned the first such snapshot since, so its scheduled time
+ * counts too.
+ */
+const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time | null => {
+  const newest = newestBackupAt(state, cluster, now) ?? cluster.createdAt
+  const intact = backupsOfCluster(state, cluster).filter(({ damage }) => damage === undefined)
+  const copied = new Set(intact.map(({ snapshot }) => snapshot.name))
+  const pending = reportedSnapshotsOf(state, cluster)
+    .filter(
+      ({ host, snapshot }) => !state.backupRefusals.has(host) && isRestorableSnapshot(snapshot, cluster.name),
+    )
+    .filter(({ snapshot }) => !copied.has(snapshot.name) && !hasWrongDate(state, snapshot, now))
+    .map(({ snapshot }) => snapshot.at)
+    .filter((at) => at > newest)
+  if (pending.length === 0) return null
+  return Math.min(...pending, nextSnapshotAfter(cluster.spec, newest) ?? Infinity)
+}
+
+const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const due = backupDueSince(state, cluster, now)
+  if (due === null || now - due < UPLOAD_GRACE_MS) return []
+  const newest = newestBackupAt(state, cluster, now)
+  const reason = state.backupErrors.get(cluster.name) ?? 'no upload has finished'
+  const args = { cluster: cluster.name, reason }
+  const message =
+    newest === null
+      ? createMessage('finding.backup-missing', args)
+      : createMessage('finding.backup-late', { ...args, age: formatDuration(now - newest) })
+  return [{ level: 'asks', said: message, on: [] }]
+}
+
+/** A damaged backup needs attention unless a newer one is intact. */
+const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] =>
+  backupsOfCluster(state, cluster).flatMap(({ snapshot, damage }) => {
+    if (damage === undefined) return []
+    const message = createMessage('finding.backup-damaged', {
+      cluster: cluster.name,
+      snapshot: snapshot.name,
+      reason: damage,
+    })
+    return [
+      {
+        level: snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks',
+        said: message,
+        on: [],
+      },
+    ]
+  })
+
+const findFutureSnapshots = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const future = reportedSnapshotsOf(state, cluster).filter(
+    ({ snapshot }) => snapshot.cluster === cluster.name && isMisdated(snapshot, now),
+  )
+  return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) => ({
+    level: 'asks',
+    said: createMessage('finding.snapshot-future', {
+      cluster: cluster.name,
+      server: hostNameOf(state, host),
+      snapshots: pluralize(snapshots.length, 'snapshot'),
+      ahead: formatDuration(Math.max(...snapshots.map(({ snapshot }) => snapshot.at)) - now),
+    }),
+    on: [host],
+  }))
+}
+
+/** Finds problems with a cluster's backups: overdue, damaged, or dated in the future. */
+export const findBackupProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => [
+  ...findLateBackup(state, cluster, now),
+  ...findDamagedBackups(state, cluster, now),
+  ...findFutureSnapshots(state, cluster, now),
+]

@@ -1,0 +1,73 @@
+import type { ClusterResponse, Finding } from '@drover/protocol'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+import { findAddonProblems } from '../views/addons.ts'
+import { findBackupProblems } from './backups.ts'
+import { findBlockedPaths } from './network-paths.ts'
+import { findBlockedRepairs } from './blocked-repairs.ts'
+import { findDeadNodes } from './dead-nodes.ts'
+import { findExpiringCertificates } from './expiring-certificates.ts'
+import { findFailedScheduledJobs } from '../views/scheduled-jobs.ts'
+import { findK3sEndOfLife } from './k3s-end-of-life.ts'
+import { findFillingEtcd } from './etcd-space.ts'
+import { findFillingDisks } from './disk-space.ts'
+import { findFlappingHosts } from './flapping-hosts.ts'
+import { findFullRunDirectories } from './run-directory-space.ts'
+import { findUnrecoveredPods } from './unrecovered-pods.ts'
+import { findOverdueSnapshot } from './overdue-snapshot.ts'
+import { findMissingNodeAddresses } from './missing-node-addresses.ts'
+import { findLostQuorum } from './lost-quorum.ts'
+import { findSkippedHosts } from './skipped-hosts.ts'
+import { findMissingServers } from './missing-servers.ts'
+import { findOldCaCertificates } from './old-ca-certificates.ts'
+import { findReturnedHostsWithVolumes } from './returned-hosts.ts'
+import { findStuckCharts } from './stuck-charts.ts'
+
+type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & { readonly now: number }
+
+/** A failed snapshot job is only a note until the cluster's newest snapshot is overdue. */
+const findSnapshotProblems = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { schedules, now }: Omit<HealthInputs, 'etcd'>,
+): Finding[] => {
+  const missed = findFailedScheduledJobs(state, cluster, schedules)
+  const late = findOverdueSnapshot(state, cluster, now)
+  if (missed.length === 0) return late
+  return late.length === 0 ? missed : missed.map((finding) => ({ ...finding, level: 'asks' }))
+}
+
+/**
+ * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems.
+ * Nothing is reported twice: a failed snapshot or blocked repair, with its reason, replaces the more general
+ * finding.
+ */
+export const findClusterProblems = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { schedules, etcd, now }: HealthInputs,
+): Finding[] => {
+  const blocked = findBlockedRepairs(state, cluster)
+  return [
+    ...findLostQuorum(state, cluster, now),
+    ...blocked,
+    ...findReturnedHostsWithVolumes(state, cluster, now),
+    ...findSkippedHosts(state, cluster),
+    ...findMissingNodeAddresses(state, cluster),
+    ...findBlockedPaths(state, cluster),
+    ...findUnrecoveredPods(state, cluster),
+    ...findFlappingHosts(state, cluster, now),
+    ...findSnapshotProblems(state, cluster, { schedules, now }),
+    ...findBackupProblems(state, cluster, now),
+    ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
+    ...findDeadNodes(state, cluster),
+    ...findFillingEtcd(state, cluster, now),
+    ...findStuckCharts(state, cluster),
+    ...findAddonProblems(state, cluster),
+    ...findFillingDisks(state, cluster, now),
+    ...findFullRunDirectories(state, cluster),
+    ...findOldCaCertificates(state, cluster),
+    ...findExpiringCertificates(state, cluster, now),
+    ...findK3sEndOfLife(cluster, now),
+  ]
+}

@@ -1,0 +1,70 @@
+import { X509Certificate } from 'node:crypto'
+import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
+import { findFailingTasks } from '../views/tasks.ts'
+import { findRestoreHold } from '../state/recovery.ts'
+import { formatUtcDate } from '../system/format-date.ts'
+
+const DAY_MS = 86_400_000
+const TOKEN_WARNING_MS = 14 * DAY_MS
+const TOKEN_URGENT_MS = 3 * DAY_MS
+/** Warn a year ahead, although expiry only breaks clients that check the certificate's dates. */
+const CERTIFICATE_WARNING_MS = 365 * DAY_MS
+
+/**
+ * Builds the expiry warning for an API token. The command to create its replacement depends on the token's
+ * role and cluster.
+ */
+const tokenExpiryMessage = ({ id, owner: name, role, cluster, expires_at }: ApiTokenRow): Message => {
+  const args = { id, name, role, date: formatUtcDate(expires_at) }
+  if (cluster !== null) return createMessage('finding.cluster-token-ends', { ...args, cluster })
+  return createMessage(role === 'admin' ? 'finding.admin-token-ends' : 'finding.token-ends', args)
+}
+
+/**
+ * Returns the API tokens that expire soon, unless the owner has a longer-lived token with the same role and
+ * cluster.
+ */
+const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTokenRow[] => {
+  const live = rows.filter(({ revoked_at, expires_at }) => revoked_at === null && expires_at > now)
+  const isSame = (a: ApiTokenRow, b: ApiTokenRow): boolean =>
+    a.owner === b.owner && a.role === b.role && a.cluster === b.cluster
+  return live.filter(
+    (row) =>
+      row.expires_at < now + TOKEN_WARNING_MS &&
+      !live.some((other) => isSame(row, other) && other.expires_at > row.expires_at),
+  )
+}
+
+const findExpiringTokens = async ({ db, wallTime }: Context): Promise<Finding[]> => {
+  const now = wallTime()
+  return expiringTokens(await readApiTokens(db), now).map((row) => ({
+    level: row.expires_at < now + TOKEN_URGENT_MS ? 'asks' : 'note',
+    said: tokenExpiryMessage(row),
+    on: [],
+  }))
+}
+
+const findExpiringCertificate = ({ keys, wallTime }: Context): Finding[] => {
+  const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
+  if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
+  return [
+    {
+      level: 'asks',
+      said: createMessage('finding.own-certificate-ends', { date: formatUtcDate(at) }),
+      on: [],
+    },
+  ]
+}
+
+/**
+ * Returns findings about the coordinator itself: a restore hold, an expiring certificate or API token, and
+ * failing background tasks.
+ */
+export const findCoordinatorFindings = async (context: Context): Promise<Finding[]> => [
+  ...findRestoreHold(context.state),
+  ...findExpiringCertificate(context),
+  ...(await findExpiringTokens(context)),
+  ...findFailingTasks(context.state, context.now()),
+]

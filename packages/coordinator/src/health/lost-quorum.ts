@@ -1,0 +1,37 @@
+import { type Finding, quorumOf, createMessage } from '@drover/protocol'
+import { isRunActive } from '../core/run/run.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
+import { isHostOnline, memberHostsOf, type FleetState } from '../state/fleet-state.ts'
+
+const runsK3s = ({ facts }: HostRow): boolean =>
+  ['starting', 'active'].includes(facts?.value.facts.k3s?.state ?? '')
+
+/**
+ * Reports a cluster with too few servers left to accept writes, unless a run is active. It doesn't rely on
+ * etcd's status, because k3s exits without a quorum and its member stops responding. An unreachable host
+ * isn't necessarily down, so at least one online server must be unable to vote.
+ */
+export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
+  const {
+    name,
+    settled: { roles },
+  } = cluster
+  const servers = memberHostsOf(state, roles).filter(
+    ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,
+  )
+  const missing = servers.filter((host) => !isHostOnline(state, host) || !runsK3s(host))
+  const [left, quorum] = [servers.length - missing.length, quorumOf(servers.length)]
+  if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
+  const run = state.runs.get(name)
+  if (run !== undefined && isRunActive(run)) return []
+  const message = createMessage('finding.no-quorum', {
+    cluster: name,
+    left,
+    servers: servers.length,
+    quorum,
+    hosts: missing.map((host) => host.name).join(', '),
+  })
+  return [{ level: 'asks', said: message, on: missing.map(({ id }) => id) }]
+}

@@ -1,0 +1,19 @@
+import { type Finding, createMessage } from '@drover/protocol'
+import { finding } from '../core/planner/preflight/finding.ts'
+import { formatAddresses } from '../core/planner/resolve/network/choose-address.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
+
+/** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
+export const findMissingNodeAddresses = (
+  state: FleetState,
+  { settled: resolved }: ClusterRow,
+): readonly Finding[] =>
+  memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
+    const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
+    if (expected === undefined || nics === undefined) return []
+    const addresses = nics.flatMap((nic) => nic.addresses)
+    if (addresses.some(({ ip, iface }) => ip === expected.ip && iface === expected.iface)) return []
+    const actual = formatAddresses({ addresses, defaultInterface: null })
+    return [finding('asks', createMessage('finding.address-gone', { host, ...expected, has: actual }), [id])]
+  })

@@ -1,0 +1,29 @@
+import { type EtcdResponse, type Finding, createMessage, desiredServerCount } from '@drover/protocol'
+import { isRunActive } from '../core/run/run.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+
+/**
+ * Reports fewer healthy voters than the spec requires, unless a run is in progress. An unreachable host isn't
+ * necessarily down, so at least one member must report which peers it reaches.
+ */
+export const findMissingServers = (
+  { runs, plans }: Pick<FleetState, 'runs' | 'plans'>,
+  { name, spec }: ClusterRow,
+  etcd: EtcdResponse | null,
+): Finding[] => {
+  const run = runs.get(name)
+  const want = desiredServerCount(spec)
+  if (etcd === null || etcd.healthy === 0 || etcd.healthy >= want) return []
+  const isRunInProgress =
+    run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow({ runs, plans }, name)
+  if (isRunInProgress || etcd.members.every(({ apart }) => apart === null)) return []
+  const message = createMessage('finding.fewer-servers', {
+    cluster: name,
+    have: etcd.healthy,
+    want,
+    tolerates: etcd.tolerates,
+  })
+  return [{ level: 'asks', said: message, on: [] }]
+}

@@ -1,0 +1,37 @@
+import { type Finding, createMessage } from '@drover/protocol'
+import { agentsSkippedBy } from '../core/run/run.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { policyFailure } from '../state/tasks.ts'
+import { plannerFactsOf } from '../state/planner-view.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+
+/** Returns the hosts that a cluster's last run skipped. */
+export const hostsSkippedByLastRun = ({ runs, hosts }: FleetState, cluster: string): readonly HostRow[] => {
+  const run = runs.get(cluster)
+  return run === undefined ? [] : agentsSkippedBy(run).flatMap((id) => hosts.get(id) ?? [])
+}
+
+/**
+ * Reports each host that the last run skipped because it was unreachable. The finding needs attention if the
+ * host is back but can't catch up automatically.
+ */
+export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow): readonly Finding[] => {
+  const blocked = policyFailure(state, 'catch-up', name)
+  return hostsSkippedByLastRun(state, name).map((host): Finding => {
+    if (blocked !== undefined && state.live.get(host.id)?.online === true)
+      return {
+        level: 'asks',
+        said: createMessage('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }),
+        on: [host.id],
+      }
+    const { k3s, binary } = plannerFactsOf(host).own
+    const args = {
+      host: host.name,
+      cluster: name,
+      have: k3s?.runs ?? binary?.version ?? '?',
+      want: spec.k3s.version,
+    }
+    return { level: 'note', said: createMessage('finding.missed-turn', args), on: [host.id] }
+  })
+}

@@ -1,0 +1,86 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { createFrameQueue, type FrameQueue } from './frame-queue.ts'
+import { createBatcher } from './batcher.ts'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+type Fixture = {
+  readonly processed: string[]
+  readonly speaker: { isIdle: boolean }
+  readonly listen: (name: string) => FrameQueue
+}
+
+const make = (): Fixture => {
+  const batcher = createBatcher(1_000)
+  const heard: string[] = []
+  const speaker = { isIdle: true }
+  const createQueue = (name: string): FrameQueue =>
+    createFrameQueue({
+      batcher,
+      monotonic: () => performance.now(),
+      isIdle: () => speaker.isIdle,
+      onFrame: (frame, at) =>
+        void heard.push(`${name} ${frame.toString()} waited ${String(performance.now() - at)}`),
+    })
+  return { processed: heard, speaker, listen: createQueue }
+}
+
+test('processes the frames of idle hosts together, in the batch that the first frame scheduled', () => {
+  const { processed: heard, listen: createQueue } = make()
+  const [one, two] = [createQueue('one'), createQueue('two')]
+  one.add(Buffer.from('1'))
+  vi.advanceTimersByTime(900)
+  two.add(Buffer.from('1'))
+  one.add(Buffer.from('2'))
+  expect(heard).toEqual([])
+  vi.advanceTimersByTime(100)
+  expect(heard).toEqual(['one 1 waited 1000', 'one 2 waited 100', 'two 1 waited 100'])
+  two.add(Buffer.from('2'))
+  vi.advanceTimersByTime(1_000)
+  expect(heard.slice(3)).toEqual(['two 2 waited 1000'])
+})
+
+test('processes a frame immediately, after queued ones, when the host was just sent a message', () => {
+  const { processed: heard, speaker, listen: createQueue } = make()
+  const one = createQueue('one')
+  one.add(Buffer.from('1'))
+  speaker.isIdle = false
+  one.add(Buffer.from('2'))
+  expect(heard).toEqual(['one 1 waited 0', 'one 2 waited 0'])
+  vi.advanceTimersByTime(5_000)
+  expect(heard).toHaveLength(2)
+})
+
+test('flushes the queue once a host has sent eight frames', () => {
+  const { processed: heard, listen: createQueue } = make()
+  const one = createQueue('one')
+  for (let frame = 1; frame <= 8; frame += 1) one.add(Buffer.from(String(frame)))
+  expect(heard).toHaveLength(8)
+})
+
+test('processes the queued frames when the session ends', () => {
+  const { processed: heard, listen: createQueue } = make()
+  const one = createQueue('one')
+  one.add(Buffer.from('1'))
+  one.flush()
+  expect(heard).toEqual(['one 1 waited 0'])
+})
+
+test('yields during a long batch, and includes work added in the meantime', () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
+  const batcher = createBatcher(1_000)
+  const seen: string[] = []
+  const add = (name: string): void =>
+    batcher.add(() => {
+      seen.push(name)
+      clock.mockReturnValue(performance.now() + 3)
+    })
+  for (const name of ['one', 'two', 'three']) add(name)
+  vi.advanceTimersByTime(1_000)
+  expect(seen).toEqual(['one', 'two'])
+  add('four')
+  vi.advanceTimersByTime(20)
+  expect(seen).toEqual(['one', 'two', 'three', 'four'])
+  clock.mockRestore()
+})

@@ -1,0 +1,99 @@
+import { createHmac } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer, type IncomingHttpHeaders } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { connectSite, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { sendDueAlerts } from './send-alerts.ts'
+
+const fixture = useSite()
+const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: fixture.admin, body })
+
+/** Starts a webhook server that responds with these statuses, then with 200. */
+const listen = async (statuses: number[]) => {
+  const got: { headers: IncomingHttpHeaders; body: string }[] = []
+  const server = createServer((request, response) => {
+    void text(request).then(
+      (body) => (
+        got.push({ headers: request.headers, body }),
+        response.writeHead(statuses.shift() ?? 200).end()
+      ),
+    )
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void server.close())
+  return { got, to: `http://127.0.0.1:${String((server.address() as AddressInfo).port)}/the-secret-path` }
+}
+
+const pass = async (seconds: number): Promise<void> => {
+  for (let second = 0; second < seconds; second += 10) {
+    fixture.coordinator.clock.advance(9_000)
+    await tickSite(fixture.coordinator, fixture.site)
+    await sendDueAlerts(fixture.coordinator.context)
+  }
+}
+
+it('sends one signed alert for an unreachable host, despite a 503 and a restart, and one when it is back', async () => {
+  const { got, to } = await listen([503])
+  await fixture.startRun()
+  await fixture.until('done')
+  const { secret } = (await request('POST /api/v1/receivers', { name: 'hook', to })).json
+  for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
+  await pass(120)
+  const { root, clock, stop } = fixture.coordinator
+  await stop()
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
+  await pass(180)
+  await connectSite(fixture.coordinator, fixture.site)
+  await pass(120)
+  const messages = got.map(({ body }) => JSON.parse(body) as Record<string, string>)
+  expect(messages.map(({ type }) => type)).toEqual(['begun', 'begun', 'over'])
+  expect(new Set(messages.map(({ cause, sentence, url }) => [cause, sentence, url].join(' '))).size).toBe(1)
+  expect(messages[0]).toMatchObject({
+    url: 'https://10.0.0.1:8443/h/node-2',
+    mark: 'silent',
+    cluster: 'home',
+  })
+  for (const { headers, body } of got) {
+    const signed = `${String(headers['webhook-id'])}.${String(headers['webhook-timestamp'])}.${body}`
+    const key = Buffer.from(String(secret).slice('whsec_'.length), 'base64')
+    expect(headers['webhook-signature']).toBe(
+      `v1,${createHmac('sha256', key).update(signed).digest('base64')}`,
+    )
+  }
+})
+
+it("reports why a test alert failed, and never exposes or stores the URL's path in plain text", async () => {
+  const { to } = await listen([404])
+  await request('POST /api/v1/receivers', { name: 'chat', form: 'slack', to })
+  expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBe('it answered 404')
+  const stored = await fixture.coordinator.context.db.selectFrom('receiver').selectAll().execute()
+  const seen = [
+    (await request('GET /api/v1/receivers')).text,
+    (await request('GET /api/v1/audit')).text,
+    ...stored.flatMap(({ shown, boxed, notices }) => [shown, boxed, notices]),
+  ]
+  expect(seen.join()).toMatch(/^(?!.*secret-path).*it answered 404/s)
+  expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
+})
+
+it('sends mail through sendmail, or reports that sendmail is missing', async () => {
+  const bin = `${fixture.coordinator.root}/bin`
+  vi.stubEnv('PATH', bin)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await request('POST /api/v1/receivers', { name: 'mail', form: 'email', to: 'ops@example.com' })
+  expect((await request('POST /api/v1/receivers/mail/test')).json['failure']).toMatch(/^there is no sendmail/)
+  mkdirSync(bin)
+  writeFileSync(`${bin}/sendmail`, `#!/bin/sh\n{ echo "$@"; /bin/cat; } >${bin}/mail`, { mode: 0o755 })
+  await request('POST /api/v1/receivers/mail/test')
+  expect(readFileSync(`${bin}/mail`, 'utf8')).toMatch(
+    /^-i -- ops@example.com\nto: ops@example.com\n.*subject: \[Drover\] This is a test.*\n\nThis is a test/s,
+  )
+})

@@ -1,0 +1,100 @@
+import { randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type Overview,
+  remedyFor,
+  nextWindowOpening,
+  type NotificationChannelResponse,
+  wallClockOf,
+} from '@drover/protocol'
+import { buildSummaries, UNREACHABLE_AFTER_MS, utcTimeFormatter } from '@drover/protocol/summary'
+import type { Context } from '../context/context.ts'
+import type { AlertPayload } from '../core/notify/alert-formats.ts'
+import {
+  afterDeliveryAttempt,
+  needsAlert,
+  isAlertDue,
+  type TrackedAlert,
+  updateAlerts,
+} from '../core/notify/alerts.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
+import {
+  readNotificationChannels,
+  type NotificationChannelRow,
+  updateNotificationChannel,
+} from '../store/notification-channels.ts'
+import { deliverAlert } from './deliver.ts'
+
+/**
+ * The maximum number of alerts per channel and pass, because chat services accept about one message per
+ * second.
+ */
+const BATCH_SIZE = 5
+
+const isInQuietHours = ({ quiet, timeZone }: NotificationChannelResponse, now: number): boolean => {
+  const clock = quiet === null ? null : wallClockOf(timeZone)
+  return quiet !== null && clock !== null && nextWindowOpening(quiet, clock, now) === null
+}
+
+const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: TrackedAlert): AlertPayload => {
+  const { kind, mark, cluster, sentence, lines, to } = cause
+  const url = `${settings.advertise[0] ?? ''}${to?.path ?? '/'}`
+  return {
+    type: isTold ? 'over' : 'begun',
+    cause: id,
+    at: wallTime(),
+    kind,
+    mark,
+    cluster,
+    sentence,
+    lines,
+    url,
+  }
+}
+
+/**
+ * Sends a channel's due alerts. An alert is marked as sent only after delivery, so a crash can duplicate it
+ * (with the same ID) but never lose it.
+ */
+const sendDueAlertsTo = async (
+  context: Context,
+  stored: NotificationChannelRow,
+  overview: Overview,
+): Promise<void> => {
+  const [now, { cluster }] = [context.now(), stored.shown]
+  const all = buildSummaries(
+    overview,
+    { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor, newsMs: Infinity },
+    now,
+  )
+  let row = {
+    ...stored,
+    notices: updateAlerts(stored.notices, all.filter(needsAlert), { now, newId: randomUUID }),
+  }
+  if (!isDeepStrictEqual(row.notices, stored.notices))
+    await updateNotificationChannel(context.db, row, row.notices)
+  if (row.notices.length === 0) return
+  const quiet = isInQuietHours(row.shown, context.wallTime())
+  for (const notice of row.notices.filter((one) => isAlertDue(one, now, quiet)).slice(0, BATCH_SIZE)) {
+    const { shown } = await deliverAlert(context, row, alertOf(context, notice))
+    const notices = row.notices.flatMap((one) =>
+      one === notice ? afterDeliveryAttempt(one, shown.failure === null, now) : [one],
+    )
+    row = { ...row, shown, notices }
+    await updateNotificationChannel(context.db, row, notices)
+    if (shown.failure !== null)
+      return context.log.warn({}, `a message to ${shown.name} didn't arrive: ${shown.failure}`)
+  }
+}
+
+/**
+ * Sends the due alerts to every notification channel. Does nothing just after startup, when no host counts as
+ * unreachable yet and open alerts would wrongly be resolved.
+ */
+export const sendDueAlerts = async (context: Context): Promise<void> => {
+  const channels =
+    context.now() - context.startedAt < UNREACHABLE_AFTER_MS ? [] : await readNotificationChannels(context.db)
+  if (channels.length === 0) return
+  const overview = await overviewFeedOf(context).current()
+  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, overview)))
+}

@@ -1,0 +1,94 @@
+import { createMessage } from '@drover/protocol'
+import { commit } from '../../context/commit.ts'
+import type { Context } from '../../context/context.ts'
+import { isDisruptive } from '../../core/planner/actions/action.ts'
+import { orderDeadline } from '../../core/run/order-deadline.ts'
+import type { Changes } from '../../store/changes.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { readSetting } from '../../store/settings.ts'
+import { IS_BACKUP_SETTING } from '../../store/sqlite/backup.ts'
+import { summarizeHost } from '../../state/host-summary.ts'
+import { RESTORE_SETTING, type RestoreRecord } from '../../state/recovery.ts'
+
+type HoldContext = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent' | 'now' | 'log'>
+
+/** Commits the database restore record together with other changes. Call it while holding the lock. */
+export const saveRestoreRecord = async (
+  context: HoldContext,
+  record: RestoreRecord,
+  otherChanges: Changes = {},
+): Promise<void> => {
+  const settings = [{ key: RESTORE_SETTING, value: record }, ...(otherChanges.settings ?? [])]
+  await commit(context, { ...otherChanges, settings })
+  context.state.recovery.restore = record
+}
+
+const isExpiredChange = (order: OrderRow, now: number): boolean =>
+  isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
+
+/**
+ * Pauses every open run and ends the orders that would be sent when their host connects, because work that is
+ * open in the backup may have been cancelled or finished long ago. An expired disruptive order that was sent
+ * is kept: no host will start it any more, and it blocks other changes until its host reports.
+ */
+const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
+  const [at, message] = [now(), createMessage('run.paused.restore')]
+  const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
+  const orders = [...state.orders.values()].filter(
+    (order) =>
+      order.endedAt === null && state.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
+  )
+  return {
+    runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said: message } })),
+    orders: orders.map((order) => ({
+      ...order,
+      state: { kind: 'superseded', at, by: order.run ?? 'restore' },
+      endedAt: at,
+    })),
+    events: runs.map(({ id, cluster }) => ({
+      at,
+      cluster,
+      run: id,
+      said: createMessage('run.paused', { who: 'Drover' }),
+    })),
+  }
+}
+
+/**
+ * Begins the hold that follows a database restore: stops open work and records the hosts as the database has
+ * them.
+ */
+export const beginRestoreHold = async (
+  context: HoldContext,
+  cause: Pick<RestoreRecord, 'detectedBy' | 'epochSeen'>,
+): Promise<void> => {
+  const { detectedBy: host } = cause
+  const since = context.now()
+  const hosts = Object.fromEntries([...context.state.hosts].map(([id, row]) => [id, summarizeHost(row)]))
+  const message =
+    host === null ? createMessage('recovery.restored') : createMessage('recovery.detected', { host })
+  const { events, ...work } = stopOpenWork(context)
+  await saveRestoreRecord(
+    context,
+    { ...cause, since, hosts, confirmed: null },
+    {
+      ...work,
+      settings: [{ key: IS_BACKUP_SETTING, value: false }],
+      events: [{ at: since, said: message }, ...events],
+    },
+  )
+  context.log.warn(
+    host === null ? {} : { host },
+    'the database is an older copy: open runs are paused, and repair, catch-up, certificate renewal and pruning are off; see `drover recovery`',
+  )
+}
+
+/**
+ * Loads the restore record at startup, before any host connects, and begins a hold if the database file is a
+ * backup.
+ */
+export const loadRestoreHold = async (context: HoldContext): Promise<void> => {
+  context.state.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
+  if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
+    await beginRestoreHold(context, { detectedBy: null, epochSeen: 0 })
+}

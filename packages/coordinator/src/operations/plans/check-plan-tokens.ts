@@ -1,0 +1,123 @@
+import {
+  DroverError,
+  type Finding,
+  type Plan,
+  formatMessage,
+  type Rotation,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { reportedIncarnationOf, withHostIncarnation } from '../../state/host-incarnation.ts'
+import {
+  type NamedConfig,
+  serverNeedingAgentUpdate,
+  type TokenHolder,
+  tokenHolders,
+  withRotations,
+} from '../../state/token-holders.ts'
+import { memberHostsOf, type FleetState } from '../../state/fleet-state.ts'
+import { requiredTokenNames } from '../../orders/secrets/cluster-tokens.ts'
+import { explainUnknownToken, findHostWithUnknownToken } from '../../orders/secrets/missing-tokens.ts'
+
+/**
+ * Returns the hosts that already run a cluster that is missing from the database, because it was created
+ * after the database backup.
+ */
+const membersOfUnknownCluster = ({ state }: Context, plan: NamedConfig): readonly TokenHolder[] =>
+  state.clusters.has(plan.name) ? [] : tokenHolders(state, plan)
+
+/**
+ * If the database doesn't know the cluster, adds the restores and rotations that its hosts report to the
+ * resolved config.
+ */
+export const withHostHistory = (context: Context, name: string, chosen: ResolvedConfig): ResolvedConfig => {
+  if (context.state.clusters.has(name)) return chosen
+  const resolved = withHostIncarnation(context.state, { name, settled: chosen })
+  return withRotations(
+    resolved,
+    membersOfUnknownCluster(context, { name, settled: resolved }).map(({ held }) => held),
+  )
+}
+
+const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
+  requests.some((id) => state.requests.get(id)?.kind === 'delete-cluster')
+
+const tokenFinding = async (context: Context, plan: Plan): Promise<Finding | null> => {
+  const { cluster: name, settled: resolved } = plan
+  const { state } = context
+  const error = (named: NamedConfig, host: string): Finding => ({
+    level: 'fatal',
+    said: explainUnknownToken(context, named, host),
+    on: [],
+  })
+  const members = membersOfUnknownCluster(context, { name, settled: resolved })
+  const member = members[0]?.host.name
+  if (member !== undefined)
+    return serverNeedingAgentUpdate(members) === undefined
+      ? { level: 'note', said: createMessage('finding.tokens-kept', { cluster: name, host: member }), on: [] }
+      : error({ name, settled: resolved }, member)
+  const cluster = state.clusters.get(name)
+  if (cluster === undefined || isDeletion(state, plan)) return null
+  const host = await findHostWithUnknownToken(context, cluster)
+  return host === null ? null : error(cluster, host)
+}
+
+/**
+ * A server that is in a later incarnation than a plan refuses all of its orders. A restore is compared by the
+ * incarnation that it starts from: a server that already has the next one would count as restored.
+ */
+const findRestoredLater = ({ state }: Context, plan: Plan): readonly Finding[] => {
+  const { cluster, settled: resolved, requests } = plan
+  if (isDeletion(state, plan)) return []
+  const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.settled : null) ?? resolved
+  const host = memberHostsOf(state, resolved.roles).find(
+    ({ id }) =>
+      resolved.roles[id] === 'server' &&
+      state.live.get(id)?.online === true &&
+      reportedIncarnationOf(state, cluster, id) > incarnation,
+  )
+  return host === undefined
+    ? []
+    : [
+        {
+          level: 'fatal',
+          said: createMessage('finding.restored-later', { cluster, host: host.name }),
+          on: [],
+        },
+      ]
+}
+
+/**
+ * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or are in a later
+ * incarnation. Deletions are exempt.
+ */
+export const withTokenFindings = async (context: Context, plan: Plan): Promise<Plan> => {
+  const found = await tokenFinding(context, plan)
+  const added = [...(found === null ? [] : [found]), ...findRestoredLater(context, plan)]
+  return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
+}
+
+/** Whether a plan would undo a rotation. Only a snapshot restore may do so, and that raises the incarnation. */
+const undoesRotation = ({ state }: Context, { cluster, settled: resolved }: Plan): boolean => {
+  const stored = state.clusters.get(cluster)?.settled
+  if (stored?.incarnation !== resolved.incarnation) return false
+  return Object.entries(stored.rotated ?? {}).some(
+    ([kind, count]) => count > (resolved.rotated?.[kind as Rotation] ?? 0),
+  )
+}
+
+/**
+ * The tokens to generate when a plan is approved: none for a cluster that already runs with its own. Throws
+ * forecast.stale if the plan would give a host an older or invented token.
+ */
+export const tokensToGenerate = async (context: Context, plan: Plan): Promise<readonly string[]> => {
+  const found = await tokenFinding(context, plan)
+  if (found?.level === 'fatal') throw new DroverError('forecast.stale', formatMessage(found.said))
+  if (undoesRotation(context, plan))
+    throw new DroverError(
+      'forecast.stale',
+      `tokens or keys of ${plan.cluster} were rotated after this plan was made`,
+    )
+  return found === null ? requiredTokenNames(plan.settled) : []
+}

@@ -1,0 +1,277 @@
+import { createHash } from 'node:crypto'
+import {
+  canonicalJson,
+  type ClusterSpec,
+  type Finding,
+  type Plan,
+  type PlanId,
+  type HostId,
+  type Json,
+  type PlannerInput,
+  type Request,
+  createMessage,
+  type ResolvedConfig,
+  type View,
+} from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { buildPlan } from '../../core/reconciler/build-plan.ts'
+import { finding } from '../../core/planner/preflight/finding.ts'
+import { awaitedOrders } from '../../core/planner/requests.ts'
+import { formatSelector } from '../../core/planner/resolve/roles/candidate.ts'
+import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
+import type { HostConnection } from '../../core/planner/resolve/resolve-input.ts'
+import { newId } from '../../system/ids.ts'
+import { isNoOpPlan } from '../../state/no-op-plan.ts'
+import { withHostIncarnation } from '../../state/host-incarnation.ts'
+import { planBaseOf, type ClusterRow } from '../../store/clusters.ts'
+import { type PlanRow, insertPlan, parsePlanRow } from '../../store/plans.ts'
+import { openOrders } from '../../state/fleet-state.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { buildPlannerView } from '../../state/planner-view.ts'
+import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
+import { findArtifacts } from '../../releases/find-artifacts.ts'
+
+/** A plan's database row and its parsed content. */
+export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }
+
+/** Which hosts a plan may use: the cluster's members and all free hosts, or only its members. */
+export type HostScope = 'all' | 'members'
+
+/** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
+export type PlanOptions = {
+  readonly spec: ClusterSpec
+  readonly by: string
+  /** The cluster as it was when the spec was taken from it. Defaults to the cluster as it is now. */
+  readonly base?: ClusterRow
+  readonly from?: string
+  readonly among?: HostScope
+  /** Whether the k3s that already runs on the hosts is to be adopted. */
+  readonly isAdoption?: boolean
+  /** Set when the operator applies the spec, which allows a member that lost its address to get another one. */
+  readonly followsAddresses?: true
+  /** Findings from parsing the spec's text. */
+  readonly notes?: readonly Finding[]
+  /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
+  readonly versionWord?: string | null | undefined
+}
+
+/**
+ * Resolves a spec against the current state, and returns the config with its findings. `previous` overrides
+ * the cluster's stored config as the starting point.
+ */
+export const resolveSpec = async (
+  context: Context,
+  options: PlanOptions,
+  previous?: ResolvedConfig,
+): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
+  const cluster = context.state.clusters.get(options.spec.cluster)
+  const { input, unread } = await inputFor(context, options.spec, options.among)
+  const result = resolveConfig({
+    ...input,
+    coordinator: context.location,
+    callers: callersOf(context),
+    ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
+    ...startingPoint(context, cluster, previous),
+    ...(cluster === undefined ? {} : { approved: cluster.spec }),
+    ...(options.isAdoption === true ? { isAdoption: true } : {}),
+    followsAddresses: options.followsAddresses,
+  })
+  return {
+    ...result,
+    settled: withVersionAlias(
+      withHostHistory(context, options.spec.cluster, result.settled),
+      options.versionWord,
+    ),
+    input,
+    findings: [
+      ...result.findings,
+      ...unread,
+      ...findNoAgents(options.spec, result.settled),
+      ...(options.notes ?? []),
+    ],
+  }
+}
+
+/** Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in. */
+const startingPoint = (
+  { state }: Context,
+  cluster: ClusterRow | undefined,
+  previous: ResolvedConfig | undefined,
+): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
+  if (cluster === undefined) return { incarnation: 1, previous: null }
+  const { incarnation } = withHostIncarnation(state, cluster)
+  return { incarnation, previous: { ...(previous ?? cluster.settled), incarnation } }
+}
+
+/** Warns about an agent selector that matches no host, because it may be misspelt. */
+const findNoAgents = ({ agents }: ClusterSpec, { roles }: ResolvedConfig): readonly Finding[] =>
+  agents?.select === undefined || Object.values(roles).includes('agent')
+    ? []
+    : [finding('asks', createMessage('finding.no-agents', { selector: formatSelector(agents.select) }))]
+
+const withVersionAlias = (resolved: ResolvedConfig, alias: PlanOptions['versionWord']): ResolvedConfig =>
+  typeof alias === 'string' ? { ...resolved, versionWord: alias } : resolved
+
+/**
+ * Predicts the whole run for a spec, stores the plan's exact bytes and returns it. `previous` is as in
+ * {@link resolveSpec}.
+ */
+export const createPlan = async (
+  context: Context,
+  options: PlanOptions,
+  previous?: ResolvedConfig,
+): Promise<StoredPlan> => {
+  const base = options.base ?? context.state.clusters.get(options.spec.cluster)
+  const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
+  await context.specThread.renderCharts({ spec: options.spec, settled: resolved })
+  return storePlan(context, buildPlan({ ...input, settled: resolved }, { runnersUp, findings }), {
+    by: options.by,
+    base,
+  })
+}
+
+const callersOf = ({ state: fleet }: Context): readonly HostConnection[] =>
+  [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
+    const isAdmitted = state === 'active' || state === 'pending'
+    return address === null || !isAdmitted
+      ? []
+      : [{ id, name, address: unmapIpv4(address), online: fleet.live.get(id)?.online === true }]
+  })
+
+/**
+ * Options for planning requests. `cluster` has the spec and resolved config that apply while they are
+ * executed.
+ */
+export type RequestPlanOptions = {
+  readonly cluster: ClusterRow
+  readonly requests: readonly Request[]
+  readonly by: string
+  readonly findings?: readonly Finding[]
+  /** Use `all` if a host joins the cluster through this plan. */
+  readonly hosts?: 'all' | 'members'
+}
+
+/** Creates and stores the plan for requests such as deleting or restoring a cluster. */
+export const createRequestPlan = async (
+  context: Context,
+  options: RequestPlanOptions,
+): Promise<StoredPlan> => {
+  const { cluster, requests, by, hosts = 'members', findings = [] } = options
+  const input = buildPlannerInput(context, cluster.name, {
+    spec: cluster.spec,
+    settled: cluster.settled,
+    hosts,
+    requests,
+  })
+  return storePlan(context, buildPlan(input, { runnersUp: [], findings }), { by, base: cluster })
+}
+
+/** Resolves a spec against the current state without storing anything. */
+export const previewConfig = (
+  context: Context,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): ResolvedConfig => {
+  const cluster = context.state.clusters.get(spec.cluster)
+  return resolveConfig({
+    ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
+    followsAddresses: true,
+    incarnation: cluster?.settled.incarnation ?? 1,
+    previous: cluster?.settled ?? null,
+    ...(cluster === undefined ? {} : { approved: cluster.spec }),
+  }).settled
+}
+
+/** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
+export const previewNewMembers = (context: Context, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
+  (Object.keys(previewConfig(context, spec, scope).roles) as HostId[]).filter(
+    (id) => (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
+  )
+
+type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: ResolvedConfig['artifacts'] }
+
+const inputFor = async (
+  context: Context,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
+  const { hosts } = candidates(context, spec.cluster, scope)
+  const needed = new Set(Object.values(hosts).map((host) => host.arch))
+  const { artifacts, findings } = await findArtifacts(context, spec, needed)
+  return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
+}
+
+const candidates = ({ state, now }: Context, cluster: string, scope: HostScope): View => {
+  const view = buildPlannerView(state, { cluster, hosts: 'all', now: now() })
+  if (scope === 'all') return view
+  const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
+  return { ...view, hosts: Object.fromEntries(members) }
+}
+
+const unresolvedInput = (
+  context: Context,
+  {
+    spec,
+    among: scope,
+    artifacts,
+  }: Pick<UnresolvedInput, 'spec' | 'artifacts'> & { readonly among: HostScope },
+): UnresolvedInput => ({
+  now: context.now(),
+  spec,
+  view: candidates(context, spec.cluster, scope),
+  requests: [],
+  open: openOrders(context.state, spec.cluster),
+  waiting: {},
+  artifacts,
+})
+
+/** Builds the planner's input for a resolved cluster from the current state. */
+export const buildPlannerInput = (
+  context: Context,
+  cluster: string,
+  options: {
+    readonly spec: ClusterSpec
+    readonly settled: ResolvedConfig
+    readonly hosts: 'all' | 'members'
+    readonly requests: readonly Request[]
+  },
+): PlannerInput => {
+  const { state, now } = context
+  return {
+    now: now(),
+    spec: options.spec,
+    settled: options.settled,
+    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
+    requests: options.requests,
+    open: awaitedOrders(openOrders(state, cluster), options.requests),
+    waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
+  }
+}
+
+const storePlan = async (
+  context: Context,
+  planned: Plan,
+  { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
+): Promise<StoredPlan> => {
+  const plan = await withTokenFindings(context, planned)
+  const bytes = Buffer.from(canonicalJson(plan as unknown as Json))
+  const row: PlanRow = {
+    id: newId('fc') as PlanId,
+    cluster: plan.cluster,
+    hash: createHash('sha256').update(bytes).digest('hex'),
+    bytes,
+    created_at: context.now(),
+    created_by: by,
+    approved_at: null,
+    approved_by: null,
+    base: planBaseOf(base),
+    quiet: isNoOpPlan(context.state, plan) ? 1 : 0,
+  }
+  await insertPlan(context.db, row)
+  return { row, forecast: plan }
+}
+
+export const parseStoredPlan = (row: PlanRow): Plan => parsePlanRow(row)
+
+/** Returns the hosts that have a role in a plan. */
+export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.settled.roles) as HostId[]

@@ -1,0 +1,62 @@
+import type { HostTraits } from '@drover/protocol'
+import { SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, expect, it } from 'vitest'
+
+const fixture = useSite()
+const WITHOUT_AGENTS = SMALL_SPEC.replace('agents: { select: { role: worker } }\n', '')
+const longhornVolumes: HostTraits['longhornVolumes'] = [
+  { nodes: ['node-2'], count: 2, names: ['shop/db', 'shop/files'] },
+  { nodes: ['node-1', 'node-2'], count: 1, names: ['shop/safe'] },
+]
+
+beforeEach(async () => {
+  await fixture.startRun()
+  await fixture.until('done')
+  const { hub, handlers } = fixture.coordinator
+  const [server] = fixture.site.hosts
+  const [session, { state }] = [hub.session(server.id), scriptedInventoryOf(server)]
+  if (session === undefined || state === undefined) throw new Error('the server is not connected')
+  const sections = { state: { ...state, traits: { longhornVolumes } } }
+  await handlers.inventory(session, { ageMs: { state: 0 }, sections }, { id: 'i', waitedMs: 0 })
+  await tickSite(fixture.coordinator, fixture.site)
+})
+
+const refreshes = (): number =>
+  (fixture.coordinator.hub.sent.get(fixture.site.hosts[0].id) ?? []).filter(
+    ({ t }) => t === 'inventory.refresh',
+  ).length
+
+it('a plan names the Longhorn volumes whose last healthy replica is on a host that leaves', async () => {
+  const before = refreshes()
+  expect((await fixture.forecast()).text).not.toContain('finding.longhorn')
+  expect(refreshes()).toBe(before)
+  const { text } = await fixture.forecast(WITHOUT_AGENTS)
+  expect(text).toMatch(/finding\.longhorn-evicts[^}]*shop\/db, shop\/files/)
+  expect(text).not.toContain('shop/safe')
+  expect(refreshes(), 'the server is asked where the replicas are now').toBe(before + 1)
+})
+
+it("a plan warns that Longhorn volumes will be lost when the leaving host isn't drained", async () => {
+  Object.assign(fixture.site.nodes['node-2'] ?? {}, { cordoned: true })
+  await tickSite(fixture.coordinator, fixture.site)
+  expect((await fixture.forecast(WITHOUT_AGENTS)).text).toMatch(
+    /finding\.longhorn-loses[^}]*shop\/db, shop\/files/,
+  )
+})
+
+it('a drain blocked by a last Longhorn replica needs attention, without offering to force it', async () => {
+  const message = 'node-2 has the last healthy Longhorn replica of shop/db'
+  fixture.site.hosts[0].script = ({ kind }) =>
+    kind === 'node.drain' ? { code: 'node.last-replica', message } : null
+  const { json } = await fixture.approve(await fixture.forecast(WITHOUT_AGENTS))
+  await fixture.until('asking')
+  const run = await callApi(fixture.coordinator, `GET /api/v1/runs/${String(json['id'])}`, {
+    token: fixture.admin,
+  })
+  expect(run.text).toContain(message)
+  expect(run.text).not.toMatch(/force-drain|drain-held/)
+  expect(fixture.ledger()).not.toContain('node-2 k3s.uninstall')
+})

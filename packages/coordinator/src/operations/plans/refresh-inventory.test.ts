@@ -1,0 +1,77 @@
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import {
+  driveUntil,
+  enrolSite,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; operator: string }
+beforeEach(async () => {
+  fixture.coordinator = await startTestCoordinator()
+  fixture.operator = await fixture.coordinator.token('operator')
+  fixture.site = await enrolSite(fixture.coordinator)
+})
+afterEach(() => fixture.coordinator.remove())
+
+const refreshCounts = (): number[] =>
+  fixture.site.hosts.map(
+    ({ id }) =>
+      (fixture.coordinator.hub.sent.get(id) ?? []).filter(({ t }) => t === 'inventory.refresh').length,
+  )
+const plan = (): ReturnType<typeof callApi> =>
+  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+    token: fixture.operator,
+    body: { spec: SMALL_SPEC },
+  })
+const answerWhenAsked = async (port: string): Promise<void> => {
+  const { coordinator, site } = fixture
+  while (refreshCounts().some((times) => times === 0))
+    await new Promise((resolve) => void setTimeout(resolve, 5))
+  coordinator.clock.advance(500)
+  for (const { id } of site.hosts) {
+    const session = coordinator.hub.session(id)
+    const state = coordinator.context.state.hosts.get(id)?.inventory.sections.state
+    if (session === undefined || state === undefined) throw new Error('the host is not there')
+    await coordinator.handlers.inventory(
+      session,
+      { ageMs: { state: 0 }, sections: { state: { ...state, usedPorts: [port] } } },
+      { id: 'i', waitedMs: 0 },
+    )
+  }
+}
+
+it('plans with a freshly requested inventory instead of the stored one', async () => {
+  fixture.coordinator.clock.advance(30_000)
+  const [answer] = await Promise.all([plan(), answerWhenAsked('tcp/6443 (other)')])
+  expect(answer.text).toContain('tcp/6443 (other)')
+  expect(refreshCounts()).toEqual([1, 1])
+})
+
+it('requests no inventory from a host that just reported or already runs k3s', async () => {
+  expect((await plan()).status).toBe(201)
+  expect(refreshCounts()).toEqual([0, 0])
+  const fullPlan = (await plan()).json
+  await callApi(fixture.coordinator, `POST /api/v1/forecasts/${String(fullPlan['id'])}/approve`, {
+    token: fixture.operator,
+    body: { hash: fullPlan['hash'] },
+  })
+  await driveUntil(fixture.coordinator, fixture.site, {
+    until: () => runStateOf(fixture.coordinator) === 'done',
+  })
+  fixture.coordinator.clock.advance(30_000)
+  await plan()
+  expect(refreshCounts()).toEqual([0, 0])
+})
+
+it('plans without waiting for offline hosts', async () => {
+  await disconnectHost(fixture.coordinator, fixture.site.hosts[0])
+  await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
+  fixture.coordinator.clock.advance(30_000)
+  expect((await plan()).status).toBe(201)
+  expect(refreshCounts()).toEqual([0, 0])
+})

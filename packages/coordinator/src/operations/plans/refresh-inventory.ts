@@ -1,0 +1,65 @@
+import type { ClusterSpec, HostId } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { type HostScope, previewConfig, previewNewMembers } from './create-plan.ts'
+import { refreshServerFacts } from './refresh-server-facts.ts'
+import { waitUntil } from '../../context/wait-until.ts'
+
+/**
+ * Requests a fresh inventory from those hosts that are connected, and waits a few seconds at most. A host
+ * that doesn't respond keeps its last inventory.
+ */
+export const refreshInventories = async (context: Context, ids: readonly HostId[]): Promise<void> => {
+  const requestedAt = context.now()
+  const hosts = ids.filter((id) => seenAt(context, id) < requestedAt)
+  const sent = await Promise.all(hosts.map((id) => sendRefresh(context, id)))
+  const waiting = hosts.filter((_, index) => sent[index] === true)
+  await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= requestedAt))
+}
+
+/** Requests a fresh inventory from those hosts that are connected, without waiting. */
+export const requestInventoryRefresh = async (context: Context, ids: readonly HostId[]): Promise<void> =>
+  void (await Promise.all(ids.map((id) => sendRefresh(context, id))))
+
+/**
+ * Refreshes the connected hosts that a spec would install k3s on, and the facts of its etcd servers. Ports,
+ * disk space and quorum are then evaluated on current data.
+ */
+export const refreshHostsForSpec = async (
+  context: Context,
+  spec: ClusterSpec,
+  among?: HostScope,
+): Promise<void> =>
+  void (await Promise.all([
+    refreshInventories(context, [
+      ...previewNewMembers(context, spec, among),
+      ...replicaReporters(context, spec, among),
+    ]),
+    refreshServerFacts(context, spec.cluster),
+  ]))
+
+/**
+ * Returns the servers if a host would leave a cluster that runs Longhorn, because they report where the
+ * replicas are.
+ */
+const replicaReporters = (context: Context, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
+  const { clusters, hosts } = context.state
+  const cluster = clusters.get(spec.cluster)
+  if (cluster === undefined) return []
+  const { roles } = cluster.settled
+  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+  const hasLonghorn =
+    cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
+    servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
+  return hasLonghorn && (previewConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
+}
+
+const seenAt = ({ state }: Context, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0
+
+const sendRefresh = async (context: Context, id: HostId): Promise<boolean> => {
+  const session = context.hub().session(id)
+  if (session === undefined || session.state !== 'active') return false
+  return session.send('inventory.refresh', {}).then(
+    () => true,
+    () => false,
+  )
+}

@@ -1,0 +1,20 @@
+import type { HostId, ResolvedConfig } from '@drover/protocol'
+import type { FleetState } from '../../state/fleet-state.ts'
+
+/**
+ * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
+ * such cluster. Automatically replaced hosts that are back online lose their `unasked` flag, so that the plan
+ * cleans them up and shows what is lost with them.
+ */
+export const configWithReturnedHosts = (
+  { clusters, live }: FleetState,
+  name: string,
+): ResolvedConfig | undefined => {
+  const resolved = clusters.get(name)?.settled
+  if (resolved?.lost === undefined) return resolved
+  const lost = Object.entries(resolved.lost).map(([id, { unasked, ...rest }]) => {
+    const isBack = live.get(id as HostId)?.online === true
+    return [id, isBack || unasked === undefined ? rest : { ...rest, unasked }] as const
+  })
+  return { ...resolved, lost: Object.fromEntries(lost) }
+}

@@ -1,0 +1,95 @@
+import { type HostId, createMessage } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { flapTimesOf } from '../../state/flapping.ts'
+import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
+import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
+import { planAndAutoApprove } from './auto-approve.ts'
+import { planHostReplacement } from '../replace-host/replace-host.ts'
+
+/** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
+const APPROVER = 'repair in the spec'
+/**
+ * Repair at most once a day. A cluster that loses one server after another has a different problem than a
+ * dead server.
+ */
+const MIN_REPAIR_INTERVAL_MS = 86_400_000
+
+const UNIT_MS = { m: 60_000, h: 3_600_000 } as const
+
+const parseDurationMs = (after: string): number =>
+  Number.parseInt(after, 10) * (after.endsWith('h') ? UNIT_MS.h : UNIT_MS.m)
+
+/** A server and how many minutes it has been unreachable. */
+type DeadServer = { readonly host: HostRow; readonly minutes: number }
+
+/** Returns the cluster's servers, except those that are leaving. */
+const activeServersOf = ({ settled: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
+  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !leaving.includes(id))
+
+/**
+ * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
+ * path to them.
+ */
+const onlyOfflineServer = ({ state }: Context, cluster: ClusterRow): HostRow | null => {
+  const servers = activeServersOf(cluster)
+  const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
+  return offline === undefined || more.length > 0 || servers.length < 3
+    ? null
+    : (state.hosts.get(offline) ?? null)
+}
+
+const hasBusyRun = ({ state }: Context, { name }: ClusterRow): boolean =>
+  state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
+
+/**
+ * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
+ * `repair.after`.
+ */
+const findDeadServer = (context: Context, cluster: ClusterRow): DeadServer | null => {
+  const { state, now } = context
+  const { repair: policy } = cluster.spec
+  if (policy === undefined || hasBusyRun(context, cluster)) return null
+  const host = onlyOfflineServer(context, cluster)
+  // A flapping server may be back in a minute, so it is shown in the status but not replaced.
+  if (
+    host === null ||
+    flapTimesOf(state, host.id, now()).length > 0 ||
+    livenessSeenByCluster(state, { cluster, host }, now()) !== null
+  )
+    return null
+  const { onlineAt = now(), lastMessageAt: heardAt = onlineAt } = state.live.get(host.id) ?? {}
+  const dead = now() - heardAt
+  return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
+}
+
+/** Why the cluster's last run rules out an automatic repair, or null. */
+const repairBlockedReason = ({ state, now }: Context, { name }: ClusterRow): string | null => {
+  const run = state.runs.get(name)
+  if (run?.approvedBy === APPROVER && now() - run.startedAt < MIN_REPAIR_INTERVAL_MS)
+    return 'it already replaced one within the last day'
+  // A repair brings the cluster to its spec, which includes whatever that run didn't get to.
+  return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null
+}
+
+/** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
+export const isRepairDue = (context: Context, cluster: ClusterRow): boolean =>
+  findDeadServer(context, cluster) !== null
+
+/** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
+export const repairCluster = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const dead = findDeadServer(context, cluster)
+  if (dead === null) return
+  const args = { host: dead.host.name, minutes: dead.minutes }
+  await planAndAutoApprove(context, cluster, {
+    task: 'repair',
+    by: APPROVER,
+    host: args.host,
+    startedMessage: createMessage('repair.begun', { ...args, cluster: cluster.name }),
+    blockedMessage: (why) => createMessage('repair.blocked', { ...args, why }),
+    plan: async () =>
+      repairBlockedReason(context, cluster) ??
+      planHostReplacement(context, dead.host, { by: APPROVER, unasked: true }),
+  })
+}

@@ -1,0 +1,93 @@
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import {
+  enrolLargeSite,
+  LARGE_SPEC,
+  type ScriptedSite,
+  tickSite,
+} from '@drover/test/kit/coordinator/drive.ts'
+import {
+  connectHost,
+  disconnectHost,
+  enrolHost,
+  makeScriptedHost,
+  type ScriptedHost,
+  processOrders,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { describe, expect, it } from 'vitest'
+
+/** Three servers, an agent node and a spare host. */
+const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
+  const { hosts, nodes } = await enrolLargeSite(coordinator)
+  const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
+  await enrolHost(coordinator, spare)
+  return { hosts: [...hosts, spare], nodes }
+}
+
+/** A spec with a firewall, so that the replacement also changes which addresses the other hosts allow. */
+const WITH_FIREWALL = `${LARGE_SPEC}firewall: { admins: [10.0.0.0/24] }\n`
+
+describe('replacing a permanently lost server', () => {
+  const fixture = useSite(withSpare)
+  const hostNamed = (name: string): ScriptedHost => {
+    const found = fixture.site.hosts.find((host) => host.name === name)
+    if (found === undefined) throw new Error(`no host ${name}`)
+    return found
+  }
+  const replace = (name: string, body: object = {}): Promise<TestResponse> =>
+    callApi(fixture.coordinator, `POST /api/v1/hosts/${name}/replacement`, { token: fixture.admin, body })
+  const advanceSeconds = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second += 1) await tickSite(fixture.coordinator, fixture.site)
+  }
+
+  it('replaces the server only while it is offline, and uninstalls k3s when it returns', async () => {
+    await fixture.approve(await fixture.forecast(WITH_FIREWALL))
+    await fixture.until('done')
+    expect(await replace('node-4')).toMatchObject({ status: 409 })
+    expect(await replace('node-9')).toMatchObject({ status: 409 })
+    await disconnectHost(fixture.coordinator, hostNamed('node-4'))
+    expect((await replace('node-4')).text).toContain('k3s still runs there')
+    delete fixture.site.nodes['node-4']
+    await advanceSeconds(60)
+    expect((await replace('node-4')).text).toContain('finding.lost-named')
+    const planned = await replace('node-4', { with: 'node-9' })
+    expect(planned).toMatchObject({ status: 201 })
+    expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    const cluster = () => fixture.coordinator.context.state.clusters.get('home')
+    expect(cluster()?.spec.servers.names).toEqual(['node-1', 'node-3', 'node-9'])
+    expect(Object.keys(cluster()?.settled.roles ?? {})).not.toContain(hostNamed('node-4').id)
+    const before = hostNamed('node-4').ledger.length
+    await connectHost(fixture.coordinator, hostNamed('node-4'), fixture.site.nodes)
+    // Other plans can be approved while the returned host hasn't been cleaned up yet.
+    const changed = WITH_FIREWALL.replace('node-4', 'node-9').replace('10.0.0.0/24', '10.0.0.0/16')
+    expect(await fixture.approve(await fixture.forecast(changed))).toMatchObject({ status: 201 })
+    await advanceSeconds(20)
+    expect(
+      hostNamed('node-4')
+        .ledger.slice(before)
+        .map(({ kind }) => kind),
+    ).toEqual(['k3s.uninstall', 'firewall.remove'])
+    expect(cluster()?.settled.lost).toBeUndefined()
+  })
+
+  it('requests fresh etcd facts from the other servers when their last reports are too old', async () => {
+    await fixture.approve(await fixture.forecast(LARGE_SPEC))
+    await fixture.until('done')
+    await disconnectHost(fixture.coordinator, hostNamed('node-4'))
+    delete fixture.site.nodes['node-4']
+    await advanceSeconds(60)
+    fixture.coordinator.clock.advance(60_000)
+    expect((await replace('node-4', { with: 'node-9' })).text).toContain('finding.lost-quorum')
+    for (const name of ['node-1', 'node-3']) {
+      const host = hostNamed(name)
+      const session = fixture.coordinator.hub.session(host.id)
+      if (session === undefined) throw new Error(`${name} isn't connected`)
+      const send = async (t: string): Promise<void> =>
+        t === 'observe' ? processOrders(fixture.coordinator, host, fixture.site.nodes) : undefined
+      Object.assign(session, { send })
+    }
+    expect((await replace('node-4', { with: 'node-9' })).text).not.toContain('"fatal"')
+  })
+})

@@ -1,0 +1,219 @@
+import {
+  canonicalJson,
+  DroverError,
+  type Finding,
+  type HostId,
+  type Json,
+  type RequestKind,
+  type RequestParams,
+  type RequestResponse,
+  createMessage,
+} from '@drover/protocol'
+import { commit } from '../../context/commit.ts'
+import type { Context } from '../../context/context.ts'
+import { finding } from '../../core/planner/preflight/finding.ts'
+import { needsApproval } from '../../core/planner/requests.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { newId } from '../../system/ids.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RequestRow } from '../../store/requests.ts'
+import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
+import { hostByName, openRequests } from '../../state/fleet-state.ts'
+import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
+import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
+
+const REQUEST_TIMEOUT_MS = 600_000
+
+/**
+ * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
+ * at.
+ */
+export type KubeconfigOptions = {
+  readonly sealTo: string
+  readonly by: string
+  readonly server?: string | undefined
+}
+
+/**
+ * Stores a request for a kubeconfig sealed to the requester's key. The next round serves it. Throws
+ * `request.invalid` if the named host isn't a server.
+ */
+export const requestKubeconfig = (
+  context: Context,
+  cluster: ClusterRow,
+  options: KubeconfigOptions,
+): Promise<RequestRow> =>
+  context.withLock(async () => {
+    const server =
+      options.server === undefined ? {} : { server: requireServerId(context, cluster, options.server) }
+    const row = newRequest('kubeconfig', cluster, {
+      params: { sealTo: options.sealTo, ...server },
+      by: options.by,
+      now: context.now(),
+    })
+    await commit(context, { requests: [row] })
+    context.log.info({ cluster: cluster.name, reason: options.by }, 'kubeconfig requested')
+    context.wake(cluster.name)
+    return row
+  })
+
+const requireServerId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
+  if (host === null || cluster.settled.roles[host.id] !== 'server')
+    throw new DroverError('request.invalid', `${name} isn't a server in cluster ${cluster.name}`)
+  return host.id
+}
+
+/**
+ * Stores a request to delete a cluster, reusing an identical open one, and creates the plan that must be
+ * approved to execute it. It waits for a finished run's leftover orders, but not for an active run.
+ */
+export const planClusterDeletion = async (
+  context: Context,
+  cluster: ClusterRow,
+  asked: ClusterDeletionOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(() => storeDeletion(context, cluster, asked))
+}
+
+/**
+ * Who requests the deletion, and the names of the hosts to skip. With `release`, only Drover forgets the
+ * cluster.
+ */
+export type ClusterDeletionOptions = {
+  readonly by: string
+  readonly without: readonly string[]
+  readonly release?: boolean
+}
+
+const storeDeletion = async (
+  context: Context,
+  cluster: ClusterRow,
+  { by, without, release }: ClusterDeletionOptions,
+): Promise<StoredPlan> => {
+  const { state } = context
+  assertNoActiveRun(context, cluster)
+  const params = {
+    without: without.map((name) => requireOfflineMemberId(context, cluster, name)).toSorted(),
+    ...(release === true ? { release } : {}),
+  }
+  const asked = openRequests(state, cluster.name).find(({ kind }) => kind === 'delete-cluster')
+  if (asked === undefined || canonicalJson(asked.params as Json) !== canonicalJson(params as Json)) {
+    const before = asked === undefined ? [] : [withdrawRequest(asked, 'replaced by a newer request')]
+    const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
+    await commit(context, { requests: [...before, row] })
+  }
+  const requests = openRequests(state, cluster.name).filter((asked) => asked.kind === 'delete-cluster')
+  return createRequestPlan(context, {
+    cluster,
+    requests,
+    by,
+    findings: findRemainingBackups(context, cluster.name),
+  })
+}
+
+/** Backups outlive their cluster, in case it was deleted by mistake. */
+const findRemainingBackups = ({ state, backups: copies }: Context, cluster: string): readonly Finding[] => {
+  const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
+  return count === 0
+    ? []
+    : [
+        finding(
+          'note',
+          createMessage('finding.copies-stay', { cluster, count, folder: copies.locationOf(cluster) }),
+        ),
+      ]
+}
+
+/**
+ * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
+ * for it. A run that is only waiting for its upgrade window doesn't count.
+ */
+export const assertNoActiveRun = ({ state }: Context, cluster: ClusterRow): void => {
+  const running = state.runs.get(cluster.name)
+  if (running === undefined || !isRunActive(running) || isWaitingForUpgradeWindow(state, cluster.name)) return
+  throw new DroverError(
+    'resource.conflict',
+    `run ${running.id} is still in progress on this cluster: stop it first with drover cancel ${running.id}`,
+  )
+}
+
+/**
+ * Returns the id of an offline member. A connected one can't be skipped, because it is uninstalled with the
+ * others.
+ */
+const requireOfflineMemberId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
+  if (host === null || cluster.settled.roles[host.id] === undefined)
+    throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so k3s is uninstalled there like on the others`,
+    )
+  return host.id
+}
+
+export type RequestOutcome = {
+  readonly state: Exclude<RequestRow['state'], 'open'>
+  readonly message: string | null
+  readonly answer: string | null
+}
+
+export type ClosedRequest = RequestRow & RequestOutcome
+
+export const closeRequest = (row: RequestRow, outcome: RequestOutcome): ClosedRequest => ({
+  ...row,
+  ...outcome,
+})
+
+/** Returns the request closed as withdrawn, with the reason. */
+export const withdrawRequest = (row: RequestRow, message: string): ClosedRequest =>
+  closeRequest(row, { state: 'withdrawn', message, answer: null })
+
+/**
+ * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
+ * requester has given up by then.
+ */
+export const withdrawUnansweredRequests = async (context: Context, cluster: string): Promise<void> => {
+  const before = context.now() - REQUEST_TIMEOUT_MS
+  const { state } = context
+  const inFlight = new Set(
+    [...state.orders.values()].filter((order) => order.endedAt === null).map((order) => order.request),
+  )
+  const unanswered = openRequests(state, cluster).filter(
+    (row) => !needsApproval(row) && row.askedAt <= before && !inFlight.has(row.id),
+  )
+  const message = 'no server has answered within 10 minutes'
+  await commit(context, { requests: unanswered.map((row) => withdrawRequest(row, message)) })
+}
+
+export const toRequestResponse = (row: RequestRow): RequestResponse => ({
+  id: row.id,
+  kind: row.kind,
+  cluster: row.cluster,
+  state: row.state,
+  askedBy: row.askedBy,
+  askedAt: row.askedAt,
+  message: row.message,
+  answer: row.answer,
+})
+
+/** Builds an open request without storing it. */
+export const newRequest = <K extends RequestKind>(
+  kind: K,
+  cluster: ClusterRow,
+  options: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
+): RequestRow =>
+  ({
+    id: newId('req'),
+    kind,
+    cluster: cluster.name,
+    params: options.params,
+    askedBy: options.by,
+    askedAt: options.now,
+    state: 'open',
+    message: null,
+    answer: null,
+  }) as RequestRow

@@ -1,0 +1,61 @@
+import type { Rotation, ResolvedConfig } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { checkRotation } from '../../core/planner/rotation/check-rotation.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
+import { hostlessServers } from '../../state/hostless-nodes.ts'
+import { memberHostsOf, type FleetState } from '../../state/fleet-state.ts'
+import { nextRotationRevision } from '../../orders/secrets/cluster-tokens.ts'
+import { buildPlannerInput, type StoredPlan } from '../plans/create-plan.ts'
+import { storeAndPlanRequest } from '../requests/plan-request.ts'
+import { assertNoActiveRun } from '../requests/requests.ts'
+
+/** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
+export type RotationOptions = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
+
+/**
+ * Adds to the resolved config the certificate rotations that hosts report and a restored database lacks.
+ * Hosts also count each new CA, as `desiredCertificateGeneration` does.
+ */
+const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): ResolvedConfig => {
+  const { certificates = 0, ca = 0 } = resolved.rotated ?? {}
+  const counts = memberHostsOf(state, resolved.roles).map(
+    ({ facts }) => facts?.value.facts.k3s?.certificates ?? 0,
+  )
+  const onHosts = Math.max(0, ...counts) - ca
+  return onHosts > certificates
+    ? { ...resolved, rotated: { ...resolved.rotated, certificates: onHosts } }
+    : resolved
+}
+
+/** Stores a rotation request and creates the plan that brings every host to the new revision. */
+export const planRotation = async (
+  context: Context,
+  cluster: ClusterRow,
+  { what, by, inWindow = false }: RotationOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(async () => {
+    assertNoActiveRun(context, cluster)
+    const { spec } = cluster
+    const isRenewing = what === 'certificates' || what === 'ca'
+    const resolved = isRenewing ? withHostCertificates(context.state, cluster.settled) : cluster.settled
+    const revision = await nextRotationRevision(context, cluster.name, { what, settled: resolved })
+    const input = buildPlannerInput(context, cluster.name, {
+      spec,
+      settled: resolved,
+      hosts: 'members',
+      requests: [],
+    })
+    return storeAndPlanRequest(
+      context,
+      { ...cluster, settled: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
+      {
+        kind: 'rotate',
+        params: { what, revision, ...(inWindow ? { inWindow } : {}) },
+        by,
+        findings: checkRotation(input, what, hostlessServers(context.state, cluster)),
+      },
+    )
+  })
+}

@@ -1,0 +1,61 @@
+import { DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { removeBackup } from '../../backups/remove-backup.ts'
+import type { CachedBackup } from '../../core/backups/choose-backups.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { hostNameOf } from '../../state/host-name.ts'
+import { reportedSnapshotsOf } from '../../state/reported-snapshots.ts'
+import { openRequests } from '../../state/fleet-state.ts'
+import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
+
+/**
+ * A snapshot that a server still has must be deleted there, through an approved plan. That deletes its backup
+ * too.
+ */
+const assertNotOnServer = ({ state }: Context, row: ClusterRow, { snapshot: copy }: CachedBackup): void => {
+  const holder = reportedSnapshotsOf(state, row).find(
+    ({ snapshot }) =>
+      snapshot.cluster === row.name && snapshot.name === copy.name && snapshot.sha256 === copy.sha256,
+  )
+  if (holder !== undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `snapshot ${copy.name} is also on ${hostNameOf(state, holder.host)}: delete it there, and its copy goes too`,
+    )
+}
+
+const assertNotBeingRestored = (
+  { state }: Context,
+  row: ClusterRow,
+  { snapshot: { name } }: CachedBackup,
+): void => {
+  const isNamed = openRequests(state, row.name).some(
+    (one) => one.kind === 'restore' && one.params.snapshot === name,
+  )
+  if (isNamed && state.runs.get(row.name)?.endedAt === null)
+    throw new DroverError(
+      'resource.conflict',
+      `a restore of ${row.name} needs snapshot ${name}: delete it afterwards`,
+    )
+}
+
+const assertNotLastGood = (context: Context, row: ClusterRow, { snapshot: { name } }: CachedBackup): void => {
+  const usable = listRestoreCandidates(context, row).filter(
+    ({ flaw }) => flaw === null || flaw.kind === 'misdated',
+  )
+  if (usable.length === 1 && usable[0]?.snapshot.name === name)
+    throw new DroverError('snapshot.last', `${name} is the last good snapshot of ${row.name}`)
+}
+
+/** Deletes a backup at the operator's request, unless it is intact and its cluster still needs it. */
+export const deleteBackup = (context: Context, copy: CachedBackup, by: string): Promise<void> =>
+  removeBackup(context, copy, {
+    why: `${by} deleted it`,
+    mayDrop: () => {
+      const row = context.state.clusters.get(copy.snapshot.cluster)
+      if (row !== undefined && copy.damage === undefined)
+        for (const check of [assertNotOnServer, assertNotBeingRestored, assertNotLastGood])
+          check(context, row, copy)
+      return true
+    },
+  })

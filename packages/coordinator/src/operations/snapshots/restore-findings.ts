@@ -1,0 +1,77 @@
+import { type Finding, createMessage, type Time } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import type { Context } from '../../context/context.ts'
+import { finding } from '../../core/planner/preflight/finding.ts'
+import type { EarlierClusterBackup } from '../../store/backups.ts'
+import { hostNameOf } from '../../state/host-name.ts'
+import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/choose-snapshot.ts'
+
+/** The operator's options for a restore. `snapshot` is null for `--latest`. */
+export type RestoreOptions = {
+  readonly snapshot: string | null
+  /** The backup that `snapshot` names, if it belongs to an earlier cluster with this name. */
+  readonly earlier?: EarlierClusterBackup | undefined
+  readonly without?: readonly string[]
+  /** A host outside the cluster that replaces all of its servers. */
+  readonly onto?: string | undefined
+  /** Also roll k3s back to the version that took the snapshot. */
+  readonly withK3s?: boolean
+}
+
+const formatUtcMinute = (at: Time): string =>
+  `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+
+/** Builds the command for the same restore with this snapshot. */
+const commandFor = ({ snapshot }: SkippedSnapshot, { without = [], onto, withK3s }: RestoreOptions): string =>
+  [
+    `drover restore ${snapshot.cluster} --snapshot ${snapshot.name}`,
+    ...(onto === undefined ? [] : ['--onto', onto]),
+    ...(withK3s === true ? ['--with-k3s'] : []),
+    ...(without.length === 0 ? [] : ['--without', ...without]),
+  ].join(' ')
+
+const skippedSnapshotFinding = (
+  { state }: Context,
+  skipped: SkippedSnapshot,
+  options: RestoreOptions,
+): Finding => {
+  const { snapshot, flaw } = skipped
+  const args = { snapshot: snapshot.name, taken: formatUtcMinute(snapshot.at), reason: flaw.reason }
+  if (flaw.kind === 'refused') return finding('asks', createMessage('finding.restore-newer-unusable', args))
+  if (flaw.kind !== 'unavailable')
+    return finding(
+      'asks',
+      createMessage('finding.restore-newer', { ...args, command: commandFor(skipped, options) }),
+    )
+  const server = hostNameOf(state, flaw.host)
+  const without = (options.without ?? []).filter((name) => name !== server)
+  const command = commandFor(skipped, { ...options, without, onto: undefined })
+  return finding('asks', createMessage('finding.restore-newer-away', { ...args, server, command }))
+}
+
+/**
+ * Returns a restore plan's findings about its snapshot: its age, why it was chosen, and each newer one that
+ * was skipped.
+ */
+export const restoreFindings = (
+  context: Context,
+  chosen: ChosenSnapshot,
+  options: RestoreOptions,
+): readonly Finding[] => {
+  const { snapshot, flaw, passedOver } = chosen
+  const args = { snapshot: snapshot.name, taken: formatUtcMinute(snapshot.at) }
+  return [
+    flaw?.kind === 'misdated'
+      ? finding('asks', createMessage('finding.restore-age-unknown', args))
+      : finding(
+          'note',
+          createMessage('finding.restore-age', { ...args, age: formatDuration(context.now() - snapshot.at) }),
+        ),
+    ...(options.earlier === undefined
+      ? []
+      : [finding('asks', createMessage('finding.restore-earlier-cluster', args))]),
+    ...(options.snapshot === null ? [finding('note', createMessage('finding.restore-latest'))] : []),
+    finding('note', createMessage('finding.restore-stale-nodes')),
+    ...passedOver.map((skipped) => skippedSnapshotFinding(context, skipped, options)),
+  ]
+}

@@ -1,0 +1,161 @@
+import { type Action, type ToAgentBody, createMessage } from '@drover/protocol'
+import { commit } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { isOrderStarted, transitionOrder } from '../core/run/order.ts'
+import type { HubSession } from '../hub/index.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readPlanHash } from '../store/plans.ts'
+import type { OrderRow } from '../store/orders.ts'
+import type { RunRow } from '../store/runs.ts'
+import { type Fence, readFence } from '../store/settings.ts'
+import { orderIncarnation } from '../state/host-incarnation.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { patchState } from '../state/patch-state.ts'
+import { isCloned } from '../state/fleet-state.ts'
+import { createOrder, encodeOrder } from './create-order.ts'
+import { isFastReporting } from './fast-reporting.ts'
+import { supersedeOrder } from './supersede-orders.ts'
+
+/**
+ * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during
+ * etcd membership changes.
+ */
+const OBSERVE_PACE: ToAgentBody<'observe'> = { everyMs: 1000, forMs: 120_000 }
+
+/**
+ * The approved actions to turn into orders. `run` is null for actions that serve a request or routine
+ * maintenance.
+ */
+export type OrderBatch = {
+  readonly cluster: Pick<ClusterRow, 'name' | 'settled'>
+  readonly run: RunRow | null
+  readonly actions: readonly Action[]
+  readonly by: string
+}
+
+const planHashOf = async ({ db }: Context, run: RunRow | null): Promise<string | null> =>
+  run === null ? null : readPlanHash(db, run.forecast)
+
+/** New orders and the fences that they increment, which must be committed together. */
+export type NewOrders = { readonly orders: readonly OrderRow[]; readonly fences: readonly Fence[] }
+
+/**
+ * Creates a signed order for each action. Call it while holding the lock, commit the result, then pass it to
+ * `sendNewOrders`.
+ */
+export const createOrders = async (context: Context, options: OrderBatch): Promise<NewOrders> => {
+  const { cluster, run, actions, by } = options
+  const plan = actions.length === 0 ? null : await planHashOf(context, run)
+  const orders: OrderRow[] = []
+  const fences = new Map<string, Fence>()
+  for (const action of actions) {
+    const resource = `host/${action.host}`
+    const before = fences.get(resource)?.value ?? (await readFence(context.db, resource))
+    const fence = { resource, value: before + 1 }
+    fences.set(resource, fence)
+    const order = await createOrder(context, {
+      action,
+      cluster: cluster.name,
+      incarnation: orderIncarnation(context.state, cluster, action.host),
+      run: run?.id ?? null,
+      forecast: plan,
+      attempt: run?.attempts[action.key]?.sent ?? 1,
+      requestedBy: by,
+      fence,
+    })
+    orders.push(order)
+  }
+  return { orders, fences: [...fences.values()] }
+}
+
+/** Sends newly committed orders to their hosts. */
+export const sendNewOrders = async (context: Context, { orders }: NewOrders): Promise<void> => {
+  for (const order of orders) await sendOrder(context, order)
+}
+
+/** Signs, commits and sends orders that come with no other change. */
+export const dispatchOrders = async (context: Context, options: OrderBatch): Promise<NewOrders> => {
+  const created = await createOrders(context, options)
+  await commit(context, created)
+  await sendNewOrders(context, created)
+  return created
+}
+
+/**
+ * Sends an order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
+ * sent first, so a queued order is known never to have left and can be withdrawn. While two machines share
+ * the host's key, nothing is sent or resent to either.
+ */
+export const sendOrder = async (context: Context, order: OrderRow): Promise<void> => {
+  const session = context.hub().session(order.host)
+  const host = context.state.hosts.get(order.host)
+  if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return
+  // A newly opened session may belong to a clone. The session's open handler checks that and then sends the
+  // orders.
+  if (context.state.live.get(order.host)?.boot !== bootIdOf(session)) return
+  const sent: OrderRow = {
+    ...order,
+    state: transitionOrder(order.state, { kind: 'sent', at: context.now() }),
+  }
+  if (order.state.kind === 'queued') await commitOrderState(context, sent, 'order.sent')
+  else patchState(context.state, { orders: [sent] })
+  const written = session.send('order', encodeOrder(order))
+  Promise.all([
+    written,
+    isFastReporting(context, order.host) ? null : session.send('observe', OBSERVE_PACE),
+  ]).catch((error: unknown) => {
+    context.log.warn(
+      { host: order.host, order: order.id, error },
+      'order not sent: it goes out when the host reconnects',
+    )
+  })
+}
+
+/**
+ * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
+ * containers on one machine.
+ */
+export const bootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
+
+/** Commits an order's state together with an event. */
+const commitOrderState = (
+  context: Context,
+  order: OrderRow,
+  code: 'order.sent' | 'order.overtaken',
+): Promise<void> => {
+  const { kind, cluster, run } = order
+  const host = hostNameOf(context.state, order.host)
+  const events = [{ at: context.now(), cluster, host, run, said: createMessage(code, { kind, host }) }]
+  return commit(context, { orders: [order], events })
+}
+
+/**
+ * Finds a newer open etcd membership change that has superseded this order, which its host hadn't started
+ * yet.
+ */
+const overtakenBy = ({ state }: Context, order: OrderRow): OrderRow | undefined =>
+  order.class !== 'membership' || isOrderStarted(order.state) || order.state.kind === 'abandoned'
+    ? undefined
+    : [...state.orders.values()].find(
+        (other) =>
+          other.class === 'membership' &&
+          other.cluster === order.cluster &&
+          other.change !== order.change &&
+          other.endedAt === null &&
+          other.createdAt > order.createdAt,
+      )
+
+/**
+ * Resends all open orders of a host; the agent answers known ones with their status. An etcd membership
+ * change that a newer one has superseded is withdrawn instead, and planned again later.
+ */
+export const resendOpenOrders = async (context: Context, host: string): Promise<void> => {
+  const open = [...context.state.orders.values()].filter(
+    (order) => order.host === host && order.endedAt === null,
+  )
+  for (const order of open.toSorted((a, b) => a.createdAt - b.createdAt)) {
+    const newer = overtakenBy(context, order)
+    if (newer === undefined) await sendOrder(context, order)
+    else await commitOrderState(context, supersedeOrder(order, newer.id, context.now()), 'order.overtaken')
+  }
+}

@@ -1,0 +1,72 @@
+import { type ToAgentBody, type Plan, type HostId, STALE_AFTER_MS, type Time } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+
+/**
+ * How often etcd members report during a membership change, and for how long per request. The request is
+ * renewed at half time.
+ */
+const MEMBERSHIP_PACE = { everyMs: 250, forMs: 20_000 } as const
+/** For mere restarts, faster reporting gains nothing and takes CPU from k3s while it starts. */
+const RESTART_PACE = { ...MEMBERSHIP_PACE, everyMs: 1_000 } as const
+
+const paceOf = ({ phases }: Plan): ToAgentBody<'observe'> =>
+  phases.some(({ lines }) =>
+    lines.some(({ action }) => action.class === 'membership' && action.kind !== 'k3s.start'),
+  )
+    ? MEMBERSHIP_PACE
+    : RESTART_PACE
+
+/** Whether a plan adds, removes or restarts etcd members. */
+export const changesEtcdMembers = ({ phases }: Plan): boolean =>
+  phases.some(({ lines }) => lines.some(({ action }) => action.class === 'membership'))
+
+type StateAndClock = Pick<Context, 'state' | 'now'>
+
+const remainingMs = ({ state, now }: StateAndClock, host: HostId): number =>
+  (state.live.get(host)?.fastReporting?.until ?? 0) - now()
+
+/** Whether a host is currently reporting at the faster rate used for etcd membership changes. */
+export const isFastReporting = (at: StateAndClock, host: HostId): boolean => remainingMs(at, host) > 0
+
+/** Whether a k3s server's last report is too old to base an etcd membership change on. */
+export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): boolean => {
+  const facts = state.hosts.get(host)?.facts ?? null
+  return facts !== null && facts.value.facts.k3s !== null && now() - facts.seenAt > STALE_AFTER_MS.etcd
+}
+
+/**
+ * Keeps a connected server reporting at the faster rate. Returns since when it has, or null if it isn't
+ * connected.
+ */
+const renewFastReporting = (context: Context, host: HostId, plan: Plan): Time | null => {
+  const { state, now, log } = context
+  const [session, live] = [context.hub().session(host), state.live.get(host)]
+  if (session?.state !== 'active' || live?.online !== true) return null
+  const since =
+    live.fastReporting !== undefined && isFastReporting(context, host) ? live.fastReporting.since : now()
+  if (remainingMs(context, host) > MEMBERSHIP_PACE.forMs / 2) return since
+  state.live.set(host, { ...live, fastReporting: { since, until: now() + MEMBERSHIP_PACE.forMs } })
+  session
+    .send('observe', paceOf(plan))
+    .catch((error: unknown) => log.warn({ host, error }, "couldn't ask a server to report more often"))
+  return since
+}
+
+/**
+ * Has all servers report up to four times a second, because etcd membership changes only use facts less than
+ * 5 s old. Returns the servers whose facts are older but that still have time to respond. Deciding now would
+ * wrongly treat them as unreachable.
+ */
+export const requestFastReporting = (
+  context: Context,
+  roles: Plan['settled']['roles'],
+  plan: Plan,
+): readonly HostId[] => {
+  const awaited: HostId[] = []
+  for (const host of Object.keys(roles) as HostId[]) {
+    const since = roles[host] === 'server' ? renewFastReporting(context, host, plan) : null
+    if (since !== null && context.now() - since < STALE_AFTER_MS.etcd && hasStaleEtcdFacts(context, host))
+      awaited.push(host)
+  }
+  return awaited
+}

@@ -1,0 +1,60 @@
+import { hkdfSync } from 'node:crypto'
+import { type Order, tokensSealContextOf } from '@drover/protocol'
+import { fromBase64Url, openSealed, readJsonAs, sealPairFrom, toBase64Url, utf8 } from '@drover/protocol/node'
+import * as z from 'zod'
+import type { Context } from '../../context/context.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { encryptSecret, secretId, type SecretRow } from '../../store/secrets.ts'
+import { stringFieldOf } from '../../system/string-field.ts'
+
+/**
+ * Derives the key pair to which a host seals a cluster's tokens. It is specific to one order and never
+ * stored.
+ */
+const deriveKeyPair = (kek: Uint8Array, order: string) =>
+  sealPairFrom(new Uint8Array(hkdfSync('sha256', kek, new Uint8Array(), `drover adoption 1 ${order}`, 32)))
+
+/** Returns the public key that an order tells the host to seal the cluster's tokens to. */
+export const tokenSealingPublicKey = (kek: Uint8Array, order: string): string =>
+  toBase64Url(deriveKeyPair(kek, order).publicKey)
+
+const TokenSchema = z.string().min(1).max(4096)
+const TokensSchema = z.strictObject({ server: TokenSchema, agent: TokenSchema })
+
+/**
+ * Decrypts the tokens that a server sealed into an order's result. Returns null if there are none or they are
+ * unreadable.
+ */
+export const unsealReportedTokens = async (
+  { keys, log }: Pick<Context, 'keys' | 'log'>,
+  order: OrderRow,
+): Promise<z.infer<typeof TokensSchema> | null> => {
+  const sealed = order.state.kind === 'done' ? stringFieldOf(order.state.result, 'sealed') : null
+  if (sealed === null) return null
+  const header = { id: order.id, cluster: order.cluster, audience: order.host } as Order
+  const { secret } = deriveKeyPair(keys.kek, order.id)
+  const opened = await openSealed(
+    fromBase64Url(sealed) ?? new Uint8Array(),
+    tokensSealContextOf(header),
+    secret,
+  )
+  const read = opened.ok ? readJsonAs(TokensSchema, opened.secret) : null
+  if (read?.ok === true) return read.value
+  log.error({ order: order.id, host: order.host }, 'the tokens that a host has told are unreadable')
+  return null
+}
+
+/**
+ * Returns an adopted cluster's tokens as secret rows, from the result of its `k3s.adopt` order. Empty for any
+ * other order.
+ */
+export const adoptedTokenSecrets = async (
+  { keys, now, log }: Pick<Context, 'keys' | 'now' | 'log'>,
+  order: OrderRow,
+): Promise<readonly SecretRow[]> => {
+  const tokens = order.kind === 'k3s.adopt' ? await unsealReportedTokens({ keys, log }, order) : null
+  if (tokens === null) return []
+  const box = (name: string, value: string): Promise<SecretRow> =>
+    encryptSecret({ id: secretId(order.cluster, name), value: utf8(value), kek: keys.kek, now: now() })
+  return [await box('server-token', tokens.server), await box('agent-token', tokens.agent)]
+}

@@ -1,0 +1,197 @@
+import { type Order, sealContextOf } from '@drover/protocol'
+import { fromBase64Url, fromUtf8, openSealed, serverTokenFingerprint, utf8 } from '@drover/protocol/node'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { connectSite, runStateOf, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { copyDatabaseUnmarked, restoreDatabaseBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { connectHost, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { describe, expect, it } from 'vitest'
+import { readSecret } from '../../store/secrets.ts'
+
+const fixture = useSite()
+const CHANGED = `${SMALL_SPEC}options: { disable: [traefik] }\n`
+const api = (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: fixture.admin, ...(body && { body }) })
+const approveAndRun = async (plan: ReturnType<typeof api>): Promise<void> => {
+  expect(await fixture.approve(await plan)).toMatchObject({ status: 201 })
+  await fixture.until('done')
+}
+const rotation = (what: string) => api('POST /api/v1/clusters/home/rotation', { what })
+
+/** The tokens in the last `k3s.config` that the server got. */
+const written = async (): Promise<{ server: string; agent: string }> => {
+  const [{ ledger, keys }] = fixture.site.hosts
+  const order = ledger.findLast(({ kind }) => kind === 'k3s.config') as Order
+  const open = async (name: string): Promise<string> => {
+    const opened = await openSealed(
+      fromBase64Url(order.sealed[name] ?? '') ?? utf8(''),
+      sealContextOf(order, name),
+      keys.sealSecret,
+    )
+    return (opened.ok && fromUtf8(opened.secret)) || 'unreadable'
+  }
+  return { server: await open('server-token'), agent: await open('agent-token') }
+}
+
+/** Has the server answer the `tokens.read` order. With null, it refuses because its policy denies the step. */
+const answerRead = async (tokens: object | null): Promise<void> => {
+  const [{ coordinator }, [server]] = [fixture, fixture.site.hosts]
+  await coordinator.plan()
+  const [order, ...others] = newOrders(coordinator, server).filter(({ kind }) => kind !== 'snapshot.copy')
+  if (order === undefined) throw new Error('the server has no new order')
+  expect([order.kind, others]).toEqual(['tokens.read', []])
+  const result = { sealed: await sealTokens(order, tokens), held: { ...server.facts.config?.held } }
+  server.ledger.push(order)
+  server.outbox.set(order.id, {
+    order: order.id,
+    attempt: 1,
+    ...(tokens === null
+      ? { state: 'refused', code: 'order.policy', message: 'deny_types includes tokens.read' }
+      : { state: 'done', result, recovered: false, elapsedMs: 1 }),
+  })
+  await tickSite(coordinator, fixture.site)
+  await tickSite(coordinator, fixture.site)
+}
+
+/**
+ * Takes a database backup, runs `later`, then restores the backup. Returns the tokens that the server then
+ * has.
+ */
+const loseChangesByRestore = async (later: () => Promise<void>) => {
+  const file = await copyDatabaseUnmarked(fixture)
+  await later()
+  await restoreDatabaseBackup(fixture, file)
+  await connectSite(fixture.coordinator, fixture.site)
+  return written()
+}
+/** Reconnects the server with these facts in its handshake. */
+const greetAs = async (facts: object): Promise<void> => {
+  const [server] = fixture.site.hosts
+  const greeting = greetingOf(server.keys, { facts: { ...server.keys.facts, ...facts } })
+  await fixture.coordinator.decide.resume({ ...greeting, claimed: null })
+  await connectHost(fixture.coordinator, server, fixture.site.nodes)
+}
+const OLD_AGENT = { takes: ['order'] }
+const create = async (): Promise<void> => {
+  await approveAndRun(fixture.forecast())
+  fixture.site.hosts[0].snapshotToken = serverTokenFingerprint((await written()).server)
+}
+const configs = (): number => fixture.ledger().filter((line) => line.endsWith('k3s.config')).length
+
+describe('with a database backup from before a token rotation', () => {
+  it.each(['server-token', 'agent-token'])(
+    'refuses plans until the rotated %s is read from a server, then keeps using it',
+    async (what) => {
+      await create()
+      const tokens = await loseChangesByRestore(async () => {
+        await approveAndRun(rotation(what))
+        await approveAndRun(fixture.forecast(CHANGED))
+      })
+      for (const plan of [await fixture.forecast(), await rotation(what)]) {
+        expect(plan.text).toContain('finding.tokens-unknown')
+        expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+      }
+      await answerRead(tokens)
+      const before = configs()
+      await approveAndRun(fixture.forecast(CHANGED))
+      expect(configs()).toBe(before)
+      await approveAndRun(fixture.forecast())
+      expect([configs() > before, await written()]).toEqual([true, tokens])
+    },
+  )
+
+  it("a plan that was waiting in the backup can't be approved, before or after the tokens are read", async () => {
+    await create()
+    const plan = await fixture.forecast(CHANGED)
+    const tokens = await loseChangesByRestore(async () => {
+      await approveAndRun(rotation('agent-token'))
+    })
+    expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+    await answerRead(tokens)
+    expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+  })
+
+  it("an old Drover agent isn't asked for its tokens, the plan says to update it, and the cluster can still be deleted", async () => {
+    await create()
+    await loseChangesByRestore(() => approveAndRun(rotation('server-token')))
+    await greetAs(OLD_AGENT)
+    await tickSite(fixture.coordinator, fixture.site)
+    expect((await fixture.forecast()).text).toContain('finding.tokens-old-agent')
+    expect(fixture.ledger()).not.toContain('node-1 tokens.read')
+    await approveAndRun(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))
+  })
+})
+
+describe('with a database backup from before the cluster was created', () => {
+  it('adopt suggests apply, which needs a current Drover agent and waits for the real tokens instead of generating any', async () => {
+    const tokens = await loseChangesByRestore(async () => {
+      await create()
+      await approveAndRun(rotation('agent-token'))
+    })
+    expect((await api('GET /api/v1/recovery')).json).toMatchObject({ unknownClusters: ['home'] })
+    expect((await api('POST /api/v1/clusters/home/adoption', { from: ['node-1'] })).text).toContain(
+      'drover apply',
+    )
+    await greetAs(OLD_AGENT)
+    const refused = await fixture.forecast(CHANGED)
+    expect(refused.text).toContain('finding.tokens-old-agent')
+    expect((await fixture.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
+    await greetAs({})
+    const [plan, before] = [await fixture.forecast(CHANGED), configs()]
+    expect(plan.text).toContain('finding.tokens-kept')
+    await fixture.approve(plan)
+    await answerRead(null)
+    expect([runStateOf(fixture.coordinator), configs()]).toEqual(['running', before])
+    expect((await api('GET /api/v1/clusters/home')).text).toContain('deny_types includes tokens.read')
+    await greetAs({})
+    await answerRead(tokens)
+    await fixture.until('done')
+    expect([configs() > before, await written()]).toEqual([true, tokens])
+  })
+})
+
+it('refuses a rotation with a database backup from before a snapshot restore, because the hosts would reject its orders', async () => {
+  await create()
+  const [server] = fixture.site.hosts
+  await loseChangesByRestore(async () => {
+    const { claim } = server.facts
+    server.facts = { ...server.facts, claim: claim && { ...claim, incarnation: 2 } }
+  })
+  const plan = await rotation('certificates')
+  expect(plan.text).toContain('finding.restored-later')
+  expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+})
+
+describe('when the server has a different token with the same revision', () => {
+  const TOKENS = { server: 'the-real-server-token', agent: 'the-real-agent-token' }
+
+  it("detects the mismatch from the server's newest snapshot, and keeps the old token too", async () => {
+    await create()
+    const [server] = fixture.site.hosts
+    const old = await loseChangesByRestore(async () => {
+      server.snapshotToken = serverTokenFingerprint(TOKENS.server)
+      server.facts = { ...server.facts, snapshots: { first: { cluster: 'home', incarnation: 1 } } }
+    })
+    expect((await fixture.forecast(CHANGED)).text).toContain('finding.tokens-unknown')
+    await answerRead(TOKENS)
+    await approveAndRun(fixture.forecast(CHANGED))
+    const { db, keys } = fixture.coordinator.context
+    expect(await written()).toEqual(TOKENS)
+    expect(fromUtf8(await readSecret(db, 'cluster/home/server-token-1', keys.kek))).toBe(old.server)
+  })
+
+  it('reads the tokens after the Drover agent refuses an order, and a retry uses them', async () => {
+    await create()
+    const [server] = fixture.site.hosts
+    server.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'k3s.token' } : null)
+    const run = await fixture.approve(await fixture.forecast(CHANGED))
+    await fixture.until('asking')
+    server.script = () => null
+    await answerRead(TOKENS)
+    await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`)
+    await fixture.until('done')
+    expect(await written()).toEqual(TOKENS)
+  })
+})

@@ -1,0 +1,46 @@
+import { randomBytes } from 'node:crypto'
+import type { Action } from '@drover/protocol'
+import { toBase64Url, utf8 } from '@drover/protocol/node'
+import type { Context } from '../../context/context.ts'
+import { deriveBackupKey } from '../../backups/backup-keys.ts'
+import { createTransferTicket } from '../../backups/transfer-ticket.ts'
+import { encryptSecret, readSecret, secretId, type SecretRow } from '../../store/secrets.ts'
+
+/** Identifies a secret by name, and the order and action that need it. */
+export type OrderSecretRef = {
+  readonly cluster: string
+  readonly order: string
+  readonly action: Action
+  readonly name: string
+}
+
+/**
+ * Returns a secret that an order carries: its transfer ticket, the key for the backup that it uploads, or a
+ * cluster token.
+ */
+export const resolveOrderSecret = async (
+  { db, keys }: Pick<Context, 'db' | 'keys'>,
+  { cluster, order, action, name }: OrderSecretRef,
+): Promise<Uint8Array> => {
+  if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
+  if (action.kind === 'snapshot.copy')
+    return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))
+  return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)
+}
+
+/** Returns the name under which a revision of a token is stored. Revision 0 is the initial token. */
+export const tokenSecretName = (name: string, revision: number): string =>
+  revision === 0 ? name : `${name}-${String(revision)}`
+
+/** Returns the token revision that an action delivers. */
+const tokenRevisionOf = ({ kind, params }: Action, name: string): number => {
+  if (kind === 'k3s.rotate') return params.to
+  return kind === 'k3s.config' ? (params.held?.[name] ?? 0) : 0
+}
+
+/** Generates a random 32-byte secret, encrypted for storage. */
+export const generateSecret = (
+  { keys, now }: Pick<Context, 'keys' | 'now'>,
+  id: string,
+): Promise<SecretRow> =>
+  encryptSecret({ id, value: utf8(toBase64Url(randomBytes(32))), kek: keys.kek, now: now() })

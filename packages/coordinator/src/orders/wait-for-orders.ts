@@ -1,0 +1,37 @@
+import { DroverError, type HostId } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { isRunActive } from '../core/run/run.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { openOrders } from '../state/fleet-state.ts'
+import { waitUntil } from '../context/wait-until.ts'
+
+/**
+ * Waits a few seconds at most for a finished run's remaining orders on connected hosts to end and for newer
+ * facts to arrive, because a plan made earlier would be wrong. Returns false on timeout. An active run isn't
+ * waited for.
+ */
+export const waitForLeftoverOrders = async (context: Context, cluster: string): Promise<boolean> => {
+  const run = context.state.runs.get(cluster)
+  if (run === undefined || isRunActive(run)) return true
+  return waitUntil(context, () => stillOpen(context, cluster).length === 0)
+}
+
+/**
+ * Like {@link waitForLeftoverOrders}, but throws if a step is still running. A deletion needs this, because
+ * the step could still put something on a host.
+ */
+export const requireNoRunningOrders = async (context: Context, cluster: string): Promise<void> => {
+  if (await waitForLeftoverOrders(context, cluster)) return
+  const [order] = stillOpen(context, cluster).filter(({ endedAt }) => endedAt === null)
+  if (order === undefined) return
+  const kind = order.key.slice(0, order.key.indexOf('@'))
+  throw new DroverError(
+    'resource.conflict',
+    `${hostNameOf(context.state, order.host)} is still running ${kind} from the last run: try again once that has ended (drover status ${cluster})`,
+  )
+}
+
+const isConnected = ({ state }: Context, id: HostId): boolean => state.live.get(id)?.online === true
+
+const stillOpen = (context: Context, cluster: string): ReturnType<typeof openOrders> =>
+  openOrders(context.state, cluster).filter(({ host }) => isConnected(context, host))

@@ -1,0 +1,81 @@
+import { type ClusterOverview, parseCron, nextCronTime, wallClockOf } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { restorePointOf } from '../backups/choose-snapshot.ts'
+import { currentDatastoreOf } from '../backups/restore-candidates.ts'
+import { memoizeByIdentity } from '../system/memoize.ts'
+import { planChangeOf } from '../views/plan-outline.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readPlanRow } from '../store/plans.ts'
+import type { RunRow } from '../store/runs.ts'
+import { newestBackupAt } from '../state/backups.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+import { type ObservedCluster, votingStatusOf } from './membership.ts'
+
+const snapshotDueAt = memoizeByIdentity(({ spec: { snapshots }, createdAt }: ClusterRow): number | null => {
+  if (snapshots === false) return null
+  const [cron, clock] = [parseCron(snapshots.schedule), wallClockOf(snapshots.timeZone)]
+  return cron === null || clock === null ? null : nextCronTime(cron, clock, createdAt)
+})
+
+const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
+  if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
+  const { id, forecast: plan, state, startedAt, planned = 0 } = run
+  const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
+  return {
+    id,
+    forecast: plan,
+    state: state.kind,
+    said: 'said' in state ? state.said : null,
+    done,
+    planned,
+    startedAt,
+  }
+}
+
+/**
+ * Returns the hosts that differ from the spec. Steps for one-off requests, such as snapshots, don't count.
+ * Returns null if there is no round or a fatal finding stopped it.
+ */
+const driftedHostsOf = ({ plans, hosts }: FleetState, cluster: string): ClusterOverview['differs'] => {
+  const round = plans.get(cluster)
+  if (round === undefined || round.findings.some(({ level }) => level === 'fatal')) return null
+  const steps = round.actions.filter(({ params }) => !('request' in params))
+  return [...new Set(steps.flatMap(({ host }) => hosts.get(host)?.name ?? []))]
+}
+
+/** Builds the overview entry of a plan that awaits approval. Returns null if the plan can't be approved. */
+export const pendingPlanEntry = async (
+  context: Context,
+  plan: string,
+): Promise<ClusterOverview['pending']> => {
+  const row = await readPlanRow(context.db, plan)
+  if (row === null) return null
+  const { does, isFatal } = await planChangeOf(context, row)
+  return isFatal ? null : { forecast: plan, does, since: row.created_at }
+}
+
+/** Builds a cluster's entry in the live overview. */
+export const buildClusterEntry = async (
+  context: Context,
+  observed: ObservedCluster,
+  pending: ClusterOverview['pending'],
+): Promise<ClusterOverview> => {
+  const { row, view: shown } = observed
+  return {
+    name: row.name,
+    datastore: currentDatastoreOf(context, row),
+    createdAt: row.createdAt,
+    votes: votingStatusOf(observed),
+    restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
+    backupAt: newestBackupAt(context.state, row, observed.now),
+    snapshotDueAt: snapshotDueAt(row),
+    nextSnapshots: shown.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
+      name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
+    ),
+    run: runEntryOf(context.state.runs.get(row.name)),
+    pending,
+    differs: driftedHostsOf(context.state, row.name),
+    waits: shown.waits,
+    findings: shown.findings,
+  }
+}

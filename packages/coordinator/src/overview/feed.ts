@@ -1,0 +1,92 @@
+import type { HostId, Overview, OverviewChange } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { memoizeByIdentity } from '../system/memoize.ts'
+import { createLock } from '../system/lock.ts'
+import { diffOverview, clustersLosingHosts } from './diff.ts'
+import { startRefreshLoop } from './refresh-loop.ts'
+import { createEntryReader, type OverviewEntries } from './read-entries.ts'
+
+/** Receives each change, together with the resulting overview. */
+export type OverviewSubscriber = (change: OverviewChange, overview: Overview) => void
+
+/** Provides the live overview. It is computed only on demand, and shared by all readers. */
+export type OverviewFeed = {
+  /** Returns the current overview. While nothing changes, the same object is returned for up to a second. */
+  readonly current: () => Promise<Overview>
+  /**
+   * Returns the changes after a sequence number. Returns null if they are no longer retained, or if a host
+   * has since left the cluster `within`, because a change doesn't say which cluster a host was in.
+   */
+  readonly since: (seq: number, within: string | null) => readonly OverviewChange[] | null
+  /** Subscribes to changes. Call the returned function to unsubscribe. */
+  readonly follow: (subscriber: OverviewSubscriber) => () => void
+}
+
+/** An unchanged overview keeps its timestamp for this long. */
+const MAX_UNCHANGED_AGE_MS = 1_000
+/** This many changes are retained for clients that reconnect. */
+const MAX_RETAINED_CHANGES = 64
+/** Each epoch has its own range of sequence numbers, so they don't repeat after a restart. */
+const SEQS_PER_EPOCH = 1e9
+
+const createOverview = (
+  context: Context,
+  publish: (change: OverviewChange, overview: Overview, left: ReadonlySet<string>) => void,
+) => {
+  const [readEntries, withLock, { version, startedAt }] = [createEntryReader(context), createLock(), context]
+  let last: OverviewEntries = { clusters: [], hosts: [] }
+  let overview: Overview = {
+    seq: context.epoch * SEQS_PER_EPOCH,
+    at: 0,
+    startedAt,
+    version,
+    clusters: [],
+    hosts: [],
+  }
+  const refresh = (only?: ReadonlySet<HostId>): Promise<Overview> =>
+    withLock(async () => {
+      const entries = await readEntries(only)
+      const [diff, at, after] = [diffOverview(last, entries), context.now(), overview.seq]
+      const left = diff === null ? new Set<string>() : clustersLosingHosts(last, diff)
+      last = entries
+      if (diff === null && at - overview.at < MAX_UNCHANGED_AGE_MS) return overview
+      overview = {
+        ...overview,
+        seq: after + (diff === null ? 0 : 1),
+        at,
+        clusters: [...entries.clusters],
+        hosts: [...entries.hosts],
+      }
+      if (diff !== null) publish({ after, seq: overview.seq, at, ...diff }, overview, left)
+      return overview
+    })
+  return { renew: refresh, seq: () => overview.seq }
+}
+
+/** Returns a coordinator's overview feed, creating it on first use. */
+export const overviewFeedOf = memoizeByIdentity((context: Context): OverviewFeed => {
+  const subscribers = new Set<OverviewSubscriber>()
+  const changes: { readonly change: OverviewChange; readonly left: ReadonlySet<string> }[] = []
+  const { renew: refresh, seq } = createOverview(context, (change, overview, left) => {
+    if (changes.push({ change, left }) > MAX_RETAINED_CHANGES) changes.shift()
+    for (const subscriber of subscribers) subscriber(change, overview)
+  })
+  let stop = (): void => undefined
+  return {
+    current: () => refresh(),
+    since: (after, within) => {
+      const from = changes.findIndex(({ change }) => change.after === after)
+      if (from === -1) return after === seq() ? [] : null
+      const missed = changes.slice(from)
+      return missed.some(({ left }) => within !== null && left.has(within))
+        ? null
+        : missed.map(({ change }) => change)
+    },
+    follow: (subscriber) => {
+      if (subscribers.add(subscriber).size === 1) stop = startRefreshLoop(context, refresh)
+      return () => {
+        if (subscribers.delete(subscriber) && subscribers.size === 0) stop()
+      }
+    },
+  }
+})

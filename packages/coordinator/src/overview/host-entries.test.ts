@@ -1,0 +1,23 @@
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it } from 'vitest'
+import { createHostEntryCache } from './host-entries.ts'
+
+const at = useSite()
+
+it('returns the same list after an unchanged report, and a new entry only for a host that changed', async () => {
+  const { coordinator, site } = at
+  const { state } = coordinator.context
+  const [hostsWith, [one, two]] = [createHostEntryCache(state), site.hosts]
+  const before = hostsWith(new Map())
+  coordinator.clock.advance(1_000)
+  await reportFacts(coordinator, one, site.nodes)
+  expect(hostsWith(new Map())).toBe(before)
+  state.live.set(two.id, { online: true, onlineAt: 0, clockOffsetMs: 9_000 })
+  expect(hostsWith(new Map(), [one.id])).toBe(before)
+  const after = hostsWith(new Map(), [two.id])
+  expect([after[0] === before[0], after[1]?.clockMs]).toEqual([true, 9_000])
+  await callApi(coordinator, 'DELETE /api/v1/hosts/node-1', { token: at.admin })
+  expect(hostsWith(new Map())).toEqual([after[1]])
+})

@@ -1,0 +1,111 @@
+import type { ClusterResponse, HostId, ClusterOverview, Message } from '@drover/protocol'
+import { isRunActive } from '../core/run/run.ts'
+import { describeStep } from '../views/plan.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
+import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
+import type { HostMembership } from './host-entry.ts'
+
+type Member = ClusterResponse['members'][number]
+
+/** A cluster's stored row and its API view at a point in time. */
+export type ObservedCluster = {
+  readonly state: FleetState
+  readonly row: ClusterRow
+  readonly view: ClusterResponse
+  readonly now: number
+}
+
+/**
+ * Returns true while a run is active. Disruptions that it causes on purpose aren't reported as problems
+ * unless the run needs attention.
+ */
+const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
+  const run = state.runs.get(row.name)
+  return run !== undefined && isRunActive(run)
+}
+
+/** Returns the step that each host is currently running. */
+export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, Message> =>
+  new Map(
+    [...orders.values()]
+      .filter(({ endedAt, state }) => endedAt === null && state.kind !== 'abandoned')
+      .map(({ host, kind, actionKey }) => [
+        host,
+        describeStep(kind, JSON.parse(actionKey.slice(actionKey.indexOf('#') + 1))),
+      ]),
+  )
+
+/**
+ * Counts the voting servers, how many are up, and how many are needed. An unreachable SQLite server counts as
+ * up, because nothing indicates otherwise.
+ */
+export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
+  const { etcd, members } = observed.view
+  const isExcusedByRun = (name: string | null): boolean =>
+    hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)
+  if (etcd === null || etcd.voters === 0) {
+    const servers = members.filter(
+      ({ role, k3s }) => role === 'server' && k3s !== 'none' && k3s !== 'unknown',
+    )
+    const up = servers.filter(
+      ({ host, online, k3s }) => !online || k3s === 'active' || isExcusedByRun(host),
+    ).length
+    const of = etcd === null ? Math.min(1, servers.length) : servers.length
+    return { of, up: Math.min(of, up), needed: Math.min(of, Math.floor(of / 2) + 1) }
+  }
+  const up = etcd.members.filter(
+    ({ member, healthy, host }) => member === 'voter' && (healthy === true || isExcusedByRun(host)),
+  )
+  return { of: etcd.voters, up: Math.max(etcd.healthy, up.length), needed: etcd.quorum }
+}
+
+const NODES = {
+  ready: 'ready',
+  cordoned: 'ready',
+  notReady: 'notReady',
+  absent: null,
+  unknown: null,
+} as const
+
+/** Returns each member host's role, etcd status and current step, as its cluster sees them. */
+export const hostMembershipsOf = (
+  observed: ObservedCluster,
+  steps: ReadonlyMap<HostId, Message>,
+): ReadonlyMap<HostId, HostMembership> => {
+  const { state, row, view: shown, now } = observed
+  const ids = new Map(memberHostsOf(state, row.settled.roles).map(({ name, id }) => [name, id]))
+  const hasFreshServerReport = shown.members.some(
+    ({ role, online, stale }) => role === 'server' && online && !stale,
+  )
+  const hasPeerReports = etcdReportsOf(state, row, now).some(
+    (report) => isCurrentVoter(report) && report.peers !== null,
+  )
+  const inEtcd = ({ host, online }: Member) => {
+    const own = shown.etcd?.members.find((member) => member.host === host)
+    if (own === undefined) return { member: null, leads: false, reached: null }
+    const reached = (online && hasActiveRun(observed)) || (own.healthy ?? (hasPeerReports ? false : null))
+    return { member: own.member, leads: own.leader, reached }
+  }
+  return new Map(
+    shown.members.flatMap((member) => {
+      const id = ids.get(member.host)
+      if (id === undefined) return []
+      const { reached, ...etcd } = inEtcd(member)
+      const others = { node: hasFreshServerReport ? NODES[member.node] : null, reached }
+      return [
+        [
+          id,
+          {
+            cluster: row.name,
+            role: member.role,
+            ip: member.ip,
+            ...etcd,
+            others,
+            does: steps.get(id) ?? null,
+          },
+        ],
+      ]
+    }),
+  )
+}

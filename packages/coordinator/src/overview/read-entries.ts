@@ -1,0 +1,71 @@
+import type { ClusterResponse, HostId, ClusterOverview, HostOverview } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { cachedClusterView } from '../views/cached-clusters.ts'
+import { readPendingPlans } from '../store/plans.ts'
+import { createHostEntryCache } from './host-entries.ts'
+import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
+import type { HostMembership } from './host-entry.ts'
+import { hostMembershipsOf, runningStepsByHost } from './membership.ts'
+
+/** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
+export type OverviewEntries = {
+  readonly clusters: readonly ClusterOverview[]
+  readonly hosts: readonly HostOverview[]
+}
+
+type CachedCluster = {
+  readonly view: ClusterResponse
+  readonly entry: ClusterOverview
+  readonly memberships: ReadonlyMap<HostId, HostMembership>
+}
+
+const refreshClusters = async (
+  context: Context,
+  before: ReadonlyMap<string, CachedCluster>,
+): Promise<ReadonlyMap<string, CachedCluster>> => {
+  const { state } = context
+  const plans = new Map<string, ClusterOverview['pending']>()
+  const pending = await readPendingPlans(context.db)
+  for (const [name, id] of pending) {
+    const cached = before.get(name)
+    plans.set(name, cached?.view.pending === id ? cached.entry.pending : await pendingPlanEntry(context, id))
+  }
+  const [now, steps] = [context.now(), runningStepsByHost(state)]
+  const entries = [...state.clusters].map(async ([name, row]): Promise<readonly [string, CachedCluster]> => {
+    const shown = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
+    const cached = before.get(name)
+    if (cached?.view === shown) return [name, cached]
+    const observed = { state, row, view: shown, now }
+    const parts = hostMembershipsOf(observed, steps)
+    return [
+      name,
+      {
+        view: shown,
+        memberships: parts,
+        entry: await buildClusterEntry(context, observed, plans.get(name) ?? null),
+      },
+    ]
+  })
+  return new Map(await Promise.all(entries))
+}
+
+/**
+ * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
+ * entries and is cheap.
+ */
+export const createEntryReader = (
+  context: Context,
+): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
+  const hostsWith = createHostEntryCache(context.state)
+  let clusters: ReadonlyMap<string, CachedCluster> = new Map()
+  let parts: ReadonlyMap<HostId, HostMembership> = new Map()
+  let entries: readonly ClusterOverview[] = []
+  return async (only) => {
+    if (only === undefined) {
+      clusters = await refreshClusters(context, clusters)
+      parts = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
+      entries = [...clusters.values()].map(({ entry }) => entry)
+    }
+    return { clusters: entries, hosts: hostsWith(parts, only) }
+  }
+}

@@ -1,0 +1,55 @@
+import { type HostId, createMessage, type Prober } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { evaluateTrial } from '../../core/planner/firewall/evaluate-trial.ts'
+import { hostNameOf } from '../../state/host-name.ts'
+import { isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
+
+/** Returns a prober's display name. */
+export const proberName = ({ state }: Context, prober: Prober): string => {
+  if (prober === 'coordinator') return 'the coordinator'
+  return prober === 'operator' ? 'the drover command' : hostNameOf(state, prober)
+}
+
+/**
+ * Evaluates a firewall trial once no probe is pending, stores the verdict and emits it as an event. Returns
+ * the trial unchanged while it is undecided.
+ */
+export const concludeFirewallTrial = async (
+  context: Context,
+  host: HostId,
+  trial: FirewallTrial,
+): Promise<FirewallTrial> => {
+  const entries = [...trial.asked]
+  if (
+    trial.witnessed ||
+    trial.doubt !== null ||
+    entries.some(([, probe]) => isProbePending(probe, context.now()))
+  )
+    return trial
+  const results = entries.flatMap(([prober, { ports, reached }]) =>
+    reached === null ? [] : [{ witness: prober, asked: ports, reached }],
+  )
+  const verdict = evaluateTrial(trial.required, results)
+  if (verdict.kind === 'open') return trial
+  const name = hostNameOf(context.state, host)
+  const by = results.map(({ witness: prober }) => proberName(context, prober)).join(', ')
+  const doubt =
+    verdict.kind === 'doubted'
+      ? createMessage('witness.doubt', {
+          witness: proberName(context, verdict.witness),
+          ports: verdict.missed.join(', '),
+        })
+      : null
+  const concluded: FirewallTrial = { ...trial, witnessed: doubt === null, doubt }
+  context.state.trials.set(host, concluded)
+  await context.emitEvent({
+    at: context.now(),
+    cluster: trial.cluster,
+    host: name,
+    said:
+      doubt ??
+      createMessage('witness.reached', { host: name, witnesses: by, ports: trial.required.join(', ') }),
+  })
+  context.wake(trial.cluster)
+  return concluded
+}

@@ -1,0 +1,51 @@
+import type { ToCoordinatorBody, HostId, Prober } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import type { TrialProbe, FirewallTrial } from '../../state/firewall-trial.ts'
+import { recordRoundTrips } from '../record-round-trips.ts'
+import { concludeFirewallTrial } from './evaluate-trial.ts'
+
+type ProbeReport = ToCoordinatorBody<'probed'>
+
+const isReached = (result: ProbeReport['results'][number]): boolean =>
+  result.outcome === 'open' || result.outcome === 'refused'
+
+/**
+ * Records a prober's result. It only counts if it answers the open probe that was sent to this prober for the
+ * rules now on trial.
+ */
+export const handleFirewallProbeResult = async (
+  context: Context,
+  prober: Prober,
+  report: ProbeReport,
+): Promise<void> => {
+  for (const [host, trial] of context.state.trials) {
+    const probe = trial.asked.get(prober)
+    if (probe?.id !== report.id) continue
+    if (prober !== 'coordinator' && prober !== 'operator')
+      await recordRoundTrips(
+        context,
+        prober,
+        report.results.filter((result) => result.host === host),
+      )
+    const updated: FirewallTrial = {
+      ...trial,
+      asked: new Map([...trial.asked, [prober, withResult(probe, { host, told: report })]]),
+    }
+    context.state.trials.set(host, updated)
+    context.wake(trial.cluster)
+    await concludeFirewallTrial(context, host, updated)
+    return
+  }
+}
+
+/** An unreached port is probed once more, because a busy machine occasionally drops a connection. */
+const withResult = (
+  probe: TrialProbe,
+  source: { readonly host: HostId; readonly told: ProbeReport },
+): TrialProbe => {
+  const results = source.told.results.filter(
+    (result) => result.host === source.host && result.ip === probe.ip && isReached(result),
+  )
+  const reached = probe.ports.filter((port) => results.some((result) => result.port === port))
+  return reached.length < probe.ports.length && !probe.again ? { ...probe, id: null } : { ...probe, reached }
+}

@@ -1,0 +1,207 @@
+import { randomUUID } from 'node:crypto'
+import { rulesetAllows, type HostId, type PlannerInput, type Prober } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { portsToProbe } from '../../core/planner/firewall/ports-to-probe.ts'
+import type { DesiredFirewall } from '../../core/planner/firewall/ruleset.ts'
+import {
+  isFirewallOnTrial,
+  isFirewallUnreadable,
+  desiredFirewallOf,
+} from '../../core/planner/firewall/firewall-state.ts'
+import { MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
+import { type Member, membersOf } from '../../core/planner/cluster-state/members.ts'
+import { type TrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
+import { isCloned } from '../../state/fleet-state.ts'
+import { handleFirewallProbeResult } from './handle-probe-result.ts'
+import { concludeFirewallTrial } from './evaluate-trial.ts'
+
+/**
+ * Has probers connect to each host whose new firewall rules are on trial. Up to three probe at a time, chosen
+ * to cover every required port, and one that doesn't respond is replaced. A finished trial is dropped unless
+ * its result is in doubt.
+ */
+export const requestFirewallProbes = async (context: Context, input: PlannerInput): Promise<void> => {
+  if (input.spec.firewall === undefined) return
+  for (const member of membersOf(input)) await advanceTrial(context, input, member)
+}
+
+const advanceTrial = async (context: Context, input: PlannerInput, member: Member): Promise<void> => {
+  const { trials } = context.state
+  const wanted = desiredFirewallOf(input, member)
+  const before = trials.get(member.id)
+  if (isFirewallUnreadable(member)) return // Keep the results so far: they still count once the firewall can be read again.
+  if (wanted === null || !isFirewallOnTrial(input, member)) {
+    if (before?.doubt === null) trials.delete(member.id)
+    return
+  }
+  const trial = await concludeFirewallTrial(
+    context,
+    member.id,
+    before?.rules === wanted.rules ? before : newTrial(input, member, wanted),
+  )
+  const isOver = trial.witnessed || trial.doubt !== null
+  trials.set(member.id, isOver ? trial : requestMoreProbes(context, { input, member, wanted, trial }))
+}
+
+const newTrial = (input: PlannerInput, member: Member, wanted: DesiredFirewall): FirewallTrial => ({
+  cluster: input.spec.cluster,
+  rules: wanted.rules,
+  required: portsToProbe(input, member, wanted),
+  asked: new Map(),
+  witnessed: false,
+  doubt: null,
+})
+
+type TrialContext = {
+  readonly input: PlannerInput
+  readonly member: Member
+  readonly wanted: DesiredFirewall
+  readonly trial: FirewallTrial
+}
+
+/** A prober, the ports that the rules allow it to reach, and the source address that they allow. */
+type ProbeRoute = {
+  readonly witness: Prober
+  readonly from: string | null
+  readonly ports: readonly number[]
+}
+
+const requestMoreProbes = (context: Context, scope: TrialContext): FirewallTrial => {
+  const { trial } = scope
+  const asked = new Map(trial.asked)
+  for (const [prober, entry] of asked) {
+    if (entry.id !== null) continue
+    asked.set(
+      prober,
+      sendProbe(context, scope, {
+        way: { ...routeOf(context, scope, prober), ports: entry.ports },
+        again: true,
+      }),
+    )
+  }
+  for (const way of nextRoutes(context, scope, asked))
+    asked.set(way.witness, sendProbe(context, scope, { way, again: false }))
+  return { ...trial, asked }
+}
+
+/**
+ * Chooses the next probers: first to cover the required ports that aren't covered yet, then until there are
+ * three.
+ */
+const nextRoutes = (
+  context: Context,
+  scope: TrialContext,
+  asked: ReadonlyMap<Prober, TrialProbe>,
+): readonly ProbeRoute[] => {
+  const active = [...asked.values()].filter(
+    (entry) => entry.reached !== null || isProbePending(entry, context.now()),
+  )
+  const covered = new Set(active.flatMap(({ ports }) => ports))
+  const routes = probersFor(scope.input, scope.member)
+    .filter((prober) => !asked.has(prober) && isAvailable(context, prober))
+    .slice(0, MAX_PROBERS * 4)
+    .map((prober) => routeOf(context, scope, prober))
+    .filter(({ ports }) => ports.length > 0)
+  const chosen: ProbeRoute[] = []
+  for (const way of routes) {
+    if (!scope.trial.required.some((port) => way.ports.includes(port) && !covered.has(port))) continue
+    chosen.push(way)
+    for (const port of way.ports) covered.add(port)
+  }
+  const more = routes
+    .filter((way) => !chosen.includes(way))
+    .slice(0, Math.max(0, MAX_PROBERS - active.length - chosen.length))
+  return [...chosen, ...more]
+}
+
+const isAvailable = (context: Context, prober: Prober): boolean => {
+  if (prober === 'coordinator' || prober === 'operator') return true
+  const host = context.state.hosts.get(prober)
+  return context.hub().session(prober)?.state === 'active' && host?.state === 'active' && !isCloned(host)
+}
+
+/**
+ * Returns a prober's candidate source addresses. A member probes from its node address, and any other prober
+ * from an address in the admin networks.
+ */
+const addressesOf = (context: Context, { input }: TrialContext, prober: Prober): readonly string[] => {
+  if (prober === 'coordinator') return context.location.addresses
+  if (prober === 'operator')
+    return [input.settled.firewall?.operator ?? ''].filter((address) => address !== '')
+  const own = input.settled.node[prober]?.ip
+  if (own !== undefined) return [own]
+  return (context.state.hosts.get(prober)?.inventory.sections.network?.nics ?? []).flatMap((nic) =>
+    nic.addresses.map(({ ip }) => ip),
+  )
+}
+
+const routeOf = (context: Context, scope: TrialContext, prober: Prober): ProbeRoute => {
+  const { ruleset, keep } = scope.wanted
+  const routes = addressesOf(context, scope, prober).map((from) => ({
+    witness: prober,
+    from,
+    ports: keep.filter((port) => rulesetAllows(ruleset, { from, proto: 'tcp', port })),
+  }))
+  return (
+    routes.toSorted((a, b) => b.ports.length - a.ports.length)[0] ?? {
+      witness: prober,
+      from: null,
+      ports: [],
+    }
+  )
+}
+
+/** Returns the host's externally reachable address, for nodes that have a private network of their own. */
+const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext): string | undefined => {
+  const { outside = [] } = resolved.firewall?.hosts[member.id] ?? {}
+  const own = member.measured?.value.addresses.find(
+    ({ iface, ip }) => outside.includes(iface) && !ip.startsWith('fe80:'),
+  )
+  return (resolved.external?.[member.id] ?? own)?.ip
+}
+
+/** A non-member may have no route into the node network, so its second attempt targets the external address. */
+const addressFor = (scope: TrialContext, prober: Prober, again: boolean): string => {
+  const { node } = scope.input.settled
+  const outside = again && !Object.hasOwn(node, prober) ? outsideAddress(scope) : undefined
+  return outside ?? node[scope.member.id]?.ip ?? ''
+}
+
+const sendProbe = (
+  context: Context,
+  scope: TrialContext,
+  options: { readonly way: ProbeRoute; readonly again: boolean },
+): TrialProbe => {
+  const { witness: prober, from, ports } = options.way
+  const [{ member }, id, ip] = [scope, randomUUID(), addressFor(scope, prober, options.again)]
+  if (prober === 'coordinator') probeFromCoordinator(context, { id, host: member.id, ip, ports })
+  else if (prober !== 'operator') {
+    const targets = ports.map((port) => ({ host: member.id, ip, port }))
+    context
+      .hub()
+      .session(prober)
+      ?.send('probe', { id, from, targets, tries: 3 })
+      .catch((error: unknown) => {
+        context.log.warn({ host: prober, error }, "couldn't ask a host to test the new firewall rules")
+      })
+  }
+  return { id, at: context.now(), ip, ports, again: options.again, reached: null }
+}
+
+/** Probes from the coordinator itself, in the background. */
+const probeFromCoordinator = (
+  context: Context,
+  options: {
+    readonly id: string
+    readonly host: HostId
+    readonly ip: string
+    readonly ports: readonly number[]
+  },
+): void => {
+  const { id, host, ip, ports } = options
+  Promise.all(ports.map(async (port) => ({ host, ip, port, ...(await context.dial({ ip, port })) })))
+    .then((results) =>
+      context.withLock(() => handleFirewallProbeResult(context, 'coordinator', { id, results })),
+    )
+    .catch((error: unknown) => context.log.error({ host, error }, "couldn't connect to a port"))
+}

@@ -1,0 +1,108 @@
+import { type HostId, createMessage } from '@drover/protocol'
+import { commit } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import {
+  type BackupSelectionInput,
+  type HostSnapshot,
+  type CachedBackup,
+  isRefusalRetryDue,
+  isBackupRetryDue,
+  snapshotsToBackUp,
+} from '../core/backups/choose-backups.ts'
+import { makeAction } from '../core/planner/actions/action.ts'
+import { filterRequestedSnapshots } from '../backups/provenance.ts'
+import { prunableBackups, PRUNE_BACKUPS_TASK, backupRetentionOf } from '../backups/prune-backups.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { OrderRow } from '../store/orders.ts'
+import { wakeTask } from '../state/tasks.ts'
+import { countServersWithSnapshot, reportedSnapshotsOf } from '../state/reported-snapshots.ts'
+import { isBackupUploadOrder, type FleetState } from '../state/fleet-state.ts'
+import { dispatchOrders } from '../orders/dispatch.ts'
+
+/**
+ * A host that has refused uploads is skipped until its backoff ends, because another server may have the same
+ * snapshot.
+ */
+const canUpload = ({ state, now }: Context, host: HostId): boolean =>
+  state.hosts.get(host)?.state === 'active' &&
+  state.live.get(host)?.online === true &&
+  isRefusalRetryDue(state.backupRefusals.get(host), now())
+
+const inputOf = async (context: Context, cluster: ClusterRow): Promise<BackupSelectionInput> => {
+  const { state } = context
+  const retention = backupRetentionOf(context, cluster)
+  const held = reportedSnapshotsOf(state, cluster).filter(({ host }) => canUpload(context, host))
+  const intact = retention.backups.filter(({ damage }) => damage === undefined)
+  const backedUp = new Set(intact.map(({ snapshot }) => snapshot.name))
+  const others = held.map(({ snapshot }) => snapshot.name).filter((one) => !backedUp.has(one))
+  return {
+    ...retention,
+    cluster: cluster.name,
+    held,
+    clockOf: (host) => retention.now + Math.max(0, state.live.get(host)?.clockOffsetMs ?? 0),
+    asked: await filterRequestedSnapshots(context, cluster.name, others),
+    failed: (one) => state.backupAttempts.get(keyOf(one))?.failed ?? 0,
+  }
+}
+
+/** Marks backups as confirmed once a second server has reported the same snapshot. */
+const newlyConfirmedBackups = (
+  state: FleetState,
+  { backups: copies }: BackupSelectionInput,
+): readonly CachedBackup[] =>
+  copies
+    .filter(({ word, snapshot }) => word === 'alone' && countServersWithSnapshot(state, snapshot) > 1)
+    .map((backup) => ({ ...backup, word: 'shared' }))
+
+const keyOf = ({ snapshot }: HostSnapshot): string =>
+  `${snapshot.cluster} ${snapshot.name} ${snapshot.sha256}`
+
+/**
+ * Orders uploads of a cluster's good snapshots, newest first and one at a time. Uploads change nothing on the
+ * host, so they need no plan, approval or run. This runs under the global lock, so it leaves deleting files
+ * to the pruning task.
+ */
+export const reconcileBackups = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const { state } = context
+  const input = await inputOf(context, cluster)
+  await commit(context, { backups: newlyConfirmedBackups(state, input) })
+  if (prunableBackups(context, cluster).length > 0) wakeTask(state, PRUNE_BACKUPS_TASK)
+  const missing = snapshotsToBackUp(input)
+  pruneUploadAttempts(context, cluster.name, new Set(missing.map(keyOf)))
+  const isBusy = [...state.orders.values()].some(
+    (order) => order.cluster === cluster.name && isBackupUploadOrder(order) && order.endedAt === null,
+  )
+  if (isBusy) return
+  const next = missing.find((one) => isBackupRetryDue(state.backupAttempts.get(keyOf(one)), context.now()))
+  if (next === undefined) return
+  const { opens: _opens, ...snapshot } = next.snapshot
+  const action = makeAction(['snapshot.copy', next.host], { snapshot }, createMessage('why.snapshot.copy'))
+  // Count the attempt when it is sent, so that an upload that reports success without a backup arriving also
+  // backs off.
+  const failed = (state.backupAttempts.get(keyOf(next))?.failed ?? 0) + 1
+  state.backupAttempts.set(keyOf(next), { failed, at: context.now() })
+  await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'snapshots' })
+}
+
+const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
+
+/** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
+export const recordUploadResult = (
+  { backupRefusals: copyRefusals, backupErrors: copyErrors }: FleetState,
+  order: OrderRow,
+): void => {
+  const { cluster, host, state, endedAt } = order
+  if (state.kind === 'refused' || state.kind === 'failed') copyErrors.set(cluster, state.message)
+  else copyErrors.delete(cluster)
+  const isForbidden =
+    (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
+  if (!isForbidden) return void copyRefusals.delete(host)
+  const failed = (copyRefusals.get(host)?.failed ?? 0) + 1
+  copyRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
+}
+
+/** Drops the attempt counters of snapshots that are now backed up or no longer available. */
+const pruneUploadAttempts = ({ state }: Context, cluster: string, missing: ReadonlySet<string>): void => {
+  for (const key of state.backupAttempts.keys())
+    if (key.startsWith(`${cluster} `) && !missing.has(key)) state.backupAttempts.delete(key)
+}

@@ -1,0 +1,113 @@
+import type { Plan, PlannerInput } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { decideRound } from '../core/reconciler/decide-round.ts'
+import { planRound } from '../core/planner/plan-round.ts'
+import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
+import { membersOf } from '../core/planner/cluster-state/members.ts'
+import { waitStale } from '../core/planner/waits/wait.ts'
+import { approvedRequests } from '../core/planner/requests.ts'
+import { isRunActive } from '../core/run/run.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
+import { readPlanRow } from '../store/plans.ts'
+import type { RunRow } from '../store/runs.ts'
+import { isRunStalled } from '../state/run-stalled.ts'
+import { recentAttemptsOf } from '../state/recent-attempts.ts'
+import { openRequests } from '../state/fleet-state.ts'
+import { requestFirewallProbes } from './firewall/request-probes.ts'
+import { executeRound } from './execute-round.ts'
+import { reconcileBackups } from './reconcile-backups.ts'
+import { buildPlannerInput, parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { changesEtcdMembers, requestFastReporting } from '../orders/fast-reporting.ts'
+import { withdrawUnansweredRequests } from '../operations/requests/requests.ts'
+import { withStaleNodes } from './stale-nodes.ts'
+import { restrictRoundAfterRestore } from './restrict-round.ts'
+
+/** Runs one round for a cluster: reads the state, decides, commits and sends orders. */
+export const reconcileCluster = async (context: Context, name: string): Promise<void> => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster === undefined) return
+  await withdrawUnansweredRequests(context, name)
+  const run = openRun(context, name)
+  if (run === null) context.state.cache.approved.delete(name)
+  const plan = run === null ? null : await approvedPlanOf(context, run)
+  const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
+  // The servers' next reports trigger the next round.
+  if (isPaced && awaitsServers(context, cluster, plan)) return
+  const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
+  const round = await restrictRoundAfterRestore(context, cluster, decideRound(input, run, plan))
+  context.state.plans.set(name, round.plan)
+  await executeRound(context, { cluster, run, round })
+  // An upload occupies its host, so it isn't begun while a run makes progress.
+  if (run === null || isRunStalled(context.state, name, context.now()))
+    await reconcileBackups(context, cluster)
+  if (run !== null) await requestFirewallProbes(context, input)
+}
+
+/**
+ * Whether a run changes etcd members and isn't just waiting for its upgrade window, which can take days. Once
+ * there is work again, it is decided on fresh reports.
+ */
+const needsFastReporting = (context: Context, cluster: ClusterRow, plan: Plan): boolean => {
+  if (!changesEtcdMembers(plan)) return false
+  if (!isWaitingForUpgradeWindow(context.state, cluster.name)) return true
+  const { actions, waits } = planRound(inputOf(context, cluster, { forecast: plan, isPaced: false }))
+  return actions.length > 0 || !waits.some(isWindowWait)
+}
+
+/**
+ * Whether servers have yet to report. If no round has been planned since startup, this records the wait so
+ * that the status shows it.
+ */
+const awaitsServers = (context: Context, cluster: ClusterRow, plan: Plan): boolean => {
+  const awaited = requestFastReporting(context, cluster.settled.roles, plan)
+  const { plans } = context.state
+  if (awaited.length > 0 && !plans.has(cluster.name)) {
+    const input = inputOf(context, cluster, { forecast: plan, isPaced: true })
+    const waits = membersOf(input).flatMap((one) =>
+      awaited.includes(one.id) ? [waitStale(one, input.now)] : [],
+    )
+    plans.set(cluster.name, { actions: [], waits, findings: [] })
+  }
+  return awaited.length > 0
+}
+
+/** The run of a cluster that may still send something, or null. */
+const openRun = (context: Context, cluster: string): RunRow | null => {
+  const run = context.state.runs.get(cluster)
+  return run !== undefined && isRunActive(run) ? run : null
+}
+
+/**
+ * Returns a run's approved plan. It is cached for all rounds of the run, because it may be large and never
+ * changes.
+ */
+const approvedPlanOf = async ({ db, state: { cache: known } }: Context, run: RunRow): Promise<Plan> => {
+  const cached = known.approved.get(run.cluster)
+  if (cached?.id === run.forecast) return cached.content
+  const row = await readPlanRow(db, run.forecast)
+  if (row === null) throw new Error(`plan ${run.forecast} is gone`)
+  const content = parseStoredPlan(row)
+  known.approved.set(run.cluster, { id: run.forecast, content })
+  return content
+}
+
+/**
+ * Builds the planner's input. `isPaced` means that the servers report up to four times a second for an etcd
+ * membership change.
+ */
+const inputOf = (
+  context: Context,
+  cluster: ClusterRow,
+  { forecast: plan, isPaced }: { readonly forecast: Plan | null; readonly isPaced: boolean },
+): PlannerInput => {
+  const { name, spec, settled: resolved } = cluster
+  const requests = approvedRequests(openRequests(context.state, name), plan)
+  const input = buildPlannerInput(context, name, { spec, settled: resolved, hosts: 'members', requests })
+  return {
+    ...input,
+    tried: recentAttemptsOf(context.state, name),
+    ...(isPaced ? { isPaced } : {}),
+    ...(plan === null ? { isIdle: true } : {}),
+  }
+}

@@ -1,0 +1,83 @@
+import { type Action, type Finding, createMessage } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import type { RoundDecision } from '../core/reconciler/decide-round.ts'
+import { makeAction } from '../core/planner/actions/action.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { isHeldAfterRestore } from '../state/recovery.ts'
+import { canReportTokens, type TokenHolder, tokenHolders } from '../state/token-holders.ts'
+import { dispatchOrders } from '../orders/dispatch.ts'
+import { explainUnknownToken, findHostWithUnknownToken } from '../orders/secrets/missing-tokens.ts'
+
+const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
+const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
+
+const revisions = ({ held }: TokenHolder): number =>
+  Object.values(held).reduce((sum, count) => sum + count, 0)
+
+/**
+ * Requests the tokens from a running server: the one with the most rotations first, then the others if that
+ * fails.
+ */
+const requestTokens = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const { state, now } = context
+  const servers = tokenHolders(state, cluster)
+    .filter((holder) => canReportTokens(holder) && holder.isRunning)
+    .toSorted((a, b) => revisions(b) - revisions(a))
+  const { at = -Infinity, count = 0 } = state.recovery.tokenReads.get(cluster.name) ?? {}
+  // A server that has reconnected may have been fixed.
+  const reconnected = servers.find(({ host }) => (state.live.get(host.id)?.onlineAt ?? 0) > at)
+  const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
+  const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
+  if (host === undefined) return
+  const params = { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation }
+  const action = makeAction(
+    ['tokens.read', host.id],
+    params,
+    createMessage('why.tokens.read', { host: host.name }),
+  )
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
+  for (const { id } of orders)
+    state.recovery.tokenReads.set(cluster.name, {
+      order: id,
+      host: host.id,
+      at: now(),
+      count: count + 1,
+      result: null,
+    })
+}
+
+const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecision => ({
+  ...round,
+  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said: message, on: [] }] },
+})
+
+/**
+ * Even without a run, the reconciler wipes a lost host when it returns. After a database restore that host
+ * may be a member again, so only orders for an operator's requests are sent.
+ */
+const restrictDuringHold = (round: RoundDecision): RoundDecision =>
+  withFinding(
+    round.run === null ? { ...round, send: round.send.filter(({ params }) => 'request' in params) } : round,
+    createMessage('finding.restore-unconfirmed'),
+  )
+
+/**
+ * Removes from a round whatever a coordinator with an outdated database must not do. While the hosts use
+ * tokens that it lacks, it requests them from a server and skips rounds that would write tokens, so the run
+ * waits.
+ */
+export const restrictRoundAfterRestore = async (
+  context: Context,
+  cluster: ClusterRow,
+  decided: RoundDecision,
+): Promise<RoundDecision> => {
+  const round = isHeldAfterRestore(context.state) ? restrictDuringHold(decided) : decided
+  const host = await findHostWithUnknownToken(context, cluster)
+  if (host === null) return round
+  await requestTokens(context, cluster)
+  const isSkipped = round.plan.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && round.run !== null
+  return withFinding(
+    isSkipped ? { ...round, send: [], run: null, end: null } : round,
+    explainUnknownToken(context, cluster, host),
+  )
+}

@@ -1,0 +1,106 @@
+import {
+  type Artifact,
+  type Artifacts,
+  cachedChartHash,
+  type ClusterSpec,
+  type Finding,
+  releaseBinaryName,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { finding } from '../core/planner/preflight/finding.ts'
+import { readArtifacts } from '../store/artifacts.ts'
+
+type Arch = 'amd64' | 'arm64'
+const ARCHS: readonly Arch[] = ['amd64', 'arm64']
+
+/**
+ * The artifact hashes that were found, and findings for unreadable checksum lists and for files missing from
+ * the cache.
+ */
+export type FoundArtifacts = {
+  readonly artifacts: ResolvedConfig['artifacts']
+  readonly findings: readonly Finding[]
+}
+
+/**
+ * Finds the hashes that a spec's hosts will install, per architecture: from the spec, the cache or, for
+ * origin `release` only, the release's checksum list. An architecture is left out if its hash is unknown or
+ * if origin is `cache` and the file isn't cached. The preflight checks report that.
+ */
+export const findArtifacts = async (
+  context: Context,
+  spec: ClusterSpec,
+  needed: ReadonlySet<string>,
+): Promise<FoundArtifacts> => {
+  const cached = await readArtifacts(context.db)
+  const artifacts: Partial<Record<Arch, Artifacts>> = {}
+  const archs = ARCHS.filter((one) => needed.has(one))
+  const results = await Promise.all(
+    archs.map(async (arch) => ({ arch, ...(await hashOf(context, spec, { arch, cached })) })),
+  )
+  for (const { arch, binary } of results) {
+    const isAvailable = spec.k3s.origin !== 'cache' || cached.some((artifact) => artifact.sha256 === binary)
+    if (binary !== null && isAvailable) artifacts[arch] = { binary, images: spec.k3s.images?.[arch] ?? [] }
+  }
+  const missingImages = spec.k3s.origin === 'cache' ? findUncachedImages(spec, archs, cached) : []
+  return {
+    artifacts,
+    findings: [
+      ...results.flatMap(({ found }) => found ?? []),
+      ...missingImages,
+      ...findUncachedCharts(spec, cached),
+    ],
+  }
+}
+
+const findUncachedCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
+  addons
+    .filter(
+      (addon) =>
+        cachedChartHash(addon) !== undefined &&
+        !cached.some(({ sha256 }) => sha256 === cachedChartHash(addon)),
+    )
+    .map(({ name }) => finding('fatal', createMessage('finding.chart-not-cached', { name })))
+
+/** Returns a fatal finding for each image archive that the spec needs and the cache lacks. */
+const findUncachedImages = (
+  { k3s }: ClusterSpec,
+  archs: readonly Arch[],
+  cached: readonly Artifact[],
+): readonly Finding[] =>
+  archs.flatMap((arch) =>
+    (k3s.images?.[arch] ?? [])
+      .filter(({ sha256 }) => !cached.some((artifact) => artifact.sha256 === sha256))
+      .map(({ name }) => finding('fatal', createMessage('finding.image-not-cached', { name, arch }), [])),
+  )
+
+type Hash = { readonly binary: string | null; readonly found: Finding | null }
+
+const hashOf = async (
+  context: Context,
+  spec: ClusterSpec,
+  { arch, cached }: { readonly arch: Arch; readonly cached: readonly Artifact[] },
+): Promise<Hash> => {
+  const known = spec.k3s.sha256?.[arch] ?? cachedHash(cached, spec.k3s.version, arch)
+  if (known !== null || spec.k3s.origin !== 'release') return { binary: known, found: null }
+  const { url, text, failure } = await context.releases.read(spec.k3s.version, arch)
+  return {
+    binary: binaryHashFromChecksums(text ?? '', arch),
+    found:
+      failure === null ? null : finding('note', createMessage('finding.no-sums', { url, reason: failure })),
+  }
+}
+
+const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): string | null =>
+  cached.find((artifact) => artifact.kind === 'k3s' && artifact.version === version && artifact.arch === arch)
+    ?.sha256 ?? null
+
+/** Extracts the k3s binary's hash from a release's checksum list. */
+export const binaryHashFromChecksums = (checksums: string, arch: Arch): string | null => {
+  const name = releaseBinaryName(arch)
+  const line = checksums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))
+  const hash = line?.slice(0, 64) ?? ''
+  return /^[0-9a-f]{64}$/.test(hash) ? hash : null
+}

@@ -1,0 +1,54 @@
+import { type AuditHead, type HostAuditHeads, DroverError } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import type { HubSession } from '../hub/index.ts'
+import { readAuditHead } from '../store/audit.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { queryHost } from './query-host.ts'
+
+/** Minimum time between two audit log heads sent to one host, because each is a write to its disk. */
+const HEAD_INTERVAL_MS = 300_000
+/** How many hosts are queried for their stored heads. The longest-enrolled ones are chosen. */
+const MAX_QUERIED_HOSTS = 5
+
+const auditCapableHosts = ({
+  state,
+  hub,
+}: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
+  [...state.hosts.values()].flatMap((host) => {
+    const session = host.state === 'active' ? hub().session(host.id) : undefined
+    return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
+  })
+
+/** Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet. */
+export const createAuditHeadSender = (context: Context): (() => Promise<void>) => {
+  const lastSent = new WeakMap<HubSession, AuditHead>()
+  return async () => {
+    const head = { ...(await readAuditHead(context.db)), at: context.now() }
+    for (const { session } of auditCapableHosts(context)) {
+      const { seq = 0, at = -Infinity } = lastSent.get(session) ?? {}
+      if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
+      lastSent.set(session, head)
+      session.send('audit.keep', head).catch(() => undefined) // If this fails, the host's next session gets the head again.
+    }
+  }
+}
+
+/** Heads from before the host enrolled belong to another coordinator's log, so they are dropped. */
+const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =>
+  queryHost(context, host, {
+    t: 'audit.read',
+    body: {},
+    take: ({ heads }) => heads.filter(({ at }) => at >= host.enrolledAt),
+  }).catch((error: unknown) => {
+    if (error instanceof DroverError) return null
+    throw error
+  })
+
+/** Queries a few hosts for the audit log heads that they have stored. */
+export const queryAuditWitnesses = (context: Context): Promise<HostAuditHeads[]> =>
+  Promise.all(
+    auditCapableHosts(context)
+      .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)
+      .slice(0, MAX_QUERIED_HOSTS)
+      .map(async ({ host }) => ({ host: host.name, heads: await headsOf(context, host) })),
+  )

@@ -1,0 +1,116 @@
+import {
+  compareNames,
+  type ClusterSpec,
+  type Finding,
+  type HostId,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
+  k3sUnitOf,
+} from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
+import { evaluatePaths } from '../core/paths/evaluate-paths.ts'
+import { finding } from '../core/planner/preflight/finding.ts'
+import { podNetworkOf } from '../core/spec/pod-network.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
+import { probePaths, type ProbeResult } from './probe-paths.ts'
+
+/**
+ * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
+ * plan should be quick.
+ */
+const PROBE_WINDOW_MS = { check: 10_000, plan: 3_000 } as const
+
+/** Returns the hosts to probe, servers first. Hosts that are leaving the cluster are excluded. */
+const endpointsOf = (
+  { state }: Context,
+  { roles, node, leaving = [] }: ResolvedConfig,
+): readonly ProbeEndpoint[] =>
+  memberHostsOf(state, roles)
+    .flatMap(({ id, name }) => {
+      const [role, address] = [roles[id], node[id]]
+      return role === undefined || address === undefined || leaving.includes(id)
+        ? []
+        : [{ id, name, role, ...address }]
+    })
+    .toSorted((a, b) => compareNames(b.role, a.role) || compareNames(a.name, b.name))
+
+const canProbe = ({ hub }: Context, id: HostId): boolean => {
+  const session = hub().session(id)
+  return session?.state === 'active' && session.hello.takes?.includes('paths.probe') === true
+}
+
+const factsOf = ({ state }: Context, id: HostId) => state.hosts.get(id)?.facts?.value.facts
+
+const unprobedReason = (context: Context, { id, name: host }: ProbeEndpoint): Message =>
+  context.hub().session(id)?.state === 'active' && !canProbe(context, id)
+    ? createMessage('finding.unprobed.old', { host })
+    : createMessage('finding.unprobed.silent', { host })
+
+const findingsOfHost = (
+  context: Context,
+  spec: ClusterSpec,
+  endpoint: ProbeEndpoint & Pick<ProbeResult, 'listening'>,
+): readonly Finding[] => {
+  const { id, name: host, role, iface, listening } = endpoint
+  const report = listening.get(id)
+  if (report === undefined) return [finding('note', unprobedReason(context, endpoint), [id])]
+  const isGone =
+    !report.hasTunnel && podNetworkOf(spec).ports.length > 0 && factsOf(context, id)?.k3s?.state === 'active'
+  return isGone
+    ? [finding('fatal', createMessage('finding.tunnel-gone', { host, iface, unit: k3sUnitOf(role) }), [id])]
+    : []
+}
+
+/** Has the hosts of a cluster probe each other, and caches the result in the state. */
+export const checkNetwork = async (
+  context: Context,
+  { name, spec, settled: resolved }: ClusterRow,
+): Promise<NetworkCheckResult> => {
+  const all = endpointsOf(context, resolved)
+  const endpoints = all.filter(({ id }) => canProbe(context, id))
+  const { probed, listening } = await probePaths(context, {
+    spec,
+    ends: endpoints,
+    isWanted: () => true,
+    withinMs: PROBE_WINDOW_MS.check,
+  })
+  const checked = {
+    at: context.now(),
+    hosts: endpoints.filter(({ id }) => listening.has(id)).map((endpoint) => endpoint.name),
+    sampled: isProbeSampled(endpoints),
+    paths: probed.map(({ path }) => path),
+    findings: [
+      ...evaluatePaths(spec, probed),
+      ...all.flatMap((endpoint) => findingsOfHost(context, spec, { ...endpoint, listening })),
+    ],
+  }
+  if (context.state.clusters.has(name)) context.state.networkChecks.set(name, checked)
+  return checked
+}
+
+/**
+ * Finds blocked network paths that would keep a spec's new hosts from joining. Paths into a firewall that the
+ * run will open are skipped, because the firewall trial probes them.
+ */
+export const findBlockedJoins = async (
+  context: Context,
+  spec: ClusterSpec,
+  resolved: ResolvedConfig,
+): Promise<readonly Finding[]> => {
+  const endpoints = endpointsOf(context, resolved).filter(({ id }) => canProbe(context, id))
+  const isNew = ({ id }: ProbeEndpoint): boolean => factsOf(context, id)?.k3s?.wasActive !== true
+  const isOpenedLater = ({ id }: ProbeEndpoint): boolean => {
+    const { active = null, staged = null, frontEnd } = factsOf(context, id)?.firewall ?? {}
+    return active !== null || staged !== null || (frontEnd !== undefined && spec.firewall !== undefined)
+  }
+  if (endpoints.length < 2 || !endpoints.some(isNew)) return []
+  const isWanted = (from: ProbeEndpoint, to: ProbeEndpoint): boolean =>
+    (isNew(from) || isNew(to)) && !isOpenedLater(to)
+  return evaluatePaths(
+    spec,
+    (await probePaths(context, { spec, ends: endpoints, isWanted, withinMs: PROBE_WINDOW_MS.plan })).probed,
+  )
+}

@@ -1,0 +1,131 @@
+import {
+  type HostId,
+  type OrderReport,
+  parseScheduledJobId,
+  formatMessage,
+  createMessage,
+  type Message,
+} from '@drover/protocol'
+import { commit } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { needsApproval } from '../core/planner/requests.ts'
+import { isOrderEnded, transitionOrder } from '../core/run/order.ts'
+import { transitionRun } from '../core/run/run.ts'
+import { adoptedTokenSecrets } from '../orders/secrets/adopted-tokens.ts'
+import { type ClosedRequest, closeRequest } from '../operations/requests/requests.ts'
+import { recordUploadResult } from '../reconciler/reconcile-backups.ts'
+import { storeReportedTokens } from '../orders/secrets/store-reported-tokens.ts'
+import { stringFieldOf } from '../system/string-field.ts'
+import { readOwningCluster } from '../store/cluster-identities.ts'
+import { type OrderRow, readOrder } from '../store/orders.ts'
+import { readRun, type RunRow } from '../store/runs.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { patchState } from '../state/patch-state.ts'
+import { isBackupUploadOrder } from '../state/fleet-state.ts'
+import { retrySnapshotOnOtherServer } from './retry-snapshot.ts'
+import { recordScheduledJob } from './record-scheduled-job.ts'
+
+/**
+ * Applies an agent's report on an order. It returns only after a final result is committed, because the agent
+ * forgets the report once it is acknowledged. Duplicates are harmless, and reports on unknown orders (after a
+ * database restore) are acknowledged and dropped.
+ */
+export const handleOrderReport = (context: Context, host: HostId, report: OrderReport): Promise<void> =>
+  context.withLock(async () => {
+    if (parseScheduledJobId(report.order) !== null) return recordScheduledJob(context, host, report)
+    const order = context.state.orders.get(report.order) ?? (await readOrder(context.db, report.order))
+    if (order === null || order.host !== host) {
+      context.log.warn({ host, order: report.order }, 'report for an unknown order')
+      return
+    }
+    const state = transitionOrder(order.state, { kind: 'reported', at: context.now(), report })
+    if (state === order.state) return
+    if (isOrderEnded(state)) await commitOrderResult(context, { ...order, state, endedAt: context.now() })
+    else patchState(context.state, { orders: [{ ...order, state }] })
+  })
+
+/** Commits an order's result, its effect on the run and the answer to its request in one transaction. */
+const commitOrderResult = async (context: Context, order: OrderRow): Promise<void> => {
+  const message = orderResultMessage(context, order)
+  const run = await currentRun(context, order)
+  const updatedRun = run === null ? null : advanceRun(run, { order, said: message, now: context.now() })
+  const retry = retrySnapshotOnOtherServer(context.state, order)
+  const answered = retry === null ? closeRequestOf(context, order) : null
+  const host = hostNameOf(context.state, order.host)
+  const isCurrent = await belongsToCurrentCluster(context, order)
+  await commit(context, {
+    secrets: isCurrent ? await adoptedTokenSecrets(context, order) : [],
+    orders: [order],
+    runs: updatedRun === null ? [] : [updatedRun],
+    requests: [retry, answered].filter((request) => request !== null),
+    events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said: message }],
+  })
+  if (order.run !== null) context.state.cache.steps.delete(order.run) // The result may arrive after the run has ended.
+  await storeReportedTokens(context, order)
+  if (isCurrent && isBackupUploadOrder(order)) recordUploadResult(context.state, order)
+  context.wake(order.cluster)
+}
+
+/**
+ * A late result may belong to a deleted cluster. Data stored by cluster name must not pass to a new cluster
+ * with that name.
+ */
+const belongsToCurrentCluster = async ({ db, state }: Context, { id, cluster }: OrderRow): Promise<boolean> =>
+  state.clusters.has(cluster) && (await readOwningCluster(db, 'orders', id)) !== null
+
+const currentRun = async (context: Context, order: OrderRow): Promise<RunRow | null> => {
+  if (order.run === null) return null
+  const latest = context.state.runs.get(order.cluster)
+  return latest?.id === order.run ? latest : readRun(context.db, order.run)
+}
+
+const advanceRun = (
+  run: RunRow,
+  options: { readonly order: OrderRow; readonly said: Message; readonly now: number },
+): RunRow => {
+  const { order, said: message, now } = options
+  const { state } = order
+  if (state.kind === 'superseded') return run
+  const event =
+    state.kind === 'failed' || state.kind === 'refused'
+      ? ({ kind: 'order-failed', key: order.actionKey, code: state.code, said: message } as const)
+      : ({ kind: 'order-done', key: order.actionKey } as const)
+  const next = transitionRun(run, event)
+  return { ...run, ...next, endedAt: run.endedAt ?? (next.state.kind === 'failed' ? now : null) }
+}
+
+/**
+ * Closes the order's request: as done, with the sealed result in the case of a kubeconfig, or as refused with
+ * the host's message.
+ */
+const closeRequestOf = (context: Context, order: OrderRow): ClosedRequest | null => {
+  const request = order.request === null ? undefined : context.state.requests.get(order.request)
+  if (request === undefined || needsApproval(request) || request.state !== 'open') return null
+  const { state } = order
+  if (state.kind === 'done')
+    return closeRequest(request, {
+      state: 'done',
+      message: null,
+      answer: stringFieldOf(state.result, 'sealed'),
+    })
+  if (state.kind === 'failed' || state.kind === 'refused')
+    return closeRequest(request, { state: 'refused', message: state.message, answer: null })
+  return null
+}
+
+const orderResultMessage = (context: Context, order: OrderRow): Message => {
+  const host = hostNameOf(context.state, order.host)
+  const { state, kind, change, run } = order
+  if (state.kind === 'failed' && state.code === 'node.drain' && run !== null)
+    return createMessage('finding.drain-held', {
+      host: hostNameOf(context.state, change ?? order.host),
+      run,
+      message: state.message,
+    })
+  if (state.kind === 'done')
+    return createMessage('order.done', { kind, host, seconds: Math.round(state.elapsedMs / 1000) })
+  if (state.kind === 'failed') return createMessage('order.failed', { kind, host, message: state.message })
+  if (state.kind === 'refused') return createMessage('order.refused', { kind, host, message: state.message })
+  context.log.warn({ order: order.id }, formatMessage(createMessage('run.superseded')))
+  return createMessage('run.superseded')
+}

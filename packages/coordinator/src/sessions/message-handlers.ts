@@ -1,0 +1,197 @@
+import {
+  type ToCoordinatorBody,
+  type HostId,
+  type NodesMessage,
+  STALE_AFTER_MS,
+  type Time,
+  type TO_COORDINATOR_SCHEMAS,
+  type ToCoordinatorName,
+} from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import type { MessageArrival, HubHandlers, HubSession } from '../hub/index.ts'
+import { bootIdOf } from '../orders/dispatch.ts'
+import { handleAddressProbeResult } from '../operations/plans/find-address-conflicts.ts'
+import { handleRoundTripResult } from '../reconciler/record-round-trips.ts'
+import { handleFirewallProbeResult } from '../reconciler/firewall/handle-probe-result.ts'
+import type { HostRow, StoredFacts } from '../store/hosts.ts'
+import { bufferHostReport } from '../context/host-reports.ts'
+import { evictOrders, patchState } from '../state/patch-state.ts'
+import { clusterOfHost, isHostOnline } from '../state/fleet-state.ts'
+import { handleQueryResponse } from './query-host.ts'
+import { createNodeListAssembler, type NodeListAssembler } from './node-list-assembler.ts'
+import { handleOrderReport } from './handle-order-report.ts'
+
+/** The node list that each session has reported. An entry is dropped with its session. */
+type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
+
+/**
+ * Creates one handler per agent message. The host's identity always comes from the session, never from the
+ * message body.
+ */
+export const createMessageHandlers = (context: Context): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
+  const nodeLists: NodeListsBySession = new WeakMap()
+  return {
+    heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
+    nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
+    facts: (session, body, arrival) =>
+      context.withLock(() =>
+        handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
+      ),
+    inventory: (session, body, arrival) =>
+      context.withLock(() => handleInventory(context, session, { body, arrival })),
+    report: (session, body) => handleOrderReport(context, session.nodeId as HostId, body),
+    probed: (session, body) =>
+      context.withLock(async () => {
+        await handleFirewallProbeResult(context, session.nodeId as HostId, body)
+        await handleRoundTripResult(context, session.nodeId as HostId, body)
+        handleAddressProbeResult(context, session.nodeId as HostId, body)
+      }),
+    'logs.chunk': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.chunk', part }),
+    'paths.listening': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'paths.listening', part }),
+    'paths.probed': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'paths.probed', part }),
+    'audit.heads': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'audit.heads', part }),
+    'logs.found': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.found', part }),
+  }
+}
+
+/** Only a cluster's servers report its nodes, so the message is ignored from any other host. */
+const handleNodes = (
+  context: Context,
+  nodeLists: NodeListsBySession,
+  options: { readonly session: HubSession; readonly body: NodesMessage },
+): void => {
+  const id = options.session.nodeId as HostId
+  if (clusterOfHost(context.state, id)?.settled.roles[id] !== 'server') return
+  const nodes = nodeLists.get(options.session) ?? createNodeListAssembler()
+  nodeLists.set(options.session, nodes)
+  nodes.take(options.body)
+}
+
+const nodesOf = (
+  nodeLists: NodeListsBySession,
+  session: HubSession,
+  { cluster }: ToCoordinatorBody<'facts'>,
+): ReturnType<NodeListAssembler['whole']> => {
+  const reading = cluster?.nodes ?? null
+  return reading === null ? null : (nodeLists.get(session)?.whole(reading) ?? null)
+}
+
+/** A message and how long it was queued. Times in the body refer to the moment it was sent. */
+type Received<T extends ToCoordinatorName> = {
+  readonly body: ToCoordinatorBody<T>
+  readonly arrival: MessageArrival
+}
+
+const handleHeartbeat = (
+  context: Context,
+  session: HubSession,
+  { body, arrival }: Received<'heartbeat'>,
+): void => {
+  const id = session.nodeId as HostId
+  const live = context.state.live.get(id)
+  context.state.live.set(id, {
+    ...live,
+    online: true,
+    onlineAt: live?.onlineAt ?? context.now(),
+    clockOffsetMs: body.wallTime - context.wallTime() + Math.round(arrival.waitedMs),
+  })
+}
+
+const arrivedAt = (context: Context, { waitedMs }: MessageArrival): Time =>
+  context.now() - Math.round(waitedMs)
+
+type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['whole']> }
+
+const handleFacts = async (
+  context: Context,
+  session: HubSession,
+  { body, arrival, nodes }: ReceivedFacts,
+): Promise<void> => {
+  const host = context.state.hosts.get(session.nodeId as HostId)
+  if (host === undefined) return
+  const cluster = body.cluster === null ? null : { ready: body.cluster.ready, nodes }
+  const value = reuseIfUnchanged(host, { facts: body.facts, cluster })
+  const changed = value !== host.facts?.value
+  const facts: StoredFacts = {
+    value,
+    seenAt: arrivedAt(context, arrival) - body.ageMs,
+    boot: bootIdOf(session),
+  }
+  const wasStale = isStale(context, host)
+  const row: HostRow = { ...host, facts, lastSeen: context.now() }
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  const member = clusterOfHost(context.state, row.id)
+  if (member !== null && (changed || wasStale || hasEndedOrder(context, row.id))) context.wake(member.name)
+  evictEndedOrders(context, row)
+}
+
+/**
+ * Whether a host's facts are missing, from before its last boot, or too old. Its next report then counts as a
+ * change, whatever it contains.
+ */
+const isStale = ({ state, now }: Context, host: HostRow): boolean =>
+  host.facts === null || !isHostOnline(state, host) || now() - host.facts.seenAt > STALE_AFTER_MS.host
+
+/** Reuses the stored object if the report is unchanged, so that results cached for it stay valid. */
+const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): StoredFacts['value'] =>
+  facts !== null && isSame(facts.value, reported) ? facts.value : reported
+
+/**
+ * The nodes of one reading are a single object, so an identity check avoids comparing a thousand nodes every
+ * second.
+ */
+const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
+  const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
+  const rest = (of: StoredFacts['value']): string =>
+    JSON.stringify({ facts: of.facts, ready: of.cluster?.ready })
+  return rest(a) === rest(b) && (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
+}
+
+const hasEndedOrder = (context: Context, host: HostId): boolean =>
+  [...context.state.orders.values()].some((order) => order.host === host && order.endedAt !== null)
+
+/** An ended order stays in memory only until its host has reported newer facts and its run is over. */
+const evictEndedOrders = (context: Context, host: HostRow): void => {
+  const { state } = context
+  const seenAt = host.facts?.seenAt ?? 0
+  evictOrders(state, (order) => {
+    if (order.host !== host.id || order.endedAt === null || order.endedAt >= seenAt) return false
+    const run = state.runs.get(order.cluster)
+    return run === undefined || run.id !== order.run || run.endedAt !== null
+  })
+}
+
+const handleInventory = async (
+  context: Context,
+  session: HubSession,
+  { body, arrival }: Received<'inventory'>,
+): Promise<void> => {
+  const host = context.state.hosts.get(session.nodeId as HostId)
+  if (host === undefined) return
+  const now = context.now()
+  const ages = Object.entries(body.ageMs).map(([name, age]): [string, Time] => [
+    name,
+    arrivedAt(context, arrival) - Number(age),
+  ])
+  const row: HostRow = {
+    ...host,
+    lastSeen: now,
+    inventory: {
+      ...host.inventory,
+      sections: { ...host.inventory.sections, ...body.sections },
+      seenAt: { ...host.inventory.seenAt, ...Object.fromEntries(ages) },
+    },
+  }
+  const first = host.inventory.sections.state === undefined
+  const changed = first || JSON.stringify(host.inventory.sections) !== JSON.stringify(row.inventory.sections)
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  const cluster = clusterOfHost(context.state, row.id)
+  if (cluster !== null) context.wake(cluster.name)
+}

@@ -1,0 +1,124 @@
+import { randomUUID } from 'node:crypto'
+import { type ClusterSpec, DroverError, type HostId } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { type ProbeEndpoint, requiredPortsBetween, probePeersOf } from '../core/paths/choose-paths.ts'
+import type { ProbedPath } from '../core/paths/evaluate-paths.ts'
+import {
+  isListeningOn,
+  type ProbeListeners,
+  interpretProbe,
+  stableListeners,
+} from '../core/paths/read-path.ts'
+import { queryHost } from './query-host.ts'
+
+/** The hosts to probe between, a filter for the paths, and how long hosts may keep starting new probes. */
+export type PathProbeOptions = {
+  readonly spec: ClusterSpec
+  readonly ends: readonly ProbeEndpoint[]
+  readonly isWanted: (from: ProbeEndpoint, to: ProbeEndpoint) => boolean
+  readonly withinMs: number
+}
+
+/** The probed paths, and what was listening on each host that took part throughout. */
+export type ProbeResult = {
+  readonly probed: readonly ProbedPath[]
+  readonly listening: ReadonlyMap<HostId, ProbeListeners>
+}
+
+type Probe = PathProbeOptions & { readonly key: string }
+type ListeningByHost = ProbeResult['listening']
+
+/** Time for a host to report what is listening, and to finish a probe that started within the window. */
+const TIMEOUTS_S = { listen: 3, path: 9 } as const
+
+/** An offline or slow host is left out of the result. */
+const emptyOnHostError = (error: unknown): readonly never[] => {
+  if (error instanceof DroverError) return []
+  throw error
+}
+
+const listen = async (
+  context: Context,
+  { spec, ends, key }: Probe,
+  forMs: number,
+): Promise<ListeningByHost> => {
+  const responses = ends.map(async (end) => {
+    const ports = requiredPortsBetween(spec, 'server', end.role).map(({ proto, port }) => ({ proto, port }))
+    const body = { key, ip: end.ip, ports, pods: spec.network.pods, forMs }
+    return queryHost(context, end, {
+      t: 'paths.listen',
+      body,
+      take: (answer) => [[end.id, answer] as const],
+      timeoutS: TIMEOUTS_S.listen,
+    }).catch(emptyOnHostError)
+  })
+  return new Map((await Promise.all(responses)).flat())
+}
+
+/**
+ * Has one host probe its peers. Returns a function that builds the results once it is known which ports
+ * listened throughout.
+ */
+const probeFrom = async (
+  context: Context,
+  { spec, key, withinMs, heard: listeners }: Probe & { readonly heard: ListeningByHost },
+  { from, peers }: { readonly from: ProbeEndpoint; readonly peers: readonly ProbeEndpoint[] },
+): Promise<(stillListening: ListeningByHost) => readonly ProbedPath[]> => {
+  const targets = peers.flatMap((to) => {
+    const remote = listeners.get(to.id)
+    if (remote === undefined) return []
+    const ports = requiredPortsBetween(spec, from.role, to.role).filter(
+      (one) => one.proto === 'tcp' || isListeningOn(remote, one),
+    )
+    return [{ to, far: remote, ports }]
+  })
+  const to = targets.map(({ to: { id, ip }, far: { overlay, pod }, ports }) => ({
+    host: id,
+    ip,
+    ports: ports.map(({ proto, port }) => ({ proto, port })),
+    overlay,
+    pod,
+  }))
+  const responses = await queryHost(context, from, {
+    t: 'paths.probe',
+    body: { key, from: from.ip, fromOverlay: listeners.get(from.id)?.overlay?.ip ?? null, withinMs, to },
+    take: ({ paths }) => paths,
+    timeoutS: withinMs / 1000 + TIMEOUTS_S.path,
+  }).catch(emptyOnHostError)
+  return (stillListening) =>
+    targets.flatMap(({ to: end, ports }) => {
+      const [path, remote] = [responses.find(({ host }) => host === end.id), stillListening.get(end.id)]
+      if (path === undefined || remote === undefined || !stillListening.has(from.id)) return []
+      return [
+        { from, to: end, path: { from: from.name, to: end.name, ...interpretProbe(path, ports, remote) } },
+      ]
+    })
+}
+
+/**
+ * Has the hosts start listening, probe each other and stop listening. Every host must support the probe
+ * messages.
+ */
+export const probePaths = async (context: Context, options: PathProbeOptions): Promise<ProbeResult> => {
+  const probe = { ...options, key: randomUUID() }
+  const listeners = await listen(
+    context,
+    probe,
+    options.withinMs + (TIMEOUTS_S.path + 2 * TIMEOUTS_S.listen) * 1000,
+  )
+  const ends = options.ends.filter(({ id }) => listeners.has(id))
+  const found = await Promise.all(
+    ends.map((from, at) =>
+      probeFrom(
+        context,
+        { ...probe, heard: listeners },
+        { from, peers: probePeersOf(ends, at).filter((to) => options.isWanted(from, to)) },
+      ),
+    ),
+  )
+  const after = await listen(context, { ...probe, ends }, 0)
+  const listening = new Map(
+    [...after].map(([id, last]) => [id, stableListeners(listeners.get(id) ?? last, last)]),
+  )
+  return { probed: found.flatMap((read) => read(listening)), listening }
+}

@@ -1,0 +1,109 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { orderBackupUpload, snapshotOfBytes } from '@drover/test/kit/coordinator/backup-order.ts'
+import { enrolSite, type ScriptedSite } from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost, factsMessageOf, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { commit } from '../context/commit.ts'
+import { expireOrders } from '../orders/expire-orders.ts'
+
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+const apiRequest = (line: `${'GET' | 'POST' | 'DELETE'} ${string}`): Promise<TestResponse> =>
+  callApi(fixture.coordinator, line, {
+    token: fixture.admin,
+    ...(line.startsWith('POST') ? { body: {} } : {}),
+  })
+const waitForLock = (): Promise<void> => fixture.coordinator.context.withLock(() => Promise.resolve())
+
+beforeEach(async () => {
+  fixture.coordinator = await startTestCoordinator()
+  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.admin = await fixture.coordinator.token('admin')
+})
+afterEach(async () => {
+  vi.useRealTimers()
+  await fixture.coordinator.remove()
+})
+
+it('sends a host its orders once there is room again, if it rebooted while the disk was full', async () => {
+  const { coordinator } = fixture
+  const [host] = fixture.site.hosts
+  await disconnectHost(coordinator, host)
+  const { id } = await orderBackupUpload(coordinator, host, snapshotOfBytes(new Uint8Array(1)))
+  const full = Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' })
+  const transaction = vi.spyOn(coordinator.context.db, 'transaction').mockImplementation(() => {
+    throw full
+  })
+  coordinator.events.onOpen?.(coordinator.hub.connect(host.id, { bootId: 'another-boot' }))
+  await waitForLock()
+  expect(newOrders(coordinator, host)).toEqual([])
+  transaction.mockRestore()
+  await expireOrders(coordinator.context)
+  expect(newOrders(coordinator, host)).toMatchObject([{ id }])
+})
+
+describe('when a host changes between its handshake and the session opening', () => {
+  it('closes the session of a host that was removed meanwhile', async () => {
+    const { hub, events } = fixture.coordinator
+    const { id } = fixture.site.hosts[1]
+    hub.disconnect(id)
+    expect((await apiRequest('DELETE /api/v1/hosts/node-2')).status).toBe(200)
+    events.onOpen?.(hub.connect(id))
+    await waitForLock()
+    expect([hub.session(id), fixture.coordinator.context.state.live.get(id)]).toEqual([undefined, undefined])
+  })
+
+  it('closes the session of a host that was approved meanwhile, so that it reconnects as active', async () => {
+    const { hub, events, context } = fixture.coordinator
+    const { id } = fixture.site.hosts[1]
+    const late = hub.connect(id, { state: 'pending' })
+    events.onOpen?.(late)
+    await waitForLock()
+    expect(hub.session(id)).toBeUndefined()
+    events.onOpen?.(hub.connect(id))
+    await waitForLock()
+    expect([hub.session(id)?.state, context.state.live.get(id)?.online]).toEqual(['active', true])
+  })
+
+  it('keeps the session of a host that is still pending approval', async () => {
+    const { hub, events, context } = fixture.coordinator
+    const { id } = fixture.site.hosts[1]
+    const host = context.state.hosts.get(id)
+    if (host === undefined) throw new Error('no host')
+    await commit(context, { hosts: [{ ...host, state: 'pending' }] })
+    events.onOpen?.(hub.connect(id, { state: 'pending' }))
+    await waitForLock()
+    expect(hub.session(id)?.state).toBe('pending')
+  })
+})
+
+describe('queued host messages', () => {
+  it("subtracts the time in the queue from the clock offset and the facts' timestamp", async () => {
+    const { hub, handlers, context, clock } = fixture.coordinator
+    const [host] = fixture.site.hosts
+    const session = hub.session(host.id)
+    if (session === undefined) throw new Error("the host isn't connected")
+    const arrival = { id: 'h', waitedMs: 900 }
+    await handlers.heartbeat(session, { uptimeS: 1, wallTime: clock.now() - 900, openOrders: 0 }, arrival)
+    expect(context.state.live.get(host.id)?.clockOffsetMs).toBe(0)
+    await handlers.facts(session, { ...factsMessageOf(host), ageMs: 50 }, arrival)
+    expect(context.state.hosts.get(host.id)?.facts?.seenAt).toBe(clock.now() - 950)
+  })
+})
+
+describe('host log queries', () => {
+  it('returns host.offline and leaves no pending query when the host disconnects', async () => {
+    const { hub, context } = fixture.coordinator
+    const { id } = fixture.site.hosts[1]
+    const session = hub.connect(id)
+    const { session: find } = hub
+    Object.assign(hub, { session: (each: string) => (each === id ? session : find(each)) })
+    hub.disconnect(id)
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const before = vi.getTimerCount()
+    const answer = await apiRequest('GET /api/v1/hosts/node-2/logs')
+    expect([answer.status, answer.json['code'], context.questions.size, vi.getTimerCount() - before]).toEqual(
+      [409, 'host.offline', 0, 0],
+    )
+  })
+})

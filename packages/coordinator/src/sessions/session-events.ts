@@ -1,0 +1,95 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { type HostId, createMessage } from '@drover/protocol'
+import { CLOSE_CODES } from '@drover/protocol/wire'
+import { commitHostReport } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { recordNewerEpoch } from '../enrolment/record-newer-epoch.ts'
+import type { HubEvents, HubSession } from '../hub/index.ts'
+import { bootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { isDiskFault } from '../store/is-disk-fault.ts'
+import { recordDisconnect } from '../state/flapping.ts'
+import { clusterOfHost } from '../state/fleet-state.ts'
+import { recordBoot } from './detect-clone.ts'
+
+/** Creates the handlers for hosts connecting and disconnecting. */
+export const createSessionEvents = (context: Context): HubEvents => {
+  // A session may be closed while the lock is held, so the handler must leave that async context to acquire
+  // the lock itself.
+  const runOutsideLock = AsyncLocalStorage.snapshot()
+  const enqueue = (work: () => Promise<void>): void => {
+    runOutsideLock(() => context.withLock(work)).catch((error: unknown) =>
+      context.log.error({ error }, 'session event failed'),
+    )
+  }
+  return {
+    onOpen: (session) => enqueue(() => handleOpen(context, session)),
+    onClose: (session, code) => enqueue(() => handleClose(context, session, code)),
+    onRejected: (refusal) =>
+      context.log.warn(
+        { address: refusal.address, code: refusal.code ?? refusal.close, reason: refusal.reason },
+        'connection refused',
+      ),
+    onHandlerError: (session, t, error) =>
+      context.log.error({ host: session.nodeId, reason: t, error }, "message couldn't be handled"),
+  }
+}
+
+const handleOpen = async (context: Context, session: HubSession): Promise<void> => {
+  const id = session.nodeId as HostId
+  const now = context.now()
+  const host = context.state.hosts.get(id)
+  const boot = bootIdOf(session)
+  // The host was removed or approved between its handshake and now. It must reconnect to learn that.
+  if (host === undefined) return session.close(CLOSE_CODES.refused)
+  if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE_CODES.superseded)
+  await recordBoot(context, host, boot)
+  context.state.live.set(id, {
+    online: false,
+    onlineAt: now,
+    clockOffsetMs: null,
+    ...context.state.live.get(id),
+    boot,
+  })
+  // Send pending orders before the host counts as online, so that newer ones never overtake them. On a full
+  // disk, queued ones stay queued, and `expireOrders` sends them once there is room.
+  await resendOpenOrders(context, id).catch((error: unknown) => {
+    if (!isDiskFault(error)) throw error
+  })
+  context.state.live.set(id, {
+    online: true,
+    onlineAt: now,
+    clockOffsetMs: session.hello.wallTime - context.wallTime(),
+    boot,
+  })
+  await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
+  const message = createMessage('host.online', { host: host.name })
+  await commitHostReport(context, { events: [{ at: now, host: host.name, said: message }] })
+  wakeFor(context, id)
+}
+
+const handleClose = async (context: Context, session: HubSession, code: number): Promise<void> => {
+  const id = session.nodeId as HostId
+  const host = context.state.hosts.get(id)
+  const replaced = context.hub().session(id)
+  if (host === undefined || (replaced !== undefined && replaced !== session)) return
+  const now = context.now()
+  const heardAt = now - Math.round(session.idleMs())
+  recordDisconnect(context.state, id, now)
+  context.state.live.set(id, {
+    online: false,
+    onlineAt: now,
+    lastMessageAt: heardAt,
+    clockOffsetMs: context.state.live.get(id)?.clockOffsetMs ?? null,
+  })
+  const row: HostRow = { ...host, lastSeen: heardAt }
+  const message = createMessage('host.offline', { host: host.name })
+  await commitHostReport(context, { hosts: [row], events: [{ at: now, host: host.name, said: message }] })
+  context.log.info({ host: host.name, code }, 'host disconnected')
+  wakeFor(context, id)
+}
+
+const wakeFor = (context: Context, id: HostId): void => {
+  const cluster = clusterOfHost(context.state, id)
+  if (cluster !== null) context.wake(cluster.name)
+}

@@ -1,0 +1,47 @@
+import type { Snapshot, Time } from '@drover/protocol'
+import type { CachedBackup } from '../core/backups/choose-backups.ts'
+import { isMisdated } from '../core/backups/misdated.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { backupKey } from '../store/backups.ts'
+import type { FleetState } from './fleet-state.ts'
+
+type WithBackups = Pick<FleetState, 'backups'>
+
+/** Returns the coordinator's backups of a cluster's snapshots, including damaged ones. */
+export const backupsOfCluster = (
+  { backups: copies }: WithBackups,
+  cluster: ClusterRow,
+): readonly CachedBackup[] => [...copies.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
+
+/** Returns a backup's current entry, or undefined if it was removed or replaced meanwhile. */
+export const currentBackupEntry = (
+  { backups: copies }: WithBackups,
+  { snapshot, since }: CachedBackup,
+): CachedBackup | undefined => {
+  const backup = copies.get(backupKey(snapshot.cluster, snapshot.name))
+  return backup?.snapshot.sha256 === snapshot.sha256 && backup.since === since ? backup : undefined
+}
+
+/** Returns the intact backup of exactly this snapshot, which a restore falls back to, or null. */
+export const intactBackupOf = (
+  { backups: copies }: WithBackups,
+  { cluster, name, sha256 }: Snapshot,
+): Snapshot | null => {
+  const backup = copies.get(backupKey(cluster, name))
+  return backup?.snapshot.sha256 === sha256 && backup.damage === undefined ? backup.snapshot : null
+}
+
+/** Whether a snapshot's date must be wrong, because it is in the future or after its backup arrived. */
+export const hasWrongDate = ({ backups: copies }: WithBackups, snapshot: Snapshot, now: Time): boolean => {
+  const backup = copies.get(backupKey(snapshot.cluster, snapshot.name))
+  const isBackedUp = backup !== undefined && backup.snapshot.sha256 === snapshot.sha256
+  return isMisdated(snapshot, isBackedUp ? Math.min(backup.since, now) : now)
+}
+
+/** Returns when a cluster's newest intact backup with a credible date was taken, or null if there is none. */
+export const newestBackupAt = (state: WithBackups, cluster: ClusterRow, now: Time): Time | null => {
+  const times = backupsOfCluster(state, cluster)
+    .filter(({ snapshot, damage }) => damage === undefined && !hasWrongDate(state, snapshot, now))
+    .map(({ snapshot }) => snapshot.at)
+  return times.length === 0 ? null : Math.max(...times)
+}

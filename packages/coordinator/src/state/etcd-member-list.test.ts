@@ -1,0 +1,79 @@
+import {
+  DEFAULT_REPORTED_FACTS,
+  type EtcdFact,
+  type HostId,
+  type Role,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
+import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
+
+const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
+const MEMBERS = [
+  { id: '1', name: 'one-00000001', peer: 'https://10.0.0.11:2380', learner: false },
+  { id: '2', name: '', peer: 'https://[fd00::12]:2380', learner: true },
+]
+const etcd = (patch: Partial<EtcdFact> = {}): EtcdFact => ({
+  id: '1',
+  member: 'voter',
+  healthy: true,
+  leader: '1',
+  raftIndex: 7,
+  members: MEMBERS,
+  ...patch,
+})
+const roles = { [ONE]: 'server', [TWO]: 'server' } as Record<HostId, Role>
+
+const stateOf = (
+  reports: readonly (readonly [HostId, EtcdFact | null, number, boolean])[],
+): MutableFleetState => {
+  const state = emptyFleetState()
+  for (const [id, fact, seenAt, online] of reports) {
+    state.hosts.set(id, {
+      id,
+      facts: { value: { facts: { ...DEFAULT_REPORTED_FACTS, etcd: fact }, cluster: null }, seenAt },
+    } as never)
+    state.live.set(id, { online, onlineAt: 0, clockOffsetMs: null })
+  }
+  return state
+}
+const node = { [TWO]: { ip: 'fd00::12', iface: 'eth0' } } as ResolvedConfig['node']
+const listed = (state: FleetState, ip: string): unknown =>
+  etcdMembershipAt(etcdMemberListOf(state, { roles, node }), ip)
+
+describe("a host's etcd membership", () => {
+  it("matches the host's address in a voter's member list, in any notation", () => {
+    const state = stateOf([[ONE, etcd(), 5, true]])
+    expect(listed(state, '10.0.0.11')).toEqual({ listed: 'voter' })
+    expect(listed(state, 'fd00:0::12')).toEqual({ listed: 'learner' })
+    expect(listed(state, '10.0.0.13')).toEqual({ listed: 'none' })
+  })
+
+  it('uses the newest member list', () => {
+    const state = stateOf([
+      [ONE, etcd(), 5, true],
+      [TWO, etcd({ members: MEMBERS.slice(0, 1) }), 6, true],
+    ])
+    expect(listed(state, 'fd00::12')).toEqual({ listed: 'none' })
+  })
+
+  it.each([
+    ['has ended since the list was told', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
+    ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
+    ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
+  ] as const)('accounts for a promotion that %s', (_what, order, value) => {
+    const state = stateOf([[ONE, etcd(), 5, true]])
+    state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
+    expect(listed(state, 'fd00::12')).toEqual({ listed: value })
+  })
+
+  it.each([
+    ['is away', etcd(), false],
+    ['is a learner', etcd({ member: 'learner', members: null }), true],
+    ['knows no leader', etcd({ leader: null }), true],
+    ['has no etcd', null, true],
+  ] as const)('is unknown when the only server that could report it %s', (_what, fact, online) => {
+    expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
+  })
+})

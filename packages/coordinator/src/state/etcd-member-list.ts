@@ -1,0 +1,73 @@
+import {
+  type EtcdFact,
+  type HostFacts,
+  type HostId,
+  type HostView,
+  parseAddress,
+  reportsVoting,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { isHostOnline, type FleetState } from './fleet-state.ts'
+
+/** The etcd member list as voters report it, by node address. Null if no voter reports one. */
+export type EtcdMemberList = ReadonlyMap<string, HostFacts['listed']> | null
+
+const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
+
+const canonical = (text: string): string => {
+  const address = parseAddress(text)
+  return address === null ? text : `${String(address.family)}/${String(address.value)}`
+}
+
+type MemberListReport = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
+
+/** Returns the etcd member list that a host reports, if it is a connected voter. */
+const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListReport[] => {
+  const host = state.hosts.get(id)
+  const facts = host?.facts ?? null
+  if (host === undefined || facts === null || !isHostOnline(state, host)) return []
+  const { etcd } = facts.value.facts
+  return etcd?.members && reportsVoting(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
+}
+
+type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[]
+
+/**
+ * Returns the members promoted since a time. A promotion only ends once its server lists the voter, so its
+ * result is as reliable as the next facts and arrives sooner.
+ */
+const promotedSince = (
+  state: FleetState,
+  { node }: Pick<ResolvedConfig, 'node'>,
+  time: number,
+): MemberEntries =>
+  [...state.orders.values()].flatMap(({ kind, state, endedAt, change }) => {
+    const ip = change === null ? undefined : node[change]?.ip
+    const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
+    return isNewer && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
+  })
+
+/** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
+export const etcdMemberListOf = (
+  state: FleetState,
+  resolved: Pick<ResolvedConfig, 'roles' | 'node'>,
+): EtcdMemberList => {
+  const { roles } = resolved
+  const reports = (Object.keys(roles) as HostId[]).flatMap((id) =>
+    roles[id] === 'server' ? memberListReportOf(state, id) : [],
+  )
+  const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
+  if (newest === undefined) return null
+  const entries: MemberEntries = newest.members.map(({ peer, learner }) => {
+    const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
+    return [canonical(ipv6 ?? ipv4 ?? ''), learner ? 'learner' : 'voter']
+  })
+  return new Map([...entries, ...promotedSince(state, resolved, newest.seenAt)])
+}
+
+/** Returns the etcd membership of the host with this node address. Empty if no member list is known. */
+export const etcdMembershipAt = (
+  memberList: EtcdMemberList,
+  ip: string | undefined,
+): Pick<HostView['heard'], 'listed'> =>
+  memberList === null || ip === undefined ? {} : { listed: memberList.get(canonical(ip)) ?? 'none' }

@@ -1,0 +1,262 @@
+import type {
+  ClusterResponse,
+  Fact,
+  Finding,
+  HostResponse,
+  Plan,
+  ToCoordinatorBody,
+  HostId,
+  HostMeasurements,
+  NetworkCheck,
+  OpenOrder,
+  Round,
+  RunResponse,
+  Schedule,
+  ResolvedConfig,
+  Time,
+} from '@drover/protocol'
+import type { BackupRefusal, BackupAttempts, CachedBackup } from '../core/backups/choose-backups.ts'
+import type { PlanChange } from '../core/planner/outline.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { EarlierClusterBackup } from '../store/backups.ts'
+import type { HostRow, StoredInventory } from '../store/hosts.ts'
+import type { Firing } from '../store/scheduled-job.ts'
+import type { OrderRow } from '../store/orders.ts'
+import type { RequestRow } from '../store/requests.ts'
+import type { RunRow } from '../store/runs.ts'
+import type { FreeSpaceSample } from './free-space.ts'
+import type { CacheEntry } from './cache-entry.ts'
+import type { RecoveryState } from './recovery.ts'
+import type { TaskStatus } from './tasks.ts'
+import type { FirewallTrials } from './firewall-trial.ts'
+
+/**
+ * A host's unstored connection state: whether it is connected, since when that has been so, and its clock
+ * offset.
+ */
+export type HostConnection = {
+  readonly online: boolean
+  readonly onlineAt: Time
+  /** When a disconnected host last sent a message, which may be before its session was closed. */
+  readonly lastMessageAt?: Time
+  readonly clockOffsetMs: number | null
+  /** The boot id of the newest session, set once it has been checked for a clone. */
+  readonly boot?: string
+  /** The period for which the host has been asked to report at the faster rate for etcd membership changes. */
+  readonly fastReporting?: { readonly since: Time; readonly until: Time }
+}
+
+/** The result of probing the network paths between a cluster's hosts. */
+export type NetworkCheckResult = Omit<NetworkCheck, 'cluster' | 'findings'> & {
+  readonly findings: readonly Finding[]
+}
+
+/**
+ * Everything that planning reads, held in memory and loaded from the database at startup. The stored parts
+ * are read-only here, and `commit` changes them in both places. The mutable maps last only as long as this
+ * process, and any code may write to them.
+ */
+export type FleetState = {
+  readonly hosts: ReadonlyMap<HostId, HostRow>
+  readonly live: Map<HostId, HostConnection>
+  readonly clusters: ReadonlyMap<string, ClusterRow>
+  /** The open run of a cluster, or its last one. */
+  readonly runs: ReadonlyMap<string, RunRow>
+  /** Orders that have not ended, and ended ones until their host has reported newer facts. */
+  readonly orders: ReadonlyMap<string, OrderRow>
+  /** Open requests. Closed ones are only in the database. */
+  readonly requests: ReadonlyMap<string, RequestRow>
+  /** The start time of each wait, by cluster and wait key. */
+  readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
+  /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
+  readonly scheduledJobs: ReadonlyMap<HostId, readonly Firing[]>
+  /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
+  readonly backups: ReadonlyMap<string, CachedBackup>
+  /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */
+  readonly backupOwners: ReadonlyMap<string, string>
+  /**
+   * The backups of earlier clusters whose names were reused, by UID and snapshot name. They are never pruned,
+   * and no restore picks them automatically.
+   */
+  readonly earlierBackups: ReadonlyMap<string, EarlierClusterBackup>
+  /** Firewall rules on trial, by host. */
+  readonly trials: FirewallTrials
+  /** The host that each open round-trip probe was sent to, by probe id. */
+  readonly roundTrips: Map<string, HostId>
+  /** Open address conflict probes by id, with the probing host and its results (null until they arrive). */
+  readonly addressProbes: Map<
+    string,
+    { readonly host: HostId; readonly results: ToCoordinatorBody<'probed'>['results'] | null }
+  >
+  /** Each cluster's latest network check result. */
+  readonly networkChecks: Map<string, NetworkCheckResult>
+  /** Upload attempts for snapshots that aren't backed up yet. */
+  readonly backupAttempts: Map<string, BackupAttempts>
+  /** Why the last upload of a snapshot failed, by cluster. */
+  readonly backupErrors: Map<string, string>
+  /** Hosts whose policy or veto forbids backup uploads. */
+  readonly backupRefusals: Map<HostId, BackupRefusal>
+  /** Each host's disconnect times within the last hour. */
+  readonly disconnectTimes: Map<HostId, readonly Time[]>
+  /** Each host's daily free disk space samples. */
+  readonly freeSpace: Map<HostId, readonly FreeSpaceSample[]>
+  /** The background tasks, by name. */
+  readonly tasks: Map<string, TaskStatus>
+  /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
+  readonly unflushedHosts: Set<HostId>
+  readonly recovery: RecoveryState
+  /** Whether the last write failed because the disk is full. */
+  readonly disk: { isFull: boolean }
+  /** Each cluster's last round, for the status. */
+  readonly plans: Map<string, Round>
+  /** Callbacks that are called with the id of every host whose row is patched. */
+  readonly hostWatchers: Set<(id: HostId) => void>
+  /** Caches of derived data, each checked against its source on use. */
+  readonly cache: StateCaches
+}
+
+/** Caches of frequently derived data. An entry is valid for as long as its source is unchanged. */
+export type StateCaches = {
+  /** The changes that each plan makes, by plan id. */
+  readonly changes: Map<string, PlanChange>
+  /** The cluster that each host was last found in. */
+  readonly clusterOf: Map<HostId, string>
+  /** The member ids of each resolved config, in host order. */
+  readonly members: WeakMap<ResolvedConfig['roles'], readonly HostId[]>
+  /** The parsed plan that each cluster's run is executing. */
+  readonly approved: Map<string, { readonly id: string; readonly content: Plan }>
+  /** The measurements derived from each inventory. Most hosts report the same for days. */
+  readonly measured: WeakMap<StoredInventory, Fact<HostMeasurements> | null>
+  /** The last API view of each cluster, with its sources and validity period. */
+  readonly view: Map<string, CacheEntry<ClusterResponse>>
+  /** The last API view of each host and, in `observations`, the validity of each cluster's Node reports. */
+  readonly hosts: Map<HostId, CacheEntry<HostResponse>>
+  readonly observations: Map<string, CacheEntry<null>>
+  /** The API views of finished runs' steps, by run id. */
+  readonly steps: Map<string, RunResponse['orders']>
+  /** Parsed schedules, by their text. */
+  readonly schedules: Map<string, readonly Schedule[]>
+  /** The interval in which no job is due, by cron expression and time zone. */
+  readonly due: Map<string, { readonly from: Time; readonly next: Time | null }>
+}
+
+/** The fleet state with all maps writable, for `load.ts`, `patch-state.ts` and tests. */
+export type MutableFleetState = {
+  readonly [N in keyof FleetState]: FleetState[N] extends ReadonlyMap<infer K, infer V>
+    ? Map<K, V>
+    : FleetState[N]
+}
+
+export const emptyFleetState = (): MutableFleetState => ({
+  hosts: new Map(),
+  live: new Map(),
+  clusters: new Map(),
+  runs: new Map(),
+  orders: new Map(),
+  requests: new Map(),
+  waiting: new Map(),
+  scheduledJobs: new Map(),
+  trials: new Map(),
+  roundTrips: new Map(),
+  addressProbes: new Map(),
+  networkChecks: new Map(),
+  backups: new Map(),
+  backupOwners: new Map(),
+  earlierBackups: new Map(),
+  backupAttempts: new Map(),
+  backupErrors: new Map(),
+  backupRefusals: new Map(),
+  disconnectTimes: new Map(),
+  freeSpace: new Map(),
+  tasks: new Map(),
+  unflushedHosts: new Set(),
+  recovery: { restore: null, tokenReads: new Map() },
+  disk: { isFull: false },
+  plans: new Map(),
+  hostWatchers: new Set(),
+  cache: {
+    changes: new Map(),
+    clusterOf: new Map(),
+    members: new WeakMap(),
+    approved: new Map(),
+    measured: new WeakMap(),
+    view: new Map(),
+    hosts: new Map(),
+    observations: new Map(),
+    steps: new Map(),
+    schedules: new Map(),
+    due: new Map(),
+  },
+})
+
+/**
+ * Whether a host is connected and has reported facts since its last boot. Facts from before a reboot are out
+ * of date.
+ */
+export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): boolean => {
+  const { online, boot } = live.get(id) ?? {}
+  return online === true && (facts?.boot === undefined || boot === undefined || facts.boot === boot)
+}
+
+/** Returns the cluster in which a host has a role, or null. */
+export const clusterOfHost = ({ clusters, cache: known }: FleetState, host: HostId): ClusterRow | null => {
+  const before = clusters.get(known.clusterOf.get(host) ?? '')
+  if (before !== undefined && Object.hasOwn(before.settled.roles, host)) return before
+  for (const cluster of clusters.values())
+    if (Object.hasOwn(cluster.settled.roles, host)) {
+      known.clusterOf.set(host, cluster.name)
+      return cluster
+    }
+  return null
+}
+
+/** Returns the hosts that have a role, in the order of the state's host map. */
+export const memberHostsOf = (
+  { hosts, cache: known }: FleetState,
+  roles: ResolvedConfig['roles'],
+): readonly HostRow[] => {
+  const ids = known.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
+  if (ids.length === Object.keys(roles).length) known.members.set(roles, ids)
+  return ids.flatMap((id) => hosts.get(id) ?? [])
+}
+
+/** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
+export const isCloned = (host: HostRow): boolean => host.findings.some(({ code }) => code === 'host.clone')
+
+/**
+ * Finds a host that isn't revoked by name, or returns null. Its id works too, because a host knows its own id
+ * but not the name that it was given here.
+ */
+export const hostByName = (state: FleetState, name: string): HostRow | null => {
+  for (const host of state.hosts.values()) if (host.name === name && host.state !== 'revoked') return host
+  const host = state.hosts.get(name as HostId)
+  return host === undefined || host.state === 'revoked' ? null : host
+}
+
+/** Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them. */
+export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
+
+/**
+ * Returns a cluster's orders that the planner counts as open. An ended one counts until its host has reported
+ * newer facts, and an abandoned one only while it may still be running.
+ */
+export const openOrders = (fleet: FleetState, cluster: string): OpenOrder[] =>
+  [...fleet.orders.values()]
+    .filter(
+      (order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackupUploadOrder(order),
+    )
+    .filter(
+      ({ endedAt, state, host }) =>
+        endedAt === null ||
+        (state.kind !== 'abandoned' && endedAt >= (fleet.hosts.get(host)?.facts?.seenAt ?? 0)),
+    )
+    .map((order) => ({
+      key: order.actionKey,
+      host: order.host,
+      class: order.class,
+      change: order.change,
+      endedAt: order.endedAt,
+    }))
+
+export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>
+  [...state.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')

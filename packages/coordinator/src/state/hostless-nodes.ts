@@ -1,0 +1,24 @@
+import { compareNames, type ObservedNode } from '@drover/protocol'
+import type { ClusterRow } from '../store/clusters.ts'
+import { observedClusterOf } from './planner-view.ts'
+import { memberHostsOf, type FleetState } from './fleet-state.ts'
+
+/**
+ * Returns the Kubernetes Nodes that match none of a cluster's hosts, sorted by name. Their machines are gone
+ * or were added outside Drover.
+ */
+export const hostlessNodes = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
+  const hosts = new Set(memberHostsOf(state, cluster.settled.roles).map(({ name }) => name))
+  return Object.values(observedClusterOf(state, cluster).nodes)
+    .filter(({ name }) => !hosts.has(name))
+    .toSorted((a, b) => compareNames(a.name, b.name))
+}
+
+/**
+ * Returns the names of the hostless Nodes that are etcd servers. k3s waits for them before it rotates
+ * encryption keys.
+ */
+export const hostlessServers = (state: FleetState, cluster: ClusterRow): readonly string[] =>
+  hostlessNodes(state, cluster)
+    .filter(({ etcdIsVoter }) => etcdIsVoter !== undefined)
+    .map(({ name }) => name)

@@ -1,0 +1,72 @@
+import type { HostId, Time } from '@drover/protocol'
+import { readClusters } from '../store/clusters.ts'
+import type { Db } from '../store/db.ts'
+import { readScheduledJobs } from '../store/scheduled-jobs.ts'
+import { type HostRow, readHosts } from '../store/hosts.ts'
+import { type OrderRow, readRecentOrders } from '../store/orders.ts'
+import { readOpenRequests } from '../store/requests.ts'
+import { readLastRuns } from '../store/runs.ts'
+import { readWaits } from '../store/waits.ts'
+import { readFreeSpaceSamples } from './free-space.ts'
+import { type BackupLister, loadBackups } from './load-backups.ts'
+import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
+
+const RECENT_ORDERS_MS = 600_000
+
+/**
+ * Clamps a host's report times to now. If the clock was set back between two starts, newer reports would
+ * otherwise not count until it caught up.
+ */
+const clampReportTimes = (host: HostRow, now: Time): HostRow => {
+  const { facts, inventory } = host
+  const seenAt = Object.entries(inventory.seenAt).map(([name, at]): [string, Time] => [
+    name,
+    Math.min(at, now),
+  ])
+  return {
+    ...host,
+    facts: facts === null ? null : { ...facts, seenAt: Math.min(facts.seenAt, now) },
+    inventory: { ...inventory, seenAt: Object.fromEntries(seenAt) },
+  }
+}
+
+/** Clamps an order's end time to now, and keeps it before its host's last report if that came later. */
+const clampEndTime = (
+  { endedAt, host }: OrderRow,
+  reportedAt: ReadonlyMap<HostId, Time>,
+  now: Time,
+): Time | null => {
+  if (endedAt === null || endedAt < now) return endedAt
+  return (reportedAt.get(host) ?? 0) > endedAt ? now - 1 : now
+}
+
+/**
+ * Loads all hosts as offline since now, because none has reconnected yet and their earlier state is unknown.
+ * Returns each host's last report time, unclamped.
+ */
+const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<ReadonlyMap<HostId, Time>> => {
+  const hosts = (await readHosts(db)).filter(({ state }) => state !== 'revoked')
+  for (const host of hosts) state.hosts.set(host.id, clampReportTimes(host, now))
+  for (const id of state.hosts.keys())
+    state.live.set(id, { online: false, onlineAt: now, clockOffsetMs: null })
+  for (const id of state.hosts.keys()) state.scheduledJobs.set(id, await readScheduledJobs(db, id))
+  for (const [id, samples] of await readFreeSpaceSamples(db))
+    if (state.hosts.has(id)) state.freeSpace.set(id, samples)
+  return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
+}
+
+/** Loads the fleet state once at startup. After that, it is patched after each commit. */
+export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): Promise<FleetState> => {
+  const state = emptyFleetState()
+  const reportedAt = await loadHosts(db, state, now)
+  for (const cluster of await readClusters(db)) state.clusters.set(cluster.name, cluster)
+  for (const run of await readLastRuns(db)) state.runs.set(run.cluster, run)
+  for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
+    state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
+  for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
+  for (const { cluster, key, since } of await readWaits(db)) {
+    state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
+  }
+  await loadBackups(db, state, copies)
+  return state
+}

@@ -1,0 +1,113 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import {
+  connectSite,
+  driveUntil,
+  enrolSite,
+  runStateOf,
+  type ScriptedSite,
+  SMALL_SPEC,
+  tickSite,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+
+type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+const fixture = {} as Fixture
+const OTHER = `${SMALL_SPEC}options: { disable: [traefik] }\n`
+
+const createPlan = (spec: string): Promise<TestResponse> =>
+  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+    token: fixture.admin,
+    body: { spec },
+  })
+const approve = async ({ json }: TestResponse): Promise<TestResponse> => {
+  const run = await callApi(fixture.coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {
+    token: fixture.admin,
+    body: { hash: json['hash'] },
+  })
+  expect(run).toMatchObject({ status: 201 })
+  return run
+}
+const until = (state: string): Promise<void> =>
+  driveUntil(fixture.coordinator, fixture.site, { until: () => runStateOf(fixture.coordinator) === state })
+const seconds = async (count: number): Promise<void> => {
+  for (let second = 0; second < count; second += 1) await tickSite(fixture.coordinator, fixture.site)
+}
+const sent = (kind: string): number =>
+  fixture.site.hosts.flatMap((host) => host.ledger).filter((order) => order.kind === kind).length
+
+beforeEach(async () => {
+  fixture.coordinator = await startTestCoordinator()
+  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.admin = await fixture.coordinator.token('admin')
+  await approve(await createPlan(SMALL_SPEC))
+  await until('done')
+})
+afterEach(() => fixture.coordinator.remove())
+
+describe('a plan without steps', () => {
+  it('is a no-op when the spec equals the approved one, ignoring comments', async () => {
+    expect((await createPlan(`# a comment\n${SMALL_SPEC}`)).json).toMatchObject({ quiet: true })
+  })
+
+  it("isn't pending approval when it is a no-op", async () => {
+    const pending = async (): Promise<unknown> =>
+      (await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })).json[
+        'pending'
+      ]
+    const other = await createPlan(OTHER)
+    expect(await pending()).toBe(other.json['id'])
+    fixture.coordinator.clock.advance(1)
+    await createPlan(SMALL_SPEC)
+    expect(await pending()).toBeNull()
+  })
+
+  it("isn't a no-op while a deletion is pending, and approving it keeps the cluster", async () => {
+    for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
+    await approve(
+      await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
+        token: fixture.admin,
+        body: { confirm: 'home' },
+      }),
+    )
+    await fixture.coordinator.plan()
+    const kept = await createPlan(SMALL_SPEC)
+    expect(kept.json).toMatchObject({ quiet: false, phases: [{ lines: [] }] })
+    await approve(kept)
+    await connectSite(fixture.coordinator, fixture.site)
+    await seconds(5)
+    expect([
+      sent('k3s.uninstall'),
+      fixture.coordinator.context.state.clusters.has('home'),
+      runStateOf(fixture.coordinator),
+    ]).toEqual([0, true, 'done'])
+    expect((await createPlan(SMALL_SPEC)).json).toMatchObject({ quiet: true })
+  })
+
+  it("isn't a no-op when it deletes a cluster with nothing left to uninstall", async () => {
+    for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
+    const body = { confirm: 'home', without: fixture.site.hosts.map(({ name }) => name) }
+    const asked = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
+      token: fixture.admin,
+      body,
+    })
+    expect(asked.json).toMatchObject({ quiet: false, phases: [] })
+    await approve(asked)
+    await fixture.coordinator.plan()
+    expect(fixture.coordinator.context.state.clusters.has('home')).toBe(false)
+  })
+
+  it("isn't a no-op when another spec was approved meanwhile, and approving it reverts that spec", async () => {
+    for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
+    await approve(await createPlan(OTHER))
+    await fixture.coordinator.plan()
+    const back = await createPlan(SMALL_SPEC)
+    expect(back.json).toMatchObject({ quiet: false })
+    await approve(back)
+    await connectSite(fixture.coordinator, fixture.site)
+    await seconds(5)
+    expect(fixture.site.hosts[0].facts.config?.text).not.toContain('traefik')
+    expect((await createPlan(SMALL_SPEC)).json).toMatchObject({ quiet: true })
+  })
+})

@@ -1,0 +1,22 @@
+import { canonicalJson, type Plan, type Json } from '@drover/protocol'
+import { openRequests, type FleetState } from './fleet-state.ts'
+
+/**
+ * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
+ * deletion is pending. Going back to an earlier spec or cancelling a deletion needs approval even when no
+ * host has to change.
+ */
+export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
+  if (plan.phases.some((phase) => phase.lines.length > 0)) return false
+  const cluster = state.clusters.get(plan.cluster)
+  if (cluster === undefined) return true
+  // Both executing a deletion and withdrawing a pending one need approval.
+  if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
+  // A changed version alias needs approval even for the same release, because an approved alias keeps that
+  // release pinned.
+  return (
+    cluster.settled.versionWord === plan.settled.versionWord && textOf(cluster.spec) === textOf(plan.spec)
+  )
+}
+
+const textOf = (spec: Plan['spec']): string => canonicalJson(spec as unknown as Json)

@@ -1,0 +1,127 @@
+import { backupKey } from '../store/backups.ts'
+import { scheduledJobOf } from '../store/scheduled-job.ts'
+import { MAX_CACHED_JOBS } from '../store/scheduled-jobs.ts'
+import type { Changes, ChangeRows } from '../store/changes.ts'
+import type { OrderRow } from '../store/orders.ts'
+import type { MutableFleetState, FleetState } from './fleet-state.ts'
+
+/** The patch for changes that have no in-memory counterpart. */
+const databaseOnly = (): void => undefined
+
+/** A new cluster has no backups. Those of a deleted cluster with its name stay with that cluster's UID. */
+const transferClusterName = (
+  { backups: copies, backupOwners: copyOwners, earlierBackups: earlierCopies }: MutableFleetState,
+  cluster: ChangeRows['clusters'],
+): void => {
+  const uid = copyOwners.get(cluster.name) ?? cluster.uid
+  copyOwners.set(cluster.name, cluster.uid)
+  if (uid === cluster.uid) return
+  for (const [key, backup] of copies)
+    if (backup.snapshot.cluster === cluster.name) {
+      copies.delete(key)
+      earlierCopies.set(backupKey(uid, backup.snapshot.name), { ...backup, uid })
+    }
+}
+
+/** How each kind of change is applied to the in-memory state. */
+const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, row: ChangeRows[N]) => void } =
+  {
+    tokenUses: databaseOnly,
+    approvals: databaseOnly,
+    discards: databaseOnly,
+    settings: databaseOnly,
+    secrets: databaseOnly,
+    replacedSecrets: databaseOnly,
+    fences: databaseOnly,
+    apiTokens: databaseOnly,
+    hosts: (
+      {
+        hosts,
+        live,
+        scheduledJobs: firings,
+        unflushedHosts: unstored,
+        disconnectTimes: goneAt,
+        freeSpace,
+        cache: known,
+      },
+      host,
+    ) => {
+      if (host.state !== 'revoked') return void hosts.set(host.id, host)
+      hosts.delete(host.id)
+      live.delete(host.id)
+      firings.delete(host.id)
+      unstored.delete(host.id)
+      goneAt.delete(host.id)
+      freeSpace.delete(host.id)
+      known.hosts.delete(host.id)
+    },
+    clusters: (state, cluster) => {
+      state.clusters.set(cluster.name, cluster)
+      transferClusterName(state, cluster)
+    },
+    runs: ({ runs }, run) => {
+      // A report may still arrive for a run that has been superseded.
+      const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
+      if (isNewest) runs.set(run.cluster, run)
+    },
+    orders: ({ orders }, order) => void orders.set(order.id, order),
+    scheduledJobs: ({ scheduledJobs: firings }, order) => {
+      const job = scheduledJobOf(order)
+      if (job === null || !order.id.startsWith(`${order.host}/sched-`)) return
+      const all = [job, ...(firings.get(order.host) ?? [])].toSorted(
+        (a, b) => b.createdAt - a.createdAt || b.attempt - a.attempt,
+      )
+      firings.set(order.host, all.slice(0, MAX_CACHED_JOBS))
+    },
+    requests: ({ requests }, request) => {
+      if (request.state === 'open') requests.set(request.id, request)
+      else requests.delete(request.id)
+    },
+    waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
+    backups: ({ backups: copies }, backup) =>
+      void copies.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
+    deletedCopies: ({ backups: copies }, { cluster, name }) => void copies.delete(backupKey(cluster, name)),
+    deletedEarlierCopies: ({ earlierBackups: earlierCopies }, { uid, snapshot }) =>
+      void earlierCopies.delete(backupKey(uid, snapshot.name)),
+    deletedClusters: (
+      { clusters, plans, waiting, orders, networkChecks, backupErrors: copyErrors, recovery, tasks },
+      name,
+    ) => {
+      clusters.delete(name)
+      networkChecks.delete(name)
+      plans.delete(name)
+      waiting.delete(name)
+      copyErrors.delete(name)
+      recovery.tokenReads.delete(name)
+      for (const { failures } of tasks.values()) failures.delete(name)
+      for (const [id, order] of orders)
+        if (order.cluster === name && order.endedAt !== null) orders.delete(id)
+    },
+  }
+const CHANGE_KINDS = Object.keys(PATCHES) as readonly (keyof ChangeRows)[]
+
+const patch = <N extends keyof ChangeRows>(
+  state: MutableFleetState,
+  kind: N,
+  rows: readonly ChangeRows[N][],
+): void => {
+  for (const row of rows) PATCHES[kind](state, row)
+}
+
+/** Only this file may mutate the stored parts of the state. All other code sees them as read-only. */
+const asMutable = (state: FleetState): MutableFleetState => state as MutableFleetState
+
+/**
+ * Applies changes to the in-memory state; `commit` calls it after storing them. Call it directly only for
+ * changes that aren't worth a commit, because a restart reverts them.
+ */
+export const patchState = (state: FleetState, changes: Changes): void => {
+  for (const kind of CHANGE_KINDS) patch(asMutable(state), kind, changes[kind] ?? [])
+  for (const { id } of changes.hosts ?? []) for (const watcher of state.hostWatchers) watcher(id)
+}
+
+/** Evicts orders that are no longer needed from memory. They stay in the database. */
+export const evictOrders = (state: FleetState, isOver: (order: OrderRow) => boolean): void => {
+  const { orders } = asMutable(state)
+  for (const [id, order] of orders) if (isOver(order)) orders.delete(id)
+}

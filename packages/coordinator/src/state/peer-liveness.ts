@@ -1,0 +1,20 @@
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { isSeenByPeers, etcdReportsOf } from './etcd-reports.ts'
+import { observedClusterOf } from './planner-view.ts'
+import type { FleetState } from './fleet-state.ts'
+
+/**
+ * Returns the evidence that a host is alive even if its Drover agent is unreachable: its Node is Ready
+ * (`node`), or other members reach its etcd (`member`). Null if there is none.
+ */
+export const livenessSeenByCluster = (
+  state: FleetState,
+  { cluster, host }: { readonly cluster: ClusterRow; readonly host: HostRow },
+  now: number,
+): 'node' | 'member' | null => {
+  if (observedClusterOf(state, cluster).nodeOf(host) === 'ready') return 'node'
+  const reports = etcdReportsOf(state, cluster, now)
+  const own = reports.find((one) => one.host.id === host.id)
+  return own !== undefined && isSeenByPeers(reports, own.etcd.id) === true ? 'member' : null
+}

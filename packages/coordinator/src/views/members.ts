@@ -1,0 +1,60 @@
+import type { ClusterResponse, HostFacts, HostId } from '@drover/protocol'
+import { hasFreshReport } from '../core/planner/cluster-state/freshness.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { plannerFactsOf, type ObservedCluster } from '../state/planner-view.ts'
+import { isHostOnline, type FleetState } from '../state/fleet-state.ts'
+import { firewallView } from './firewall.ts'
+import { serversFirst } from './servers-first.ts'
+
+type Member = ClusterResponse['members'][number]
+type ViewInputs = {
+  readonly state: FleetState
+  readonly cluster: ClusterRow
+  readonly observation: ObservedCluster
+  readonly now: number
+}
+
+/** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
+export const clusterMembersView = (inputs: ViewInputs): Member[] =>
+  Object.entries(inputs.cluster.settled.roles)
+    .map(([id, role]) => memberView(inputs, id as HostId, role))
+    .toSorted(serversFirst)
+
+const memberView = (
+  { state, cluster, observation: sight, now }: ViewInputs,
+  id: HostId,
+  role: Member['role'],
+): Member => {
+  const host = state.hosts.get(id)
+  const ip = cluster.settled.node[id]?.ip ?? ''
+  if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
+  const { own, seenAt } = plannerFactsOf(host)
+  const isKnown = seenAt !== null
+  return {
+    host: host.name,
+    role,
+    ip,
+    online: isHostOnline(state, host),
+    node: sight.nodeOf(host) ?? 'unknown',
+    k3s: isKnown ? stateOf(own.k3s) : 'unknown',
+    version: own.k3s?.runs ?? versionOf(own.binary),
+    firewall: isKnown ? firewallView(own.firewall).state : 'unknown',
+    seenAt,
+    stale: !hasFreshReport({ seenAt }, now),
+  }
+}
+
+const UNKNOWN_MEMBER = {
+  online: false,
+  node: 'unknown',
+  k3s: 'unknown',
+  version: null,
+  firewall: 'unknown',
+  seenAt: null,
+  stale: true,
+} as const satisfies Partial<Member>
+
+const stateOf = (unit: HostFacts['k3s']): string => (unit === null ? 'none' : unit.state)
+
+const versionOf = (binary: HostFacts['binary']): string | null => (binary === null ? null : binary.version)

@@ -1,0 +1,69 @@
+import { formatMessage, ROUTE_SCHEMAS } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { enrolLargeSite, LARGE_SPEC, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, expect, it } from 'vitest'
+
+const fixture = useSite(enrolLargeSite)
+const FIRST = `# why\n${SMALL_SPEC.replace('{ select: { role: server } }', '{ names: [node-1] }')}`
+const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: fixture.admin, body })
+const listed = async (): Promise<readonly string[]> =>
+  ROUTE_SCHEMAS['forecast.list'].answer
+    .parse((await request('GET /api/v1/forecasts')).json)
+    .map(({ state, does }) => `${state}: ${does.map(formatMessage).join(', ')}`)
+const later = async (spec: string) => (fixture.coordinator.clock.advance(1), fixture.forecast(spec))
+
+beforeEach(async () => {
+  await fixture.approve(await fixture.forecast(FIRST))
+  await fixture.until('done')
+})
+
+it("lists each plan's state and its changes relative to the cluster at that time", async () => {
+  await later(LARGE_SPEC)
+  await fixture.approve(await later(LARGE_SPEC))
+  await later(FIRST.replace('snapshots: false', ''))
+  expect(await listed()).toEqual([
+    expect.stringMatching(/^waiting: removes 2 servers.*changes snapshots$/),
+    'approved: adds 2 servers, moves the data to etcd',
+    expect.stringMatching(/^overtaken: /),
+    'approved: creates home with 1 server and 1 agent',
+  ])
+})
+
+it.each([0, -3_600_000])(
+  'treats the last created plan as pending, even when created %i ms after the previous one',
+  async (ms) => {
+    for (let round = 0; round < 4; round += 1) {
+      fixture.coordinator.clock.advance(ms)
+      const { json } = await fixture.forecast(LARGE_SPEC)
+      expect((await request('GET /api/v1/clusters/home')).json['pending']).toBe(json['id'])
+      expect((await listed()).filter((line) => line.startsWith('waiting'))).toEqual([(await listed())[0]])
+      expect((await request('GET /api/v1/forecasts?limit=1')).json).toMatchObject([{ id: json['id'] }])
+    }
+  },
+)
+
+it("a discarded plan is no longer pending, can't be approved, and its request is dropped", async () => {
+  const plan = await request('POST /api/v1/clusters/home/deletion', { confirm: 'home' })
+  expect((await request(`DELETE /api/v1/forecasts/${String(plan.json['id'])}`)).json).toMatchObject({
+    state: 'discarded',
+    isFinal: true,
+    after: null,
+  })
+  expect((await request('GET /api/v1/clusters/home')).json['pending']).toBeNull()
+  expect((await fixture.approve(plan)).json['message']).toBe('admin-person has discarded this plan')
+  expect(fixture.coordinator.context.state.requests.size).toBe(0)
+})
+
+it('returns the approved spec text, or generates an equivalent one when none is stored', async () => {
+  await later(LARGE_SPEC)
+  expect((await request('GET /api/v1/clusters/home/spec')).json).toEqual({
+    text: FIRST,
+    files: {},
+    isOriginal: true,
+  })
+  await fixture.coordinator.context.db.deleteFrom('forecast_note').execute()
+  const { text, isOriginal } = (await request('GET /api/v1/clusters/home/spec')).json
+  expect([isOriginal, (await later(String(text))).json['quiet']]).toEqual([false, true])
+})

@@ -1,0 +1,85 @@
+import type { Plan, PlanOutline } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { outlinePlan, type OutlineInput, type PlanChange } from '../core/planner/outline.ts'
+import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { readPlanNote } from '../store/plan-notes.ts'
+import { type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../store/plans.ts'
+import { readRequest, type RequestRow } from '../store/requests.ts'
+import { readRun } from '../store/runs.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { isPlanOutOfDate } from '../state/plan-base.ts'
+
+/** The change summaries of at most this many plans are cached. */
+const MAX_CACHED_CHANGES = 1_000
+
+const requestsOf = async ({ db }: Context, { requests }: Plan): Promise<readonly RequestRow[]> =>
+  (await Promise.all(requests.map((id) => readRequest(db, id)))).filter((row) => row !== null)
+
+/**
+ * Returns the cluster that a plan started from: the current one if the plan isn't approved, otherwise the
+ * result of the previously approved plan.
+ */
+const clusterBeforePlan = async (
+  context: Context,
+  { cluster, cluster_uid: uid, approved_at: before }: PlanRow,
+): Promise<OutlineInput['found']> => {
+  if (before === null) return context.state.clusters.get(cluster) ?? null
+  const [id = ''] = await readPlanIds(context.db, { cluster, uid, isApproved: true, before, limit: 1 })
+  const row = await readPlanRow(context.db, id)
+  if (row === null) return null
+  const content = parseStoredPlan(row)
+  const isDeleted = (await requestsOf(context, content)).some(
+    ({ kind, state }) => kind === 'delete-cluster' && state === 'done',
+  )
+  return isDeleted ? null : content
+}
+
+/** Summarises what a plan changes. The result is cached. */
+export const planChangeOf = async (context: Context, row: PlanRow): Promise<PlanChange> => {
+  const { state } = context
+  const { changes } = state.cache
+  const key = `${row.id} ${String(row.approved_at ?? state.clusters.get(row.cluster)?.revision)}`
+  const cached = changes.get(key)
+  if (cached !== undefined) return cached
+  const plan = parseStoredPlan(row)
+  const [found, requests] = [await clusterBeforePlan(context, row), await requestsOf(context, plan)]
+  const change = outlinePlan({ plan, found, requests, nameOf: (id) => hostNameOf(state, id) })
+  if (changes.size >= MAX_CACHED_CHANGES) changes.clear()
+  changes.set(key, change)
+  return change
+}
+
+const stateOf = async (
+  { db, state }: Context,
+  row: PlanRow,
+  isDiscarded: boolean,
+): Promise<PlanOutline['state']> => {
+  if (row.approved_at !== null) return 'approved'
+  if (isDiscarded) return 'discarded'
+  const [newest] = await readPlanIds(db, { cluster: row.cluster, isApproved: false, limit: 1 })
+  return newest === row.id && !isPlanOutOfDate(state, row) ? 'waiting' : 'overtaken'
+}
+
+/** Builds a plan's outline: its summary, state and run, without the steps. */
+export const planOutlineView = async (context: Context, row: PlanRow): Promise<PlanOutline> => {
+  const { db } = context
+  const { isFatal: _isFatal, ...change } = await planChangeOf(context, row)
+  const { written, discardedBy } = await readPlanNote(db, row.id)
+  const run = await readRun(db, (await readRunIdOfPlan(db, row.id)) ?? '')
+  return {
+    id: row.id as PlanOutline['id'],
+    cluster: row.cluster,
+    createdAt: row.created_at,
+    createdBy: row.created_by,
+    state: await stateOf(context, row, discardedBy !== null),
+    ...change,
+    hasSpec: written !== null,
+    run: run && {
+      id: run.id,
+      state: run.state.kind,
+      approvedBy: run.approvedBy,
+      startedAt: run.startedAt,
+      endedAt: run.endedAt,
+    },
+  }
+}

@@ -1,0 +1,54 @@
+import { compareNames, canonicalJson, type Recovery, textDigest } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { summarizeHost } from '../state/host-summary.ts'
+import type { RestoreRecord } from '../state/recovery.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+
+const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['differences'] => {
+  const [backup, now] = [hosts[host.id], summarizeHost(host)]
+  const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
+    .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
+    .filter((one) => one.backup !== one.now)
+  return backup === undefined
+    ? [{ host: host.name, what: 'enrolled', backup: 'no', now: 'yes' }, ...changed]
+    : changed
+}
+
+type Comparison = Pick<Recovery, 'differences' | 'unreported' | 'unknownClusters'>
+
+const compare = (state: FleetState, restore: RestoreRecord | null): Comparison => {
+  if (restore === null || restore.confirmed !== null)
+    return { differences: [], unreported: [], unknownClusters: [] }
+  const hosts = [...state.hosts.values()].toSorted((a, b) => compareNames(a.name, b.name))
+  const hasReported = ({ facts }: HostRow): boolean => facts !== null && facts.seenAt >= restore.since
+  const reported = hosts.filter(hasReported)
+  const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
+  return {
+    differences: reported.flatMap((host) => differencesOf(host, restore)),
+    unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
+    unknownClusters: [...claimed].filter((name) => !state.clusters.has(name)),
+  }
+}
+
+/**
+ * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
+ * hosts differ from the backup.
+ */
+export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>): Recovery => {
+  const { restore } = state.recovery
+  const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
+  const comparison = compare(state, restore)
+  return {
+    held: since !== null && confirmed === null,
+    since,
+    detectedBy,
+    confirmed,
+    pausedRuns: [...state.runs.values()]
+      .filter(({ state }) => state.kind === 'paused' && state.said.code === 'run.paused.restore')
+      .map(({ id, cluster }) => ({ id, cluster })),
+    ...comparison,
+    needsPromotion: epochSeen >= epoch,
+    digest: textDigest(canonicalJson({ since, ...comparison })),
+  }
+}

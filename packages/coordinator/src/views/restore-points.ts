@@ -1,0 +1,36 @@
+import type { RestorePoint } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { listRestoreCandidates } from '../backups/restore-candidates.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readRequest } from '../store/requests.ts'
+import { snapshotsView } from './snapshots.ts'
+
+const requesterOf = async ({ db }: Context, name: string): Promise<string | null> =>
+  name.startsWith('manual-')
+    ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
+    : null
+
+/** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
+export const restorePointsView = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
+  const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
+  const locations = Map.groupBy(own, ({ name }) => name)
+  return Promise.all(
+    listRestoreCandidates(context, cluster).map(
+      async ({ snapshot: { name, at, objects, bytes, version, grade }, flaw }) => {
+        const all = locations.get(name) ?? []
+        return {
+          name,
+          at,
+          askedBy: await requesterOf(context, name),
+          hosts: all.flatMap(({ host }) => host ?? []),
+          copied: all.some(({ copied }) => copied !== null),
+          objects,
+          bytes,
+          version,
+          degraded: grade === 'degraded',
+          refused: flaw?.kind === 'refused' || flaw?.kind === 'unavailable' ? flaw.reason : null,
+        }
+      },
+    ),
+  )
+}

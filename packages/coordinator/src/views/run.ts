@@ -1,0 +1,80 @@
+import type { DialRequest, RunResponse } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { mapYielding } from '../system/map-yielding.ts'
+import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { agentsSkippedBy } from '../core/run/run.ts'
+import { readPlanRow, countPlanSteps } from '../store/plans.ts'
+import type { RunRow } from '../store/runs.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+import { runStepsView } from './steps.ts'
+import { waitView } from './waits-and-findings.ts'
+import { upgradeRollbackHint } from './upgrade-rollback.ts'
+
+/** Builds a run's API response: its orders with their latest progress, and its current waits. */
+export const runView = async (context: Context, run: RunRow): Promise<RunResponse> => {
+  const steps = await runStepsView(context, [run])
+  return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
+}
+
+/** Like {@link runView} for many runs, yielding to the event loop in between. */
+export const runsView = async (context: Context, runs: readonly RunRow[]): Promise<RunResponse[]> => {
+  const steps = await runStepsView(context, runs)
+  const all: RunWithStepCount[] = []
+  for (const run of runs) all.push(await withStepCount(context, run))
+  return mapYielding(all, (run) => cachedView(context.state, run, steps.get(run.id) ?? []))
+}
+
+type RunWithStepCount = RunRow & { readonly planned: number }
+
+/** Adds the plan's step count to a run, because older versions didn't store it. */
+const withStepCount = async ({ db }: Context, run: RunRow): Promise<RunWithStepCount> => {
+  if (run.planned !== undefined) return { ...run, planned: run.planned }
+  const row = await readPlanRow(db, run.forecast)
+  return { ...run, planned: row === null ? 0 : countPlanSteps(parseStoredPlan(row)) }
+}
+
+/**
+ * Caches run views by their orders array, which is the same object for a finished run and a new one for a run
+ * that may still change.
+ */
+const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
+
+const cachedView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const view = VIEW_CACHE.get(orders) ?? buildView(state, run, orders)
+  VIEW_CACHE.set(orders, view)
+  return view
+}
+
+const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const since = state.waiting.get(run.cluster)
+  const isOpen = state.runs.get(run.cluster)?.id === run.id && run.endedAt === null
+  const rollback = upgradeRollbackHint(state, run)
+  const skipped = agentsSkippedBy(run)
+  const waits = isOpen ? (state.plans.get(run.cluster)?.waits ?? []) : []
+  return {
+    id: run.id as RunResponse['id'],
+    cluster: run.cluster,
+    forecast: run.forecast as RunResponse['forecast'],
+    state: run.state.kind,
+    said: 'said' in run.state ? { code: run.state.said.code, args: { ...run.state.said.args } } : null,
+    ...(rollback === null ? {} : { back: { code: rollback.code, args: { ...rollback.args } } }),
+    ...(skipped.length === 0 ? {} : { left: skipped.map((id) => hostNameOf(state, id)) }),
+    approvedBy: run.approvedBy,
+    startedAt: run.startedAt,
+    endedAt: run.endedAt,
+    planned: run.planned,
+    orders,
+    waits: waits.map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
+    dials: isOpen ? pendingProbesOf(state, run.cluster) : [],
+  }
+}
+
+/** Returns the probes that the CLI hasn't answered yet. A repeated probe request has a new ID. */
+const pendingProbesOf = ({ trials }: FleetState, cluster: string): DialRequest[] =>
+  [...trials].flatMap(([host, trial]) => {
+    const probe = trial.cluster === cluster ? trial.asked.get('operator') : undefined
+    return probe === undefined || probe.id === null || probe.reached !== null
+      ? []
+      : [{ id: probe.id, host, ip: probe.ip, ports: [...probe.ports] }]
+  })

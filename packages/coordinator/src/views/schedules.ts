@@ -1,0 +1,78 @@
+import {
+  type ClusterResponse,
+  type HostId,
+  parseCron,
+  parseStrictJson,
+  nextCronTime,
+  type Schedule,
+  ScheduleSchema,
+  wallClockOf,
+} from '@drover/protocol'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { FleetState } from '../state/fleet-state.ts'
+import { hostNameOf } from '../state/host-name.ts'
+
+/**
+ * Builds the view of the schedules that a cluster's servers last reported, each with its next run after `now`
+ * (ms).
+ */
+export const schedulesView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: number,
+): ClusterResponse['schedules'] =>
+  Object.keys(cluster.settled.roles).flatMap((key) => {
+    const id = key as HostId
+    const fact = state.hosts.get(id)?.facts?.value.facts.schedule ?? null
+    if (fact === null) return []
+    const host = hostNameOf(state, id)
+    return parseSchedules(state, fact.text).map(({ name, cron, timeZone, keep, offsetS = 0 }) => ({
+      host,
+      name,
+      cron,
+      timeZone,
+      keep,
+      offsetS,
+      lastAt: fact.fired[name] ?? null,
+      nextAt: nextDueAt(state, { cron, timeZone }, now),
+    }))
+  })
+
+/**
+ * Limits the cached schedule texts and cron expressions. A fleet has only a few, but a malicious host could
+ * send any number.
+ */
+const MAX_CACHE_ENTRIES = 1_000
+
+const cacheValue = <T>(known: Map<string, T>, key: string, value: T): T => {
+  if (known.size >= MAX_CACHE_ENTRIES) known.clear()
+  known.set(key, value)
+  return value
+}
+
+/** Parses a host's reported schedules. Invalid text yields none. */
+const parseSchedules = ({ cache: known }: FleetState, text: string): readonly Schedule[] => {
+  const cached = known.schedules.get(text)
+  if (cached !== undefined) return cached
+  const parsed = parseStrictJson(text)
+  const read = ScheduleSchema.array().safeParse(parsed.ok ? parsed.value : null)
+  return cacheValue(known.schedules, text, read.success ? read.data : [])
+}
+
+/**
+ * Returns a schedule's next run time, cached until it has passed, because building a time zone's clock is
+ * slow.
+ */
+const nextDueAt = (
+  { cache: known }: FleetState,
+  { cron, timeZone }: Pick<Schedule, 'cron' | 'timeZone'>,
+  now: number,
+): number | null => {
+  const key = `${cron} ${timeZone}`
+  const cached = known.due.get(key)
+  if (cached !== undefined && cached.from <= now && (cached.next === null || now < cached.next))
+    return cached.next
+  const [read, clock] = [parseCron(cron), wallClockOf(timeZone)]
+  const next = read === null || clock === null ? null : nextCronTime(read, clock, now)
+  return cacheValue(known.due, key, { from: now, next }).next
+}

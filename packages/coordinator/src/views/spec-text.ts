@@ -1,0 +1,38 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ClusterSpec, SpecText } from '@drover/protocol'
+import { stringify } from 'yaml'
+import type { Context } from '../context/context.ts'
+import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readPlanNote } from '../store/plan-notes.ts'
+import { type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
+
+/**
+ * Rotations, restores and repairs are approved without a spec text, so this many approved plans are searched
+ * for one.
+ */
+const MAX_PLANS_SEARCHED = 20
+
+const generateSpecText = (spec: ClusterSpec): SpecText => ({
+  text: stringify(spec, { aliasDuplicateObjects: false }),
+  files: {},
+  isOriginal: false,
+})
+
+/** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
+export const plannedSpecView = async ({ db }: Context, row: PlanRow): Promise<SpecText> => {
+  const { written } = await readPlanNote(db, row.id)
+  return written === null ? generateSpecText(parseStoredPlan(row).spec) : { ...written, isOriginal: true }
+}
+
+/** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
+export const approvedSpecView = async ({ db }: Context, { name, spec }: ClusterRow): Promise<SpecText> => {
+  for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
+    const { written } = await readPlanNote(db, id)
+    const row = written === null ? null : await readPlanRow(db, id)
+    if (written === null || row === null) continue
+    if (isDeepStrictEqual(parseStoredPlan(row).spec, spec)) return { ...written, isOriginal: true }
+    break
+  }
+  return generateSpecText(spec)
+}

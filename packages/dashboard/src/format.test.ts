@@ -1,0 +1,45 @@
+import { createMessage } from '@drover/protocol'
+import { buildOverviewHost } from '@drover/test/kit/builders/overview.ts'
+import { expect, it } from 'vitest'
+import { formatDateTime, closestName, hostStatusLabel } from './format.ts'
+
+const NOW = new Date(2026, 11, 14, 7, 12).getTime()
+
+it("shows the day and year only when they differ from today's", () => {
+  const times = [new Date(2026, 11, 14, 0, 4), new Date(2026, 11, 2, 14, 2), new Date(2025, 11, 14, 7, 0)]
+  expect(times.map((at) => formatDateTime(at.getTime(), NOW))).toEqual([
+    '00:04',
+    '2 Dec, 14:02',
+    '14 Dec 2025, 07:00',
+  ])
+})
+
+it.each([
+  [{ node: 'ready', reached: null }, 'silent; k3s is still running'],
+  [{ node: 'notReady', reached: false }, 'down'],
+  [{ node: 'notReady', reached: true }, "silent; its Node isn't Ready"],
+  [{ node: 'ready', reached: false }, "silent; the other servers can't reach it"],
+  [{ node: null, reached: null }, 'silent; k3s state unknown'],
+] as const)('distinguishes an unreachable host from a host that is down: %j', (others, words) => {
+  expect(hostStatusLabel(buildOverviewHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
+    `${words}; last seen 07:11:00`,
+  )
+})
+
+it("shows a wait's duration, end condition and time limit", () => {
+  const wait = {
+    key: '',
+    reason: createMessage('wait.node'),
+    on: ['a'],
+    endsWhen: createMessage('wait.node.ends'),
+    limitMs: 300_000,
+    atLimit: 'ask',
+    since: NOW - 12_000,
+  } as const
+  expect(hostStatusLabel(buildOverviewHost('a'), [{ ...wait, on: ['a'] }], NOW)[1]).toBe(
+    "waiting 12 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min",
+  )
+})
+
+it('suggests the closest name for a typo', () =>
+  expect(closestName('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))

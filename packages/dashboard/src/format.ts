@@ -1,0 +1,95 @@
+import type { ClusterOverview, HostOverview } from '@drover/protocol'
+import {
+  pluralize,
+  hasK3sFailed,
+  describeUnreachableHost,
+  type StatusMark,
+  formatMessage,
+  UNREACHABLE_AFTER_MS,
+  informativeWaits,
+  formatWait,
+} from '@drover/protocol/summary'
+
+const padTwoDigits = (number: number): string => String(number).padStart(2, '0')
+const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec'
+
+/** Formats a time as `07:04` or `07:04:12` in the viewer's time zone. */
+export const formatTimeOfDay = (at: number, hasSeconds = false): string => {
+  const date = new Date(at)
+  return [date.getHours(), date.getMinutes(), ...(hasSeconds ? [date.getSeconds()] : [])]
+    .map(padTwoDigits)
+    .join(':')
+}
+
+const formatDate = (at: number, now: number): string => {
+  const date = new Date(at)
+  const year = date.getFullYear() === new Date(now).getFullYear() ? '' : ` ${String(date.getFullYear())}`
+  return `${String(date.getDate())} ${MONTHS.substring(date.getMonth() * 3, date.getMonth() * 3 + 3)}${year}`
+}
+
+/** Formats a date as `Today`, `Yesterday` or `2 Dec`. */
+export const formatDay = (at: number, now: number): string => {
+  const [date, yesterday] = [formatDate(at, now), new Date(now).setDate(new Date(now).getDate() - 1)]
+  if (date === formatDate(now, now)) return 'Today'
+  return date === formatDate(yesterday, now) ? 'Yesterday' : date
+}
+
+/** Formats a time as `07:04`, prefixed with the date unless it is today. */
+export const formatDateTime = (at: number, now: number, hasSeconds = false): string =>
+  `${formatDay(at, now) === 'Today' ? '' : `${formatDate(at, now)}, `}${formatTimeOfDay(at, hasSeconds)}`
+
+/** Formats a size as rounded MB or GB. */
+export const formatMegabytes = (mb: number): string =>
+  mb < 1_000 ? `${String(Math.round(mb))} MB` : `${String(Math.round(mb / 1_024))} GB`
+
+/** Formats a host's hardware as `4 CPUs, 8 GB`. */
+export const formatHardware = ({ cpus, memoryMb }: HostOverview): string =>
+  cpus === 0 ? 'being inspected' : `${pluralize(cpus, 'CPU')}, ${formatMegabytes(memoryMb)}`
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+/** A host's status icon and short status text. The icon is null when there is nothing to report. */
+export type HostStatusLabel = readonly [StatusMark | null, string]
+
+const offlineStatus = (host: HostOverview, since: number, now: number): HostStatusLabel => {
+  const seen = `last seen ${formatDateTime(since, now, true)}`
+  if (now - since < UNREACHABLE_AFTER_MS) return ['wait', `reconnecting; ${seen}`]
+  return [
+    describeUnreachableHost(host) === 'down' ? 'lost' : 'silent',
+    `${describeUnreachableHost(host)}; ${seen}`,
+  ]
+}
+
+/** Describes the step that is running on the host, or else its current wait, or else `idle`. */
+export const hostStatusLabel = (
+  host: HostOverview,
+  waits: ClusterOverview['waits'],
+  now: number,
+): HostStatusLabel => {
+  const { state, silentSince, does, k3s, cluster, name } = host
+  if (state !== 'active') return ['ask', state === 'pending' ? 'waiting to be let in' : state]
+  if (silentSince !== null) return offlineStatus(host, silentSince, now)
+  if (does !== null) return ['work', formatMessage(does)]
+  if (hasK3sFailed(host))
+    return ['lost', [`k3s ${String(k3s)}`, ...(host.fatal === null ? [] : [host.fatal])].join(': ')]
+  const wait = informativeWaits(waits).find(({ on }) => on.includes(name))
+  if (wait !== undefined) return ['wait', formatWait(wait, now)]
+  return [null, cluster === null ? 'free' : 'idle']
+}
+
+const editDistance = (a: string, b: string): number => {
+  let row = Array.from({ length: b.length + 1 }, (_, at) => at)
+  for (let from = 0; from < a.length; from += 1) {
+    const next = [from + 1]
+    for (let to = 0; to < b.length; to += 1)
+      next.push(
+        Math.min((row[to + 1] ?? 0) + 1, (next[to] ?? 0) + 1, (row[to] ?? 0) + (a[from] === b[to] ? 0 : 1)),
+      )
+    row = next
+  }
+  return row.at(-1) ?? 0
+}
+
+/** Returns the name closest to the typed one, for a "did you mean" hint. */
+export const closestName = (typed: string, names: readonly string[]): string | undefined =>
+  names.map((name) => [editDistance(typed, name), name] as const).toSorted(([a], [b]) => a - b)[0]?.[1]

@@ -1,0 +1,31 @@
+import { buildOverviewHost, OVERVIEW_TIME } from '@drover/test/kit/builders/overview.ts'
+import { expect, it } from 'vitest'
+import { compareHosts } from './host-differences.ts'
+
+it('treats the most common values as usual and lists the outliers, most serious first', () => {
+  const patches = [
+    {},
+    {},
+    { kernel: '6.0' },
+    { clockMs: -4_200, kernel: '6.0' },
+    { fsyncUs: 38_000 },
+    { cluster: null, version: null },
+    { silentSince: OVERVIEW_TIME - 3 * 86_400_000 },
+    { silentSince: OVERVIEW_TIME - 60_000, clockMs: 900 },
+  ]
+  const { usual, alike, rest } = compareHosts(
+    patches.map((patch, at) => buildOverviewHost(String(at), patch)),
+    OVERVIEW_TIME,
+  )
+  expect([usual.join(', '), alike]).toEqual([
+    'Debian 12, kernel 6.1, amd64, k3s v1.36.2+k3s1, Drover agent 0.1.0',
+    3,
+  ])
+  expect(rest.map(({ what, hosts }) => `${what}: ${hosts.map(({ name }) => name).join()}`)).toEqual([
+    'silent for 3 d: 6',
+    'clock is off: 3',
+    'slow disk: 4',
+    'kernel 6.0: 2,3',
+    'not in a cluster: 5',
+  ])
+})

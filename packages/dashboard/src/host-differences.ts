@@ -1,0 +1,87 @@
+import type { HostOverview } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+
+/** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
+export type HostDifference = {
+  readonly key: string
+  readonly what: string
+  readonly explanation: string
+  readonly hosts: readonly HostOverview[]
+}
+
+/** The most common host configuration, how many hosts have it, and how the others differ (most serious first). */
+export type HostComparison = {
+  readonly usual: readonly string[]
+  readonly alike: number
+  readonly rest: readonly HostDifference[]
+}
+
+const DAY_MS = 86_400_000
+
+const FIELDS = [
+  ['os', '', 'another system or release'],
+  ['kernel', 'kernel ', 'a newer kernel only takes over at a reboot'],
+  ['arch', '', 'images have to be built for it'],
+  ['version', 'k3s ', 'the spec of their cluster decides'],
+  ['agent', 'Drover agent ', 'an install line brings the present one'],
+] as const
+
+const groupByField = (hosts: readonly HostOverview[], field: (typeof FIELDS)[number][0]) =>
+  [
+    ...Map.groupBy(
+      hosts.filter((host) => Boolean(host[field])),
+      (host) => String(host[field]),
+    ),
+  ].toSorted(([, a], [, b]) => b.length - a.length)
+
+const findUnhealthyHosts = (hosts: readonly HostOverview[], now: number): readonly HostDifference[] => {
+  const fsyncs = hosts.flatMap(({ fsyncUs }) => fsyncUs ?? []).toSorted((a, b) => a - b)
+  const median = fsyncs[Math.floor((fsyncs.length - 1) / 2)] ?? 0
+  const gone = hosts.filter(({ silentSince }) => silentSince !== null && now - silentSince >= DAY_MS)
+  const min = formatDuration(now - Math.max(0, ...gone.map(({ silentSince }) => silentSince ?? 0)))
+  return [
+    {
+      key: 'gone',
+      what: `silent for ${min}`,
+      explanation: 'bring them back, or replace or remove them',
+      hosts: gone,
+    },
+    {
+      key: 'clock',
+      what: 'clock is off',
+      explanation: 'certificates may be rejected; run `timedatectl set-ntp true` there',
+      hosts: hosts.filter(({ clockMs }) => Math.abs(clockMs ?? 0) > 1_000),
+    },
+    {
+      key: 'disk',
+      what: 'slow disk',
+      explanation: `fsync p99 is over ten times the usual ${(median / 1000).toFixed(1)} ms: the API is slow while such a server leads etcd`,
+      hosts: hosts.filter(({ fsyncUs }) => (fsyncUs ?? 0) > 10 * median),
+    },
+  ]
+}
+
+export const compareHosts = (hosts: readonly HostOverview[], now: number): HostComparison => {
+  const fields = FIELDS.map(([field, word, means]) =>
+    groupByField(hosts, field).map(([value, some]) => ({
+      key: `${field}:${value}`,
+      what: `${word}${value}`,
+      explanation: means,
+      hosts: some,
+    })),
+  )
+  const free = {
+    key: 'free',
+    what: 'not in a cluster',
+    explanation: 'free to use in a spec',
+    hosts: hosts.filter(({ cluster }) => cluster === null),
+  }
+  const rest = [...findUnhealthyHosts(hosts, now), ...fields.flatMap((all) => all.slice(1)), free].filter(
+    (one) => one.hosts.length > 0,
+  )
+  return {
+    usual: fields.flatMap(([max]) => max?.what ?? []),
+    alike: hosts.length - new Set(rest.flatMap((one) => one.hosts)).size,
+    rest,
+  }
+}

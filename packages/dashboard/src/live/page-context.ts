@@ -1,0 +1,97 @@
+import { createContext } from 'preact'
+import { useContext, useEffect, useRef, useState } from 'preact/hooks'
+import type { Overview, Message, Session } from '@drover/protocol'
+import type { RouteResponse, RouteInput } from '@drover/protocol/routes'
+import { fillTemplate } from '@drover/protocol/summary'
+import type { PageLocation } from '../page-location.ts'
+import { type CallableRoute, RequestError } from './api.ts'
+import type { Connection } from './session.ts'
+
+/**
+ * The context available to every screen. `now` follows the coordinator's clock and freezes while the overview
+ * is stale.
+ */
+export type PageContextValue = Connection & {
+  readonly url: string
+  readonly place: PageLocation
+  readonly session: Session
+  readonly live: Overview
+  readonly now: number
+  readonly isStale: boolean
+  /** True during the first render after the page loads. */
+  readonly isFirst: boolean
+  /**
+   * Navigates to a URL. Pass `isSame` when staying on the same screen, to keep the focus and add no history
+   * entry.
+   */
+  readonly go: (url: string, isSame?: boolean) => void
+}
+
+export const PageContext = createContext(null as unknown as PageContextValue)
+
+export const usePage = (): PageContextValue => useContext(PageContext)
+
+/** The result of an API query: the response, the error if there is one, and a function to refetch. */
+export type QueryResult<T> = {
+  readonly value: T | null
+  readonly refusal: RequestError | null
+  readonly again: () => void
+}
+
+const MIN_REFETCH_INTERVAL_MS = 1_000
+
+/**
+ * Fetches a route, or nothing if the request is null. Refetches when `cause` changes, at most once a second.
+ * The last successful response is kept while later requests fail.
+ */
+export const useQuery = <K extends CallableRoute>(
+  name: K,
+  request: RouteInput<K> | null,
+  cause: unknown = null,
+): QueryResult<RouteResponse<K>> => {
+  const { api, isStale } = usePage()
+  const key = JSON.stringify(request)
+  const [loaded, setLoaded] = useState({
+    key,
+    value: null as RouteResponse<K> | null,
+    refusal: null as RequestError | null,
+  })
+  const [round, setRound] = useState(0)
+  const last = useRef({ key: '', at: 0, asked: 0, taken: 0 }).current
+  useEffect(() => {
+    if (request === null || isStale) return
+    const load = async (): Promise<void> => {
+      const requestNumber = (last.asked += 1)
+      Object.assign(last, { key, at: performance.now() })
+      const response = await api.call(name, request).catch((error: unknown) => error as RequestError)
+      if (requestNumber < last.taken) return
+      last.taken = requestNumber
+      if (!(response instanceof RequestError)) return setLoaded({ key, value: response, refusal: null })
+      setLoaded((before) => ({ key, value: before.key === key ? before.value : null, refusal: response }))
+      if (response.status === 0 || response.status === 429)
+        setTimeout(() => setRound((count) => count + 1), 3 * MIN_REFETCH_INTERVAL_MS)
+    }
+    const timer = setTimeout(
+      () => void load(),
+      last.key === key ? last.at + MIN_REFETCH_INTERVAL_MS - performance.now() : 0,
+    )
+    return () => clearTimeout(timer)
+  }, [key, cause, round, isStale])
+  const again = (): void => {
+    last.at = -MIN_REFETCH_INTERVAL_MS
+    setRound((count) => count + 1)
+  }
+  return loaded.key === key ? { ...loaded, again } : { value: null, refusal: null, again }
+}
+
+/**
+ * Returns a lookup for the remedies of the given findings. Remedies are fetched on demand, because bundling
+ * them all would take up an eighth of the page.
+ */
+export const useRemedy = (
+  all: readonly { readonly said: Message | null }[],
+): ((message: Message) => string | null) => {
+  const codes = [...new Set(all.flatMap(({ said: message }) => message?.code ?? []))].toSorted().join()
+  const texts = useQuery('finding.remedies', codes === '' ? null : { query: { codes } }).value
+  return ({ code, args }) => fillTemplate(texts?.[code] ?? '', args) || null
+}

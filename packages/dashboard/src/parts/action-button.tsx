@@ -1,0 +1,90 @@
+import type { ComponentChildren } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { hasPermission, type Permission, type RouteResponse, type RouteInput } from '@drover/protocol/routes'
+import { ensureFullStop } from '@drover/protocol/summary'
+import { type CallableRoute, API_ROUTES, type RequestError } from '../live/api.ts'
+import { usePage } from '../live/page-context.ts'
+import { capitalize } from '../format.ts'
+import { FormattedText } from './text.tsx'
+
+type Props<K extends CallableRoute> = {
+  readonly route: K
+  readonly ask: RouteInput<K>
+  readonly children: ComponentChildren
+  /** If omitted, the response must be a plan, and the button navigates to it. */
+  readonly onDone?: (response: RouteResponse<K>) => void
+  /** Return true if the screen displays the error itself. */
+  readonly onRefused?: (refusal: RequestError) => boolean
+  /** The reason that the button is disabled, or false if it is enabled. */
+  readonly whyNot?: string | false
+  readonly first?: boolean
+}
+
+export const useHasRight = (right: Permission): boolean => hasPermission(usePage().session.role, right)
+
+const NO_RESPONSE_TEXT =
+  "No answer came, so it may or may not have been done. Press again to find out: it won't be done twice."
+
+const errorText = ({ status, message, problem: { remedy = '' } }: RequestError): string =>
+  status === 0 ? NO_RESPONSE_TEXT : `${ensureFullStop(capitalize(message))} ${remedy}`
+
+/**
+ * A button that makes one idempotent API call and shows any error. It is hidden from users who lack the
+ * route's permission.
+ */
+export const ActionButton = <K extends CallableRoute>({
+  route,
+  ask,
+  children,
+  onDone,
+  onRefused,
+  whyNot = false,
+  first,
+}: Props<K>) => {
+  const { api, go, isStale } = usePage()
+  const [[isBusy, message], setState] = useState<readonly [boolean, string]>([false, ''])
+  const [unanswered, note] = [useRef({ ask: '', once: '' }), useRef<HTMLSpanElement>(null)]
+  useEffect(() => (message === '' ? undefined : note.current?.focus()), [message])
+  const blockedReason = isStale ? "The coordinator isn't responding." : whyNot
+  const openPlan = (response: unknown): void => {
+    const { cluster, id } = response as RouteResponse<'forecast.read'>
+    go(`/c/${cluster}/plan/${id}`)
+  }
+  const press = async (): Promise<void> => {
+    if (isBusy) return
+    if (blockedReason !== false) return setState([false, blockedReason])
+    if (unanswered.current.ask !== JSON.stringify(ask))
+      unanswered.current = { ask: JSON.stringify(ask), once: crypto.randomUUID() }
+    setState([true, ''])
+    try {
+      const response = await api.call(route, ask, unanswered.current.once)
+      unanswered.current.ask = ''
+      setState([false, ''])
+      ;(onDone ?? openPlan)(response)
+    } catch (error) {
+      const refusal = error as RequestError
+      if (refusal.status !== 0) unanswered.current.ask = ''
+      setState([false, onRefused?.(refusal) === true ? '' : errorText(refusal)])
+    }
+  }
+  return (
+    useHasRight(API_ROUTES[route].right) && (
+      <>
+        <button
+          type="button"
+          class={first === true && blockedReason === false ? 'first' : undefined}
+          aria-disabled={isBusy || blockedReason !== false}
+          onClick={() => void press()}
+        >
+          {children}
+          {isBusy && '…'}
+        </button>
+        {message !== '' && (
+          <span class="lost said" role="alert" tabIndex={-1} ref={note}>
+            <FormattedText>{message}</FormattedText>
+          </span>
+        )}
+      </>
+    )
+  )
+}

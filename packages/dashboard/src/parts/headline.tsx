@@ -1,0 +1,178 @@
+import type { ComponentChildren } from 'preact'
+import {
+  type Summary as Told,
+  buildSummaries,
+  type StatusMark as Shape,
+  formatDuration,
+} from '@drover/protocol/summary'
+import type { RequestError } from '../live/api.ts'
+import { usePage, useRemedy } from '../live/page-context.ts'
+import { capitalize, formatDateTime } from '../format.ts'
+import { StatusIcon } from './status-icon.tsx'
+import { Section } from './section.tsx'
+import { FormattedText } from './text.tsx'
+
+type Props = {
+  readonly mark?: Shape | null
+  readonly sentence: string
+  readonly lines?: readonly string[]
+  readonly children?: ComponentChildren
+}
+
+/** A screen's one-sentence headline, with its detail lines and actions. */
+export const Headline = ({ mark = null, sentence, lines = [], children }: Props) => (
+  <section class="answer">
+    <div>
+      <h1 tabIndex={-1}>
+        <StatusIcon is={mark} />
+        <FormattedText>{sentence}</FormattedText>
+      </h1>
+      {lines.map((line) => (
+        <p>
+          <FormattedText>{line}</FormattedText>
+        </p>
+      ))}
+      {children}
+    </div>
+  </section>
+)
+
+/** A headline that is shown as a timestamped past state while the overview is stale. */
+export const StatusHeadline = (props: Props) => {
+  const { isStale, live } = usePage()
+  return isStale ? (
+    <Section title={`At ${formatDateTime(live.at, live.at, true)}`}>
+      <p>
+        <b>
+          <FormattedText>{props.sentence.replace('All is well', 'All was well')}</FormattedText>
+        </b>
+      </p>
+      {props.children}
+    </Section>
+  ) : (
+    <Headline {...props} />
+  )
+}
+
+/** Returns the status summaries of one cluster, or of all clusters. */
+export const useSummaries = (cluster?: string): readonly [Told, ...Told[]] => {
+  const { live, now } = usePage()
+  const remedy = useRemedy(
+    live.clusters.flatMap(({ findings, run }) => [...findings, ...(run === null ? [] : [run])]),
+  )
+  return buildSummaries(live, { cluster, clock: (at) => formatDateTime(at, now), remedy }, now)
+}
+
+const SummaryLink = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
+  to !== null &&
+  to.path !== usePage().url && (
+    <a class={as} href={to.path}>
+      {to.text}
+    </a>
+  )
+
+const MAX_VISIBLE_SUMMARIES = 8
+
+/** Shows the first summary as the headline and lists the others below it. */
+export const SummaryList = ({
+  all: [first, ...rest],
+  children,
+}: {
+  readonly all: readonly [Told, ...Told[]]
+  readonly children?: ComponentChildren
+}) => {
+  const items = (some: readonly Told[]) => (
+    <ul class="items">
+      {some.map(({ mark, sentence, lines, to, kind, cluster, about }) => (
+        <li key={`${kind} ${String(cluster)} ${String(about[0])}`}>
+          <p>
+            <StatusIcon is={mark} />
+            <b>
+              <FormattedText>{sentence}</FormattedText>
+            </b>{' '}
+            <FormattedText>{lines.join(' ')}</FormattedText> <SummaryLink to={to} />
+          </p>
+        </li>
+      ))}
+    </ul>
+  )
+  return (
+    <>
+      <StatusHeadline {...first}>
+        <p class="does">
+          <SummaryLink to={first.to} as="button" />
+          {children}
+        </p>
+      </StatusHeadline>
+      {rest.length > 0 && (
+        <Section title="Also going on">
+          {items(rest.slice(0, MAX_VISIBLE_SUMMARIES))}
+          {rest.length > MAX_VISIBLE_SUMMARIES && (
+            <details>
+              <summary>{rest.length - MAX_VISIBLE_SUMMARIES} more</summary>
+              {items(rest.slice(MAX_VISIBLE_SUMMARIES))}
+            </details>
+          )}
+        </Section>
+      )}
+    </>
+  )
+}
+
+/** A placeholder for a screen whose data is still loading or failed to load. */
+export const LoadingOrError = ({ refusal }: { readonly refusal: RequestError | null }) => {
+  if (refusal === null || refusal.status === 0)
+    return (
+      <p class="late" role="status">
+        Contacting the coordinator…
+      </p>
+    )
+  const { remedy = '', requestId = '' } = refusal.problem
+  return refusal.status >= 500 ? (
+    <InternalError id={requestId} />
+  ) : (
+    <Headline mark="lost" sentence={`${capitalize(refusal.message)}.`} lines={[remedy]} />
+  )
+}
+
+/** Shown after an internal error in the coordinator or the page. */
+export const InternalError = ({ id }: { readonly id: string }) => (
+  <Headline mark="lost" sentence="Something went wrong on this page." lines={[`For a report: \`${id}\``]}>
+    <p class="does">
+      <button onClick={() => location.reload()}>Reload</button>
+    </p>
+  </Headline>
+)
+
+/** Warns that the overview is stale and explains what to do. */
+export const StaleNotice = ({
+  ageMs,
+  retryAt,
+}: {
+  readonly ageMs: number
+  readonly retryAt: number | null
+}) => {
+  const { live, tryNow } = usePage()
+  const who = navigator.onLine ? "The coordinator hasn't responded" : 'This device has been offline'
+  const next =
+    retryAt === null || retryAt < Date.now()
+      ? 'Trying again.'
+      : `Next try in ${formatDuration(retryAt - Date.now())}.`
+  const lines = [
+    `k3s, the Drover agents and their snapshots keep running. What you see below is ${formatDuration(ageMs)} old, and nothing can be changed from here for now.`,
+    navigator.onLine
+      ? `${next} If that fails, check its machine: \`systemctl status drover-coordinator\``
+      : 'The page goes on when the network is back.',
+  ]
+  return (
+    <Headline
+      mark="ask"
+      sentence={`${who} since ${formatDateTime(live.at, live.at + ageMs, true)}.`}
+      lines={lines}
+    >
+      <p class="does">
+        <button onClick={tryNow}>Try now</button>
+      </p>
+    </Headline>
+  )
+}

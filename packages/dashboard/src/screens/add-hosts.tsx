@@ -1,0 +1,115 @@
+import { useState } from 'preact/hooks'
+import type { JoinCommandResponse, HostOverview } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { StatusHeadline } from '../parts/headline.tsx'
+import { CopyableCommand } from '../parts/command.tsx'
+import { Select, useField } from '../parts/field.tsx'
+import { StatusIcon } from '../parts/status-icon.tsx'
+import { Section } from '../parts/section.tsx'
+import { Table } from '../parts/table.tsx'
+import { Time } from '../parts/text.tsx'
+import { formatHardware, formatDateTime } from '../format.ts'
+
+const Fingerprint = ({ name }: { readonly name: string }) => (
+  <code>{useQuery('host.read', { params: { name } }).value?.fingerprint}</code>
+)
+
+const MAX_FINGERPRINTS = 20
+
+const EnrolledHosts = ({ hosts }: { readonly hosts: readonly HostOverview[] }) => (
+  <Section title="Arrived">
+    <Table
+      columns={[['Host'], ['Address'], ['Machine', 2], ['Fingerprint'], ['Arrived']]}
+      rows={hosts
+        .toSorted((a, b) => a.enrolledAt - b.enrolledAt)
+        .map((host, at) => ({
+          key: host.name,
+          cells: () => [
+            [
+              <StatusIcon is={host.cpus === 0 ? 'work' : 'well'} />,
+              <a href={`/h/${host.name}`}>{host.name}</a>,
+            ],
+            host.ip || host.from,
+            [formatHardware(host), host.os].filter(Boolean).join(', '),
+            at < MAX_FINGERPRINTS && <Fingerprint name={host.name} />,
+            <Time at={host.enrolledAt} as="ago" />,
+          ],
+        }))}
+    />
+  </Section>
+)
+
+const JoinCommandForm = ({
+  onLine,
+  first,
+}: {
+  readonly onLine: (line: JoinCommandResponse) => void
+  readonly first: boolean
+}) => {
+  const [machines, minutes, role, labels] = [useField('3'), useField('30'), useField('any'), useField()]
+  const pairs = labels.value
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map((pair) => pair.split('='))
+  const body = {
+    count: Number(machines.value),
+    forMinutes: Number(minutes.value),
+    role: role.value as 'any',
+    labels: Object.fromEntries(pairs) as Record<string, string>,
+  }
+  const whyNot =
+    pairs.some(({ length }) => length !== 2) && 'Write labels as key=value, with commas between them.'
+  return (
+    <Section title="New install line">
+      <div class="fields">
+        <label>
+          Machines <input inputMode="numeric" {...machines} />
+        </label>
+        <Select label="Valid for" field={minutes} among={{ 30: '30 min', 120: '2 h', 1440: '1 d' }} />
+        <Select label="Allowed role" field={role} among={{ any: 'any', server: 'server', agent: 'agent' }} />
+        <label class="wide">
+          Labels <input placeholder="role=worker, site=hall-4" {...labels} />
+        </label>
+        <div>
+          <ActionButton first={first} route="token.make" ask={{ body }} onDone={onLine} whyNot={whyNot}>
+            Create line
+          </ActionButton>
+        </div>
+      </div>
+    </Section>
+  )
+}
+
+/** The screen that creates a join command and lists the hosts that enrol with it. */
+export const AddHostsScreen = () => {
+  const [{ live, now }, [line, setLine], mayAdd] = [
+    usePage(),
+    useState<JoinCommandResponse | null>(null),
+    useHasRight('operate'),
+  ]
+  const arrived = live.hosts.filter(({ joinToken }) => joinToken === line?.token.id)
+  if (!mayAdd) return <StatusHeadline sentence="An operator or an admin can add hosts." />
+  return (
+    <>
+      {line === null || line.expiresAt <= now ? (
+        <StatusHeadline
+          sentence="Create an install line for new hosts."
+          lines={line === null ? [] : ['The last one has run out.']}
+        />
+      ) : (
+        <StatusHeadline
+          sentence="Run this install line on each new machine, as root."
+          lines={[
+            `It works for ${pluralize(line.uses, 'machine')} until ${formatDateTime(line.expiresAt, now)} and installs only the Drover agent; k3s comes later, with a plan.`,
+          ]}
+        >
+          <CopyableCommand text={line.line} />
+        </StatusHeadline>
+      )}
+      {arrived.length > 0 && <EnrolledHosts hosts={arrived} />}
+      <JoinCommandForm onLine={setLine} first={line === null} />
+    </>
+  )
+}

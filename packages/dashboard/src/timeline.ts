@@ -1,0 +1,53 @@
+import type { RunResponse } from '@drover/protocol'
+import { isUnsuccessful, compareNames, formatMessage } from '@drover/protocol/summary'
+
+/** One step or wait on a host's timeline. */
+export type TimelineBar = {
+  readonly id: string
+  readonly text: string
+  /** The label, split into segments. The bar shows as many segments as fit. */
+  readonly label: readonly string[]
+  readonly from: number
+  readonly to: number
+  readonly is: 'now' | 'done' | 'failed' | 'wait'
+}
+
+/** One host's steps during a run. */
+export type TimelineLane = { readonly host: string; readonly bars: readonly TimelineBar[] }
+
+/** Busy hosts get a lane first, then the hosts that ran the most steps. */
+const MAX_LANES = 12
+
+const activityScore = ({ bars }: TimelineLane): number =>
+  bars.length + (bars.some(({ is }) => is !== 'done') ? 1_000 : 0)
+
+/** Appends the host's current wait to its lane. Past waits are not recorded. */
+const withWait = (lane: TimelineLane, waits: RunResponse['waits'], now: number): TimelineLane => {
+  const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
+  if (wait === undefined || last === undefined || last.is === 'now') return lane
+  const from = Math.max(wait.since ?? 0, last.to)
+  const text = formatMessage(wait.reason)
+  return { ...lane, bars: [...lane.bars, { id: wait.key, text, label: [text], from, to: now, is: 'wait' }] }
+}
+
+/** Builds the per-host timeline of a run, up to `now`. */
+export const buildTimeline = (
+  { orders, waits }: Pick<RunResponse, 'orders' | 'waits'>,
+  now: number,
+): readonly TimelineLane[] =>
+  [...Map.groupBy(orders, ({ host }) => host)]
+    .map(([host, own]) => ({
+      host,
+      bars: own.map(({ id, kind, does, createdAt, endedAt, state }): TimelineBar => ({
+        id,
+        text: formatMessage(does),
+        label: kind.replace('k3s.', '').replace('.', '. ').split('.'),
+        from: createdAt,
+        to: endedAt ?? Math.max(now, createdAt),
+        is: isUnsuccessful({ state }) ? 'failed' : endedAt === null ? 'now' : 'done',
+      })),
+    }))
+    .map((lane) => withWait(lane, waits, now))
+    .toSorted((a, b) => activityScore(b) - activityScore(a))
+    .slice(0, MAX_LANES)
+    .toSorted((a, b) => compareNames(a.host, b.host))

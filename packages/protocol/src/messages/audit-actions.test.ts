@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest'
+import { formatAuditAction } from './audit-actions.ts'
+
+it.each([
+  ['host.approve', 'a', 'done', 'let a in'],
+  ['forecast.approve', '$&', 'done', 'approved plan $&'],
+  ['run.cancel', 'r', 'refused', 'tried to stop r'],
+  ['access.make', 'ben', 'asked', 'asked to create an API token for ben'],
+  ['access.make', '', 'done', 'created an API token'],
+  ['of.a-newer-version', 'x', 'done', 'called of.a-newer-version x'],
+] as const)(
+  'formats the audit action for route %s, target %s and outcome %s',
+  (...[what, on, outcome, words]) => expect(formatAuditAction({ what, on, outcome })).toBe(words),
+)

@@ -1,0 +1,45 @@
+import { ADDON_MESSAGES } from './addon-messages.ts'
+import { BACKUP_MESSAGES } from './backup-messages.ts'
+import { ADOPTION_MESSAGES } from './adoption-messages.ts'
+import { CHECK_MESSAGES } from './check-messages.ts'
+import { CHOICE_MESSAGES } from './choice-messages.ts'
+import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
+import { EVENT_MESSAGES } from './event-messages.ts'
+import { LOG_MESSAGES } from './log-messages.ts'
+import { NETWORK_MESSAGES } from './network-messages.ts'
+import { NODE_MESSAGES } from './node-messages.ts'
+import { OUTLINE_MESSAGES } from './outline-messages.ts'
+import { PLAN_MESSAGES } from './plan-messages.ts'
+import { PORT_MESSAGES } from './port-messages.ts'
+import { RECOVERY_MESSAGES } from './recovery-messages.ts'
+import { RUN_MESSAGES } from './run-messages.ts'
+import { SPEC_MESSAGES } from './spec-messages.ts'
+import { STEP_MESSAGES } from './step-messages.ts'
+import { VIP_MESSAGES } from './vip-messages.ts'
+import { WAIT_MESSAGES } from './wait-messages.ts'
+
+/**
+ * The complete message catalog, from code to template. Each `{name}` is replaced with the argument of that
+ * name.
+ */
+export const MESSAGES = {
+  ...STEP_MESSAGES,
+  ...PLAN_MESSAGES,
+  ...WAIT_MESSAGES,
+  ...VIP_MESSAGES,
+  ...ADDON_MESSAGES,
+  ...BACKUP_MESSAGES,
+  ...ADOPTION_MESSAGES,
+  ...NETWORK_MESSAGES,
+  ...NODE_MESSAGES,
+  ...PORT_MESSAGES,
+  ...CHECK_MESSAGES,
+  ...RECOVERY_MESSAGES,
+  ...RUN_MESSAGES,
+  ...EVENT_MESSAGES,
+  ...CHOICE_MESSAGES,
+  ...COMPATIBILITY_MESSAGES,
+  ...SPEC_MESSAGES,
+  ...LOG_MESSAGES,
+  ...OUTLINE_MESSAGES,
+} as const

@@ -1,0 +1,18 @@
+import type { Message, MessageCode } from '../message.ts'
+import { MESSAGES } from './catalog/all-messages.ts'
+
+export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
+
+/** Fills in the `{name}` placeholders of a template. A missing argument is shown as `?`. */
+export const fillTemplate = (text: string, args: Message['args']): string =>
+  text.replaceAll(/\{(\w+)\}/g, (_, key: string) => String(args[key] ?? '?'))
+
+/** Returns false for a message code that only a newer coordinator knows. */
+export const isKnownMessageCode = (code: string): code is MessageCode => Object.hasOwn(MESSAGES, code)
+
+/**
+ * Formats a message as text. For a code that this version doesn't know, it returns the text that the
+ * coordinator sent.
+ */
+export const formatMessage = ({ code, args, text }: Message): string =>
+  isKnownMessageCode(code) ? fillTemplate(MESSAGES[code], args) : (text ?? code)

@@ -1,0 +1,31 @@
+import type { WaitResponse } from '../resources/plan.ts'
+import { formatDuration } from './format-text.ts'
+import { formatMessage } from './format-message.ts'
+
+/**
+ * Drops waits for a running order, which add nothing to the order's own status unless its host becomes
+ * unreachable.
+ */
+export const informativeWaits = (waits: readonly WaitResponse[]): readonly WaitResponse[] =>
+  waits.filter(({ reason }) => reason.code !== 'wait.order')
+
+/**
+ * These waits never need the operator: an upgrade window always opens eventually, and an offline host doesn't
+ * block the others.
+ */
+const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
+  'wait.window',
+  'wait.window.renew',
+  'wait.away',
+]
+
+/**
+ * Describes when a wait times out and needs the operator's attention. Returns an empty string for a wait that
+ * never does.
+ */
+export const formatWaitLimit = ({ reason, limitMs }: WaitResponse): string =>
+  WAITS_WITHOUT_LIMIT.includes(reason.code) ? '' : `; asks you after ${formatDuration(limitMs)}`
+
+/** Formats a wait with its duration, reason, end condition and time limit. */
+export const formatWait = (wait: WaitResponse, now: number): string =>
+  `waiting ${formatDuration(now - (wait.since ?? now))}: ${formatMessage(wait.reason)}; ends when ${formatMessage(wait.endsWhen)}${formatWaitLimit(wait)}`

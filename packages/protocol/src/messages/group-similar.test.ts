@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import type { Message } from '../message.ts'
+import { createMessage } from './format-message.ts'
+import { groupSimilar, formatMessageGroup } from './group-similar.ts'
+
+const host = (
+  name: string,
+  message: Message,
+): { readonly said: Message; readonly on: readonly string[] } => ({
+  said: message,
+  on: [name],
+})
+const texts = (items: readonly ReturnType<typeof host>[]): readonly string[] =>
+  groupSimilar(items, (item) => item).map(formatMessageGroup)
+const memory = (name: string, have: number): ReturnType<typeof host> =>
+  host(name, createMessage('finding.memory', { host: name, have, role: 'agent', need: 512 }))
+
+it('merges similar messages into one, listing the hosts first and showing numbers as a range', () => {
+  expect(texts([memory('node-10', 300), memory('node-9', 256), memory('node-8', 256)])).toEqual([
+    'node-8, node-9, node-10: each has 256 to 300 MB of memory; for the role agent it needs 512 MB; pods may get killed',
+  ])
+})
+
+it('keeps messages separate and in order when other arguments differ', () => {
+  const port = (name: string, what: string): ReturnType<typeof host> =>
+    host(name, createMessage('finding.used-port', { host: name, port: what }))
+  expect(
+    texts([port('a', 'tcp/6443'), memory('a', 256), port('b', 'tcp/80'), port('c', 'tcp/6443')]),
+  ).toEqual([
+    'a, c: tcp/6443 is already in use on each; k3s needs it',
+    'a has 256 MB of memory; for the role agent it needs 512 MB; pods may get killed',
+    'tcp/80 is already in use on b; k3s needs it',
+  ])
+})
+
+it('combines the host lists of merged messages', () => {
+  const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
+    host(name, createMessage('wait.witness', { witnesses, ports: '22' }))
+  expect(texts([wait('a', 'node-1, node-2'), wait('b', 'node-2, node-3')])).toEqual([
+    'a, b: testing its new firewall rules: connections from node-1, node-2, node-3 to 22',
+  ])
+})

@@ -1,0 +1,91 @@
+import type { Message } from '../message.ts'
+import { isKnownMessageCode, createMessage, formatMessage } from './format-message.ts'
+import { compareNames, formatNameList } from './host-names.ts'
+import { MESSAGES } from './catalog/all-messages.ts'
+
+/** A message and the hosts that it applies to. */
+export type HostsMessage = { readonly said: Message; readonly on: readonly string[] }
+
+/** Message arguments that list hosts or addresses. They are combined when similar messages are merged. */
+const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
+
+/**
+ * Messages are similar if they have the same key, which covers everything except the host, numbers and host
+ * lists.
+ */
+export const similarityKey = ({ code, args, text }: Message): string =>
+  JSON.stringify([
+    isKnownMessageCode(code) ? code : (text ?? code),
+    ...Object.entries(args)
+      .filter(
+        ([name, value]) => name !== 'host' && typeof value !== 'number' && !HOST_LIST_ARGS.includes(name),
+      )
+      .toSorted(([a], [b]) => (a < b ? -1 : 1)),
+  ])
+
+/**
+ * Matches templates in which the host is part of a command. A merged message shows a `HOST` placeholder
+ * there.
+ */
+const COMMAND_WITH_HOST = /(?:drover [^.;)]*|--without )\{host\}/
+
+const hostPlaceholder = (code: Message['code']): string =>
+  COMMAND_WITH_HOST.test(MESSAGES[code]) ? 'HOST' : formatMessage(createMessage('hosts.each'))
+
+const mergeValues = (values: readonly (string | number)[]): string | number => {
+  const [first = ''] = values
+  if (values.every((value) => value === first)) return first
+  const numbers = values.filter((value) => typeof value === 'number')
+  if (numbers.length === values.length)
+    return `${String(Math.min(...numbers))} to ${String(Math.max(...numbers))}`
+  return formatNameList(values.flatMap((value) => String(value).split(', ')))
+}
+
+/** Merges similar messages into one. Differing hosts become "each", and differing numbers become a range. */
+export const mergeMessages = (all: readonly [Message, ...Message[]]): Message => {
+  const [first] = all
+  if (!isKnownMessageCode(first.code)) return first
+  const names = Object.keys(first.args)
+  const isOneHost = all.every(({ args }) => args['host'] === first.args['host'])
+  return {
+    code: first.code,
+    args: Object.fromEntries(
+      names.map((name) => [
+        name,
+        name === 'host' && !isOneHost
+          ? hostPlaceholder(first.code)
+          : mergeValues(all.map(({ args }) => args[name] ?? '')),
+      ]),
+    ),
+  }
+}
+
+/** A group of items with similar messages, and their merged message. */
+export type MessageGroup<T> = HostsMessage & { readonly all: readonly [T, ...T[]] }
+
+/** Groups items whose messages are similar, in order of first appearance. */
+export const groupSimilar = <T>(
+  items: readonly T[],
+  messageOf: (item: T) => HostsMessage & { readonly apart?: string },
+): readonly MessageGroup<T>[] => {
+  const groups = new Map<string, [T, ...T[]]>()
+  for (const item of items) {
+    const { said: message, apart = '' } = messageOf(item)
+    const key = `${apart} ${similarityKey(message)}`
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [item])
+    else group.push(item)
+  }
+  return [...groups.values()].map((all) => {
+    const [first, ...rest] = all
+    return {
+      all,
+      said: mergeMessages([messageOf(first).said, ...rest.map((item) => messageOf(item).said)]),
+      on: [...new Set(all.flatMap((item) => messageOf(item).on))].toSorted(compareNames),
+    }
+  })
+}
+
+/** Formats a group's message, prefixed with the host names if the group has several items. */
+export const formatMessageGroup = ({ said: message, on, all }: MessageGroup<unknown>): string =>
+  all.length === 1 ? formatMessage(message) : `${formatNameList(on)}: ${formatMessage(message)}`

@@ -1,0 +1,27 @@
+import { describe, expect, it } from 'vitest'
+import { createMessage } from './format-message.ts'
+import { HOST_CHECKS } from './catalog/check-messages.ts'
+import { FINDING_REMEDIES, remedyFor } from './remedies.ts'
+import { MESSAGES } from './catalog/all-messages.ts'
+
+const placeholders = (text: string): readonly string[] =>
+  [...text.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name)
+
+describe('finding remedies', () => {
+  // The arguments of host checks are verified against their texts in the tests of those checks.
+  const others = Object.entries(FINDING_REMEDIES).filter(([code]) => !Object.hasOwn(HOST_CHECKS, code))
+  it.each(others)('the remedy for %s uses only arguments that the finding has', (code, text) => {
+    expect(placeholders(MESSAGES[code as keyof typeof FINDING_REMEDIES])).toEqual(
+      expect.arrayContaining([...placeholders(text)]),
+    )
+  })
+
+  it("fills in a remedy with the finding's arguments", () => {
+    expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(
+      'import the binary with drover artifacts import, or set k3s.sha256.arm64 in the spec',
+    )
+  })
+
+  it('returns no remedy for a message that is not a finding', () =>
+    expect(remedyFor(createMessage('run.resumed'))).toBeNull())
+})

@@ -1,8 +1,0 @@
-import { expect, it } from 'vitest'
-import { serverTokenFingerprint } from './token-print.ts'
-
-it('matches the hash of the token file, for both string and byte input', () => {
-  // printf 'secret\\n' | sha256sum
-  expect(serverTokenFingerprint('secret')).toBe(serverTokenFingerprint(new TextEncoder().encode('secret')))
-  expect(serverTokenFingerprint('secret')).toBe('b37e50cedcd3')
-})

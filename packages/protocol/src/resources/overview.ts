@@ -1,0 +1,117 @@
+import * as z from 'zod'
+import { TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../message.ts'
+import { EventSeqSchema } from './event.ts'
+import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
+import { RunResponseSchema } from './run.ts'
+
+const ClusterOverviewSchema = z
+  .strictObject({
+    name: z.string(),
+    datastore: z.enum(['sqlite', 'etcd']),
+    createdAt: TimeSchema,
+    votes: z
+      .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
+      .describe('a server that a run is working on counts as up; of 0: none has started yet'),
+    restorePoint: TimeSchema.nullable().describe(
+      'when the snapshot was taken that `restore --latest` would choose',
+    ),
+    backupAt: TimeSchema.nullable()
+      .optional()
+      .describe('when the newest intact backup on the coordinator was taken; null: there is none'),
+    snapshotDueAt: TimeSchema.nullable().describe(
+      'when its first snapshot was due; null: it has no schedule',
+    ),
+    nextSnapshots: z.array(z.strictObject({ host: z.string(), at: TimeSchema })),
+    run: z
+      .strictObject({
+        id: z.string(),
+        forecast: z.string(),
+        state: RunResponseSchema.shape.state,
+        said: MessageSchema.nullable(),
+        done: z.int(),
+        planned: z.int(),
+        startedAt: TimeSchema,
+      })
+      .nullable()
+      .describe('its last run, unless that is over and needs nobody'),
+    pending: z
+      .strictObject({ forecast: z.string(), does: z.array(MessageSchema), since: TimeSchema })
+      .nullable()
+      .describe('a plan that is waiting for approval'),
+    differs: z
+      .array(z.string())
+      .nullable()
+      .describe("hosts on which its approved spec asks for a step; null: Drover can't tell"),
+    waits: z.array(WaitResponseSchema),
+    findings: z.array(FindingResponseSchema),
+  })
+  .meta({ id: 'LiveCluster' })
+export type ClusterOverview = z.infer<typeof ClusterOverviewSchema>
+
+const HostOverviewSchema = z
+  .strictObject({
+    name: z.string(),
+    state: z.enum(['pending', 'active', 'suspended', 'revoked']),
+    cluster: z.string().nullable(),
+    role: z.enum(['server', 'agent']).nullable(),
+    member: z.enum(['voter', 'learner']).nullable(),
+    leads: z.boolean(),
+    enrolledAt: TimeSchema,
+    joinToken: z.string().nullable().describe('the id of the one in its install line'),
+    silentSince: TimeSchema.nullable().describe('null: its Drover agent is connected'),
+    others: z
+      .strictObject({ node: z.enum(['ready', 'notReady']).nullable(), reached: z.boolean().nullable() })
+      .describe('what servers that are heard from say of its Node, and of its etcd member'),
+    k3s: z.string().nullable().describe('state of the service'),
+    fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
+    does: MessageSchema.nullable().describe('the step that it is working on'),
+    findings: z.array(MessageSchema),
+    ip: z.string(),
+    via: z.string().nullable().describe('its default gateway'),
+    from: z.string().nullable().describe('the address that it connects from'),
+    site: z.string().nullable().describe('its label site'),
+    cpus: z.int(),
+    memoryMb: z.int(),
+    freeMb: z.int(),
+    os: z.string(),
+    kernel: z.string(),
+    arch: z.string(),
+    version: z.string().nullable().describe('of k3s'),
+    agent: z.string().describe('version of its Drover agent'),
+    clockMs: z.int().nullable().describe('how far its clock is ahead; 0 below half a second'),
+    fsyncUs: z.int().nullable(),
+  })
+  .meta({ id: 'LiveHost' })
+export type HostOverview = z.infer<typeof HostOverviewSchema>
+
+/** A compact point-in-time view of all clusters and hosts. */
+export const OverviewSchema = z
+  .strictObject({
+    seq: z.int().describe('follow the changes after this one'),
+    at: TimeSchema,
+    startedAt: TimeSchema.describe('when the coordinator started: hosts take a while to reconnect'),
+    version: z.string(),
+    clusters: z.array(ClusterOverviewSchema),
+    hosts: z.array(HostOverviewSchema),
+  })
+  .meta({ id: 'Live' })
+export type Overview = z.infer<typeof OverviewSchema>
+
+/**
+ * An update to the overview: the complete entries that changed, and the names of those removed. An empty
+ * update is a heartbeat.
+ */
+export type OverviewChange = {
+  readonly after: number
+  readonly seq: number
+  readonly at: number
+  readonly clusters?: readonly ClusterOverview[]
+  readonly hosts?: readonly HostOverview[]
+  readonly gone?: { readonly clusters: readonly string[]; readonly hosts: readonly string[] }
+}
+
+/** Query of GET …/live/changes. */
+export const OverviewChangesQuerySchema = z.strictObject({
+  after: EventSeqSchema.meta({ type: 'integer', format: 'int64' }).describe('the `seq` of your picture'),
+})

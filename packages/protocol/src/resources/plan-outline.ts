@@ -1,0 +1,63 @@
+import * as z from 'zod'
+import { ClusterNameSchema, PlanIdSchema, TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../message.ts'
+import { ListQuerySchema } from './list-query.ts'
+import { RunResponseSchema } from './run.ts'
+
+const ClusterShapeSchema = z.strictObject({
+  servers: z.array(z.string()),
+  agents: z.array(z.string()),
+  datastore: z.enum(['sqlite', 'etcd']),
+  version: z.string(),
+  tolerates: z.int(),
+})
+/** A cluster's servers, agents, datastore and version, before or after a plan. */
+export type ClusterShape = z.infer<typeof ClusterShapeSchema>
+
+/** A summary of a plan and its outcome, without the individual steps. */
+export const PlanOutlineSchema = z
+  .strictObject({
+    id: PlanIdSchema,
+    cluster: z.string(),
+    createdAt: TimeSchema,
+    createdBy: z.string(),
+    state: z
+      .enum(['waiting', 'approved', 'discarded', 'overtaken'])
+      .describe('overtaken: there is a newer plan'),
+    does: z.array(MessageSchema),
+    before: ClusterShapeSchema.nullable().describe(
+      "null: there was no cluster, or that isn't known any more",
+    ),
+    after: ClusterShapeSchema.nullable().describe('null: there is no cluster then'),
+    steps: z.int(),
+    right: z.enum(['operate', 'admin']).describe('what it takes to approve it'),
+    isFinal: z.boolean().describe("it restores or deletes the cluster's data"),
+    hasSpec: z.boolean().describe('its spec is kept as it was written'),
+    run: z
+      .strictObject({
+        id: z.string(),
+        state: RunResponseSchema.shape.state,
+        approvedBy: z.string(),
+        startedAt: TimeSchema,
+        endedAt: TimeSchema.nullable(),
+      })
+      .nullable(),
+  })
+  .meta({ id: 'Outline' })
+export type PlanOutline = z.infer<typeof PlanOutlineSchema>
+
+/** Query of GET …/forecasts. */
+export const PlanOutlinesQuerySchema = ListQuerySchema.extend({
+  cluster: ClusterNameSchema.optional().describe('only plans of this cluster'),
+  approved: z.enum(['yes']).optional().describe('only those that were approved'),
+})
+
+/** A spec's text, together with the files needed to plan it again. */
+export const SpecTextSchema = z
+  .strictObject({
+    text: z.string(),
+    files: z.record(z.string(), z.string()),
+    isOriginal: z.boolean().describe('false: Drover wrote it from what it has stored, without comments'),
+  })
+  .meta({ id: 'SpecText' })
+export type SpecText = z.infer<typeof SpecTextSchema>

@@ -1,0 +1,163 @@
+import {
+  buildTestOverview,
+  buildOverviewCluster,
+  buildOverviewHost,
+  buildOverviewServer,
+  OVERVIEW_TIME,
+} from '@drover/test/kit/builders/overview.ts'
+import { expect, it } from 'vitest'
+import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
+import { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
+import { createMessage } from '../messages/format-message.ts'
+
+const SILENT = { silentSince: OVERVIEW_TIME - 480_000 } as const
+const DOWN = { ...SILENT, others: { node: 'notReady', reached: false } } as const
+const UNREADY = { others: { node: 'notReady', reached: true } } as const
+const RUN = {
+  id: 'r',
+  forecast: 'f',
+  state: 'running',
+  said: null,
+  done: 11,
+  planned: 14,
+  startedAt: 0,
+} as const
+const PLAN = {
+  forecast: 'f',
+  does: [createMessage('outline.add', { hosts: '2 servers' })],
+  since: OVERVIEW_TIME - 420_000,
+}
+const up = (count: number, of = 3): Partial<ClusterOverview> => ({
+  votes: { of, up: count, needed: Math.floor(of / 2) + 1 },
+})
+const servers = (patch: Partial<HostOverview>, ...names: readonly string[]): HostOverview[] =>
+  names.map((name) => buildOverviewServer(name, patch))
+const presses = (patch: Partial<HostOverview>): HostOverview[] =>
+  [1, 2, 3].map((at) => buildOverviewHost(`press-${String(at)}`, { ...SILENT, ...patch }))
+const alone = (patch: Partial<HostOverview>, count: number): Overview => ({
+  ...buildTestOverview({ datastore: 'sqlite', ...up(count, 1) }),
+  hosts: [buildOverviewServer('s1', { member: null, ...patch })],
+})
+const headlines = (live: Overview): readonly string[] =>
+  buildSummaries(live, { clock: utcTimeFormatter(OVERVIEW_TIME) }, OVERVIEW_TIME).map(
+    ({ mark, sentence: expected }) => `${mark}: ${expected}`,
+  )
+
+it.each<[string, Overview]>([
+  [
+    "lost: home can't accept writes: 1 of its 3 servers is left, and 2 must agree.",
+    buildTestOverview(up(0), [
+      ...servers(DOWN, 's2', 's3'),
+      buildOverviewServer('s1', { k3s: 'starting', fatal: 'leaderelection lost' }),
+    ]),
+  ],
+  [
+    "lost: home can't accept writes: its 3 servers have no leader.",
+    buildTestOverview(up(0), servers({ others: DOWN.others }, 's1', 's2', 's3')),
+  ],
+  ["lost: home can't accept writes: k3s isn't running on its only server.", alone({ k3s: 'failed' }, 0)],
+  [
+    'silent: All hosts in home have been silent since 07:04 UTC.',
+    buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')),
+  ],
+  ['lost: home has no restore point.', buildTestOverview({ restorePoint: null })],
+  [
+    'ask: The run on home asks you what to do: that is the approved limit.',
+    buildTestOverview({ run: { ...RUN, state: 'asking', said: createMessage('run.limit') } }),
+  ],
+  [
+    "lost: s2 has been down since 07:04 UTC. home can't lose another server.",
+    buildTestOverview(up(2), servers(DOWN, 's2')),
+  ],
+  [
+    "lost: k3s isn't running on s2. home can't lose another server.",
+    buildTestOverview(up(2), servers({ k3s: 'stopped' }, 's2')),
+  ],
+  ["lost: s2 isn't voting.", buildTestOverview(up(4, 5), servers({ others: DOWN.others }, 's2'))],
+  ["ask: The Node of s2 isn't Ready.", buildTestOverview({}, servers(UNREADY, 's2'))],
+  ["ask: The Nodes of s2, s3 aren't Ready.", buildTestOverview({}, servers(UNREADY, 's2', 's3'))],
+  ['wait: k3s is starting on s2.', buildTestOverview({}, servers({ ...UNREADY, k3s: 'starting' }, 's2'))],
+  [
+    'work: Drover is changing home; 11 of 14 steps are done.',
+    buildTestOverview({ run: RUN }, servers(UNREADY, 's2')),
+  ],
+  ['silent: s2 has been silent since 07:04 UTC.', buildTestOverview({}, servers(SILENT, 's2'))],
+  [
+    'silent: 3 hosts in home have been silent since 07:04 UTC: all behind 10.20.3.1.',
+    buildTestOverview({}, presses({ via: '10.20.3.1' })),
+  ],
+  [
+    'silent: 3 hosts in home have been silent since 07:04 UTC: all in hall-3.',
+    buildTestOverview({}, presses({ site: 'hall-3' })),
+  ],
+  ['silent: 3 hosts in home have been silent since 07:04 UTC.', buildTestOverview({}, presses({}))],
+  [
+    'ask: A plan for home has been waiting for approval since 07:05 UTC: it adds 2 servers.',
+    buildTestOverview({ pending: PLAN }),
+  ],
+  [
+    'work: Drover is changing home; 11 of 14 steps are done.',
+    buildTestOverview({ run: RUN }, [buildOverviewHost('a', { k3s: 'stopped' })]),
+  ],
+  [
+    'ask: new is waiting to be let in.',
+    buildTestOverview({}, [buildOverviewHost('new', { cluster: null, state: 'pending' })]),
+  ],
+  [
+    'wait: Waiting for s2 to reconnect.',
+    buildTestOverview({}, servers({ silentSince: OVERVIEW_TIME - 44_000 }, 's2')),
+  ],
+  [
+    'wait: Waiting for s1, s2, s3 to reconnect.',
+    { ...buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')), startedAt: OVERVIEW_TIME - 5_000 },
+  ],
+  [
+    'well: All is well: home can lose 1 of its 3 servers.',
+    buildTestOverview({}, [buildOverviewHost('old', { silentSince: OVERVIEW_TIME - 86_400_000 })]),
+  ],
+  [
+    'well: All is well: home can lose 1 of its 3 servers.',
+    buildTestOverview({ restorePoint: null, snapshotDueAt: null }),
+  ],
+  [
+    'well: All is well: home can lose 1 of its 3 servers.',
+    buildTestOverview({ restorePoint: null, snapshotDueAt: OVERVIEW_TIME - 60_000 }),
+  ],
+  ["well: All is well: home has 1 server, and can't lose any.", alone({}, 1)],
+  [
+    'well: All is well in 2 clusters.',
+    { ...buildTestOverview(), clusters: [buildOverviewCluster(), buildOverviewCluster({ name: 'shop' })] },
+  ],
+  ['next: 3 hosts are free. Describe the cluster you want.', { ...buildTestOverview(), clusters: [] }],
+])('produces exactly one summary: %s', (expected, live) => expect(headlines(live)).toEqual([expected]))
+
+it("keeps reporting a long-dead server while the cluster's fault tolerance is reduced", () => {
+  const old = { ...DOWN, silentSince: OVERVIEW_TIME - 9 * 86_400_000 }
+  expect(headlines(buildTestOverview(up(2), servers(old, 's2')))).toEqual([
+    expect.stringContaining('down since 2026-12-05 07:12 UTC'),
+  ])
+})
+
+it('sorts summaries by severity and can filter them by cluster', () => {
+  const live = buildTestOverview({ run: RUN }, presses({}))
+  const both = {
+    ...live,
+    clusters: [...live.clusters, buildOverviewCluster({ name: 'shop', pending: PLAN, restorePoint: null })],
+  }
+  const kinds = (cluster?: string): readonly string[] =>
+    buildSummaries(both, { cluster, clock: String }, OVERVIEW_TIME).map(({ kind }) => kind)
+  expect([kinds(), kinds('shop')]).toEqual([
+    ['no-restore-point', 'silent', 'plan', 'run'],
+    ['no-restore-point', 'plan'],
+  ])
+})
+
+it('reports hosts separately if they became unreachable more than a minute apart', () => {
+  const hosts = [
+    buildOverviewHost('a', SILENT),
+    buildOverviewHost('b', { silentSince: SILENT.silentSince + 61_000 }),
+  ]
+  expect(headlines(buildTestOverview({}, hosts)).join()).toMatch(
+    /^silent: b has .* 07:05 UTC.,silent: a has /,
+  )
+})

@@ -1,0 +1,183 @@
+import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
+import { pluralize, formatDuration } from '../messages/format-text.ts'
+import { type Summary, type Concern, CONCERN_KINDS, type ConcernContext, spareVoters } from './concern.ts'
+import { isHostUnreachable } from './host-status.ts'
+import {
+  allUnreachableConcern,
+  failedHostsConcern,
+  noRedundancyConcern,
+  quorumLostConcern,
+  unreachableHostsConcern,
+  unreadyHostsConcern,
+} from './host-concerns.ts'
+import { compareNames, formatNameList } from '../messages/host-names.ts'
+import {
+  findingsConcern,
+  noRestorePointConcern,
+  pendingPlanConcern,
+  stoppedRunConcern,
+  activeRunConcern,
+} from './work-concerns.ts'
+
+/**
+ * `cluster` limits the summaries to one cluster, and `clock` formats times. `newsMs` is how long an
+ * unreachable host keeps being reported, one day by default.
+ */
+export type SummaryOptions = {
+  readonly cluster?: string | undefined
+  readonly clock: ConcernContext['clock']
+  readonly remedy?: ConcernContext['remedy']
+  readonly newsMs?: number
+}
+
+/** Host concerns in priority order. Each one reports only hosts that no earlier concern has mentioned. */
+const HOST_CONCERNS: readonly Concern[] = [
+  quorumLostConcern,
+  allUnreachableConcern,
+  noRedundancyConcern,
+  unreachableHostsConcern,
+  failedHostsConcern,
+  unreadyHostsConcern,
+]
+const WORK_CONCERNS: readonly Concern[] = [
+  noRestorePointConcern,
+  stoppedRunConcern,
+  pendingPlanConcern,
+  activeRunConcern,
+  findingsConcern,
+]
+
+const summarizeCluster = (context: ConcernContext): readonly Summary[] => {
+  const mentioned = new Set<string>()
+  const isNew = ({ name }: HostOverview): boolean => !mentioned.has(name)
+  const ofHosts = HOST_CONCERNS.flatMap((concern) => {
+    const found = concern({ ...context, silent: context.silent.filter(isNew) }).filter(({ about }) =>
+      about.some((name) => !mentioned.has(name)),
+    )
+    for (const name of found.flatMap(({ about }) => about)) mentioned.add(name)
+    return found
+  })
+  const isRepeated = ({ kind, about }: Omit<Summary, 'cluster'>): boolean =>
+    kind === 'finding' && about.some((one) => one.startsWith('finding.no-quorum')) && mentioned.size > 0
+  return [...ofHosts, ...WORK_CONCERNS.flatMap((concern) => concern(context))]
+    .filter((one) => !isRepeated(one))
+    .map((one) => ({ ...one, cluster: context.cluster.name }))
+}
+
+const simpleSummary = (
+  kind: Summary['kind'],
+  mark: Summary['mark'],
+  [sentence = '', ...lines]: readonly string[],
+): Summary => ({
+  kind,
+  mark,
+  cluster: null,
+  about: [],
+  sentence,
+  lines,
+  to: null,
+})
+
+const summarizePendingHosts = (hosts: readonly HostOverview[]): readonly Summary[] => {
+  const about = hosts.filter(({ state }) => state === 'pending').map(({ name }) => name)
+  const sentence = `${formatNameList(about)} ${about.length === 1 ? 'is' : 'are'} waiting to be let in.`
+  const to = {
+    path: about.length === 1 ? `/h/${about.join()}` : '/hosts?differs=pending',
+    text: 'Check the fingerprint',
+  }
+  return about.length === 0 ? [] : [{ ...simpleSummary('pending-host', 'ask', [sentence]), about, to }]
+}
+
+const summarizeReconnectingHosts = (
+  live: Overview,
+  hosts: readonly HostOverview[],
+  now: number,
+): readonly Summary[] => {
+  const offline = hosts.filter(
+    (host) => host.cluster !== null && host.silentSince !== null && !isHostUnreachable(host, live, now),
+  )
+  const sentence = `Waiting for ${formatNameList(offline.map(({ name }) => name))} to reconnect.`
+  return offline.length === 0
+    ? []
+    : [simpleSummary('reconnecting', 'wait', [sentence, 'After 45 s, a host counts as silent.'])]
+}
+
+/** Snapshots on the servers are lost with them, so only the backup on the coordinator counts here. */
+const describeDisasterRecovery = (
+  { votes, restorePoint, backupAt = restorePoint }: ClusterOverview,
+  clock: ConcernContext['clock'],
+  now: number,
+): string => {
+  if (restorePoint === null) return 'It has no snapshot to restore yet.'
+  if (backupAt === null) return 'The coordinator has no backup of it yet.'
+  return `If it lost ${votes.of === 1 ? 'its server' : `all ${String(votes.of)}`}, you could restore it to ${clock(backupAt)}, ${formatDuration(now - backupAt)} ago.`
+}
+
+const healthyClusterLines = (
+  cluster: ClusterOverview,
+  clock: ConcernContext['clock'],
+  now: number,
+): readonly string[] => {
+  const { name, votes } = cluster
+  const spare = spareVoters(cluster)
+  const sentence =
+    spare > 0
+      ? `All is well: ${name} can lose ${String(spare)} of its ${String(votes.of)} servers.`
+      : `All is well: ${name} has ${pluralize(votes.of, 'server')}, and can't lose any.`
+  return [sentence, describeDisasterRecovery(cluster, clock, now)]
+}
+
+const healthySummary = (
+  { hosts }: Overview,
+  clusters: readonly ClusterOverview[],
+  { clock, now }: Pick<ConcernContext, 'clock' | 'now'>,
+): Summary => {
+  const [only] = clusters
+  if (only === undefined)
+    return simpleSummary('well', 'next', [
+      hosts.length === 0
+        ? 'No hosts yet.'
+        : `${pluralize(hosts.length, 'host')} ${hosts.length === 1 ? 'is' : 'are'} free. Describe the cluster you want.`,
+    ])
+  if (clusters.length > 1)
+    return simpleSummary('well', 'well', [`All is well in ${pluralize(clusters.length, 'cluster')}.`])
+  if (only.votes.of > 0) return simpleSummary('well', 'well', healthyClusterLines(only, clock, now))
+  return simpleSummary('well', 'next', [
+    `${only.name} has no running server yet.`,
+    'Apply its spec again to go on.',
+  ])
+}
+
+/** Builds the status summaries for an overview, most serious first. The first one is the headline. */
+export const buildSummaries = (
+  live: Overview,
+  options: SummaryOptions,
+  now: number,
+): readonly [Summary, ...Summary[]] => {
+  const { cluster: only, clock, remedy = () => null, newsMs = 86_400_000 } = options
+  const clusters = live.clusters.filter(({ name }) => only === undefined || name === only)
+  const members = Map.groupBy(live.hosts, ({ cluster }) => cluster)
+  const shown = only === undefined ? live.hosts : (members.get(only) ?? [])
+  const [first = healthySummary(live, clusters, { clock, now }), ...rest] = [
+    ...clusters.flatMap((cluster) => {
+      const hosts = members.get(cluster.name) ?? []
+      const silent = hosts.filter((host) => isHostUnreachable(host, live, now))
+      return summarizeCluster({ live, cluster, hosts, silent, now, clock, remedy, newsMs })
+    }),
+    ...summarizePendingHosts(shown),
+    ...summarizeReconnectingHosts(live, shown, now),
+  ].toSorted(
+    (a, b) =>
+      CONCERN_KINDS.indexOf(a.kind) - CONCERN_KINDS.indexOf(b.kind) ||
+      compareNames(a.cluster ?? '', b.cluster ?? ''),
+  )
+  return [first, ...rest]
+}
+
+/** Formats times for a reader whose time zone is unknown: `07:04 UTC`, with the date unless it is today. */
+export const utcTimeFormatter =
+  (now: number): ConcernContext['clock'] =>
+  (at) => {
+    const [text, today] = [new Date(at).toISOString(), new Date(now).toISOString().slice(0, 10)]
+    return `${text.startsWith(today) ? '' : `${text.slice(0, 10)} `}${text.slice(11, 16)} UTC`
+  }

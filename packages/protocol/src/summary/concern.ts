@@ -1,0 +1,60 @@
+import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
+import type { Message } from '../message.ts'
+
+/** The status icon shown next to a summary. */
+export type StatusMark = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' | 'lost' | 'silent'
+
+/** The kinds of status summary, most serious first. */
+export const CONCERN_KINDS = [
+  'no-writes',
+  'all-silent',
+  'no-restore-point',
+  'asks',
+  'no-spare',
+  'silent',
+  'failed',
+  'plan',
+  'run',
+  'finding',
+  'pending-host',
+  'reconnecting',
+  'well',
+] as const
+
+/** A human-readable summary of one problem or activity. */
+export type Summary = {
+  readonly kind: (typeof CONCERN_KINDS)[number]
+  readonly mark: StatusMark
+  readonly cluster: string | null
+  /** The summary's subjects: host names, a plan, a run, or a finding code. */
+  readonly about: readonly string[]
+  readonly sentence: string
+  /** Detail lines that give the cause, the impact and the next step. */
+  readonly lines: readonly string[]
+  /** A link to the relevant screen of the web page. */
+  readonly to: { readonly path: string; readonly text: string } | null
+}
+
+/** The input of a concern: one cluster and its hosts at a point in time. `clock` formats times for the reader. */
+export type ConcernContext = {
+  readonly live: Overview
+  readonly cluster: ClusterOverview
+  readonly hosts: readonly HostOverview[]
+  readonly silent: readonly HostOverview[]
+  readonly now: number
+  readonly clock: (at: number) => string
+  /** Looks up the remedy for a finding. */
+  readonly remedy: (message: Message) => string | null
+  /** How long an unreachable host keeps being reported. */
+  readonly newsMs: number
+}
+
+/** A concern checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
+export type Concern = (sight: ConcernContext) => readonly Omit<Summary, 'cluster'>[]
+
+/** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */
+export const spareVoters = ({ votes }: Pick<ClusterOverview, 'votes'>): number => votes.up - votes.needed
+
+/** Formats a fault tolerance as `can lose 1` or `can't lose any`. */
+export const formatFaultTolerance = (spare: number): string =>
+  spare > 0 ? `can lose ${String(spare)}` : "can't lose any"

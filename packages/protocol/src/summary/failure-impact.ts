@@ -1,0 +1,67 @@
+import type { ClusterResponse } from '../resources/cluster.ts'
+import type { EtcdResponse } from '../resources/etcd.ts'
+
+type Member = ClusterResponse['members'][number]
+
+const urlPart = (ip: string): string => `//${ip.includes(':') ? `[${ip}]` : ip}:`
+
+/** Returns true if kubeconfigs point to this host's address. */
+export const isApiEndpoint = (
+  { apiEndpoint }: Pick<ClusterResponse, 'apiEndpoint'>,
+  { ip }: Member,
+): boolean => ip !== '' && apiEndpoint?.includes(urlPart(ip)) === true
+
+/** Describes how many more voters the cluster could lose. */
+const describeRemainingTolerance = (spare: number): string =>
+  `${spare <= 0 ? "but the cluster couldn't lose another server" : `and the cluster could still lose ${String(spare)}`}`
+
+const describeQuorumImpact = (etcd: EtcdResponse, host: string): string => {
+  const { voters, healthy, quorum } = etcd
+  const own = etcd.members.find((member) => member.host === host)
+  if (own === undefined) return 'it has no etcd member, so no data would be lost'
+  if (own.member === 'learner') return "its etcd member isn't a voter yet: only that copy would be lost"
+  const left = own.healthy === true ? healthy - 1 : healthy
+  const sum = `${String(left)} of ${String(voters)} voters would be left, and ${String(quorum)} must agree`
+  return left < quorum
+    ? `${sum}: the cluster couldn't accept writes, and its API would stop`
+    : `${sum}: writes would continue, ${describeRemainingTolerance(left - quorum)}`
+}
+
+/**
+ * Describes the impact on kubeconfigs that don't point to a server directly. A virtual IP moves to another
+ * server, but Drover can't know how other endpoints behave.
+ */
+const describeExternalEndpointImpact = (cluster: ClusterResponse, { host }: Member): string => {
+  const { apiEndpoint, vip, members } = cluster
+  const name = /^https:\/\/(.+):\d+$/.exec(apiEndpoint ?? '')?.[1] ?? ''
+  if (name === '' || members.some((member) => isApiEndpoint(cluster, member))) return ''
+  if (name === vip?.address)
+    return vip.hosts.includes(host)
+      ? `; ${name}, which kubeconfigs point to, would move to another server within seconds`
+      : ''
+  return `; kubeconfigs point to ${name}, and work as long as that leads to another server`
+}
+
+const describeEndpointImpact = (cluster: ClusterResponse, member: Member): string => {
+  if (!isApiEndpoint(cluster, member)) return describeExternalEndpointImpact(cluster, member)
+  const other = cluster.members.find(
+    ({ host, role, online }) => role === 'server' && host !== member.host && online,
+  )
+  const next =
+    other === undefined
+      ? ''
+      : ` (get one that works with drover kubeconfig ${cluster.name} --server ${other.host})`
+  return cluster.etcd === null ? '' : `; kubeconfigs point to it and would stop working${next}`
+}
+
+const describeServerFailure = (cluster: ClusterResponse, member: Member): string =>
+  cluster.etcd === null
+    ? "the API and all data would be unavailable until it's back or restored from a snapshot: no other server has a copy; pods on agents would keep running"
+    : `${describeQuorumImpact(cluster.etcd, member.host)}${describeEndpointImpact(cluster, member)}`
+
+const AGENT_FAILURE_TEXT =
+  'the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere'
+
+/** Describes what would happen to the etcd quorum and the API endpoint if a host failed now. */
+export const describeFailureImpact = (cluster: ClusterResponse, member: Member): string =>
+  member.role === 'agent' ? AGENT_FAILURE_TEXT : describeServerFailure(cluster, member)

@@ -1,0 +1,223 @@
+import type { HostOverview } from '../resources/overview.ts'
+import { ensureFullStop, pluralize } from '../messages/format-text.ts'
+import { type Outage, groupIntoOutages } from './outages.ts'
+import { type Summary, type Concern, type ConcernContext, spareVoters } from './concern.ts'
+import { hasK3sFailed, describeUnreachableHost } from './host-status.ts'
+import { formatNameList } from '../messages/host-names.ts'
+
+const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
+
+const linkTo = (
+  { cluster }: ConcernContext,
+  hosts: readonly HostOverview[],
+  differs: string,
+): Summary['to'] => {
+  const [name = '', ...others] = namesOf(hosts)
+  return others.length === 0
+    ? { path: `/h/${name}`, text: `See ${name}` }
+    : {
+        path: `/hosts?cluster=${cluster.name}&differs=${differs}`,
+        text: `See the ${pluralize(hosts.length, 'host')}`,
+      }
+}
+
+const isRunning = (host: HostOverview): boolean =>
+  describeUnreachableHost(host) === 'silent; k3s is still running'
+
+/** Returns true for an online host whose k3s has stopped or whose etcd member is not voting. */
+const isOutOfService = (host: HostOverview): boolean =>
+  hasK3sFailed(host) ||
+  (host.silentSince === null && host.member === 'voter' && host.others.reached === false)
+
+/**
+ * Returns the servers that are not voting. A server that only just disconnected is excluded, because its
+ * Drover agent may simply be restarting.
+ */
+const lostServers = ({ hosts, silent }: ConcernContext): readonly HostOverview[] =>
+  hosts.filter(
+    (host) =>
+      host.role === 'server' &&
+      (isOutOfService(host) || (silent.includes(host) && host.others.reached !== true)),
+  )
+
+const hasOnlineServer = ({ hosts }: ConcernContext): boolean =>
+  hosts.some(({ role, silentSince }) => role === 'server' && silentSince === null)
+
+const fatalLines = (hosts: readonly HostOverview[]): readonly string[] =>
+  hosts
+    .flatMap(({ name, fatal }) => (fatal === null ? [] : [`Last fatal line on ${name}: ${fatal}`]))
+    .slice(0, 1)
+
+const describeRemainingServers = (
+  {
+    cluster: {
+      votes: { of, needed },
+    },
+    hosts,
+  }: ConcernContext,
+  gone: readonly HostOverview[],
+): string => {
+  const left = hosts.filter(({ role }) => role === 'server').length - gone.length
+  if (of === 1) return "k3s isn't running on its only server"
+  return left >= needed
+    ? `its ${String(of)} servers have no leader`
+    : `${String(left)} of its ${String(of)} servers ${left === 1 ? 'is' : 'are'} left, and ${String(needed)} must agree`
+}
+
+/**
+ * Reports a lost etcd quorum, as seen by an online server. Without a quorum, k3s also exits on the remaining
+ * servers.
+ */
+export const quorumLostConcern: Concern = (context) => {
+  const [{ name }, lost] = [context.cluster, lostServers(context)]
+  if (spareVoters(context.cluster) >= 0 || lost.length === 0 || !hasOnlineServer(context)) return []
+  const gone = lost.filter(
+    ({ silentSince, k3s }) => silentSince !== null || k3s === 'stopped' || k3s === 'failed',
+  )
+  const left = describeRemainingServers(context, gone)
+  const first =
+    gone.length === 0
+      ? 'Check the network between the servers'
+      : `Bring ${formatNameList(namesOf(gone))} back`
+  const next = `Pods keep running. ${first}, or restore ${name} from a snapshot; Drover resets nothing by itself.`
+  return [
+    {
+      kind: 'no-writes',
+      mark: 'lost',
+      about: namesOf(lost),
+      sentence: `${name} can't accept writes: ${left}.`,
+      lines: [...fatalLines(lost), next],
+      to: { path: `/c/${name}/snapshots`, text: 'See its snapshots' },
+    },
+  ]
+}
+
+/** Reports that all of a cluster's hosts are unreachable, so its state is unknown. */
+export const allUnreachableConcern: Concern = ({ cluster: { name }, hosts, silent, clock }) =>
+  hosts.length === 0 || silent.length < hosts.length
+    ? []
+    : [
+        {
+          kind: 'all-silent',
+          mark: 'silent',
+          about: namesOf(hosts),
+          sentence: `All hosts in ${name} have been silent since ${clock(Math.max(...silent.map(({ silentSince }) => silentSince ?? 0)))}.`,
+          lines: [
+            'k3s may still be running there. Check their power, and the network between them and the coordinator.',
+          ],
+          to: { path: `/c/${name}`, text: `See ${name}` },
+        },
+      ]
+
+const describeLostHosts = ({ clock }: ConcernContext, lost: readonly HostOverview[]): string => {
+  const [names, since] = [formatNameList(namesOf(lost)), lost.flatMap(({ silentSince }) => silentSince ?? [])]
+  if (lost.every(hasK3sFailed)) return `k3s isn't running on ${names}`
+  if (since.length < lost.length) return `${names} ${lost.length === 1 ? "isn't" : "aren't"} voting`
+  const word = lost.every((host) => describeUnreachableHost(host) === 'down') ? 'down' : 'silent'
+  return `${names} ${lost.length === 1 ? 'has' : 'have'} been ${word} since ${clock(Math.max(...since))}`
+}
+
+/** Reports a cluster that still works but would lose quorum if one more server failed. */
+export const noRedundancyConcern: Concern = (context) => {
+  const { name, votes } = context.cluster
+  const lost = lostServers(context)
+  if (votes.of < 3 || spareVoters(context.cluster) !== 0 || lost.length === 0) return []
+  return [
+    {
+      kind: 'no-spare',
+      mark: 'lost',
+      about: namesOf(lost),
+      sentence: `${describeLostHosts(context, lost)}. ${name} can't lose another server.`,
+      lines: [
+        ...fatalLines(lost),
+        `${name} is running on the others. A server that comes back catches up on its own, with nothing to approve; replace one that is gone for good.`,
+      ],
+      to: linkTo(context, lost, 'silent'),
+    },
+  ]
+}
+
+const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
+  const [it, they] = hosts.length === 1 ? ['it', 'it reconnects'] : ['them', 'they reconnect']
+  if (hosts.every(isRunning)) return `k3s is still running there. Drover can't change ${it} until ${they}.`
+  return hosts.some(({ others }) => others.node === 'notReady')
+    ? "Where a Node isn't Ready, Kubernetes starts its pods elsewhere after 5 min."
+    : 'Nothing tells whether k3s is still running there.'
+}
+
+const summarizeOutage = (
+  context: ConcernContext,
+  { hosts, since, shared }: Outage,
+): Omit<Summary, 'cluster'> => {
+  const isDown = hosts.every((host) => describeUnreachableHost(host) === 'down')
+  const who =
+    hosts.length === 1
+      ? `${namesOf(hosts).join()} has`
+      : `${pluralize(hosts.length, 'host')} in ${context.cluster.name} have`
+  const why = shared === null ? '' : `: all ${shared}`
+  return {
+    kind: 'silent',
+    mark: isDown ? 'lost' : 'silent',
+    about: namesOf(hosts),
+    sentence: `${who} been ${isDown ? 'down' : 'silent'} since ${context.clock(since)}${why}.`,
+    lines: [
+      describeOutageImpact(hosts),
+      shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
+    ],
+    to: linkTo(context, hosts, 'silent'),
+  }
+}
+
+/** Reports hosts that recently became unreachable. */
+export const unreachableHostsConcern: Concern = (context) => {
+  const { live, silent, now, newsMs } = context
+  const recent = silent.filter(({ silentSince }) => now - (silentSince ?? 0) < newsMs)
+  if (recent.length === 0) return []
+  const online = live.hosts.filter(({ silentSince }) => silentSince === null)
+  return groupIntoOutages(recent, online).map((cause) => summarizeOutage(context, cause))
+}
+
+/** Reports hosts where k3s stopped unexpectedly, and servers that are cut off from the others. */
+export const failedHostsConcern: Concern = (context) => {
+  const failed = context.hosts.filter(isOutOfService)
+  if (failed.length === 0 || context.cluster.run !== null) return []
+  return [
+    {
+      kind: 'failed',
+      mark: 'lost',
+      about: namesOf(failed),
+      sentence: ensureFullStop(describeLostHosts(context, failed)),
+      lines: [...fatalLines(failed), 'Its service log says why.'],
+      to: linkTo(context, failed, 'failed'),
+    },
+  ]
+}
+
+/** Reports hosts where k3s is running or starting but the Node is not Ready. */
+export const unreadyHostsConcern: Concern = (context) => {
+  const unready = context.hosts.filter(
+    (host) =>
+      host.silentSince === null &&
+      host.does === null &&
+      host.others.node === 'notReady' &&
+      !isOutOfService(host),
+  )
+  if (unready.length === 0 || context.cluster.run !== null) return []
+  const [names, isStarting] = [
+    formatNameList(namesOf(unready)),
+    unready.every(({ k3s }) => k3s === 'starting'),
+  ]
+  const [nodes, are] = unready.length === 1 ? ['Node', "isn't"] : ['Nodes', "aren't"]
+  return [
+    {
+      kind: 'failed',
+      mark: isStarting ? 'wait' : 'ask',
+      about: namesOf(unready),
+      sentence: isStarting ? `k3s is starting on ${names}.` : `The ${nodes} of ${names} ${are} Ready.`,
+      lines: [
+        'Kubernetes starts no pods there until it is Ready. If that lasts, the service log of k3s says why.',
+      ],
+      to: linkTo(context, unready, 'failed'),
+    },
+  ]
+}

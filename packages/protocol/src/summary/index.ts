@@ -1,0 +1,24 @@
+// The entry point for turning API responses into text. It doesn't import zod, so the web page can use it.
+export { rulesetAllows } from '../firewall/admits.ts'
+export { portBounds } from '../firewall/ports.ts'
+export { cidrContains, parseCidr } from '../net/cidr.ts'
+export { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
+export { ensureFullStop, pluralize, formatList, formatDuration } from '../messages/format-text.ts'
+export { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
+export { applyOverviewChange, parseOverviewChanges } from './apply-overview-change.ts'
+export { type Summary, formatFaultTolerance, CONCERN_KINDS, type StatusMark, spareVoters } from './concern.ts'
+export { auditActionOf, formatAuditAction } from '../messages/audit-actions.ts'
+export {
+  hasK3sFailed,
+  describeUnreachableHost,
+  isHostUnreachable,
+  UNREACHABLE_AFTER_MS,
+} from './host-status.ts'
+export { compareNames, formatNameList } from '../messages/host-names.ts'
+export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
+export { fillTemplate, formatMessage, createMessage } from '../messages/format-message.ts'
+export { type StepLine, buildStepLines } from './step-lines.ts'
+export { isUnsuccessful } from './step-states.ts'
+export { stepRisks } from './step-risks.ts'
+export { countDoneSteps, countTotalSteps } from './step-counts.ts'
+export { formatWaitLimit, informativeWaits, formatWait } from '../messages/format-wait.ts'

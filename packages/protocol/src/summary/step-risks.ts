@@ -1,0 +1,21 @@
+import type { Message, MessageCode } from '../message.ts'
+import { createMessage } from '../messages/format-message.ts'
+import { formatNameList } from '../messages/host-names.ts'
+import type { StepLine } from './step-lines.ts'
+
+/** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
+const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
+  'why.restart.server': 'risk.restart',
+  'why.renew.server': 'risk.restart',
+  'why.restore': 'risk.restore',
+  'why.delete': 'risk.delete',
+}
+
+/** Returns the warnings that a user should see before approving a plan, beyond its findings. */
+export const stepRisks = (lines: readonly StepLine[]): readonly Message[] =>
+  [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
+    const hosts = lines
+      .filter(({ why }) => why.some(({ said: message }) => RISK_BY_REASON[message.code] === risk))
+      .flatMap((line) => line.hosts)
+    return hosts.length === 0 ? [] : [createMessage(risk, { hosts: formatNameList(hosts) })]
+  })

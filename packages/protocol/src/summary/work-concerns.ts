@@ -1,0 +1,105 @@
+import { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
+import { ensureFullStop, formatList } from '../messages/format-text.ts'
+import type { Concern, ConcernContext } from './concern.ts'
+import { formatNameList } from '../messages/host-names.ts'
+import { formatMessage } from '../messages/format-message.ts'
+import { informativeWaits, formatWait } from '../messages/format-wait.ts'
+
+/** A snapshot may start up to an hour after its planned time. */
+const SNAPSHOT_GRACE_MS = 3_600_000
+
+const planPath = ({ cluster }: ConcernContext, planId: string): string => `/c/${cluster.name}/plan/${planId}`
+
+const remedyLines = (next: string | null): readonly string[] =>
+  next === null ? [] : [`Next: ${ensureFullStop(next)}`]
+
+/** Reports a cluster that has no restore point although its first snapshot is overdue. */
+export const noRestorePointConcern: Concern = ({
+  cluster: { name, restorePoint, snapshotDueAt, votes },
+  now,
+}) =>
+  restorePoint !== null || snapshotDueAt === null || now < snapshotDueAt + SNAPSHOT_GRACE_MS || votes.of === 0
+    ? []
+    : [
+        {
+          kind: 'no-restore-point',
+          mark: 'lost',
+          about: [name],
+          sentence: `${name} has no restore point.`,
+          lines: ['If it lost its servers, all its data would be gone. Take a snapshot now.'],
+          to: { path: `/c/${name}/snapshots`, text: 'See its snapshots' },
+        },
+      ]
+
+/** Reports a run that is paused or needs the operator's attention. */
+export const stoppedRunConcern: Concern = (context) => {
+  const { name, run } = context.cluster
+  if (run === null || run.said === null) return []
+  const what = run.state === 'paused' ? 'is waiting to be resumed' : 'asks you what to do'
+  return [
+    {
+      kind: 'asks',
+      mark: run.state === 'paused' ? 'wait' : 'ask',
+      about: [run.id],
+      sentence: ensureFullStop(`The run on ${name} ${what}: ${formatMessage(run.said)}`),
+      lines: remedyLines(context.remedy(run.said)),
+      to: { path: planPath(context, run.forecast), text: 'See the run' },
+    },
+  ]
+}
+
+/** Reports a plan that is waiting for approval. */
+export const pendingPlanConcern: Concern = (context) => {
+  const { name, pending } = context.cluster
+  if (pending === null) return []
+  const does = formatList(pending.does.map(formatMessage))
+  return [
+    {
+      kind: 'plan',
+      mark: 'ask',
+      about: [pending.forecast],
+      sentence: `A plan for ${name} has been waiting for approval since ${context.clock(pending.since)}: it ${does}.`,
+      lines: [],
+      to: { path: planPath(context, pending.forecast), text: 'Review plan' },
+    },
+  ]
+}
+
+/** Reports a run that is progressing normally. */
+export const activeRunConcern: Concern = (context) => {
+  const { name, run, waits } = context.cluster
+  if (run === null || run.said !== null) return []
+  const steps = context.hosts.flatMap(({ name: host, does }) =>
+    does === null ? [] : [{ said: does, on: [host] }],
+  )
+  const doing = groupSimilar(steps, (step) => step).map(
+    ({ said: message, on }) => `${formatNameList(on)}: ${formatMessage(message)}.`,
+  )
+  const waiting = informativeWaits(waits).map(
+    (wait) => `${formatNameList(wait.on)}: ${formatWait(wait, context.now)}.`,
+  )
+  return [
+    {
+      kind: 'run',
+      mark: 'work',
+      about: [run.id],
+      sentence: `Drover is changing ${name}; ${String(run.done)} of ${String(Math.max(run.planned, run.done))} steps are done.`,
+      lines: [...doing.slice(0, 2), ...waiting.slice(0, 1)],
+      to: { path: planPath(context, run.forecast), text: 'See the run' },
+    },
+  ]
+}
+
+/** Reports the findings above note level, grouping similar ones. */
+export const findingsConcern: Concern = ({ cluster, remedy }) =>
+  groupSimilar(
+    cluster.findings.filter(({ level }) => level !== 'note'),
+    (finding) => finding,
+  ).map((group) => ({
+    kind: 'finding',
+    mark: 'ask',
+    about: group.on.length === 0 ? [group.said.code] : group.on.map((host) => `${group.said.code} ${host}`),
+    sentence: ensureFullStop(`${cluster.name} needs a look: ${formatMessageGroup(group)}`),
+    lines: remedyLines(remedy(group.said)),
+    to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },
+  }))

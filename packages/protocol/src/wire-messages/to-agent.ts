@@ -1,0 +1,29 @@
+import * as z from 'zod'
+import { AuditHeadSchema } from './audit-heads.ts'
+import { SearchLogsSchema } from './component-logs.ts'
+import { ListenForProbesSchema, ProbePathsSchema } from './network-paths.ts'
+import { ProbeRequestSchema } from './probe.ts'
+
+const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
+
+/** The body schema of each message from the coordinator to an agent. */
+export const TO_AGENT_SCHEMAS = {
+  /** The exact bytes of an order, and the coordinator's signature over them. */
+  order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
+  /** Report facts every `everyMs` for the next `forMs`. */
+  observe: z.strictObject({ everyMs: z.int().min(250).max(60_000), forMs: z.int().min(0).max(3_600_000) }),
+  'inventory.refresh': z.strictObject({}),
+  'logs.read': z.strictObject({
+    id: z.string().max(64),
+    unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']),
+    lines: z.int().min(1).max(1000),
+  }),
+  probe: ProbeRequestSchema,
+  'logs.search': SearchLogsSchema,
+  'paths.listen': ListenForProbesSchema,
+  'paths.probe': ProbePathsSchema,
+  'audit.keep': AuditHeadSchema,
+  'audit.read': z.strictObject({ id: z.string().max(64) }),
+} as const
+export type ToAgentName = keyof typeof TO_AGENT_SCHEMAS
+export type ToAgentBody<T extends ToAgentName> = z.infer<(typeof TO_AGENT_SCHEMAS)[T]>

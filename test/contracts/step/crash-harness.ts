@@ -1,0 +1,104 @@
+import { spawn } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+import { afterAll, beforeAll } from 'vitest'
+import { k3sLedgerOf } from '../../kit/fake-host/fake-host.ts'
+import { executeTestOrder, captureHostState } from './execute-order.ts'
+import { createPreparedHostFactory } from './prepared-hosts.ts'
+import { orderForCase, type StepCase } from './step-case.ts'
+
+/** Bundled CommonJS packages load Node's built-in modules with `require`. */
+const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
+
+/**
+ * Where the child process is killed: at the n-th journal hook call, or at the n-th point before or after a
+ * host change. If both are omitted, it isn't killed.
+ */
+export type CrashPoints = { readonly append?: number; readonly change?: number }
+
+/** Runs steps on fake hosts in a child process that is killed at chosen points. */
+export type StepCrashHarness = {
+  /** Creates a host that is prepared for this case. */
+  readonly fresh: (kind: StepCase) => Promise<string>
+  /** Executes the step in a child process. Returns true if the child was killed before it finished. */
+  readonly runUntilCrash: (root: string, kind: StepCase, crashPoints: CrashPoints) => Promise<boolean>
+  /**
+   * Kills the step at each crash point, resumes it and compares the result with an uninterrupted run. Returns
+   * the number of crash points and the mismatches.
+   */
+  readonly crashAtEachPoint: (
+    kind: StepCase,
+    name: keyof CrashPoints,
+    stride: number,
+  ) => Promise<{ crashPoints: number; mismatches: readonly unknown[] }>
+}
+
+const dies = (program: string, args: readonly string[]): Promise<boolean> =>
+  new Promise((resolve, reject) => {
+    const child = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
+    child.on('error', reject)
+    child.on('close', (_code, signal) => resolve(signal === 'SIGKILL'))
+  })
+
+const VOLATILE_FILES = /k3s-(?:started|installed)\.json$|meta\.json$/
+
+/** A step can't detect that k3s has already moved its certificates away, and repeating that is harmless. */
+const isRepeat = (line: string, at: number, all: readonly string[]): boolean =>
+  line === 'certificates aside' && all[at - 1] === line
+
+/**
+ * Serializes a host's files, processes, mounts and k3s ledger, leaving out files that contain timestamps or
+ * counters.
+ */
+const outcome = (root: string): string => {
+  const files = Object.entries(captureHostState(root, true)).filter(([path]) => !VOLATILE_FILES.test(path))
+  const ledger = k3sLedgerOf(root).filter((line, at, all) => !isRepeat(line, at, all))
+  return JSON.stringify([ledger, files.toSorted(([a], [b]) => (a < b ? -1 : 1))], null, 1)
+}
+
+/**
+ * Bundles the child program before a file's tests and cleans up after them. The bundle starts five times
+ * faster than the sources.
+ */
+export const createStepCrashHarness = (): StepCrashHarness => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-crash-'))
+  const program = join(folder, 'crash-child.mjs')
+  const fresh = createPreparedHostFactory()
+  beforeAll(async () => {
+    const entry = fileURLToPath(new URL('crash-child.ts', import.meta.url))
+    await build({
+      entryPoints: [entry],
+      outfile: program,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      logLevel: 'error',
+      banner: { js: REQUIRE },
+    })
+  })
+  afterAll(() => rmSync(folder, { recursive: true }))
+  const inChild: StepCrashHarness['runUntilCrash'] = (root, kind, { append = 0, change = 0 }) =>
+    dies(program, [root, kind, String(append), String(change)])
+  return {
+    fresh,
+    runUntilCrash: inChild,
+    crashAtEachPoint: async (kind, name, stride) => {
+      const undisturbed = await fresh(kind)
+      const end = await executeTestOrder({ root: undisturbed, order: orderForCase(kind) })
+      const wanted = { end: end.type, outcome: outcome(undisturbed) }
+      const mismatches: unknown[] = []
+      for (let crashPoint = 1; ; crashPoint += stride) {
+        const root = await fresh(kind)
+        if (!(await inChild(root, kind, { [name]: crashPoint })))
+          return { crashPoints: crashPoint - 1, mismatches }
+        const again = await executeTestOrder({ root, order: orderForCase(kind) })
+        const got = { end: again.type, outcome: outcome(root) }
+        if (got.end !== wanted.end || got.outcome !== wanted.outcome)
+          mismatches.push({ place: crashPoint, again, got: got.outcome, wanted: wanted.outcome })
+      }
+    },
+  }
+}

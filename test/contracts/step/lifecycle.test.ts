@@ -1,0 +1,136 @@
+import { existsSync } from 'node:fs'
+import { DROVER_LAYOUT, STEPS, type StepKind } from '@drover/protocol'
+import {
+  type HostMutationName,
+  findUnmanagedK3sFiles,
+  K3S_INSTALL_INDICATORS,
+  stepModuleOf,
+  DEFAULT_RELEASE_URL,
+  type StepContext,
+  interceptMutations,
+} from '@drover/agent'
+import { describe, expect, it } from 'vitest'
+import { k3sLedgerOf } from '../../kit/fake-host/fake-host.ts'
+import { executeTestOrder, captureHostState } from './execute-order.ts'
+import { createPreparedHostFactory } from './prepared-hosts.ts'
+import { STEP_CASES, fakeHostAt, stepKindOf, orderForCase, CASE_SECRETS, type StepCase } from './step-case.ts'
+
+const fresh = createPreparedHostFactory()
+
+const contextOf = (kind: StepCase): StepContext<StepKind> => {
+  const order = orderForCase(kind)
+  const settings = { releaseBase: DEFAULT_RELEASE_URL, coordinators: ['https://10.0.0.1:8443'], pin: 'cGlu' }
+  const signal = new AbortController().signal
+  return {
+    order,
+    params: order.params,
+    secrets: CASE_SECRETS,
+    settings,
+    reportProgress: () => undefined,
+    signal,
+    elapsed: () => 0,
+  }
+}
+
+/** Returns the traces of an unmanaged k3s that the inventory would report for the host now. */
+const foreignOn = (root: string): readonly string[] => {
+  const exists = (path: string): boolean => existsSync(`${root}${path}`)
+  return findUnmanagedK3sFiles(
+    new Set(K3S_INSTALL_INDICATORS.filter(exists)),
+    [DROVER_LAYOUT.installed, DROVER_LAYOUT.claim].some(exists),
+  )
+}
+
+/**
+ * Runs a step and makes its `at`-th change fail, before or after the change takes effect. Also returns the
+ * number of changes attempted.
+ */
+const runWithFailure = async (
+  root: string,
+  kind: StepCase,
+  fault: { at: number; after: boolean; inspect?: () => void },
+) => {
+  const { inspect = () => undefined } = fault
+  const changes: HostMutationName[] = []
+  let undoing = false
+  const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
+    inspect()
+    if (undoing) return go()
+    changes.push(name)
+    if (changes.length !== fault.at) return go()
+    if (fault.after) await go()
+    throw new Error(`change ${String(fault.at)} (${name}) was made to fail`)
+  })
+  const hook = (when: 'before' | 'after', record: { type: string }): void => {
+    if (when === 'after' && record.type === 'UNDOING') undoing = true
+  }
+  return {
+    end: await executeTestOrder({ root, order: orderForCase(kind), host, hook }),
+    changes: changes.length,
+  }
+}
+
+/** Returns the host's state after the undo. For a step without undo, returns the result of running it again. */
+const afterFailure = async (root: string, kind: StepCase): Promise<unknown> =>
+  typeof stepModuleOf(stepKindOf(kind)).undo === 'function'
+    ? captureHostState(root)
+    : (await executeTestOrder({ root, order: orderForCase(kind, 1) })).type
+
+describe.each(STEP_CASES)('step %s', (kind) => {
+  it('its check reports it satisfied after it has run', async () => {
+    const root = await fresh(kind)
+    const end = await executeTestOrder({ root, order: orderForCase(kind) })
+    expect(end).toMatchObject({ type: 'DONE', recovered: false })
+    expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
+    const check = await stepModuleOf(stepKindOf(kind)).check(fakeHostAt(root), contextOf(kind))
+    expect(check.is).toBe(kind.endsWith('.read') || kind === 'node.drain' ? 'needed' : 'satisfied')
+  })
+
+  it('is idempotent', async () => {
+    const root = await fresh(kind)
+    await executeTestOrder({ root, order: orderForCase(kind) })
+    const once = { picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }
+    const again = await executeTestOrder({ root, order: orderForCase(kind, 1) })
+    expect(again).toMatchObject({ type: 'DONE' })
+    expect({ picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }).toEqual(once)
+  })
+
+  // k3s is legitimately unmanaged before adoption and after release.
+  it.skipIf(kind === 'k3s.adopt' || kind === 'k3s.release')(
+    'never makes k3s look unmanaged between two changes or during undo',
+    { timeout: 120_000 },
+    async () => {
+      const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
+      for (let at = 1; at <= counted.changes + 1; at += 1) {
+        const root = await fresh(kind)
+        const observations: (readonly string[])[] = []
+        await runWithFailure(root, kind, {
+          at,
+          after: true,
+          inspect: () => void observations.push(foreignOn(root)),
+        })
+        expect({ at, foreign: [...observations.flat(), ...foreignOn(root)] }).toEqual({ at, foreign: [] })
+      }
+    },
+  )
+
+  it('leaves the host unchanged when any of its changes fails', { timeout: 120_000 }, async () => {
+    const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
+    expect(counted.end.type).toBe('DONE')
+    for (const after of [false, true]) {
+      for (let at = 1; at <= counted.changes; at += 1) {
+        const root = await fresh(kind)
+        const wanted =
+          typeof stepModuleOf(stepKindOf(kind)).undo === 'function' ? captureHostState(root) : 'DONE'
+        const { end } = await runWithFailure(root, kind, { at, after })
+        if (end.type === 'DONE') continue // The step tolerates this failure, for example in a cleanup.
+        expect({ at, after, end: end.type, left: await afterFailure(root, kind) }).toEqual({
+          at,
+          after,
+          end: 'FAILED',
+          left: wanted,
+        })
+      }
+    }
+  })
+})

@@ -1,0 +1,20 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { MESSAGES } from '@drover/protocol'
+import { expect, it } from 'vitest'
+
+const root = new URL('../../', import.meta.url)
+const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
+  readdirSync(new URL(`packages/${name}/src/`, root), { recursive: true, encoding: 'utf8' })
+    .filter(
+      (path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !/^messages\/catalog\//.test(path),
+    )
+    .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
+)
+
+/** These codes appear only in plans stored by 0.1.0, which must stay readable. */
+const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
+
+it('every message code is used in the source', () => {
+  const all = sources.join('\n')
+  expect(Object.keys(MESSAGES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
+})

@@ -1,0 +1,51 @@
+import type {
+  ClusterSpec,
+  HostView,
+  PlannerInput,
+  Request,
+  ResolvedConfig,
+  Time,
+  View,
+} from '@drover/protocol'
+import {
+  resolveConfig,
+  type ResolveResult,
+} from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
+import { hostIdOf } from './host-id.ts'
+import { buildSpec } from './spec.ts'
+
+/** Options for `buildPlannerInput`. Facts are set on the hosts. */
+export type PlannerInputOptions = {
+  readonly hosts: readonly HostView[]
+  readonly spec?: ClusterSpec
+  readonly now?: Time
+  readonly requests?: readonly Request[]
+  readonly previous?: ResolvedConfig | null
+  /** The previously approved spec. */
+  readonly approved?: ClusterSpec
+  readonly incarnation?: number
+}
+
+/** k3s binary hashes for both architectures. */
+export const TEST_ARTIFACTS: ResolvedConfig['artifacts'] = {
+  amd64: { binary: 'a'.repeat(64), images: [] },
+  arm64: { binary: 'b'.repeat(64), images: [] },
+}
+
+/** Builds a cluster view of the given hosts, keyed by the ID derived from each name. */
+export const buildView = (cluster: string, hosts: readonly HostView[]): View => ({
+  cluster,
+  hosts: Object.fromEntries(hosts.map((host) => [hostIdOf(host.name), host])),
+  facts: {},
+})
+
+/** Resolves the config for the given hosts, and returns the planner input together with the resolver's result. */
+export const buildPlannerInput = (
+  patch: PlannerInputOptions,
+): ResolveResult & { readonly input: PlannerInput } => {
+  const { hosts, spec = buildSpec(), now = 0, requests = [], previous = null, incarnation = 1 } = patch
+  const base = { now, spec, view: buildView(spec.cluster, hosts), requests, open: [], waiting: {} }
+  const approved = patch.approved === undefined ? {} : { approved: patch.approved }
+  const result = resolveConfig({ ...base, incarnation, artifacts: TEST_ARTIFACTS, previous, ...approved })
+  return { ...result, input: { ...base, settled: result.settled } }
+}

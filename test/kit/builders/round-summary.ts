@@ -1,0 +1,24 @@
+import { type HostId, type PlannerInput, formatMessage } from '@drover/protocol'
+import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
+import { hostNameOf } from '../../../packages/coordinator/src/core/planner/cluster-state/name-of.ts'
+
+const targetSuffix = (input: PlannerInput, host: HostId, change: HostId | null): string =>
+  change === null || change === host ? '' : ` for ${hostNameOf(input, change)}`
+
+/** Plans one round and returns a line per action, such as `etcd.promote one for two`. */
+export const plannedActions = (input: PlannerInput): readonly string[] =>
+  planRound(input).actions.map(
+    ({ kind, host, change }) => `${kind} ${hostNameOf(input, host)}${targetSuffix(input, host, change)}`,
+  )
+
+/** Plans one round and returns a line per wait, such as `node one`. */
+export const plannedWaits = (input: PlannerInput): readonly string[] =>
+  planRound(input).waits.map(
+    ({ key, on }) => `${key.split('@')[0] ?? ''} ${on.map((id) => hostNameOf(input, id)).join()}`,
+  )
+
+/** Plans one round and returns the formatted fatal findings, which block all of its actions. */
+export const fatalFindings = (input: PlannerInput): readonly string[] =>
+  planRound(input)
+    .findings.filter(({ level }) => level === 'fatal')
+    .map(({ said: message }) => formatMessage(message))

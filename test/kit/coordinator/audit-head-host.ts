@@ -1,0 +1,32 @@
+import { type AuditHead, type HostId, TO_AGENT_SCHEMAS } from '@drover/protocol'
+import {
+  type AuditHeadStore,
+  openAuditHeadStore,
+} from '../../../packages/agent/src/resident/state/audit-heads.ts'
+import type { TestCoordinator } from './coordinator.ts'
+
+/** Makes a connected host store audit log heads in the file `path`, like a Drover agent. */
+export const enableAuditHeads = (
+  { hub, handlers }: TestCoordinator,
+  id: HostId,
+  path: string,
+): { readonly heads: AuditHeadStore; readonly told: readonly AuditHead[] } => {
+  const [session, heads, told] = [
+    hub.session(id),
+    openAuditHeadStore(path, () => undefined),
+    [] as AuditHead[],
+  ]
+  if (session === undefined) throw new Error(`${id} isn't connected`)
+  const { send: originalSend, hello } = session
+  const send: typeof originalSend = async (t, body) => {
+    if (t === 'audit.keep') {
+      told.push(TO_AGENT_SCHEMAS[t].parse(body))
+      await heads.keep(TO_AGENT_SCHEMAS[t].parse(body))
+    } else if (t === 'audit.read') {
+      const answer = { re: TO_AGENT_SCHEMAS[t].parse(body).id, heads: await heads.read() }
+      await handlers['audit.heads'](session, answer, { id: 'heads', waitedMs: 0 })
+    } else await originalSend(t, body)
+  }
+  Object.assign(session, { send, hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS) } })
+  return { heads, told }
+}

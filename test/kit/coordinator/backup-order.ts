@@ -1,0 +1,106 @@
+import { createHash } from 'node:crypto'
+import type { AddressInfo } from 'node:net'
+import {
+  type Action,
+  ClusterNameSchema,
+  type OrderId,
+  RequestIdSchema,
+  createMessage,
+  type ResolvedConfig,
+  type Snapshot,
+  STEPS,
+} from '@drover/protocol'
+import { type BackupEncryptor, createBackupEncryptor } from '@drover/protocol/node'
+import { deriveBackupKey } from '../../../packages/coordinator/src/backups/backup-keys.ts'
+import { createTransferTicket } from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
+import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
+import { dispatchOrders } from '../../../packages/coordinator/src/orders/dispatch.ts'
+import type { TestCoordinator } from './coordinator.ts'
+import type { ScriptedHost } from './scripted-host.ts'
+
+/** Builds the metadata of a snapshot with the given content. */
+export const snapshotOfBytes = (
+  plain: Uint8Array,
+  more: { readonly name?: string; readonly cluster?: string; readonly at?: number } = {},
+): Snapshot => {
+  const { name = 'manual-aaaaaaaaaaaaaaaa', cluster = 'home', at = 1_780_000_000_000 } = more
+  const sha256 = createHash('sha256').update(plain).digest('hex')
+  return {
+    ...STEPS['snapshot.copy'].example.snapshot,
+    name,
+    cluster: ClusterNameSchema.parse(cluster),
+    at,
+    bytes: plain.length,
+    sha256,
+  }
+}
+
+/** An in-flight order to transfer a backup, with the authorization header and URL path that its host uses. */
+export type TicketOrder = { readonly id: OrderId; readonly authorization: string; readonly path: string }
+/** An order to upload a snapshot, with the sealer that its host encrypts it with. */
+export type BackupOrder = TicketOrder & { readonly sealer: BackupEncryptor }
+
+const send = async (
+  { context }: TestCoordinator,
+  action: Action,
+  snapshot: Snapshot,
+): Promise<TicketOrder> => {
+  const cluster = { name: snapshot.cluster, settled: { incarnation: 1 } as ResolvedConfig }
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'test' })
+  const id = orders[0]?.id as OrderId
+  return {
+    id,
+    authorization: `Ticket ${createTransferTicket(context.keys.kek, id)}`,
+    path: `/snapshots/copies/${snapshot.cluster}/${snapshot.name}`,
+  }
+}
+
+/** Makes the coordinator order a host to upload a snapshot as a backup. */
+export const orderBackupUpload = async (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+  snapshot: Snapshot,
+): Promise<BackupOrder> => {
+  const order = await send(
+    coordinator,
+    makeAction(['snapshot.copy', host.id], { snapshot }, createMessage('why.snapshot.copy')),
+    snapshot,
+  )
+  return {
+    ...order,
+    sealer: createBackupEncryptor(snapshot, deriveBackupKey(coordinator.context.keys.kek, snapshot)),
+  }
+}
+
+/** Makes the coordinator order a host to download a snapshot from its backup. */
+export const orderBackupDownload = (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+  snapshot: Snapshot,
+): Promise<TicketOrder> =>
+  send(
+    coordinator,
+    makeAction(
+      ['snapshot.fetch', host.id],
+      { snapshot, request: RequestIdSchema.parse(`req-${'a'.repeat(16)}`) },
+      createMessage('why.snapshot.fetch', { host: host.name }),
+    ),
+    snapshot,
+  )
+
+/** Encrypts a snapshot into a complete backup file. */
+export const sealBackup = ({ head, layout, seal }: BackupEncryptor, plain: Uint8Array): Buffer => {
+  const size = 1_048_576
+  return Buffer.concat([
+    head,
+    ...Array.from({ length: layout.frames }, (_, index) =>
+      seal(index, plain.subarray(index * size, (index + 1) * size)),
+    ),
+  ])
+}
+
+/** Makes the coordinator's app listen on loopback, and returns its URL. */
+export const listenOnLoopback = async ({ app }: TestCoordinator): Promise<string> => {
+  await app.listen({ host: '127.0.0.1', port: 0 })
+  return `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`
+}

@@ -1,0 +1,27 @@
+import { executeDueOrders } from './execute-orders.ts'
+import { startCatchUpRun } from './catch-up.ts'
+import { closeObservedOrders, reportHostFacts } from './observe.ts'
+import { runRound } from './round.ts'
+import { assignVirtualIp } from './assign-vip.ts'
+import type { PlannerHarness } from './harness.ts'
+
+const TICK_MS = 5_000
+
+/**
+ * Advances time in 5 s ticks. In each tick orders finish, hosts report facts, and each cluster plans a round.
+ * Stops early when nothing is left to do, unless `runFullTime` is set.
+ */
+export const advanceHarness = (harness: PlannerHarness, ms: number, runFullTime = false): void => {
+  const end = harness.now + ms
+  for (;;) {
+    executeDueOrders(harness)
+    assignVirtualIp(harness)
+    reportHostFacts(harness)
+    closeObservedOrders(harness)
+    const busy = [...harness.clusters.values()]
+      .map((cluster) => runRound(harness, cluster) || startCatchUpRun(harness, cluster))
+      .some(Boolean)
+    if ((!busy && !runFullTime) || harness.now >= end) return
+    harness.now += TICK_MS
+  }
+}

@@ -1,0 +1,20 @@
+import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
+import { agentsSkippedBy, startRun } from '../../../packages/coordinator/src/core/run/run.ts'
+import { findHostById } from './membership.ts'
+import { plannerInputOf } from './observe.ts'
+import { type PlannerHarness, nextId, logEvent, type HarnessCluster } from './harness.ts'
+
+/**
+ * Starts a run for hosts that the last run skipped and that are online again, as the coordinator does.
+ * Returns true if a run started.
+ */
+export const startCatchUpRun = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
+  const { run, settled: resolved } = cluster
+  const skipped = run === null ? [] : agentsSkippedBy(run).flatMap((id) => findHostById(harness, id) ?? [])
+  const names = skipped.filter(({ online }) => online).map(({ name }) => name)
+  if (resolved === null || names.length === 0) return false
+  const plan = buildPlan({ ...plannerInputOf(harness, cluster, resolved), requests: [] })
+  logEvent(harness, `${cluster.name}: ${names.join(', ')} is back, a run begins`)
+  Object.assign(cluster, { forecast: plan, run: startRun(nextId(harness, 'run'), 'the stored bytes') })
+  return true
+}

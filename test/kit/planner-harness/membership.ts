@@ -1,0 +1,137 @@
+import type { ActionOf, HostId } from '@drover/protocol'
+import {
+  checkAddLearner,
+  checkPromoteLearner,
+  checkRemoveMember,
+  type LeaderViewMember,
+} from '../etcd-model/membership-changes.ts'
+import {
+  type PlannerHarness,
+  logEvent,
+  type HarnessCluster,
+  type HarnessHost,
+  type HarnessOrder,
+} from './harness.ts'
+
+export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost | undefined =>
+  [...harness.hosts.values()].find((host) => host.id === id)
+
+/** Returns the order if it starts a server that joins etcd, and null otherwise. */
+const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null => {
+  if (order.kind !== 'k3s.start' || host.facts.k3s?.wasActive === true) return null
+  const { role, initialises, datastore } = order.params
+  return role === 'server' && !initialises && datastore === 'etcd' ? order : null
+}
+
+/** Returns the host whose etcd member or Node is the target of an order that runs on another host. */
+const memberOf = (harness: PlannerHarness, { params }: HarnessOrder): HarnessHost | undefined =>
+  'member' in params ? findHostById(harness, params.member) : undefined
+
+/** Lists a cluster's etcd members as the leader sees them. Offline hosts count as disconnected. */
+const leaderViewOf = (harness: PlannerHarness, cluster: string | null): readonly LeaderViewMember[] =>
+  [...harness.hosts.values()]
+    .filter((host) => host.cluster === cluster && host.facts.listed !== 'none')
+    .map(({ id, name, online, facts }) => ({
+      id,
+      name,
+      learner: facts.listed === 'learner',
+      synced: online && facts.etcd === 'learner',
+      connectedMs: online ? Infinity : null,
+    }))
+
+/** The membership changes that etcd may refuse, and how long a step retries each before it gives up, in ms. */
+const CHANGES = {
+  'etcd.promote': { against: checkPromoteLearner, patience: 360_000 },
+  'etcd.remove': { against: checkRemoveMember, patience: 60_000 },
+} as const
+
+/** True while etcd refuses the order's membership change. */
+const isRefused = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean =>
+  (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
+  CHANGES[order.kind].against(leaderViewOf(harness, host.cluster), order.params.member) !== null
+
+/** True if etcd has refused the order's membership change for longer than the step retries. */
+export const hasMemberChangeTimedOut = (
+  harness: PlannerHarness,
+  order: HarnessOrder,
+  host: HarnessHost,
+): boolean =>
+  (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
+  isRefused(harness, order, host) &&
+  harness.now - order.endsAt >= CHANGES[order.kind].patience
+
+/**
+ * True once an order can finish. A joining server's start needs its member to be a voter, and a membership
+ * change must be accepted or time out.
+ */
+export const canOrderFinish = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean => {
+  if (isRefused(harness, order, host)) return hasMemberChangeTimedOut(harness, order, host)
+  const willFail = harness.failures.some(
+    ({ kind, host: name, left }) => kind === order.kind && name === host.name && left > 0,
+  )
+  return joinOf(order, host) === null || willFail || host.facts.etcd === 'voter'
+}
+
+/** Makes the order's learner a voter. */
+export const applyPromotion = (harness: PlannerHarness, order: HarnessOrder): void => {
+  const member = memberOf(harness, order)
+  if (member !== undefined) member.facts = { ...member.facts, etcd: 'voter', listed: 'voter' }
+}
+
+/**
+ * Applies an order's effect to another host's Node or etcd member. Deleting a server's Node also makes k3s
+ * remove its member.
+ */
+export const applyNodeChange = (harness: PlannerHarness, order: HarnessOrder): void => {
+  const member = order.kind === 'etcd.promote' ? undefined : memberOf(harness, order)
+  if (member === undefined) return
+  const { facts } = member
+  if (order.kind === 'node.drain')
+    member.facts = { ...facts, node: 'cordoned', drained: order.params.returns === true }
+  if (order.kind === 'node.uncordon') member.facts = { ...facts, node: 'ready', drained: false }
+  if (order.kind === 'node.label') member.facts = { ...facts, given: order.params.given }
+  if (order.kind === 'node.delete') member.facts = { ...facts, node: 'absent', listed: 'none' }
+  if (order.kind === 'etcd.remove') member.facts = { ...facts, listed: 'none', etcd: 'none' }
+}
+
+/** A restored cluster starts with a single member, so all other members are dropped from the list. */
+export const dropMembersOnRestore = (
+  harness: PlannerHarness,
+  order: HarnessOrder,
+  { cluster }: HarnessHost,
+): void => {
+  if (order.kind !== 'k3s.restore') return
+  for (const host of harness.hosts.values())
+    if (host.cluster === cluster && host.id !== order.host) host.facts = { ...host.facts, listed: 'none' }
+}
+
+/** Removes a joining server from etcd after its start failed and was undone. */
+export const undoJoin = (order: HarnessOrder, host: HarnessHost): void => {
+  if (joinOf(order, host) === null || host.facts.k3s === null) return
+  host.facts = { ...host.facts, k3s: { ...host.facts.k3s, state: 'stopped' }, etcd: 'none', listed: 'none' }
+}
+
+/** Adds servers that are starting as learners, as soon as etcd accepts them. */
+export const addJoiningLearners = (harness: PlannerHarness, cluster: HarnessCluster): void => {
+  for (const order of cluster.open) {
+    const host = findHostById(harness, order.host)
+    if (order.endedAt !== null || host?.online !== true || host.facts.etcd !== 'none') continue
+    const join = joinOf(order, host)
+    if (join === null || checkAddLearner(leaderViewOf(harness, cluster.name)) !== null) continue
+    const { incarnation } = join.params
+    host.facts = {
+      ...host.facts,
+      etcd: 'learner',
+      listed: 'learner',
+      k3s: {
+        role: 'server',
+        state: 'starting',
+        wasActive: false,
+        current: true,
+        incarnation,
+        certificates: 0,
+      },
+    }
+    logEvent(harness, `${host.name}: etcd learner`)
+  }
+}

@@ -1,0 +1,60 @@
+import { type Action, type PlannerInput, formatMessage, type Request, type Run } from '@drover/protocol'
+import {
+  decideRound,
+  type RunCompletion,
+} from '../../../packages/coordinator/src/core/reconciler/decide-round.ts'
+import { isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
+import { findHostById } from './membership.ts'
+import { plannerInputOf } from './observe.ts'
+import { logEvent, type PlannerHarness, type HarnessCluster } from './harness.ts'
+
+/** How long each step takes in the harness. */
+const STEP_MS = 5_000
+
+const send = (harness: PlannerHarness, cluster: HarnessCluster, action: Action): void => {
+  cluster.open = [...cluster.open, { ...action, endedAt: null, endsAt: harness.now + STEP_MS }]
+}
+
+/** When a run is done, completes its requests and frees the hosts that left the cluster. */
+const finishRun = (
+  harness: PlannerHarness,
+  cluster: HarnessCluster,
+  { served, settled: resolved }: RunCompletion,
+): void => {
+  cluster.requests = cluster.requests.map((request): Request => {
+    if (!served.includes(request.id)) return request
+    logEvent(harness, `${cluster.name}: request ${request.kind} done`)
+    return { ...request, state: 'done' }
+  })
+  cluster.settled = resolved ?? cluster.settled
+  for (const host of harness.hosts.values())
+    if (host.cluster === cluster.name && resolved?.roles[host.id] === undefined) host.cluster = null
+}
+
+/** Logs a change of the run's state, except changes to running or waiting. */
+const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: Run | null): void => {
+  const state = cluster.run?.state
+  if (state === undefined || state.kind === before?.state.kind) return
+  if (state.kind === 'running' || state.kind === 'waiting') return
+  const left =
+    'left' in state ? ` without ${state.left.map((id) => findHostById(harness, id)?.name).join(', ')}` : ''
+  logEvent(
+    harness,
+    `${cluster.name}: run ${state.kind}${'said' in state ? `: ${formatMessage(state.said)}` : left}`,
+  )
+}
+
+/** Runs one round of the real reconciler for a cluster. Returns true while work remains. */
+export const runRound = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
+  if (cluster.settled === null) return false
+  const before = cluster.run
+  const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}
+  const input: PlannerInput = { ...plannerInputOf(harness, cluster, cluster.settled), ...isIdle }
+  const round = decideRound(input, before, cluster.forecast)
+  for (const action of round.send) send(harness, cluster, action)
+  Object.assign(cluster, { waiting: round.waiting, run: round.run })
+  if (round.end !== null) finishRun(harness, cluster, round.end)
+  logRunState(harness, cluster, before)
+  const kind = cluster.run?.state.kind
+  return cluster.open.length > 0 || kind === 'running' || kind === 'waiting'
+}

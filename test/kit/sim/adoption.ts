@@ -1,0 +1,39 @@
+import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { refreshInventories } from '../../../packages/coordinator/src/operations/plans/refresh-inventory.ts'
+import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
+import { planClusterDeletion } from '../../../packages/coordinator/src/operations/requests/requests.ts'
+import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
+import type { FleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'
+import type { SimCoordinator } from './coordinator.ts'
+import { tryApprove } from './try-approve.ts'
+import type { SimOperator } from './operator.ts'
+import type { SimSite } from './site.ts'
+
+/** Releases the cluster so that its k3s is unmanaged, and adopts it again on a later call. */
+export const releaseAndAdopt = async (
+  site: SimSite,
+  operator: SimOperator,
+  coordinator: SimCoordinator,
+): Promise<void> => {
+  const { context } = coordinator
+  const cluster = context.state.clusters.get('home')
+  if (cluster !== undefined) {
+    const request = { by: 'somebody', without: [], release: true }
+    if (await tryApprove(coordinator, () => planClusterDeletion(context, cluster, request))) {
+      operator.last = 'begun'
+      site.state.note('the cluster is given back')
+    }
+    return
+  }
+  await coordinator.runIfAlive(() => refreshInventories(context, [...context.state.hosts.keys()]))
+  const { spec } = parseSpec(site.story.specs.at(-1) ?? '')
+  if (spec === null) throw new Error('the spec of the story is wrong')
+  const options = { spec, by: 'somebody', isAdoption: true }
+  if (!(await tryApprove(coordinator, () => createPlan(context, options)))) return
+  operator.last = 'approved'
+  site.state.note('the cluster is taken over')
+}
+
+/** True if the adoption is stored in the cluster's config. */
+export const isAdoptionStored = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
+  resolved.adopts !== undefined

@@ -1,0 +1,56 @@
+import { type HostId, formatMessage } from '@drover/protocol'
+import { quorumOf, votersOf } from '../etcd-model/member.ts'
+import { etcdLeaderOf } from './etcd.ts'
+import { isApiReady } from './k3s.ts'
+import { isNodeReady } from './outcome.ts'
+import type { SimSite } from './site.ts'
+import type { SimMachine, SimStore, Simulation } from './simulation.ts'
+
+/** If the remaining members have a quorum, each must keep working, and no learner may block other joins. */
+const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
+  const remaining = sim.machines.filter(({ isGone }) => !isGone)
+  const voters = votersOf(store.members)
+  const votes = remaining.filter(({ name }) => voters.some(({ machine }) => machine === name))
+  if (store.kind === 'etcd' && votes.length < quorumOf(voters.length)) return []
+  const isServed = (machine: SimMachine): boolean => machine.k3s?.store === store && isApiReady(sim, machine)
+  return [
+    ...(store.kind === 'etcd' && etcdLeaderOf(sim, store) === null ? ['nobody leads'] : []),
+    ...store.members.filter(({ learner }) => learner).map(({ machine }) => `${machine} still learns`),
+    ...votes.filter((machine) => !isServed(machine)).map(({ name }) => `the API of ${name} does not answer`),
+    ...remaining
+      // A cordoned Node is being removed, so its host may no longer be a member.
+      .filter(({ name }) => store.nodes.get(name)?.cordoned === false)
+      .filter((machine) => !isNodeReady(sim, store, machine))
+      .map(({ name }) => `Node ${name} is not Ready`),
+  ]
+}
+
+/** An unfinished run must name the permanently lost host that it waits for. */
+const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimSite): readonly string[] => {
+  const sim = coordinator()?.context.state
+  const run = sim?.runs.get('home')
+  if (sim === undefined || run === undefined) return ['there is no run']
+  const gone = machines.filter(({ isGone }) => isGone)
+  const waits = sim.plans.get('home')?.waits ?? []
+  const isNamed = (id: HostId, name: string): boolean =>
+    waits.some(({ on, reason }) => on.includes(id) || formatMessage(reason).includes(name)) ||
+    ('said' in run.state && formatMessage(run.state.said).includes(name))
+  return run.state.kind === 'done' || gone.some(({ id, name }) => isNamed(id, name))
+    ? []
+    : [
+        `the run is ${run.state.kind} and does not name ${gone.map(({ name }) => name).join()}: ${waits.map(({ key }) => key).join()}`,
+      ]
+}
+
+/** Lists the problems on the rest of the cluster after a host is permanently lost. */
+export const findCollateralDamage = (site: SimSite): readonly string[] => [
+  ...site.state.stores
+    .filter((store) =>
+      site.state.machines.some(({ k3s }) => k3s?.store === store || k3s?.etcd?.store === store),
+    )
+    .flatMap((store) => damageIn(site.state, store)),
+  ...site.agents
+    .filter(({ machine, resident }) => !machine.isGone && (resident?.link ?? null) === null)
+    .map(({ machine }) => `${machine.name} is locked out`),
+  ...checkRunNamesLostHost(site),
+]

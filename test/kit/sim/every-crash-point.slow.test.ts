@@ -1,0 +1,60 @@
+import { rmSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { crashAtAppend, crashAtCommit, type Disturbance } from './run-story.ts'
+import { createSimTemplate } from './site.ts'
+import { runNamedStory } from './run-shard.ts'
+
+const fixture = { template: '' }
+beforeAll(async () => {
+  fixture.template = await createSimTemplate()
+})
+afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
+
+/** Reruns the story with a crash at each successive point, until the crash point is no longer reached. */
+const crashAtEachPoint = async (
+  name: string,
+  disturb: (left: number) => Disturbance,
+): Promise<{ readonly places: number; readonly wrong: readonly string[] }> => {
+  const failures: string[] = []
+  for (let left = 1; ; left += 1) {
+    const options = { template: fixture.template, name, disturb: disturb(left) }
+    const { faults, isSprung } = await runNamedStory(options, 0)
+    if (faults.length > 0) failures.push(`place ${String(left)}: ${faults.join('; ')}`)
+    if (!isSprung) return { places: left - 1, wrong: failures }
+  }
+}
+
+/**
+ * Each story has a minimum number of journal and commit crash points. Fewer would mean that the crash isn't
+ * being triggered.
+ */
+describe.each([
+  ['one-to-three', 30, 120],
+  ['sqlite-to-three', 30, 120],
+  ['three-back', 10, 50],
+  ['upgrade', 10, 30],
+  ['rotate', 5, 20],
+  ['adopt', 5, 20],
+  ['one-replaced', 5, 20],
+] as const)('crashes in story %s', (story, records, commits) => {
+  const hosts = (story === 'one-replaced' ? ['s1', 's4'] : ['s1', 's2', 's3', 'w1']).flatMap((name) => [
+    [name, 'process'] as const,
+    [name, 'power'] as const,
+  ])
+  it.each(hosts)(
+    'converges when host %s loses its %s before or after any journal record',
+    async (name, what) => {
+      const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, (left) =>
+        crashAtAppend(name, { left, what }),
+      )
+      expect(failures).toEqual([])
+      expect(crashPoints).toBeGreaterThan(records)
+    },
+  )
+
+  it('converges when the coordinator is killed before or after any commit', async () => {
+    const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, crashAtCommit)
+    expect(failures).toEqual([])
+    expect(crashPoints).toBeGreaterThan(commits)
+  })
+})

@@ -1,0 +1,39 @@
+import { snapshotNameForRequest } from '@drover/protocol'
+import { requestSnapshot } from '../../../packages/coordinator/src/operations/snapshots/snapshot-requests.ts'
+import { isApiReady } from './k3s.ts'
+import type { SimSite } from './site.ts'
+
+/** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
+const PERIOD_MS = 60_000
+
+/**
+ * Invariant: once faults have stopped, a new snapshot of a working cluster reaches the coordinator within two
+ * periods.
+ */
+export const checkBackupsArrive = async ({
+  state: sim,
+  coordinator,
+}: SimSite): Promise<readonly string[]> => {
+  if (!sim.machines.some((machine) => isApiReady(sim, machine))) return []
+  const backups = () =>
+    [...(coordinator()?.context.state.backups.values() ?? [])].map(({ snapshot }) => snapshot.name)
+  const requested: string[] = []
+  const hasArrived = () => backups().some((name) => requested.includes(name))
+  for (let period = 0; period < 2; period += 1) {
+    await sim.atCoordinator(async (context) => {
+      const cluster = context.state.clusters.get('home')
+      if (cluster !== undefined)
+        requested.push(snapshotNameForRequest((await requestSnapshot(context, cluster, 'schedule')).id))
+    })
+    if (await sim.timeline.runUntil(hasArrived, PERIOD_MS)) return []
+  }
+  return ['no new snapshot reaches the coordinator within two periods']
+}
+
+/** Invariant: no order stays open. */
+export const checkOrdersEnd = async ({ state: sim, coordinator }: SimSite): Promise<readonly string[]> => {
+  const open = () =>
+    [...(coordinator()?.context.state.orders.values() ?? [])].filter(({ endedAt }) => endedAt === null)
+  await sim.timeline.runUntil(() => coordinator() !== null && open().length === 0, 2 * PERIOD_MS)
+  return open().map(({ kind, state }) => `an order ${kind} stays open (${state.kind})`)
+}

@@ -1,0 +1,64 @@
+import { DROVER_LAYOUT } from '@drover/protocol'
+import { canRetryRun, isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
+import { planClusterDeletion } from '../../../packages/coordinator/src/operations/requests/requests.ts'
+import { cancelRun } from '../../../packages/coordinator/src/operations/runs/control-run.ts'
+import type { SimCoordinator } from './coordinator.ts'
+import { tryApprove } from './try-approve.ts'
+import { OPERATOR_POLL_MS, type SimOperator, latestRunState } from './operator.ts'
+import type { SimSite } from './site.ts'
+
+const TIMEOUT_MS = 1_800_000
+
+/**
+ * Cancels the run and approves deleting the cluster without its permanently lost hosts. Returns false if that
+ * is refused.
+ */
+const approveDeletion = async ({ state: sim }: SimSite, coordinator: SimCoordinator): Promise<boolean> => {
+  const { context } = coordinator
+  const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
+  if (cluster === undefined) return true
+  if (run !== undefined && (isRunActive(run) || canRetryRun(run)))
+    await coordinator.runIfAlive(() => cancelRun(context, run, 'somebody'))
+  const without = sim.machines
+    .filter(({ id, isGone }) => isGone && cluster.settled.roles[id] !== undefined)
+    .map(({ name }) => name)
+  return tryApprove(coordinator, () => planClusterDeletion(context, cluster, { by: 'somebody', without }))
+}
+
+/** A running k3s that was never adopted, or was released, isn't Drover's and must stay. */
+const runsUnmanagedK3s = ({ k3s, disk }: SimSite['state']['machines'][number]): boolean =>
+  k3s !== null && !disk.has(DROVER_LAYOUT.claim)
+
+/**
+ * Deletes a cluster that has a permanently lost host. The deletion must succeed and leave nothing on the
+ * other hosts. Returns the violations.
+ */
+export const checkForcedDeletion = async (
+  site: SimSite,
+  operator: SimOperator,
+): Promise<readonly string[]> => {
+  const { timeline, machines, note } = site.state
+  operator.isStopped = true
+  const progress = { isApproved: false }
+  const unmanaged = new Set(machines.filter(runsUnmanagedK3s))
+  const attempt = async (): Promise<void> => {
+    const coordinator = site.coordinator()
+    if (coordinator !== null && !coordinator.isDead())
+      progress.isApproved = await approveDeletion(site, coordinator)
+    if (!progress.isApproved) timeline.after(OPERATOR_POLL_MS, attempt)
+  }
+  note('the cluster is given up')
+  timeline.after(0, attempt)
+  const isGone = (): boolean =>
+    progress.isApproved && site.coordinator()?.context.state.clusters.has('home') === false
+  if (!(await timeline.runUntil(isGone, TIMEOUT_MS)))
+    return [
+      progress.isApproved
+        ? `its end is ${JSON.stringify(latestRunState(site.coordinator()))}`
+        : 'nobody can give the cluster up',
+    ]
+  return machines
+    .filter((machine) => !machine.isGone && !unmanaged.has(machine))
+    .filter((machine) => machine.k3s !== null || machine.disk.has(DROVER_LAYOUT.claim))
+    .map(({ name }) => `${name} is not free after the end of its cluster`)
+}

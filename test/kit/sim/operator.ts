@@ -1,0 +1,131 @@
+import { type Plan, formatMessage, type RunState } from '@drover/protocol'
+import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
+import { retryRun } from '../../../packages/coordinator/src/operations/runs/control-run.ts'
+import type { SimCoordinator } from './coordinator.ts'
+import { snapshotAndRestore, isRestoreStored } from './restore.ts'
+import { tryApprove } from './try-approve.ts'
+import { isReplaced, replaceDeadServer } from './replace-host.ts'
+import { isRotated, isUpgraded, rotateAll, upgradeAll } from './rolling-changes.ts'
+import type { SimSite } from './site.ts'
+import type { FinalOperation } from './stories.ts'
+import { isAdoptionStored, releaseAndAdopt } from './adoption.ts'
+
+/**
+ * A simulated operator who approves each of a story's specs in turn, performs its final operation, and
+ * retries a run whenever it needs attention. `asked` collects the messages of those runs.
+ */
+export type SimOperator = {
+  readonly asked: string[]
+  approved: number
+  askedAt: number | null
+  /** The progress of the story's final operation. */
+  last: 'not yet' | 'begun' | 'approved'
+  /** True once the operator has stopped acting. */
+  isStopped: boolean
+}
+
+/** How often the simulated operator checks the site. */
+export const OPERATOR_POLL_MS = 5_000
+/** How long the operator takes to react to a run that needs attention. */
+const REACTION_MS = 30_000
+
+/** Returns the state of the latest run, or null before the first. */
+export const latestRunState = (coordinator: SimCoordinator | null): RunState | null =>
+  coordinator?.context.state.runs.get('home')?.state ?? null
+
+/** For each final operation: how to start it, and how to check that its approval was stored. */
+const FINAL_OPERATIONS = {
+  restore: { runIfAlive: snapshotAndRestore, isDecided: isRestoreStored },
+  replace: { runIfAlive: replaceDeadServer, isDecided: isReplaced },
+  upgrade: { runIfAlive: upgradeAll, isDecided: isUpgraded },
+  rotate: { runIfAlive: rotateAll, isDecided: isRotated },
+  adopt: { runIfAlive: releaseAndAdopt, isDecided: isAdoptionStored },
+} as const satisfies Record<FinalOperation, object>
+
+/**
+ * False if the plan skips a live host that hasn't reported its inventory yet. The operator waits for that
+ * host.
+ */
+const includesAllHosts = ({ state: { machines } }: SimSite, { findings }: Plan): boolean =>
+  !findings.some(
+    ({ said: message, on }) =>
+      message.code === 'finding.no-inventory' &&
+      machines.some(({ id, isGone }) => !isGone && on.includes(id)),
+  )
+
+const approveNext = async (
+  site: SimSite,
+  operator: SimOperator,
+  coordinator: SimCoordinator,
+): Promise<void> => {
+  const text = site.story.specs[operator.approved]
+  const spec = text === undefined ? null : parseSpec(text).spec
+  if (spec === null) return
+  const requestPlan = () => createPlan(coordinator.context, { spec, by: 'somebody' })
+  if (!(await tryApprove(coordinator, requestPlan, (plan) => includesAllHosts(site, plan)))) return
+  operator.approved += 1
+  site.state.note(`spec ${String(operator.approved)} is approved`)
+}
+
+/** True once the operator has approved all of the story's specs and its final operation. */
+export const hasApprovedAll = ({ story }: Pick<SimSite, 'story'>, operator: SimOperator): boolean =>
+  operator.approved === story.specs.length && (story.last === undefined || operator.last === 'approved')
+
+const retryIfStopped = async (
+  site: SimSite,
+  operator: SimOperator,
+  coordinator: SimCoordinator,
+): Promise<void> => {
+  const run = coordinator.context.state.runs.get('home')
+  const now = site.state.timeline.now()
+  if (run === undefined || (run.state.kind !== 'asking' && run.state.kind !== 'failed')) {
+    operator.askedAt = null
+    return
+  }
+  if (operator.askedAt === null) {
+    operator.askedAt = now
+    operator.asked.push(`${run.state.kind}: ${formatMessage(run.state.said)}`)
+    site.state.note(`the run is ${run.state.kind}: ${formatMessage(run.state.said)}`)
+  } else if (now - operator.askedAt >= REACTION_MS) {
+    operator.askedAt = null
+    await coordinator.runIfAlive(() => retryRun(coordinator.context, run))
+  }
+}
+
+/** Rewinds the operator's progress if an approval was lost in a coordinator crash. */
+const forgetLostApprovals = (site: SimSite, operator: SimOperator, coordinator: SimCoordinator): void => {
+  const cluster = coordinator.context.state.clusters.get('home')
+  const { state: fleet } = coordinator.context
+  const isLost =
+    cluster === undefined || !FINAL_OPERATIONS[site.story.last ?? 'restore'].isDecided(fleet, cluster)
+  if (cluster === undefined && operator.last === 'not yet') operator.approved = 0
+  else if (operator.last === 'approved' && isLost) operator.last = 'begun'
+}
+
+const poll = async (site: SimSite, operator: SimOperator): Promise<void> => {
+  const coordinator = site.coordinator()
+  if (coordinator === null || coordinator.isDead()) return
+  forgetLostApprovals(site, operator, coordinator)
+  const state = latestRunState(coordinator)
+  if (hasApprovedAll(site, operator) && state?.kind === 'done') return
+  if (state === null || state.kind === 'done')
+    await (
+      operator.approved < site.story.specs.length
+        ? approveNext
+        : FINAL_OPERATIONS[site.story.last ?? 'restore'].runIfAlive
+    )(site, operator, coordinator)
+  else await retryIfStopped(site, operator, coordinator)
+}
+
+/** Starts a simulated operator who polls the site from now on. */
+export const startSimOperator = (site: SimSite): SimOperator => {
+  const operator: SimOperator = { asked: [], approved: 0, askedAt: null, last: 'not yet', isStopped: false }
+  const again = async (): Promise<void> => {
+    if (operator.isStopped) return
+    await poll(site, operator)
+    site.state.timeline.after(OPERATOR_POLL_MS, again)
+  }
+  site.state.timeline.after(OPERATOR_POLL_MS, again)
+  return operator
+}

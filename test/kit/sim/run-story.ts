@@ -1,0 +1,209 @@
+import { loseHostPermanently, powerOffHost } from './agent.ts'
+import { checkBackupsArrive, checkOrdersEnd } from './final-checks.ts'
+import type { CrashTrap } from './agent-state.ts'
+import { scheduleFaults, scheduleClockJumps, FAULT_WINDOW_MS } from './faults.ts'
+import { checkForcedDeletion } from './force-delete.ts'
+import { findCollateralDamage } from './collateral-damage.ts'
+import { differencesFromSpec } from './outcome.ts'
+import { type SimOperator, latestRunState, startSimOperator, hasApprovedAll } from './operator.ts'
+import { createSimSite, type SimSite } from './site.ts'
+import type { SimStory } from './stories.ts'
+import { randomBetween, COORDINATOR_NAME, type SimEvent } from './simulation.ts'
+
+/**
+ * The result of a simulated story: invariant violations, the messages of runs that needed attention, the
+ * trace, the simulated duration in seconds, and whether every injected crash fired.
+ */
+export type StoryResult = {
+  readonly faults: readonly string[]
+  readonly asked: readonly string[]
+  readonly trace: readonly string[]
+  readonly seconds: number
+  readonly isSprung: boolean
+}
+
+/** A set of faults to inject into a site, and their maximum duration in simulated ms. */
+export type Disturbance = { readonly ms: number; readonly begin: (site: SimSite) => void }
+
+/** The story and random seed to run. No faults are injected if `disturb` is omitted. */
+export type StoryOptions = {
+  readonly template: string
+  readonly story: SimStory
+  readonly seed: number
+  readonly disturb?: Disturbance
+}
+
+const TIMEOUT_MS = 3 * 3_600_000
+const QUIET_MS = 45_000
+/** If a run can still make progress, it starts a step within this time. */
+const IDLE_MS = 240_000
+/** Every host has reported its inventory by this time. */
+const WARM_UP_MS = 4_000
+const NO_FAULTS: Disturbance = { ms: 0, begin: () => undefined }
+
+/** Injects random faults that are derived from the seed. */
+export const RANDOM_FAULTS: Disturbance = {
+  ms: FAULT_WINDOW_MS,
+  begin: ({ state: sim, agents, coordinator, trapCommit, story: { jumps } }) => {
+    const targets = { state: sim, agents, coordinator, trapCommit }
+    scheduleFaults(targets)
+    if (jumps === true) scheduleClockJumps(targets)
+  },
+}
+
+/** Injects random faults, and also loses one host permanently. */
+export const RANDOM_FAULTS_WITH_LOST_HOST: Disturbance = {
+  ms: FAULT_WINDOW_MS,
+  begin: (site) => {
+    const { agents, state: sim } = site
+    const agent = agents[randomBetween(sim, 0, agents.length - 1)]
+    if (agent !== undefined)
+      sim.timeline.after(randomBetween(sim, 0, FAULT_WINDOW_MS), () => loseHostPermanently(agent))
+    RANDOM_FAULTS.begin(site)
+  },
+}
+
+/** Kills a host's agent, or cuts its power, at a given journal hook call. */
+export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
+  ms: 0,
+  begin: ({ agents }) => {
+    for (const agent of agents) if (agent.machine.name === name) agent.trap = { ...trap }
+  },
+})
+
+/** Kills the coordinator at a given commit hook call. */
+export const crashAtCommit = (left: number): Disturbance => ({
+  ms: 0,
+  begin: (site) => site.trapCommit(left),
+})
+
+/** Cuts a host's power `ms` after an event on it, for 20 s or permanently. */
+export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = false): Disturbance => ({
+  ms: 0,
+  begin: (site) => {
+    const { timeline } = site.state
+    const poll = (): void => {
+      const event = site.judge.deeds.find((one) => one.what === what)
+      const agent = site.agents.find(({ machine }) => machine.name === event?.machine)
+      timeline.after(agent === undefined ? 50 : ms, () => {
+        if (agent === undefined) poll()
+        else if (isPermanent) loseHostPermanently(agent)
+        else powerOffHost(agent, { forMs: 20_000, isOrderly: false })
+      })
+    }
+    poll()
+  },
+})
+
+/** Partitions hosts from the coordinator for `ms`. They can still reach each other. */
+export const partitionFromCoordinator = (names: readonly string[], ms: number): Disturbance => ({
+  ms,
+  begin: ({ state: { cuts, timeline } }) => {
+    const directions = names.flatMap((name) => [`${name}>${COORDINATOR_NAME}`, `${COORDINATOR_NAME}>${name}`])
+    for (const direction of directions) cuts.add(direction)
+    timeline.after(ms, () => {
+      for (const direction of directions) cuts.delete(direction)
+    })
+  },
+})
+
+/**
+ * Keeps simulating after the run, to check that nothing else happens. A host that loses power during
+ * background work, such as a backup upload, gets time to come back.
+ */
+const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise<void> => {
+  const { timeline, machines } = site.state
+  const coordinator = site.coordinator()
+  const before = machines.map(({ boots }) => boots)
+  await timeline.runUntil(hasViolation, QUIET_MS)
+  if (machines.some(({ boots, isOn, isGone }, index) => (!isOn && !isGone) || boots !== before[index]))
+    await timeline.runUntil(hasViolation, 3 * QUIET_MS)
+  // A coordinator that died meanwhile needs time to restart and detect unreachable hosts.
+  if (site.coordinator() !== coordinator) await timeline.runUntil(hasViolation, 3 * QUIET_MS)
+}
+
+/**
+ * Returns a predicate for whether the run has done all it can without a permanently lost host: everything
+ * else has been up for a while, and no step has started.
+ */
+const createStuckDetector = ({
+  state: { timeline, machines, cuts },
+  judge,
+  coordinator,
+}: SimSite): (() => boolean) => {
+  let lastDisruptedAt = timeline.now()
+  return () => {
+    if (cuts.size > 0 || machines.some(({ isOn, isGone }) => !isOn && !isGone))
+      lastDisruptedAt = timeline.now()
+    return (
+      machines.some(({ isGone }) => isGone) &&
+      timeline.now() - lastDisruptedAt >= IDLE_MS &&
+      judge.isIdleFor(IDLE_MS) &&
+      latestRunState(coordinator())?.kind !== 'running'
+    )
+  }
+}
+
+/**
+ * True if the run is done on all hosts, including those that were offline for a time, except permanently lost
+ * ones.
+ */
+const isRunComplete = ({ coordinator, state: { machines } }: SimSite): boolean => {
+  const state = latestRunState(coordinator())
+  const left = state?.kind === 'done' ? (state.left ?? []) : []
+  return state?.kind === 'done' && left.every((id) => machines.some((one) => one.id === id && one.isGone))
+}
+
+/** Checks the cluster's final state. A cluster with a permanently lost host is then deleted. */
+const faultsAtEnd = async (site: SimSite, operator: SimOperator): Promise<readonly string[]> => {
+  const isComplete = site.state.machines.every(({ isGone }) => !isGone)
+  const faults = isComplete ? differencesFromSpec(site, site.story) : findCollateralDamage(site)
+  site.disarm()
+  return [
+    ...faults,
+    ...(await checkBackupsArrive(site)),
+    ...(isComplete ? [] : await checkForcedDeletion(site, operator)),
+    ...(await checkOrdersEnd(site)),
+  ]
+}
+
+/** Runs a story in the simulator and checks its invariants. */
+export const runStory = async ({
+  template,
+  story,
+  seed,
+  disturb = NO_FAULTS,
+}: StoryOptions): Promise<StoryResult> => {
+  const site = await createSimSite({ template, story, seed })
+  const {
+    state: { timeline, machines, cuts },
+    judge,
+  } = site
+  const began = timeline.now()
+  const operator = startSimOperator(site)
+  const hasViolation = (): boolean => judge.faults.length > 0
+  const isTime = (): boolean => hasViolation() || story.last === undefined || operator.last === 'approved'
+  const isDone = (): boolean =>
+    hasApprovedAll(site, operator) &&
+    isRunComplete(site) &&
+    cuts.size === 0 &&
+    machines.every(({ isOn, isGone }) => isOn || isGone)
+  const isStuck = createStuckDetector(site)
+  try {
+    await timeline.runUntil(hasViolation, WARM_UP_MS)
+    await timeline.runUntil(isTime, TIMEOUT_MS)
+    disturb.begin(site)
+    await timeline.runUntil(hasViolation, disturb.ms)
+    const isOver = await timeline.runUntil(() => isDone() || isStuck() || hasViolation(), TIMEOUT_MS)
+    const seconds = Math.round((timeline.now() - began) / 1000)
+    if (isOver) await waitForQuiet(hasViolation, site)
+    const result = { asked: operator.asked, trace: site.trace, seconds, isSprung: !site.hasTrap() }
+    const late = isOver
+      ? []
+      : [`after ${String(seconds)} s the run is still ${JSON.stringify(latestRunState(site.coordinator()))}`]
+    if (hasViolation() || !isOver) return { ...result, faults: [...late, ...judge.faults] }
+    return { ...result, faults: await faultsAtEnd(site, operator) }
+  } finally {
+    await site.remove()
+  }
+}

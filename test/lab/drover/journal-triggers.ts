@@ -1,0 +1,120 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { type JournalRecord, decodeRecords } from '@drover/agent'
+import type { StepKind } from '@drover/protocol'
+import * as z from 'zod'
+import { cgroupPids } from '../cgroups.ts'
+import type { Host } from '../host.ts'
+import { until } from '../until.ts'
+
+export type OrderJournal = {
+  readonly kind: string
+  readonly attempt: number
+  readonly at: number
+  readonly records: readonly JournalRecord[]
+}
+
+const OrderSchema = z.object({ kind: z.string(), attempt: z.number() })
+
+const readJournal = (path: string): OrderJournal[] => {
+  const { records } = decodeRecords(readFileSync(path))
+  const [received] = records
+  if (received?.type === 'FIRED')
+    return [
+      { kind: received.kind, attempt: Number(/-(\d+)\.jnl$/.exec(path)?.[1]), at: received.at, records },
+    ]
+  if (received?.type !== 'RECEIVED') return []
+  const order = OrderSchema.parse(JSON.parse(Buffer.from(received.order, 'base64url').toString('utf8')))
+  return [{ ...order, at: received.at, records }]
+}
+
+/**
+ * Reads a host's order journals since a Unix time in ms, in order of arrival. Also works while the host is
+ * off.
+ */
+export const journalsOf = (host: Host, since: number): OrderJournal[] => {
+  const folder = join(host.root, 'var/lib/drover/journal')
+  const paths = readdirSync(folder)
+    .filter((name) => name.endsWith('.jnl'))
+    .map((name) => join(folder, name))
+  // Skip older files without reading them, because this is polled many times a second.
+  return paths
+    .filter((path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= since)
+    .flatMap(readJournal)
+    .filter(({ at }) => at >= since)
+    .toSorted((a, b) => a.at - b.at)
+}
+
+/**
+ * A point in an order's execution: its first record of this type is on disk. By default it is polled every 3
+ * ms for up to two minutes.
+ */
+export type JournalTrigger = {
+  readonly host: Host
+  readonly kind: StepKind
+  readonly type: JournalRecord['type']
+  readonly since: number
+  readonly limitMs?: number
+  readonly everyMs?: number
+}
+
+/** Waits until a host journals a record of the given type for a step of the given kind. */
+export const waitForJournalRecord = ({
+  host,
+  kind,
+  type,
+  since,
+  limitMs = 120_000,
+  everyMs = 3,
+}: JournalTrigger): Promise<OrderJournal> =>
+  until(
+    `${type} of ${kind} on ${host.name}`,
+    () =>
+      journalsOf(host, since).find(
+        (one) => one.kind === kind && one.records.some((record) => record.type === type),
+      ) ?? null,
+    { everyMs, limitMs },
+  )
+
+/**
+ * One of the Drover agent's processes: the resident service (`run`) or the child that executes a step
+ * (`run-step`).
+ */
+export type AgentProcess = 'run' | 'run-step'
+
+const FILES: Readonly<Record<AgentProcess, string>> = { run: '/agent.cjs', 'run-step': '/children.cjs' }
+
+const isVictim = (pid: number, victim: AgentProcess): boolean => {
+  const args = argumentsOf(pid)
+  return (
+    args[0]?.endsWith('/node') === true &&
+    args.some((word) => word.endsWith(FILES[victim])) &&
+    args.includes(victim)
+  )
+}
+
+const argumentsOf = (pid: number): string[] => {
+  try {
+    return readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8').split('\0')
+  } catch {
+    return [] // the process has exited
+  }
+}
+
+/**
+ * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
+ * processes killed.
+ */
+export const killAgent = (lab: string, host: Host, victim: AgentProcess): number => {
+  const pids = cgroupPids(lab, host.name).filter((pid) => isVictim(pid, victim))
+  for (const pid of pids) process.kill(pid, 'SIGKILL')
+  return pids.length
+}
+
+/** Checks whether a real k3s server or agent is running on a host. */
+export const runsK3s = (lab: string, host: Host): boolean =>
+  cgroupPids(lab, host.name)
+    .map(argumentsOf)
+    .some(
+      ([program = '', command = '']) => /(?:^|\/)k3s$/.test(program) && ['server', 'agent'].includes(command),
+    )

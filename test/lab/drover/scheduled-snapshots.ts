@@ -1,0 +1,35 @@
+import type { JournalRecord } from '@drover/agent'
+import type { Host } from '../host.ts'
+import { type OrderJournal, journalsOf } from './journal-triggers.ts'
+
+/** A single-server spec that takes a snapshot every minute and retains two. */
+export const SNAPSHOT_EVERY_MINUTE_SPEC = `cluster: home
+k3s: { version: VERSION }
+servers: { select: { role: server } }
+network: { node: 10.0.0.0/24 }
+snapshots: { schedule: "* * * * *", keep: 2 }
+`
+
+/** Polling options that allow for three scheduled snapshots on a busy machine. */
+export const SCHEDULE_POLL_OPTIONS = { limitMs: 280_000, everyMs: 50 }
+
+/** Returns the journals of the snapshots that a host has taken since a Unix time in ms. */
+export const snapshotJournalsOf = (host: Host, since: number): readonly OrderJournal[] =>
+  journalsOf(host, since).filter(({ kind }) => kind === 'snapshot.take')
+
+/** Returns an order's DONE or FAILED record, or undefined while the order is running. */
+export const finalRecordOf = ({ records }: Pick<OrderJournal, 'records'>): JournalRecord | undefined =>
+  records.find(({ type }) => type === 'DONE' || type === 'FAILED')
+
+/** Returns the final record type of each finished order. */
+export const finalRecordTypesOf = (journals: readonly OrderJournal[]): readonly string[] =>
+  journals.flatMap((one) => finalRecordOf(one)?.type ?? [])
+
+/** Returns the results of the orders that succeeded. */
+export const snapshotResultsOf = (
+  journals: readonly OrderJournal[],
+): readonly { readonly name: string; readonly grade: string }[] =>
+  journals.flatMap((one) => {
+    const end = finalRecordOf(one)
+    return end?.type === 'DONE' ? [end.result as { name: string; grade: string }] : []
+  })

@@ -1,0 +1,259 @@
+import { buildSummaries } from '@drover/protocol/summary'
+import { ROUTE_SCHEMAS } from '@drover/protocol'
+import type { Browser, BrowserContext, Page } from 'puppeteer-core'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { reportFacts } from '../kit/coordinator/scripted-host.ts'
+import { createSignInLink } from '../kit/coordinator/sign-in.ts'
+import {
+  hasNoBrowser,
+  evaluateInPage,
+  openBrowser,
+  tabToAndPress,
+  waitForText,
+  tabTo,
+  pageTextOf,
+} from '../kit/page/browser.ts'
+import { PageSite, pageSiteSpec } from '../kit/page/page-site.ts'
+
+const THREE = pageSiteSpec('node-1', 'node-2', 'node-3')
+
+describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { timeout: 120_000 }, () => {
+  let browser: Browser
+  let profile: BrowserContext
+  let site: PageSite
+  let page: Page
+  const visit = async (path: string, pattern: RegExp): Promise<void> => (
+    await page.goto(site.url + path),
+    waitForText(page, pattern, 'main')
+  )
+  const runs = async (): Promise<number> =>
+    ROUTE_SCHEMAS['run.list'].answer.parse((await site.request('GET /api/v1/runs')).json).length
+
+  beforeAll(async () => void (browser = await openBrowser()))
+  afterAll(() => browser.close())
+  beforeEach(async () => {
+    ;[site, profile] = await Promise.all([PageSite.open(), browser.createBrowserContext()])
+    await site.enrol(6)
+    await (await site.plan(pageSiteSpec('node-1'))).approve()
+    await site.until()
+    page = await site.signIn(profile)
+  })
+  afterEach(async () => {
+    await profile.close()
+    await site.close()
+    if (site.errors.length > 0) throw new Error(site.errors.join('\n'))
+  })
+
+  it('grows a cluster to three servers, and shows the same summary as the CLI when one loses power', async () => {
+    expect(page.url()).toBe(`${site.url}/`)
+    await tabToAndPress(page, /^home$/)
+    await tabToAndPress(page, /^Spec$/)
+    await waitForText(page, /^home matches its spec/)
+    await expect
+      .poll(() => evaluateInPage(page, 'document.activeElement.tagName + document.title'))
+      .toMatch(/^H1home matches its spec/)
+    const type = async (spec: string): Promise<void> => {
+      await evaluateInPage(page, "document.querySelector('textarea').select()")
+      await page.keyboard.sendCharacter(spec)
+      await tabToAndPress(page, /Plan this change/)
+    }
+    await page.focus('textarea')
+    await type(THREE.replace('servers:', 'sevrers:'))
+    await waitForText(page, /Line 3 .*servers/, '#faults')
+    await type(THREE)
+    await waitForText(page, /^This plan adds 2 servers and moves the data to etcd, so home can lose 1/)
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /0 of \d+ steps are done/)
+    await site.until()
+    await waitForText(page, /^Done: home has 3 servers and can lose 1/)
+    await page.keyboard.down('Control')
+    await page.keyboard.press('k')
+    await page.keyboard.up('Control')
+    await page.keyboard.type('hom\n')
+    await waitForText(page, /^All is well: home can lose 1 of its 3 servers/)
+    await site.pullPlug('node-2')
+    await waitForText(page, /^node-2 has been down since [\d:]+. home can't lose another server/)
+    const live = ROUTE_SCHEMAS['live.read'].answer.parse((await site.request('GET /api/v1/live')).json)
+    expect((await pageTextOf(page)).replace(/\d\d:\d\d/, 'T')).toBe(
+      buildSummaries(live, { clock: () => 'T' }, live.at)[0].sentence,
+    )
+    await tabTo(page, /^with /)
+    await page.keyboard.type('node-6')
+    await tabToAndPress(page, /Plan a replacement/)
+    await waitForText(page, /^This plan adds 1 server and removes 1 server/)
+  })
+
+  it('suggests an unused name for a new cluster, and refuses one that exists', async () => {
+    await visit('/new', /Take over/)
+    expect(await evaluateInPage(page, "document.querySelector('textarea').value")).toMatch(
+      /^cluster: home-2\n/,
+    )
+    await page.focus('textarea')
+    await evaluateInPage(page, "document.querySelector('textarea').select()")
+    await page.keyboard.sendCharacter(THREE)
+    await tabToAndPress(page, /Plan this cluster/)
+    await waitForText(page, /Cluster home exists already. Choose another name, such as home-2/, 'main')
+    expect(page.url()).toBe(`${site.url}/new`)
+  })
+
+  it('shares one event stream between tabs, and survives closing the reading tab and a coordinator restart', async () => {
+    await waitForText(page, /node-6/, 'main')
+    await site.enrol(7)
+    await waitForText(page, /node-7/, 'main') // the first tab is now reading the stream
+    const streams: string[] = []
+    site.coordinator.app.server.on(
+      'request',
+      ({ url = '' }) => void (url.includes('/live/changes') && streams.push(url)),
+    )
+    const second = await site.tab(profile, '/hosts')
+    await site.enrol(8)
+    await waitForText(second, /^8 hosts/)
+    expect(streams).toEqual([])
+    await page.close()
+    await site.enrol(9)
+    await waitForText(second, /^9 hosts/)
+    await site.coordinator.stop()
+    await waitForText(second, /^The coordinator hasn't responded since/)
+    expect(await pageTextOf(second, 'main')).toMatch(/At [\d:]+ ?9 hosts/)
+    await site.start()
+    await site.enrol(10)
+    await waitForText(second, /^10 hosts/)
+    expect(streams).toHaveLength(1)
+  })
+
+  it('rejects an outdated plan, and starts one run when two users approve at the same time', async () => {
+    const stale = await site.plan(THREE)
+    await visit(stale.path, /Approve \d+/)
+    await site.request('DELETE /api/v1/hosts/node-3')
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /This plan is out of date.*removed in the meantime. Nothing was done/, 'main')
+    const plan = await site.plan(pageSiteSpec('node-1', 'node-2', 'node-6'))
+    await visit(plan.path, /Approve \d+/)
+    await tabTo(page, /^Approve/)
+    await Promise.all([plan.approve(), page.keyboard.press('Enter')])
+    await waitForText(page, /^This run adds 2 servers/)
+    expect(await runs()).toBe(2)
+  })
+
+  it('approves nothing after the session expires, and returns to the plan after signing in again', async () => {
+    const plan = await site.plan(THREE)
+    await visit(plan.path, /Approve \d+/)
+    await tabTo(page, /^Approve/)
+    await site.advanceSeconds(31 * 60)
+    await page.keyboard.press('Enter')
+    await waitForText(page, /^Sign in from a terminal/)
+    const link = `/sign-in#${await createSignInLink(site.coordinator, site.token)}`
+    expect([(await site.tab(profile, link)).url(), await runs()]).toEqual([site.url + plan.path, 1])
+    await waitForText(page, /^This plan adds/)
+    await using other = await browser.createBrowserContext()
+    expect(await pageTextOf(await site.tab(other, link))).toMatch(/^This link has already been used/)
+  })
+
+  it('requires typing the cluster name to restore, and shows viewers no approve button', async () => {
+    await visit('/c/home/snapshots', /Take a snapshot now/)
+    await tabToAndPress(page, /Take a snapshot now/)
+    await waitForText(page, /Taking it/, 'main')
+    for (let round = 0; round < 3; round += 1) await site.advanceSeconds(1)
+    await waitForText(page, /Taken.*anna.*Plan a restore/, 'main')
+    await tabToAndPress(page, /Plan a restore/)
+    await waitForText(page, /^This plan restores home from snapshot manual-/)
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /Type home first/, '[role=alert]')
+    await using other = await browser.createBrowserContext()
+    const viewer = await site.signIn(other, await site.coordinator.token('viewer'))
+    await viewer.goto(page.url())
+    await waitForText(viewer, /An admin can approve this/, 'main')
+    expect([await pageTextOf(viewer, 'main button'), await runs()]).toEqual(['', 1])
+  })
+
+  it("renders markup from a host as text, and computes ages from the coordinator's clock", async () => {
+    const [markup, host] = ['<img src=x onerror=alert(1)><b>`</code>`', site.hosts[3]]
+    if (host === undefined) throw new Error('there is a node-4')
+    Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: markup })
+    await reportFacts(site.coordinator, host, site.nodes)
+    await visit('/h/node-4', /node-4: k3s failed: <img src=x onerror=alert\(1\)><b><\/code>.*k3s \d+ s ago/)
+    expect(await evaluateInPage(page, "document.querySelector('main img, h1 b')")).toBeNull()
+    await expect(evaluateInPage(page, "document.body.innerHTML = '<b>'")).rejects.toThrow('TrustedHTML')
+    site.errors.length = 0
+    await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
+  })
+
+  it('shows a new finding about the coordinator within a minute', async () => {
+    await visit('/', /Hosts/)
+    const failures = new Map([[null, { message: 'no room', since: 0, count: 9, retryAt: Infinity }]])
+    const options = { summary: 'An example', everyMs: 1, nextRunAt: Infinity, lastRun: null, lastError: null }
+    await page.waitForNetworkIdle({ concurrency: 1 })
+    site.coordinator.context.state.tasks.set('example', { ...options, state: 'idle', failures })
+    await site.advanceSeconds(60)
+    await expect
+      .poll(() => evaluateInPage(page, "document.querySelector('main').textContent"))
+      .toContain('no room')
+  })
+
+  it('names the host on which a cluster no longer matches its spec', async () => {
+    const host = site.hosts[3]
+    if (host === undefined) throw new Error('there is a node-4')
+    await visit('/c/home/spec', /^home matches its spec/)
+    Object.assign(host.facts, { config: null })
+    await site.advanceSeconds(1)
+    await expect.poll(() => pageTextOf(page)).toBe("home doesn't match its spec on node-4: plan it again.")
+  })
+
+  it('requires acknowledging each warning before approval, and shows the next step for it', async () => {
+    await visit(
+      (await site.plan(pageSiteSpec('node-1').replace('node-4, node-5', 'node-4'))).path,
+      /node-5.* Next: /,
+    )
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /Tick every box first/, '[role=alert]')
+    expect(await runs()).toBe(1)
+    await tabToAndPress(page, / Next: /, 'Space')
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /^This run removes 1 agent/)
+  })
+
+  it('discards a plan, and follows a deletion until the cluster is gone', async () => {
+    await visit('/c/home/spec', /Other plans/)
+    await tabToAndPress(page, /^Plan to let go/)
+    await waitForText(page, /^This plan lets go of home/)
+    await tabToAndPress(page, /^Discard/)
+    await waitForText(page, /^This plan has been discarded/)
+    await visit('/c/home/spec', /Other plans/)
+    await tabToAndPress(page, /^Plan to delete it/)
+    await waitForText(page, /^This plan deletes home with all its data/)
+    await tabTo(page, /^Type home/)
+    await page.keyboard.type('home')
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /^This run deletes home/)
+    await site.until()
+    await waitForText(page, /^Done: Drover no longer has home/)
+    expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
+  })
+
+  it("shows a failed step's error, and continues the run on retry", async () => {
+    const spare = site.hosts[5]
+    if (spare === undefined) throw new Error('there is a node-6')
+    spare.script = ({ kind }) =>
+      kind === 'k3s.start' ? { code: 'k3s.start', evidence: 'level=fatal msg="no"' } : null
+    const plan = await site.plan(pageSiteSpec('node-1').replace('node-5', 'node-5, node-6'))
+    await plan.approve()
+    await site.until('asking')
+    await waitForText(page, /^The run on home asks you what to do/)
+    await tabToAndPress(page, /See the run/)
+    await waitForText(page, /Next: .*level=fatal msg="no"/, 'main')
+    spare.script = () => null
+    await tabToAndPress(page, /Try again/)
+    await waitForText(page, /^This run adds 1 agent/)
+    await site.until()
+    await waitForText(page, /^Done/)
+    expect(spare.facts.k3s?.state).toBe('active')
+  })
+
+  it('points to the CLI when JavaScript is disabled', async () => {
+    await page.setJavaScriptEnabled(false)
+    await page.goto(`${site.url}/c/home`)
+    expect(await evaluateInPage(page, 'document.body.innerText')).toBe(
+      'This page needs JavaScript. Without it, run drover status.',
+    )
+  })
+})
