@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
-import { runCommand, runOrThrow } from './command.ts'
+import { runCommand } from './command.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { leftoversOf, tearDownLab } from './teardown.ts'
 
@@ -62,37 +62,5 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     expect((await command('fly')).code).toBe(2)
     expect((await command('up', 'many')).code).toBe(2)
     expect((await command('up', '--nonsense')).code).toBe(2)
-  })
-})
-
-describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
-  afterEach(() => tearDownLab(name))
-
-  it('are restored when the last lab goes down, even if a lab host changed them', async () => {
-    const values = () =>
-      runOrThrow([
-        'cat',
-        ...['fs/inotify/max_user_instances', 'kernel/panic'].map((key) => `/proc/sys/${key}`),
-      ])
-    const isAlone = async () => (await command('status')).stdout.includes('machine: none')
-    const alone = await isAlone()
-    const before = await values()
-    await command('up', '1')
-    await runCommand([
-      process.execPath,
-      main,
-      '--lab',
-      name,
-      'exec',
-      'node-1',
-      'sh',
-      '-c',
-      'echo 11 >/proc/sys/kernel/panic',
-    ])
-    expect(await values()).toMatch(/^8192\n11\n$/)
-    await command('down')
-    // Skip the comparison if another lab on this machine was or is using these sysctls.
-    const after = alone && (await isAlone()) ? await values() : before
-    expect(after).toBe(before)
   })
 })

@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { DROVER_LAYOUT, KUBELET_SYSCTLS, sysctlEntries } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { runCommand } from '../command.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import {
@@ -21,6 +24,7 @@ const INITIAL_SYSCTLS = {
   'kernel.panic': 7,
   'kernel.panic_on_oops': 0,
 } as const
+const LAB_COMMAND = fileURLToPath(new URL('../main.ts', import.meta.url))
 const NAMES = sysctlEntries(INITIAL_SYSCTLS).map(([name]) => name)
 
 describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
@@ -101,5 +105,26 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
     expect(await one.host.sh(`ls ${DROVER_LAYOUT.sysctlFile} ${DROVER_LAYOUT.sysctlBefore}`)).toMatchObject({
       code: 2,
     })
+  })
+})
+
+// These sysctls belong to the whole machine. Tests that write them share this file, so they never overlap.
+describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
+  it('are restored when the last lab goes down, even if a lab host changed them', async () => {
+    const values = () =>
+      ['fs/inotify/max_user_instances', 'kernel/panic'].map((key) => readFileSync(`/proc/sys/${key}`, 'utf8'))
+    const isAlone = async () =>
+      (await runCommand([process.execPath, LAB_COMMAND, 'status'])).stdout.includes('machine: none')
+    const wasAlone = await isAlone()
+    const before = values()
+    const lab = await openLab({ name: `machine-${String(process.pid)}`, hosts: [{ name: 'one' }] })
+    try {
+      await lab.host('one').must('echo 11 >/proc/sys/kernel/panic')
+      expect(values()).toEqual(['8192\n', '11\n'])
+    } finally {
+      await lab.close()
+    }
+    // Another lab that is or was open keeps the values until it closes.
+    if (wasAlone && (await isAlone())) expect(values()).toEqual(before)
   })
 })
