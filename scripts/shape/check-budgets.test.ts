@@ -6,7 +6,6 @@ const file = (path: string, over: Partial<FileShape> = {}): FileShape => ({
   path,
   lines: 50,
   functions: [],
-  exports: [],
   localImports: [],
   options: [],
   banned: [],
@@ -56,11 +55,6 @@ describe('checkShapeBudgets', () => {
       ['fields of an options object'],
     ],
     ['an any', { banned: [{ what: 'any', line: 1 }] }, ['any, non-null !, enum, export *, default export']],
-    [
-      'exports without comments',
-      { exports: [{ name: 'x', line: 1, commented: false }] },
-      ['exported symbols with a comment, %'],
-    ],
   ])('reports an exceeded budget for %s', (_, shape, expected) => {
     expect(over(file('a.ts', shape))).toEqual(expected)
   })

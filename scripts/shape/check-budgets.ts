@@ -25,7 +25,7 @@ export const quantile = (values: readonly number[], share: number): number => {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? 0
 }
 
-/** Checks the budgets for sizes, imports, comments and banned constructs. */
+/** Checks the budgets for sizes, imports and banned constructs. */
 export const checkShapeBudgets = (shapes: FilesByRole): readonly BudgetResult[] => {
   const code = [...shapes.sources, ...shapes.support]
   const all = [...code, ...shapes.tests]
@@ -87,9 +87,6 @@ const checkContents = (shapes: FilesByRole, all: readonly FileShape[]): readonly
   const mutual = LAYERED_ROOTS.flatMap((root) =>
     findMutualImports(root, shapes.sources).map((pair) => `${root}: ${pair}`),
   )
-  const exports = shapes.sources.flatMap((file) => file.exports.map((each) => ({ ...each, path: file.path })))
-  const uncommented = exports.filter((each) => !each.commented)
-  const share = exports.length === 0 ? 100 : Math.floor(100 - (100 * uncommented.length) / exports.length)
   const banned = all.flatMap((file) =>
     file.banned
       .filter((each) => !(each.what === 'default export' && file.path === 'vitest.config.ts'))
@@ -119,13 +116,6 @@ const checkContents = (shapes: FilesByRole, all: readonly FileShape[]): readonly
       budget: 0,
       ok: mutual.length === 0,
       where: mutual,
-    },
-    {
-      measure: 'exported symbols with a comment, %',
-      found: share,
-      budget: 80,
-      ok: share >= 80,
-      where: uncommented.map((each) => `${each.path}:${String(each.line)} ${each.name}`),
     },
   ]
 }

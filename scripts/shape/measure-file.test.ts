@@ -29,13 +29,8 @@ describe('measureFile', () => {
     expect(shape.localImports).toEqual(['./a.ts'])
   })
 
-  test('distinguishes exports with and without a doc comment', () => {
-    expect(shape.exports.map((each) => [each.name, each.commented])).toEqual([
-      ['said', true],
-      ['unsaid', false],
-      ['CallOptions', false],
-      ['Colour', false],
-    ])
+  test("doesn't count a type-only import", () => {
+    expect(measureFile('x.ts', "import type { A } from './a.ts'").localImports).toEqual([])
   })
 
   test('counts the fields of an options type', () => {

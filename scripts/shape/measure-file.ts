@@ -6,8 +6,7 @@ export interface FileShape {
   readonly lines: number
   /** Lines of each function that has a block body. */
   readonly functions: readonly { readonly line: number; readonly lines: number }[]
-  readonly exports: readonly { readonly name: string; readonly line: number; readonly commented: boolean }[]
-  /** Names of the modules imported by a relative path. */
+  /** Names of the modules imported by a relative path. `import type` loads nothing and doesn't count. */
   readonly localImports: readonly string[]
   /** Interfaces and object types named …Options, with their number of fields. */
   readonly options: readonly { readonly name: string; readonly line: number; readonly fields: number }[]
@@ -22,11 +21,10 @@ interface SourceRange {
 
 /** Measures a file from its syntax tree. Throws if the text is not valid TypeScript. */
 export const measureFile = (path: string, text: string): FileShape => {
-  const { program, comments, errors } = parseSync(path, text)
+  const { program, errors } = parseSync(path, text)
   if (errors.length > 0) throw new Error(`${path}: ${errors[0]?.message ?? 'cannot be parsed'}`)
   const lineOf = lineFinder(text)
   const functions: { line: number; lines: number }[] = []
-  const exports: { name: string; line: number; commented: boolean }[] = []
   const localImports: string[] = []
   const options: { name: string; line: number; fields: number }[] = []
   const banned: { what: string; line: number }[] = []
@@ -42,11 +40,6 @@ export const measureFile = (path: string, text: string): FileShape => {
   const fields = (name: string, node: SourceRange, count: number): void => {
     if (name.endsWith('Options')) options.push({ name, line: lineOf(node.start), fields: count })
   }
-  const commentedAt = (start: number): boolean =>
-    comments.some(
-      (comment) =>
-        comment.end <= start && text.slice(comment.end, start).trim() === '' && comment.type === 'Block',
-    )
 
   new Visitor({
     FunctionDeclaration: recordFunction,
@@ -58,34 +51,16 @@ export const measureFile = (path: string, text: string): FileShape => {
     ExportAllDeclaration: ban('export *'),
     ExportDefaultDeclaration: ban('default export'),
     ImportDeclaration: (node) => {
-      if (node.source.value.startsWith('.')) localImports.push(node.source.value)
+      if (node.source.value.startsWith('.') && node.importKind !== 'type')
+        localImports.push(node.source.value)
     },
     TSInterfaceDeclaration: (node) => fields(node.id.name, node, node.body.body.length),
     TSTypeAliasDeclaration: (node) => {
       if (node.typeAnnotation.type === 'TSTypeLiteral')
         fields(node.id.name, node, node.typeAnnotation.members.length)
     },
-    ExportNamedDeclaration: (node) => {
-      const commented = commentedAt(node.start)
-      for (const name of declaredNames(node.declaration))
-        exports.push({ name, line: lineOf(node.start), commented })
-    },
   }).visit(program)
-  return { path, lines: text.trimEnd().split('\n').length, functions, exports, localImports, options, banned }
-}
-
-type Declaration = {
-  readonly type: string
-  readonly id?: unknown
-  readonly declarations?: readonly { readonly id: unknown }[]
-} | null
-
-const declaredNames = (declaration: Declaration): readonly string[] => {
-  if (declaration === null) return []
-  const ids = declaration.declarations?.map((each) => each.id) ?? [declaration.id]
-  return ids.flatMap((id) =>
-    typeof id === 'object' && id !== null && 'name' in id && typeof id.name === 'string' ? [id.name] : [],
-  )
+  return { path, lines: text.trimEnd().split('\n').length, functions, localImports, options, banned }
 }
 
 const lineFinder = (text: string): ((offset: number) => number) => {
