@@ -12,6 +12,8 @@ import {
   serverIdsOf,
 } from './restore-candidates.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
 /** A snapshot that is dated later than the chosen one, and why it wasn't chosen. */
 export type SkippedSnapshot = RestoreCandidate & { readonly flaw: SnapshotFlaw }
 
@@ -21,7 +23,7 @@ export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly 
 const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
 
 /** Servers that a restore has left behind take no snapshots, so they can't confirm any. */
-const hasSeveralServers = ({ state }: Context, cluster: ClusterRow): boolean => {
+const hasSeveralServers = ({ state }: Deps, cluster: ClusterRow): boolean => {
   const incarnations = serverIdsOf(cluster).map(
     (id) => state.hosts.get(id)?.facts?.value.facts.claim?.incarnation ?? 0,
   )
@@ -29,7 +31,7 @@ const hasSeveralServers = ({ state }: Context, cluster: ClusterRow): boolean => 
 }
 
 const newestGood = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   all: readonly RestoreCandidate[],
 ): Promise<RestoreCandidate | undefined> => {
@@ -46,7 +48,7 @@ const newestGood = async (
  * server is reachable, it is the one that `--latest --onto` would use.
  */
 export const restorePointOf = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   restoreHosts?: readonly HostId[],
 ): Promise<ChosenSnapshot | null> => {
@@ -70,7 +72,7 @@ export type SnapshotSelector = {
 }
 
 const chooseEarlier = (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   {
     earlier,
@@ -92,7 +94,7 @@ const chooseEarlier = (
  * none or the host would refuse it. With `onto`, a new host restores it, so it must come from a backup.
  */
 export const chooseSnapshot = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { name, onto, earlier }: SnapshotSelector,
 ): Promise<ChosenSnapshot> => {

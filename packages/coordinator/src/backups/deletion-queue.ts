@@ -5,6 +5,11 @@ import { backupKey } from '../store/backups.ts'
 import { readSetting } from '../store/settings.ts'
 import { removeBackup } from './remove-backup.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
+>
+
 /** The name of the task that runs {@link deleteQueuedBackups}. */
 export const DELETE_BACKUPS_TASK = 'delete-backups'
 const QUEUE_SETTING_KEY = 'copies-to-delete'
@@ -12,7 +17,7 @@ const QUEUE_SETTING_KEY = 'copies-to-delete'
 /** The checksum keeps a later snapshot of the same name from being deleted. */
 type Queued = { readonly key: string; readonly sha256: string }
 
-const readQueue = async ({ db }: Context): Promise<readonly Queued[]> =>
+const readQueue = async ({ db }: Deps): Promise<readonly Queued[]> =>
   (await readSetting<readonly Queued[]>(db, QUEUE_SETTING_KEY)) ?? []
 
 /**
@@ -20,7 +25,7 @@ const readQueue = async ({ db }: Context): Promise<readonly Queued[]> =>
  * crash.
  */
 export const queueBackupDeletions = async (
-  context: Context,
+  context: Deps,
   cluster: string,
   names: readonly string[],
 ): Promise<Changes> => {
@@ -34,7 +39,7 @@ export const queueBackupDeletions = async (
 }
 
 /** Removes the queued backups. An entry leaves the queue only after its file is gone. */
-export const deleteQueuedBackups = async (context: Context): Promise<void> => {
+export const deleteQueuedBackups = async (context: Deps): Promise<void> => {
   for (const { key, sha256 } of await readQueue(context)) {
     const backup = context.state.backups.get(key)
     if (backup?.snapshot.sha256 === sha256)

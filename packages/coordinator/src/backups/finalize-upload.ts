@@ -5,12 +5,17 @@ import { backupDecryptionKeys } from './backup-keys.ts'
 import { verifyBackupContent } from './decrypt-backup.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'uploads' | 'now' | 'withLock' | 'wake' | 'publishEvent'
+>
+
 /**
  * Verifies a fully received upload and stores it as a backup. A damaged upload is removed. After any other
  * error it stays, so that the next attempt doesn't send it all again.
  */
 export const finalizeBackupUpload = async (
-  context: Context,
+  context: Deps,
   snapshot: Snapshot,
   from: HostId,
 ): Promise<void> => {

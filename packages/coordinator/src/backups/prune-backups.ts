@@ -10,11 +10,16 @@ import { backupsOfCluster } from '../state/backups.ts'
 import { openRequests } from '../state/fleet-state.ts'
 import { removeBackup } from './remove-backup.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
+>
+
 /** The name of the task that runs {@link pruneBackups}. */
 export const PRUNE_BACKUPS_TASK = 'prune-backups'
 
 /** Returns a cluster's backups and how many of them its spec retains. */
-export const backupRetentionOf = ({ state, now }: Context, cluster: ClusterRow): BackupRetention => ({
+export const backupRetentionOf = ({ state, now }: Deps, cluster: ClusterRow): BackupRetention => ({
   now: now(),
   keep: cluster.spec.snapshots === false ? DEFAULT_BACKUPS_KEPT : cluster.spec.snapshots.keep,
   backups: backupsOfCluster(state, cluster),
@@ -24,7 +29,7 @@ export const backupRetentionOf = ({ state, now }: Context, cluster: ClusterRow):
  * Returns the backups that newer ones have superseded, except those that a planned restore needs. A backup
  * that hasn't been verified since startup may be damaged, so it supersedes none.
  */
-export const prunableBackups = (context: Context, cluster: ClusterRow): readonly CachedBackup[] => {
+export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] => {
   const needed = openRequests(context.state, cluster.name).flatMap((request) =>
     request.kind === 'restore' ? [request.params.snapshot] : [],
   )
@@ -36,7 +41,7 @@ export const prunableBackups = (context: Context, cluster: ClusterRow): readonly
 }
 
 /** Removes a cluster's prunable backups. Each is checked again under the lock, against the current spec. */
-export const pruneBackups = async (context: Context, cluster: ClusterRow): Promise<void> => {
+export const pruneBackups = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const isPrunable = (backup: CachedBackup): boolean => {
     const row = context.state.clusters.get(cluster.name)
     return (

@@ -6,12 +6,17 @@ import { damageReasonOf, recordBackupCheck } from './verify-backups.ts'
 import { backupDecryptionKeys } from './backup-keys.ts'
 import { decryptBackupFrames } from './decrypt-backup.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'now' | 'withLock' | 'wake' | 'publishEvent'
+>
+
 /**
  * Yields the decrypted frames of a stored backup. Damage found while reading is recorded and thrown as
  * `copy.damaged`.
  */
 export async function* readBackup(
-  context: Context,
+  context: Deps,
   backup: CachedBackup & BackupFile,
 ): AsyncGenerator<Uint8Array> {
   const { snapshot, uid } = backup

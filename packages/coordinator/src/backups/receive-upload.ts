@@ -12,16 +12,21 @@ import type { Context } from '../context/context.ts'
 import { intactBackupOf } from '../state/backups.ts'
 import { finalizeBackupUpload } from './finalize-upload.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'uploads' | 'now' | 'withLock' | 'wake' | 'publishEvent'
+>
+
 /** Returns the size of a snapshot's encrypted backup, in bytes. */
 export const encryptedSizeOf = (snapshot: Snapshot): number =>
   backupLayout(encodeBackupHeader(snapshot).length, snapshot.bytes).total
 
 /** Whether a complete backup of exactly this snapshot is stored and not known to be damaged. */
-export const hasCompleteBackup = ({ state }: Context, snapshot: Snapshot): boolean =>
+export const hasCompleteBackup = ({ state }: Deps, snapshot: Snapshot): boolean =>
   intactBackupOf(state, snapshot) !== null
 
 /** Returns how much of a backup has been uploaded. Throws `copy.space` if the rest doesn't fit. */
-export const uploadProgressOf = async (context: Context, snapshot: Snapshot): Promise<BackupUploadStatus> => {
+export const uploadProgressOf = async (context: Deps, snapshot: Snapshot): Promise<BackupUploadStatus> => {
   const total = encryptedSizeOf(snapshot)
   if (hasCompleteBackup(context, snapshot)) return { bytes: total, total, whole: true }
   // If all bytes arrived but the coordinator stopped before verifying them, request the last byte again.
@@ -60,7 +65,7 @@ export type BackupUpload = {
 
 /** Appends the rest of an upload, then verifies and stores the backup. */
 export const receiveBackupUpload = async (
-  context: Context,
+  context: Deps,
   snapshot: Snapshot,
   { from: host, headers, body, onWhole }: BackupUpload,
 ): Promise<BackupUploadStatus> => {

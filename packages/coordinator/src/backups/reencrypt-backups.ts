@@ -8,13 +8,29 @@ import { deriveBackupKey, backupDecryptionKeys } from './backup-keys.ts'
 import { decryptBackupFrames, verifyBackupContent } from './decrypt-backup.ts'
 import { hasCompleteBackup } from './receive-upload.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'uploads'
+  | 'log'
+  | 'now'
+  | 'wallTime'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 const DONE_SETTING_KEY = 'copies-have-own-keys'
 const START_SETTING_KEY = 'copies-reencrypt-after'
 /** How long after an upgrade it must stay possible to roll back to the release that made these backups. */
 export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
 
 /** The first call starts the rollback period, and so does a call after the clock was set back. */
-const isInRollbackPeriod = async (context: Context): Promise<boolean> => {
+const isInRollbackPeriod = async (context: Deps): Promise<boolean> => {
   const [after, now] = [await readSetting<number>(context.db, START_SETTING_KEY), context.wallTime()]
   if (after !== null && after <= now + ROLLBACK_PERIOD_MS) return now < after
   await context.withLock(() =>
@@ -24,7 +40,7 @@ const isInRollbackPeriod = async (context: Context): Promise<boolean> => {
 }
 
 /** Returns the backups of clusters that once had a shared backup key. */
-const candidatesOf = async ({ db, state }: Context): Promise<readonly BackupFile[]> => {
+const candidatesOf = async ({ db, state }: Deps): Promise<readonly BackupFile[]> => {
   const secrets = new Set(await readSecretIds(db))
   return [...state.backups.values(), ...state.earlierBackups.values()].filter(({ snapshot }) =>
     secrets.has(secretId(snapshot.cluster, LEGACY_BACKUP_KEY_NAME)),
@@ -36,7 +52,7 @@ const candidatesOf = async ({ db, state }: Context): Promise<readonly BackupFile
  * release can't read them afterwards, so this waits for {@link ROLLBACK_PERIOD_MS}. A backup stays in place
  * until its replacement is verified; a failure doesn't stop the others and is retried.
  */
-export const reencryptLegacyBackups = async (context: Context, signal: AbortSignal): Promise<number> => {
+export const reencryptLegacyBackups = async (context: Deps, signal: AbortSignal): Promise<number> => {
   if ((await readSetting<boolean>(context.db, DONE_SETTING_KEY)) === true) return 0
   const candidates = await candidatesOf(context)
   if (candidates.length > 0 && (await isInRollbackPeriod(context))) return 0
@@ -61,13 +77,13 @@ export const reencryptLegacyBackups = async (context: Context, signal: AbortSign
   return count.renewed
 }
 
-const isStillThere = (context: Context, { snapshot, uid }: BackupFile): boolean =>
+const isStillThere = (context: Deps, { snapshot, uid }: BackupFile): boolean =>
   uid === undefined
     ? hasCompleteBackup(context, snapshot)
     : context.state.earlierBackups.has(backupKey(uid, snapshot.name))
 
 const usesOwnKey = async (
-  { backups: copies, keys }: Context,
+  { backups: copies, keys }: Deps,
   { snapshot, uid }: BackupFile,
 ): Promise<boolean> => {
   const frames = decryptBackupFrames(await copies.read({ ...snapshot, uid }, 'whole'), [
@@ -82,7 +98,7 @@ const usesOwnKey = async (
   }
 }
 
-const reencrypt = async (context: Context, backup: BackupFile, signal: AbortSignal): Promise<void> => {
+const reencrypt = async (context: Deps, backup: BackupFile, signal: AbortSignal): Promise<void> => {
   const { backups: copies, keys, state } = context
   const { snapshot, uid = state.backupOwners.get(snapshot.cluster) } = backup
   const file = { ...snapshot, uid }

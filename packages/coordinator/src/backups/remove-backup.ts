@@ -5,6 +5,11 @@ import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import { currentBackupEntry } from '../state/backups.ts'
 import { patchState } from '../state/patch-state.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
+>
+
 /** `mayDrop` is checked under the global lock, just before the backup is withdrawn. It may throw. */
 type RemoveOptions = { readonly why: string; readonly mayDrop?: () => boolean }
 
@@ -14,7 +19,7 @@ type RemoveOptions = { readonly why: string; readonly mayDrop?: () => boolean }
  * nothing, because the files are listed again at startup.
  */
 export const removeBackup = (
-  context: Context,
+  context: Deps,
   backup: CachedBackup,
   { why, mayDrop }: RemoveOptions,
 ): Promise<void> =>

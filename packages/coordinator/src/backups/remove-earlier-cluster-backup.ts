@@ -3,12 +3,17 @@ import { commitHostReport } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
+>
+
 /**
  * Deletes a backup of an earlier cluster with the same name. The event has no cluster, because it isn't part
  * of the current cluster's history.
  */
 export const removeEarlierClusterBackup = (
-  context: Context,
+  context: Deps,
   backup: EarlierClusterBackup,
   by: string,
 ): Promise<void> =>

@@ -14,6 +14,8 @@ import { backupsOfCluster, hasWrongDate } from '../state/backups.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { snapshotsOnHost } from '../state/reported-snapshots.ts'
 
+type Deps = Pick<Context, 'state' | 'now'>
+
 /**
  * Why `--latest` skips a snapshot. A `refused` one can't be restored at all, an `unavailable` one only once
  * its server is back, and the others only by name. `reason` continues a sentence that starts with the
@@ -38,7 +40,7 @@ type Source = Omit<RestoreCandidate, 'flaw'>
  * Returns the datastore that the cluster uses right now. A cluster that is migrating to etcd is on SQLite
  * until the migration is done.
  */
-export const currentDatastoreOf = ({ state }: Context, { settled: resolved }: ClusterRow): Datastore =>
+export const currentDatastoreOf = ({ state }: Deps, { settled: resolved }: ClusterRow): Datastore =>
   state.hosts.get(resolved.seed)?.facts?.value.facts.k3s?.datastore ??
   (resolved.etcd === undefined ? 'sqlite' : 'etcd')
 
@@ -52,7 +54,7 @@ export const serverIdsOf = ({ settled: { roles, seed } }: ClusterRow): readonly 
  * Returns the servers that may restore a snapshot: the only server on SQLite, or the connected former members
  * on etcd.
  */
-export const restoreHostsOf = (context: Context, cluster: ClusterRow): readonly HostId[] => {
+export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly HostId[] => {
   const { state } = context
   const canRestore = (id: HostId): boolean =>
     state.live.get(id)?.online === true && state.hosts.get(id)?.facts?.value.facts.k3s?.wasActive === true
@@ -64,11 +66,7 @@ export const restoreHostsOf = (context: Context, cluster: ClusterRow): readonly 
 const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
 
 /** Rejects in advance any snapshot that the host would refuse to restore. */
-const refusalOf = (
-  context: Context,
-  cluster: ClusterRow,
-  { snapshot, seed }: Source,
-): SnapshotFlaw | null => {
+const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Source): SnapshotFlaw | null => {
   const { cluster: of, opens, token, version, datastore } = snapshot
   if (of !== cluster.name) return refused('snapshot.cluster', `belongs to cluster ${of}`)
   const current = currentDatastoreOf(context, cluster)
@@ -80,7 +78,7 @@ const refusalOf = (
   return refused('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
 }
 
-const softFlawOf = ({ state, now }: Context, { snapshot }: Source): SnapshotFlaw | null => {
+const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | null => {
   if (snapshot.grade === 'degraded')
     return { kind: 'degraded', reason: "was taken while its server wasn't healthy" }
   return hasWrongDate(state, snapshot, now())
@@ -89,19 +87,19 @@ const softFlawOf = ({ state, now }: Context, { snapshot }: Source): SnapshotFlaw
 }
 
 /** A host gets a grace period to reconnect, which it needs after a coordinator restart. */
-const isUnreachable = ({ state, now }: Context, host: HostId): boolean => {
+const isUnreachable = ({ state, now }: Deps, host: HostId): boolean => {
   const live = state.live.get(host)
   return live === undefined || (!live.online && now() - live.onlineAt >= UNREACHABLE_AFTER_MS)
 }
 
 /** Returns the servers that could restore right now. Without any, only a new host can, from a backup. */
-const reachableRestoreHosts = (context: Context, cluster: ClusterRow): readonly HostId[] =>
+const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
   restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context, host))
 
 type Scope = { readonly cluster: ClusterRow; readonly seeds: readonly HostId[] }
 
 const candidatesOnHost = (
-  context: Context,
+  context: Deps,
   { cluster, seeds }: Scope,
   host: HostId,
 ): readonly RestoreCandidate[] => {
@@ -121,7 +119,7 @@ const candidatesOnHost = (
  * whether its token decrypts it.
  */
 export const candidatesFromBackup = (
-  context: Context,
+  context: Deps,
   { cluster, seeds }: Scope,
   { snapshot, damage }: CachedBackup,
 ): readonly RestoreCandidate[] => {
@@ -149,7 +147,7 @@ const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
  * coordinator's backup, unless the server's has a worse flaw. `seeds` are the hosts that may restore.
  */
 export const listRestoreCandidates = (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   seeds: readonly HostId[] = reachableRestoreHosts(context, cluster),
 ): readonly RestoreCandidate[] => {

@@ -8,6 +8,11 @@ import { backupDecryptionKeys } from './backup-keys.ts'
 import { verifyBackupContent } from './decrypt-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'now' | 'withLock' | 'wake' | 'publishEvent'
+>
+
 const HOUR_MS = 3_600_000
 const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
 
@@ -28,7 +33,7 @@ export const damageReasonOf = (error: unknown): string | null => {
  * is lost.
  */
 export const recordBackupCheck = (
-  context: Context,
+  context: Deps,
   backup: CachedBackup,
   damage: string | null,
 ): Promise<void> =>
@@ -47,13 +52,13 @@ export const recordBackupCheck = (
     context.wake(cluster)
   })
 
-const hasRightSize = ({ backups: copies }: Context, { snapshot }: CachedBackup): Promise<boolean> =>
+const hasRightSize = ({ backups: copies }: Deps, { snapshot }: CachedBackup): Promise<boolean> =>
   copies.read(snapshot, 'whole').then(
     ({ bytes }) => bytes === encryptedSizeOf(snapshot),
     () => false,
   )
 
-const isDue = async (context: Context, backup: CachedBackup): Promise<boolean> => {
+const isDue = async (context: Deps, backup: CachedBackup): Promise<boolean> => {
   const age = context.now() - (backup.checkedAt ?? -Infinity)
   if (backup.damage !== undefined) return age >= RECHECK_MS.damaged
   return age >= RECHECK_MS.intact || !(await hasRightSize(context, backup))
@@ -67,7 +72,7 @@ async function* untilAborted<T>(chunks: AsyncIterable<T>, signal: AbortSignal): 
 }
 
 const findDamage = async (
-  context: Context,
+  context: Deps,
   { snapshot }: CachedBackup,
   signal: AbortSignal,
 ): Promise<string | null> => {
@@ -90,7 +95,7 @@ const findDamage = async (
  * Checks the size of every backup and fully verifies those that are due, newest first. An error on one backup
  * doesn't stop the others; it is thrown at the end.
  */
-export const verifyBackups = async (context: Context, signal: AbortSignal): Promise<void> => {
+export const verifyBackups = async (context: Deps, signal: AbortSignal): Promise<void> => {
   const errors: unknown[] = []
   for (const backup of [...context.state.backups.values()].toSorted((a, b) => b.since - a.since)) {
     signal.throwIfAborted()

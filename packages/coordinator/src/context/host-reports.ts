@@ -6,6 +6,8 @@ import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { patchState } from '../state/patch-state.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'withLock' | 'publishEvent'>
+
 /** The number of hosts written per commit, and the pause between commits that lets other work run. */
 const [BATCH_SIZE, BATCH_PAUSE_MS] = [10, 100]
 
@@ -30,7 +32,7 @@ const unflushedRows = (
  * disk is full, they stay queued for the next flush.
  */
 export const flushHostReports = async (
-  context: Context,
+  context: Deps,
   pause: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<void> => {
   const { state, withLock: turn } = context
@@ -50,5 +52,5 @@ export const flushHostReports = async (
  * Wraps {@link flushHostReports} as a background task. It pauses between batches, unless the coordinator is
  * stopping.
  */
-export const flushHostReportsTask = (context: Context, signal: AbortSignal): Promise<void> =>
+export const flushHostReportsTask = (context: Deps, signal: AbortSignal): Promise<void> =>
   flushHostReports(context, () => wait(BATCH_PAUSE_MS, null, { signal }).catch(() => undefined))

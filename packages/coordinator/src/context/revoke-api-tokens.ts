@@ -27,7 +27,7 @@ export const revokeApiTokens = (
  * with the same name.
  */
 export const revokeClusterApiTokens = async (
-  { db, now }: Context,
+  { db, now }: Pick<Context, 'db' | 'now'>,
   cluster: string,
 ): Promise<TokenRevocations> =>
   revokeApiTokens(

@@ -28,6 +28,22 @@ import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
 import { recordSerialOf, stateFromRecordSerial } from './record-serial.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'epoch'
+  | 'startedAt'
+  | 'log'
+  | 'now'
+  | 'wallTime'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 const refused = (
   code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended',
   retryAfterMs = 60_000,
@@ -37,7 +53,7 @@ const refused = (
  * Decides which hosts may connect. Consumes join tokens, recognises known hosts, and readmits hosts that are
  * missing from a restored database backup.
  */
-export const createHostAdmission = (context: Context): AdmissionPolicy => ({
+export const createHostAdmission = (context: Deps): AdmissionPolicy => ({
   tokenKey: async (id) => (await readJoinToken(context.db, id))?.publicKey ?? null,
   enrol: (greeting) =>
     context.withLock(async () => refuseIfRemoved(context, greeting) ?? enrol(context, greeting)),
@@ -46,14 +62,14 @@ export const createHostAdmission = (context: Context): AdmissionPolicy => ({
 })
 
 /** Refuses a removed host, even if an older database backup has no record of its removal. */
-const refuseIfRemoved = ({ removals }: Context, { nodePub }: AuthenticatedHello): AdmissionDecision | null =>
+const refuseIfRemoved = ({ removals }: Deps, { nodePub }: AuthenticatedHello): AdmissionDecision | null =>
   removals.has(hostIdOf(nodePub)) ? refused('revoked', 3_600_000) : null
 
 /**
  * Enrols a host. A host whose key is already known needs and consumes no token, because it only lost the
  * response or its enrolment record.
  */
-const enrol = async (context: Context, greeting: EnrolHello): Promise<AdmissionDecision> => {
+const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDecision> => {
   const now = context.now()
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known !== null) return resume(context, { ...greeting, claimed: null })
@@ -76,7 +92,7 @@ const enrol = async (context: Context, greeting: EnrolHello): Promise<AdmissionD
 }
 
 /** Returns false, without changing anything, if the token has no uses left. */
-const commitEnrolment = async (context: Context, changes: Changes): Promise<boolean> => {
+const commitEnrolment = async (context: Deps, changes: Changes): Promise<boolean> => {
   try {
     await commit(context, changes)
     return true
@@ -87,7 +103,7 @@ const commitEnrolment = async (context: Context, changes: Changes): Promise<bool
 }
 
 /** Returns the reinstalled host that a token replaces, or null if that host is connected or in a cluster. */
-const hostToReplace = ({ state }: Context, token: JoinTokenRow): HostRow | null => {
+const hostToReplace = ({ state }: Deps, token: JoinTokenRow): HostRow | null => {
   const host = token.replaces === null ? null : hostByName(state, token.replaces)
   return host === null || state.live.get(host.id)?.online === true || clusterOfHost(state, host.id) !== null
     ? null
@@ -95,7 +111,7 @@ const hostToReplace = ({ state }: Context, token: JoinTokenRow): HostRow | null 
 }
 
 const newHost = (
-  context: Context,
+  context: Deps,
   options: { greeting: EnrolHello; token: JoinTokenRow; replaced: HostRow | null; now: Time },
 ): HostRow => {
   const { greeting, token, replaced, now } = options
@@ -148,7 +164,7 @@ const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
   journalCount: greeting.body.journalHead.count,
 })
 
-const resume = async (context: Context, greeting: ResumeHello): Promise<AdmissionDecision> => {
+const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known === null)
     return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
@@ -166,7 +182,7 @@ const resume = async (context: Context, greeting: ResumeHello): Promise<Admissio
   return admitted(row)
 }
 
-const inMemoryReports = (context: Context, known: HostRow): Partial<HostRow> => {
+const inMemoryReports = (context: Deps, known: HostRow): Partial<HostRow> => {
   const current = context.state.hosts.get(known.id)
   return current === undefined ? {} : { inventory: current.inventory, facts: current.facts }
 }
@@ -186,7 +202,7 @@ const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
  * Readmits a host that is missing from a restored database, on the strength of an enrolment record that this
  * coordinator signed. The host is active only if the record says that it was unrestricted.
  */
-const readmitFromRecord = async (context: Context, greeting: ResumeHello): Promise<AdmissionDecision> => {
+const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const others = [...context.state.hosts.values()]
   const row: HostRow = {
     ...identity(greeting, hostIdOf(greeting.nodePub)),

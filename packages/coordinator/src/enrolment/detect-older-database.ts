@@ -5,6 +5,11 @@ import { beginRestoreHold, saveRestoreRecord } from '../operations/database-rest
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'epoch' | 'startedAt' | 'log' | 'now' | 'publishEvent'
+>
+
 /** A counter that is further ahead than this was reset or forged, so it isn't evidence of an older database. */
 const MAX_LEAD = 1_000_000
 
@@ -12,10 +17,7 @@ const isAhead = (value: number, ours: number): boolean => value > ours && value 
 
 type Evidence = { readonly host: HostRow; readonly hello: HelloBody; readonly hasUnknownOrders: boolean }
 
-const holdOnEvidence = async (
-  context: Context,
-  { host, hello, hasUnknownOrders }: Evidence,
-): Promise<void> => {
+const holdOnEvidence = async (context: Deps, { host, hello, hasUnknownOrders }: Evidence): Promise<void> => {
   // When the disk is full, the last connection time exists only in memory.
   const lastSeen = (context.state.hosts.get(host.id) ?? host).lastSeen ?? 0
   // A host that has already connected since this start got the current epoch from us.
@@ -42,11 +44,7 @@ export const firstFence = ({ id, journalCount }: HostRow): readonly Fence[] =>
  * signed. `host` is the stored row from before the handshake. Call this under the lock, before the host is
  * sent any order.
  */
-export const detectOlderDatabase = async (
-  context: Context,
-  host: HostRow,
-  hello: HelloBody,
-): Promise<void> => {
+export const detectOlderDatabase = async (context: Deps, host: HostRow, hello: HelloBody): Promise<void> => {
   if (host.state !== 'active') return
   // A host's fence counts the orders signed for it, and its journal counts those that it accepted.
   const resource = `host/${host.id}`

@@ -3,6 +3,8 @@ import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent'>
+
 /** The setting that stores the highest epoch reported by a host, if above this coordinator's own. */
 export const EPOCH_SEEN_SETTING = 'epoch-seen'
 /** A malicious host could report any epoch, so a lead larger than this is ignored. */
@@ -13,7 +15,7 @@ const MAX_EPOCH_LEAD = 1_000_000
  * backup or a second coordinator is running. Our epoch isn't raised here, so that two coordinators never
  * race.
  */
-export const recordNewerEpoch = async (context: Context, host: HostRow, seen: number): Promise<void> => {
+export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: number): Promise<void> => {
   const { epoch, log } = context
   if (host.state !== 'active' || seen <= epoch) return
   const logFields = { host: host.name, epoch, epochSeen: seen }

@@ -14,7 +14,7 @@ export const asRemovedHost = (host: HostRow): HostRow => ({
 })
 
 /** Closes a removed host's session. Commit the removal first. */
-export const disconnectRemovedHost = (context: Context, id: HostId): void => {
+export const disconnectRemovedHost = (context: Pick<Context, 'hub' | 'wake'>, id: HostId): void => {
   context.hub().close(id, 4403)
   context.wake(null)
 }

@@ -6,6 +6,8 @@ import { findFailingTasks } from '../views/tasks.ts'
 import { findRestoreHold } from '../state/recovery.ts'
 import { formatUtcDate } from '../system/format-date.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'wallTime'>
+
 const DAY_MS = 86_400_000
 const TOKEN_WARNING_MS = 14 * DAY_MS
 const TOKEN_URGENT_MS = 3 * DAY_MS
@@ -37,7 +39,7 @@ const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTo
   )
 }
 
-const findExpiringTokens = async ({ db, wallTime }: Context): Promise<Finding[]> => {
+const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> => {
   const now = wallTime()
   return expiringTokens(await readApiTokens(db), now).map((row) => ({
     level: row.expires_at < now + TOKEN_URGENT_MS ? 'asks' : 'note',
@@ -46,7 +48,7 @@ const findExpiringTokens = async ({ db, wallTime }: Context): Promise<Finding[]>
   }))
 }
 
-const findExpiringCertificate = ({ keys, wallTime }: Context): Finding[] => {
+const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
   if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
   return [
@@ -62,7 +64,7 @@ const findExpiringCertificate = ({ keys, wallTime }: Context): Finding[] => {
  * Returns findings about the coordinator itself: a restore hold, an expiring certificate or API token, and
  * failing background tasks.
  */
-export const findCoordinatorFindings = async (context: Context): Promise<Finding[]> => [
+export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findRestoreHold(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),

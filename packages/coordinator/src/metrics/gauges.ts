@@ -13,7 +13,7 @@ import type { TaskStatus } from '../state/tasks.ts'
 import { memberHostsOf } from '../state/fleet-state.ts'
 
 type Source = {
-  readonly context: Context
+  readonly context: Pick<Context, 'state' | 'keys' | 'now'>
   readonly live: Overview
   readonly channels: readonly NotificationChannelResponse[]
   readonly now: number

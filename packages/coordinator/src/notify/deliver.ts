@@ -11,6 +11,8 @@ import {
   type NotificationChannelRow,
 } from '../store/notification-channels.ts'
 
+type Deps = Pick<Context, 'keys' | 'proxies' | 'version'>
+
 const TIMEOUT_MS = 10_000
 
 /** Signs a webhook according to the Standard Webhooks spec, so that its libraries can verify it. */
@@ -26,7 +28,7 @@ const signatureHeaders = (
 }
 
 const post = async (
-  { proxies = proxySettingsFromEnv({}), version }: Context,
+  { proxies = proxySettingsFromEnv({}), version }: Deps,
   to: string,
   { headers, body }: FormattedAlert,
 ): Promise<void> => {
@@ -69,7 +71,7 @@ const mail = async (to: string, { headers, body }: FormattedAlert): Promise<void
 
 /** Makes one attempt to send an alert. Returns the channel's row, updated with the result. */
 export const deliverAlert = async (
-  context: Context,
+  context: Deps,
   row: NotificationChannelRow,
   message: AlertPayload,
 ): Promise<NotificationChannelRow> => {

@@ -24,6 +24,8 @@ import { buildOrderParams } from './order-params.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../system/string-field.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'epoch' | 'releases' | 'specThread' | 'location' | 'now'>
+
 /** Agents of version 0.1.0 require `ttlMs` in every order, although no agent uses it. */
 const LEGACY_TTL_MS = 7_200_000
 
@@ -42,7 +44,7 @@ export type OrderInput = {
 }
 
 /** Builds and signs one order, with its secrets sealed to the host. Its fence must be stored with it. */
-export const createOrder = async (context: Context, source: OrderInput): Promise<OrderRow> => {
+export const createOrder = async (context: Deps, source: OrderInput): Promise<OrderRow> => {
   const { action, cluster } = source
   const host = context.state.hosts.get(action.host)
   if (host === undefined) throw new Error(`there is no host ${action.host}`)
@@ -102,7 +104,7 @@ export const createOrder = async (context: Context, source: OrderInput): Promise
 }
 
 /** Returns a cluster's resolved config as the planner sees it, without the hosts that have left. */
-const currentConfig = (context: Context, name: string): ResolvedConfig | null => {
+const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) return null
   const { spec, settled: resolved } = cluster
@@ -111,7 +113,7 @@ const currentConfig = (context: Context, name: string): ResolvedConfig | null =>
   return resolvedWithoutRemovedHosts(withLostHosts(input))
 }
 
-const currentCa = ({ state }: Context, name: string, host: HostRow): string | null => {
+const currentCa = ({ state }: Deps, name: string, host: HostRow): string | null => {
   const cluster = state.clusters.get(name)
   return cluster === undefined ? null : caHashForHost(clusterCaOf(state, cluster.settled), host)
 }
@@ -122,7 +124,7 @@ export const encodeOrder = (order: OrderRow): { order: string; signature: string
   signature: toBase64Url(order.signature),
 })
 
-const answerTo = (context: Context, request: string | null): string | null =>
+const answerTo = (context: Deps, request: string | null): string | null =>
   request === null ? null : stringFieldOf(context.state.requests.get(request)?.params, 'sealTo')
 
 type SealOptions = {
@@ -132,7 +134,7 @@ type SealOptions = {
   readonly order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>
 }
 
-const sealSecrets = async (context: Context, options: SealOptions): Promise<Record<string, string>> => {
+const sealSecrets = async (context: Deps, options: SealOptions): Promise<Record<string, string>> => {
   const sealed: Record<string, string> = {}
   for (const name of stepDefinitionOf(options.action.kind).secrets(options.action.params)) {
     const secret = await resolveOrderSecret(context, {

@@ -16,6 +16,22 @@ import { createOrder, encodeOrder } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
 import { supersedeOrder } from './supersede-orders.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'hub'
+  | 'publishEvent'
+>
+
 /**
  * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during
  * etcd membership changes.
@@ -33,7 +49,7 @@ export type OrderBatch = {
   readonly by: string
 }
 
-const planHashOf = async ({ db }: Context, run: RunRow | null): Promise<string | null> =>
+const planHashOf = async ({ db }: Deps, run: RunRow | null): Promise<string | null> =>
   run === null ? null : readPlanHash(db, run.forecast)
 
 /** New orders and the fences that they increment, which must be committed together. */
@@ -43,7 +59,7 @@ export type NewOrders = { readonly orders: readonly OrderRow[]; readonly fences:
  * Creates a signed order for each action. Call it while holding the lock, commit the result, then pass it to
  * `sendNewOrders`.
  */
-export const createOrders = async (context: Context, options: OrderBatch): Promise<NewOrders> => {
+export const createOrders = async (context: Deps, options: OrderBatch): Promise<NewOrders> => {
   const { cluster, run, actions, by } = options
   const plan = actions.length === 0 ? null : await planHashOf(context, run)
   const orders: OrderRow[] = []
@@ -69,12 +85,12 @@ export const createOrders = async (context: Context, options: OrderBatch): Promi
 }
 
 /** Sends newly committed orders to their hosts. */
-export const sendNewOrders = async (context: Context, { orders }: NewOrders): Promise<void> => {
+export const sendNewOrders = async (context: Deps, { orders }: NewOrders): Promise<void> => {
   for (const order of orders) await sendOrder(context, order)
 }
 
 /** Signs, commits and sends orders that come with no other change. */
-export const dispatchOrders = async (context: Context, options: OrderBatch): Promise<NewOrders> => {
+export const dispatchOrders = async (context: Deps, options: OrderBatch): Promise<NewOrders> => {
   const created = await createOrders(context, options)
   await commit(context, created)
   await sendNewOrders(context, created)
@@ -86,7 +102,7 @@ export const dispatchOrders = async (context: Context, options: OrderBatch): Pro
  * sent first, so a queued order is known never to have left and can be withdrawn. While two machines share
  * the host's key, nothing is sent or resent to either.
  */
-export const sendOrder = async (context: Context, order: OrderRow): Promise<void> => {
+export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> => {
   const session = context.hub().session(order.host)
   const host = context.state.hosts.get(order.host)
   if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return
@@ -119,7 +135,7 @@ export const bootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${St
 
 /** Commits an order's state together with an event. */
 const commitOrderState = (
-  context: Context,
+  context: Deps,
   order: OrderRow,
   code: 'order.sent' | 'order.overtaken',
 ): Promise<void> => {
@@ -133,7 +149,7 @@ const commitOrderState = (
  * Finds a newer open etcd membership change that has superseded this order, which its host hadn't started
  * yet.
  */
-const overtakenBy = ({ state }: Context, order: OrderRow): OrderRow | undefined =>
+const overtakenBy = ({ state }: Deps, order: OrderRow): OrderRow | undefined =>
   order.class !== 'membership' || isOrderStarted(order.state) || order.state.kind === 'abandoned'
     ? undefined
     : [...state.orders.values()].find(
@@ -149,7 +165,7 @@ const overtakenBy = ({ state }: Context, order: OrderRow): OrderRow | undefined 
  * Resends all open orders of a host; the agent answers known ones with their status. An etcd membership
  * change that a newer one has superseded is withdrawn instead, and planned again later.
  */
-export const resendOpenOrders = async (context: Context, host: string): Promise<void> => {
+export const resendOpenOrders = async (context: Deps, host: string): Promise<void> => {
   const open = [...context.state.orders.values()].filter(
     (order) => order.host === host && order.endedAt === null,
   )

@@ -11,6 +11,24 @@ import { hostNameOf } from '../state/host-name.ts'
 import { openRequests, type FleetState } from '../state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** An upload or a request waits this long for an unreachable host. Then another server may take it over. */
 const UNREACHABLE_MS = 60_000
 
@@ -27,7 +45,7 @@ const isLost = (state: FleetState, name: string, host: HostId): boolean => {
 }
 
 /** Why an order's host can't be waited for any longer, or null. */
-const hostAbandonReason = ({ state, now }: Context, order: OrderRow): AbandonReason | null => {
+const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {
   if (!state.hosts.has(order.host)) return 'removed'
   const live = state.live.get(order.host)
   if (live === undefined || live.online) return null
@@ -41,7 +59,7 @@ const hostAbandonReason = ({ state, now }: Context, order: OrderRow): AbandonRea
  * may be running on an unreachable host. Its `endedAt` stays null, so the planner keeps counting it as the
  * cluster's one change until the host reports the result, is removed or is declared lost.
  */
-const abandonIfDue = (context: Context, order: OrderRow): OrderRow[] => {
+const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()
   const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order)
   const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
@@ -55,7 +73,7 @@ const unfinishedOrders = ({ orders }: FleetState): OrderRow[] =>
   [...orders.values()].filter(({ endedAt }) => endedAt === null)
 
 /** Makes sure that every order ends: abandons those whose host is gone or whose deadline has passed. */
-export const expireOrders = async (context: Context): Promise<void> => {
+export const expireOrders = async (context: Deps): Promise<void> => {
   const { state: fleet } = context
   if (unfinishedOrders(fleet).length === 0) return
   await context.withLock(async () => {

@@ -1,6 +1,8 @@
 import { type ToAgentBody, type Plan, type HostId, STALE_AFTER_MS, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 
+type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
+
 /**
  * How often etcd members report during a membership change, and for how long per request. The request is
  * renewed at half time.
@@ -38,7 +40,7 @@ export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): 
  * Keeps a connected server reporting at the faster rate. Returns since when it has, or null if it isn't
  * connected.
  */
-const renewFastReporting = (context: Context, host: HostId, plan: Plan): Time | null => {
+const renewFastReporting = (context: Deps, host: HostId, plan: Plan): Time | null => {
   const { state, now, log } = context
   const [session, live] = [context.hub().session(host), state.live.get(host)]
   if (session?.state !== 'active' || live?.online !== true) return null
@@ -58,7 +60,7 @@ const renewFastReporting = (context: Context, host: HostId, plan: Plan): Time | 
  * wrongly treat them as unreachable.
  */
 export const requestFastReporting = (
-  context: Context,
+  context: Deps,
   roles: Plan['settled']['roles'],
   plan: Plan,
 ): readonly HostId[] => {

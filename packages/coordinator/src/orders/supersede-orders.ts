@@ -14,7 +14,11 @@ export const supersedeOrder = (order: OrderRow, by: string, now: number): OrderR
 })
 
 /** Returns a run's unsent orders, marked as superseded by the run `by`. */
-export const supersedeQueuedOrders = (context: Context, run: RunRow, by: string): OrderRow[] =>
+export const supersedeQueuedOrders = (
+  context: Pick<Context, 'state' | 'now'>,
+  run: RunRow,
+  by: string,
+): OrderRow[] =>
   [...context.state.orders.values()]
     .filter((order) => order.run === run.id && order.state.kind === 'queued')
     .map((order) => supersedeOrder(order, by, context.now()))

@@ -5,12 +5,14 @@ import { hostNameOf } from '../state/host-name.ts'
 import { openOrders } from '../state/fleet-state.ts'
 import { waitUntil } from '../context/wait-until.ts'
 
+type Deps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
+
 /**
  * Waits a few seconds at most for a finished run's remaining orders on connected hosts to end and for newer
  * facts to arrive, because a plan made earlier would be wrong. Returns false on timeout. An active run isn't
  * waited for.
  */
-export const waitForLeftoverOrders = async (context: Context, cluster: string): Promise<boolean> => {
+export const waitForLeftoverOrders = async (context: Deps, cluster: string): Promise<boolean> => {
   const run = context.state.runs.get(cluster)
   if (run === undefined || isRunActive(run)) return true
   return waitUntil(context, () => stillOpen(context, cluster).length === 0)
@@ -20,7 +22,7 @@ export const waitForLeftoverOrders = async (context: Context, cluster: string): 
  * Like {@link waitForLeftoverOrders}, but throws if a step is still running. A deletion needs this, because
  * the step could still put something on a host.
  */
-export const requireNoRunningOrders = async (context: Context, cluster: string): Promise<void> => {
+export const requireNoRunningOrders = async (context: Deps, cluster: string): Promise<void> => {
   if (await waitForLeftoverOrders(context, cluster)) return
   const [order] = stillOpen(context, cluster).filter(({ endedAt }) => endedAt === null)
   if (order === undefined) return
@@ -31,7 +33,7 @@ export const requireNoRunningOrders = async (context: Context, cluster: string):
   )
 }
 
-const isConnected = ({ state }: Context, id: HostId): boolean => state.live.get(id)?.online === true
+const isConnected = ({ state }: Deps, id: HostId): boolean => state.live.get(id)?.online === true
 
-const stillOpen = (context: Context, cluster: string): ReturnType<typeof openOrders> =>
+const stillOpen = (context: Deps, cluster: string): ReturnType<typeof openOrders> =>
   openOrders(context.state, cluster).filter(({ host }) => isConnected(context, host))

@@ -11,6 +11,8 @@ import { newestBackupAt } from '../state/backups.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
 const snapshotDueAt = memoizeByIdentity(({ spec: { snapshots }, createdAt }: ClusterRow): number | null => {
   if (snapshots === false) return null
   const [cron, clock] = [parseCron(snapshots.schedule), wallClockOf(snapshots.timeZone)]
@@ -44,10 +46,7 @@ const driftedHostsOf = ({ plans, hosts }: FleetState, cluster: string): ClusterO
 }
 
 /** Builds the overview entry of a plan that awaits approval. Returns null if the plan can't be approved. */
-export const pendingPlanEntry = async (
-  context: Context,
-  plan: string,
-): Promise<ClusterOverview['pending']> => {
+export const pendingPlanEntry = async (context: Deps, plan: string): Promise<ClusterOverview['pending']> => {
   const row = await readPlanRow(context.db, plan)
   if (row === null) return null
   const { does, isFatal } = await planChangeOf(context, row)
@@ -56,7 +55,7 @@ export const pendingPlanEntry = async (
 
 /** Builds a cluster's entry in the live overview. */
 export const buildClusterEntry = async (
-  context: Context,
+  context: Deps,
   observed: ObservedCluster,
   pending: ClusterOverview['pending'],
 ): Promise<ClusterOverview> => {

@@ -7,6 +7,8 @@ import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import type { HostMembership } from './host-entry.ts'
 import { hostMembershipsOf, runningStepsByHost } from './membership.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
 /** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
 export type OverviewEntries = {
   readonly clusters: readonly ClusterOverview[]
@@ -20,7 +22,7 @@ type CachedCluster = {
 }
 
 const refreshClusters = async (
-  context: Context,
+  context: Deps,
   before: ReadonlyMap<string, CachedCluster>,
 ): Promise<ReadonlyMap<string, CachedCluster>> => {
   const { state } = context
@@ -54,7 +56,7 @@ const refreshClusters = async (
  * entries and is cheap.
  */
 export const createEntryReader = (
-  context: Context,
+  context: Deps,
 ): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
   const hostsWith = createHostEntryCache(context.state)
   let clusters: ReadonlyMap<string, CachedCluster> = new Map()

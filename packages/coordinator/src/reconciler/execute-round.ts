@@ -17,6 +17,27 @@ import {
   requestsClosedByRun,
 } from './finish-requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'backups'
+  | 'uploads'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** A cluster's decided round, and its run as it was before the round. */
 export type DecidedRound = {
   readonly cluster: ClusterRow
@@ -28,7 +49,7 @@ export type DecidedRound = {
  * Commits a round's decisions in one transaction, then sends its orders and emits events for what has ended.
  * A round that changes nothing commits nothing.
  */
-export const executeRound = async (context: Context, decided: DecidedRound): Promise<void> => {
+export const executeRound = async (context: Deps, decided: DecidedRound): Promise<void> => {
   const { cluster, run: before, round } = decided
   const run = before === null ? null : updatedRun(before, round, context.now())
   const served = round.end === null ? [] : requestsClosedByRun(context, cluster.name, round.end)
@@ -52,7 +73,7 @@ export const executeRound = async (context: Context, decided: DecidedRound): Pro
 
 /** Returns the change to a cluster's stored waits, or none if they are unchanged. */
 const changedWaits = (
-  { state }: Context,
+  { state }: Deps,
   cluster: string,
   { waiting }: RoundDecision,
 ): NonNullable<Changes['waits']> => {
@@ -73,22 +94,14 @@ const updatedRun = (run: RunRow, { run: next, send }: RoundDecision, now: Time):
  * Returns the changes to the cluster when its run ends: departed hosts are dropped, or the cluster is deleted
  * and its API tokens are revoked.
  */
-const clusterAfter = async (
-  context: Context,
-  cluster: ClusterRow,
-  { end }: RoundDecision,
-): Promise<Changes> => {
+const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDecision): Promise<Changes> => {
   if (end === null || end.settled === cluster.settled) return {}
   return end.settled === null
     ? { deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
     : { clusters: [{ ...cluster, settled: end.settled }] }
 }
 
-const emitRunEvents = async (
-  context: Context,
-  run: RunRow,
-  served: readonly ClosedRequest[],
-): Promise<void> => {
+const emitRunEvents = async (context: Deps, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {
   for (const request of served) await followUpOnRequest(context, request)
   const { cluster, id } = run
   const message = runStateMessage(context, run)
@@ -97,7 +110,7 @@ const emitRunEvents = async (
     await context.emitEvent({ at: context.now(), cluster, said: details })
 }
 
-const runStateMessage = ({ state: fleet, now }: Context, run: RunRow): Message | null => {
+const runStateMessage = ({ state: fleet, now }: Deps, run: RunRow): Message | null => {
   const { state, attempts, startedAt } = run
   if (state.kind === 'asking' || state.kind === 'failed') return state.said
   if (state.kind !== 'done') return null

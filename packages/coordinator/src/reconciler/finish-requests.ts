@@ -11,12 +11,30 @@ import { openRequests } from '../state/fleet-state.ts'
 import { requestInventoryRefresh } from '../operations/plans/refresh-inventory.ts'
 import { closeRequest, type ClosedRequest } from '../operations/requests/requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'uploads'
+  | 'releases'
+  | 'specThread'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'publishEvent'
+>
+
 /**
  * Returns the requests that end with a run: those that it executed and, if the cluster was deleted, all
  * others.
  */
 export const requestsClosedByRun = (
-  { state }: Context,
+  { state }: Deps,
   cluster: string,
   { served, settled: resolved }: RunCompletion,
 ): readonly ClosedRequest[] =>
@@ -28,7 +46,7 @@ export const requestsClosedByRun = (
 
 /** Queues the backups of deleted snapshots for removal, in the commit that closes their requests. */
 export const backupDeletionsOf = (
-  context: Context,
+  context: Deps,
   cluster: string,
   served: readonly ClosedRequest[],
 ): Promise<Changes> =>
@@ -45,7 +63,7 @@ export const backupDeletionsOf = (
  * snapshot's backup.
  */
 export const followUpOnRequest = async (
-  context: Context,
+  context: Deps,
   { cluster, kind, state }: ClosedRequest,
 ): Promise<void> => {
   const { roles = {} } = context.state.clusters.get(cluster)?.settled ?? {}
@@ -55,7 +73,7 @@ export const followUpOnRequest = async (
 }
 
 /** Returns the event messages for a completed request. */
-export const requestOutcomeMessages = (context: Context, request: ClosedRequest): readonly Message[] => {
+export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): readonly Message[] => {
   const { cluster, kind, state, params } = request
   if (state !== 'done') return []
   if (kind === 'delete-cluster')
@@ -71,7 +89,7 @@ export const requestOutcomeMessages = (context: Context, request: ClosedRequest)
 }
 
 /** Reports the number of objects in the restored snapshot and in the first snapshot after the restore. */
-const restoreSummary = ({ state }: Context, cluster: string, snapshot: string): readonly Message[] => {
+const restoreSummary = ({ state }: Deps, cluster: string, snapshot: string): readonly Message[] => {
   const row = state.clusters.get(cluster)
   if (row === undefined) return []
   const { seed, incarnation } = row.settled

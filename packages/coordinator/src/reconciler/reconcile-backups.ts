@@ -19,16 +19,35 @@ import { countServersWithSnapshot, reportedSnapshotsOf } from '../state/reported
 import { isBackupUploadOrder, type FleetState } from '../state/fleet-state.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'backups'
+  | 'uploads'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'publishEvent'
+>
+
 /**
  * A host that has refused uploads is skipped until its backoff ends, because another server may have the same
  * snapshot.
  */
-const canUpload = ({ state, now }: Context, host: HostId): boolean =>
+const canUpload = ({ state, now }: Deps, host: HostId): boolean =>
   state.hosts.get(host)?.state === 'active' &&
   state.live.get(host)?.online === true &&
   isRefusalRetryDue(state.backupRefusals.get(host), now())
 
-const inputOf = async (context: Context, cluster: ClusterRow): Promise<BackupSelectionInput> => {
+const inputOf = async (context: Deps, cluster: ClusterRow): Promise<BackupSelectionInput> => {
   const { state } = context
   const retention = backupRetentionOf(context, cluster)
   const held = reportedSnapshotsOf(state, cluster).filter(({ host }) => canUpload(context, host))
@@ -62,7 +81,7 @@ const keyOf = ({ snapshot }: HostSnapshot): string =>
  * host, so they need no plan, approval or run. This runs under the global lock, so it leaves deleting files
  * to the pruning task.
  */
-export const reconcileBackups = async (context: Context, cluster: ClusterRow): Promise<void> => {
+export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state } = context
   const input = await inputOf(context, cluster)
   await commit(context, { backups: newlyConfirmedBackups(state, input) })
@@ -102,7 +121,7 @@ export const recordUploadResult = (
 }
 
 /** Drops the attempt counters of snapshots that are now backed up or no longer available. */
-const pruneUploadAttempts = ({ state }: Context, cluster: string, missing: ReadonlySet<string>): void => {
+const pruneUploadAttempts = ({ state }: Deps, cluster: string, missing: ReadonlySet<string>): void => {
   for (const key of state.backupAttempts.keys())
     if (key.startsWith(`${cluster} `) && !missing.has(key)) state.backupAttempts.delete(key)
 }

@@ -23,8 +23,31 @@ import { withdrawUnansweredRequests } from '../operations/requests/requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrictRoundAfterRestore } from './restrict-round.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'backups'
+  | 'uploads'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'dial'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** Runs one round for a cluster: reads the state, decides, commits and sends orders. */
-export const reconcileCluster = async (context: Context, name: string): Promise<void> => {
+export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
@@ -48,7 +71,7 @@ export const reconcileCluster = async (context: Context, name: string): Promise<
  * Whether a run changes etcd members and isn't just waiting for its upgrade window, which can take days. Once
  * there is work again, it is decided on fresh reports.
  */
-const needsFastReporting = (context: Context, cluster: ClusterRow, plan: Plan): boolean => {
+const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   if (!changesEtcdMembers(plan)) return false
   if (!isWaitingForUpgradeWindow(context.state, cluster.name)) return true
   const { actions, waits } = planRound(inputOf(context, cluster, { forecast: plan, isPaced: false }))
@@ -59,7 +82,7 @@ const needsFastReporting = (context: Context, cluster: ClusterRow, plan: Plan): 
  * Whether servers have yet to report. If no round has been planned since startup, this records the wait so
  * that the status shows it.
  */
-const awaitsServers = (context: Context, cluster: ClusterRow, plan: Plan): boolean => {
+const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   const awaited = requestFastReporting(context, cluster.settled.roles, plan)
   const { plans } = context.state
   if (awaited.length > 0 && !plans.has(cluster.name)) {
@@ -73,7 +96,7 @@ const awaitsServers = (context: Context, cluster: ClusterRow, plan: Plan): boole
 }
 
 /** The run of a cluster that may still send something, or null. */
-const openRun = (context: Context, cluster: string): RunRow | null => {
+const openRun = (context: Deps, cluster: string): RunRow | null => {
   const run = context.state.runs.get(cluster)
   return run !== undefined && isRunActive(run) ? run : null
 }
@@ -82,7 +105,7 @@ const openRun = (context: Context, cluster: string): RunRow | null => {
  * Returns a run's approved plan. It is cached for all rounds of the run, because it may be large and never
  * changes.
  */
-const approvedPlanOf = async ({ db, state: { cache: known } }: Context, run: RunRow): Promise<Plan> => {
+const approvedPlanOf = async ({ db, state: { cache: known } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = known.approved.get(run.cluster)
   if (cached?.id === run.forecast) return cached.content
   const row = await readPlanRow(db, run.forecast)
@@ -97,7 +120,7 @@ const approvedPlanOf = async ({ db, state: { cache: known } }: Context, run: Run
  * membership change.
  */
 const inputOf = (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { forecast: plan, isPaced }: { readonly forecast: Plan | null; readonly isPaced: boolean },
 ): PlannerInput => {

@@ -3,13 +3,15 @@ import { commit } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent'>
+
 type Results = ToCoordinatorBody<'probed'>['results']
 
 /**
  * Stores in a host's inventory how long its connections to other hosts took. The shortest connect time to a
  * host is the best estimate of the round-trip time.
  */
-export const recordRoundTrips = async (context: Context, from: HostId, results: Results): Promise<void> => {
+export const recordRoundTrips = async (context: Deps, from: HostId, results: Results): Promise<void> => {
   const row = context.state.hosts.get(from)
   const times = new Map<HostId, number>()
   for (const { host, connectUs } of results)
@@ -24,7 +26,7 @@ export const recordRoundTrips = async (context: Context, from: HostId, results: 
 
 /** Records the result of a round-trip probe. A result that wasn't requested from this host is dropped. */
 export const handleRoundTripResult = async (
-  context: Context,
+  context: Deps,
   from: HostId,
   report: ToCoordinatorBody<'probed'>,
 ): Promise<void> => {

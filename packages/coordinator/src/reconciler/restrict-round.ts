@@ -8,6 +8,22 @@ import { canReportTokens, type TokenHolder, tokenHolders } from '../state/token-
 import { dispatchOrders } from '../orders/dispatch.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../orders/secrets/missing-tokens.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'hub'
+  | 'publishEvent'
+>
+
 const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
 const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
 
@@ -18,7 +34,7 @@ const revisions = ({ held }: TokenHolder): number =>
  * Requests the tokens from a running server: the one with the most rotations first, then the others if that
  * fails.
  */
-const requestTokens = async (context: Context, cluster: ClusterRow): Promise<void> => {
+const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state, now } = context
   const servers = tokenHolders(state, cluster)
     .filter((holder) => canReportTokens(holder) && holder.isRunning)
@@ -67,7 +83,7 @@ const restrictDuringHold = (round: RoundDecision): RoundDecision =>
  * waits.
  */
 export const restrictRoundAfterRestore = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   decided: RoundDecision,
 ): Promise<RoundDecision> => {

@@ -16,7 +16,10 @@ const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
  * Adds to the planner's input the Nodes that a restore brought back for hosts that are no longer members,
  * including removed hosts. Nodes of machines that Drover never knew are left alone.
  */
-export const withStaleNodes = async ({ db, state }: Context, input: PlannerInput): Promise<PlannerInput> => {
+export const withStaleNodes = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  input: PlannerInput,
+): Promise<PlannerInput> => {
   const cluster = state.clusters.get(input.spec.cluster)
   if (cluster === undefined || restoreRequestOf(input) === undefined || !isSnapshotRestored(input))
     return input

@@ -12,6 +12,8 @@ import type { Context } from '../context/context.ts'
 import { finding } from '../core/planner/preflight/finding.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 
+type Deps = Pick<Context, 'db' | 'releases'>
+
 type Arch = 'amd64' | 'arm64'
 const ARCHS: readonly Arch[] = ['amd64', 'arm64']
 
@@ -30,7 +32,7 @@ export type FoundArtifacts = {
  * if origin is `cache` and the file isn't cached. The preflight checks report that.
  */
 export const findArtifacts = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   needed: ReadonlySet<string>,
 ): Promise<FoundArtifacts> => {
@@ -79,7 +81,7 @@ const findUncachedImages = (
 type Hash = { readonly binary: string | null; readonly found: Finding | null }
 
 const hashOf = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   { arch, cached }: { readonly arch: Arch; readonly cached: readonly Artifact[] },
 ): Promise<Hash> => {

@@ -23,7 +23,7 @@ export const fetchNewestReleases = async ({
   state,
   channels,
   now,
-}: Context): Promise<NewestByMinorVersion> => {
+}: Pick<Context, 'state' | 'channels' | 'now'>): Promise<NewestByMinorVersion> => {
   const cache = cacheOf(channels)
   const read = async (minor: string): Promise<string | null> => {
     const cached = cache.get(minor)

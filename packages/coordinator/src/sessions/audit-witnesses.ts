@@ -5,6 +5,8 @@ import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { queryHost } from './query-host.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
+
 /** Minimum time between two audit log heads sent to one host, because each is a write to its disk. */
 const HEAD_INTERVAL_MS = 300_000
 /** How many hosts are queried for their stored heads. The longest-enrolled ones are chosen. */
@@ -13,14 +15,14 @@ const MAX_QUERIED_HOSTS = 5
 const auditCapableHosts = ({
   state,
   hub,
-}: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
+}: Deps): { readonly host: HostRow; readonly session: HubSession }[] =>
   [...state.hosts.values()].flatMap((host) => {
     const session = host.state === 'active' ? hub().session(host.id) : undefined
     return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
   })
 
 /** Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet. */
-export const createAuditHeadSender = (context: Context): (() => Promise<void>) => {
+export const createAuditHeadSender = (context: Deps): (() => Promise<void>) => {
   const lastSent = new WeakMap<HubSession, AuditHead>()
   return async () => {
     const head = { ...(await readAuditHead(context.db)), at: context.now() }
@@ -34,7 +36,7 @@ export const createAuditHeadSender = (context: Context): (() => Promise<void>) =
 }
 
 /** Heads from before the host enrolled belong to another coordinator's log, so they are dropped. */
-const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =>
+const headsOf = (context: Deps, host: HostRow): Promise<AuditHead[] | null> =>
   queryHost(context, host, {
     t: 'audit.read',
     body: {},
@@ -45,7 +47,7 @@ const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =
   })
 
 /** Queries a few hosts for the audit log heads that they have stored. */
-export const queryAuditWitnesses = (context: Context): Promise<HostAuditHeads[]> =>
+export const queryAuditWitnesses = (context: Deps): Promise<HostAuditHeads[]> =>
   Promise.all(
     auditCapableHosts(context)
       .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)

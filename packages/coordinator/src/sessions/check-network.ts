@@ -17,6 +17,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
 import { probePaths, type ProbeResult } from './probe-paths.ts'
 
+type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+
 /**
  * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
  * plan should be quick.
@@ -25,7 +27,7 @@ const PROBE_WINDOW_MS = { check: 10_000, plan: 3_000 } as const
 
 /** Returns the hosts to probe, servers first. Hosts that are leaving the cluster are excluded. */
 const endpointsOf = (
-  { state }: Context,
+  { state }: Deps,
   { roles, node, leaving = [] }: ResolvedConfig,
 ): readonly ProbeEndpoint[] =>
   memberHostsOf(state, roles)
@@ -37,20 +39,20 @@ const endpointsOf = (
     })
     .toSorted((a, b) => compareNames(b.role, a.role) || compareNames(a.name, b.name))
 
-const canProbe = ({ hub }: Context, id: HostId): boolean => {
+const canProbe = ({ hub }: Deps, id: HostId): boolean => {
   const session = hub().session(id)
   return session?.state === 'active' && session.hello.takes?.includes('paths.probe') === true
 }
 
-const factsOf = ({ state }: Context, id: HostId) => state.hosts.get(id)?.facts?.value.facts
+const factsOf = ({ state }: Deps, id: HostId) => state.hosts.get(id)?.facts?.value.facts
 
-const unprobedReason = (context: Context, { id, name: host }: ProbeEndpoint): Message =>
+const unprobedReason = (context: Deps, { id, name: host }: ProbeEndpoint): Message =>
   context.hub().session(id)?.state === 'active' && !canProbe(context, id)
     ? createMessage('finding.unprobed.old', { host })
     : createMessage('finding.unprobed.silent', { host })
 
 const findingsOfHost = (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   endpoint: ProbeEndpoint & Pick<ProbeResult, 'listening'>,
 ): readonly Finding[] => {
@@ -66,7 +68,7 @@ const findingsOfHost = (
 
 /** Has the hosts of a cluster probe each other, and caches the result in the state. */
 export const checkNetwork = async (
-  context: Context,
+  context: Deps,
   { name, spec, settled: resolved }: ClusterRow,
 ): Promise<NetworkCheckResult> => {
   const all = endpointsOf(context, resolved)
@@ -96,7 +98,7 @@ export const checkNetwork = async (
  * run will open are skipped, because the firewall trial probes them.
  */
 export const findBlockedJoins = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   resolved: ResolvedConfig,
 ): Promise<readonly Finding[]> => {

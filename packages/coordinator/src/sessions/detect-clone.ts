@@ -6,6 +6,23 @@ import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../state/fleet-state.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'hub'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** The recent boot ids seen for one host key, newest last, and when the newest one took over. */
 type BootHistory = { readonly seen: readonly string[]; readonly at: Time }
 
@@ -20,7 +37,7 @@ const keyOf = (host: HostId): string => `boots/${host}`
  * two machines share the host key and the host is flagged as cloned. The history survives coordinator
  * restarts.
  */
-export const recordBoot = async (context: Context, host: HostRow, boot: string): Promise<void> => {
+export const recordBoot = async (context: Deps, host: HostRow, boot: string): Promise<void> => {
   const before = await readSetting<BootHistory>(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
@@ -43,7 +60,7 @@ export const recordBoot = async (context: Context, host: HostRow, boot: string):
  * orders. Throws `host.offline` if none is connected, and `host.clone` if another machine took over in the
  * last two minutes. The clone's boot ids stay recorded, so it gets no orders if it returns.
  */
-export const clearCloneFlag = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
+export const clearCloneFlag = async (context: Deps, host: HostRow, by: string): Promise<HostRow> => {
   if (!isCloned(host)) return host
   if (context.hub().session(host.id) === undefined)
     throw new DroverError(

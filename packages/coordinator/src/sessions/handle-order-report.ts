@@ -25,12 +25,17 @@ import { isBackupUploadOrder } from '../state/fleet-state.ts'
 import { retrySnapshotOnOtherServer } from './retry-snapshot.ts'
 import { recordScheduledJob } from './record-scheduled-job.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'log' | 'now' | 'withLock' | 'wake' | 'publishEvent'
+>
+
 /**
  * Applies an agent's report on an order. It returns only after a final result is committed, because the agent
  * forgets the report once it is acknowledged. Duplicates are harmless, and reports on unknown orders (after a
  * database restore) are acknowledged and dropped.
  */
-export const handleOrderReport = (context: Context, host: HostId, report: OrderReport): Promise<void> =>
+export const handleOrderReport = (context: Deps, host: HostId, report: OrderReport): Promise<void> =>
   context.withLock(async () => {
     if (parseScheduledJobId(report.order) !== null) return recordScheduledJob(context, host, report)
     const order = context.state.orders.get(report.order) ?? (await readOrder(context.db, report.order))
@@ -45,7 +50,7 @@ export const handleOrderReport = (context: Context, host: HostId, report: OrderR
   })
 
 /** Commits an order's result, its effect on the run and the answer to its request in one transaction. */
-const commitOrderResult = async (context: Context, order: OrderRow): Promise<void> => {
+const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
   const updatedRun = run === null ? null : advanceRun(run, { order, said: message, now: context.now() })
@@ -70,10 +75,10 @@ const commitOrderResult = async (context: Context, order: OrderRow): Promise<voi
  * A late result may belong to a deleted cluster. Data stored by cluster name must not pass to a new cluster
  * with that name.
  */
-const belongsToCurrentCluster = async ({ db, state }: Context, { id, cluster }: OrderRow): Promise<boolean> =>
+const belongsToCurrentCluster = async ({ db, state }: Deps, { id, cluster }: OrderRow): Promise<boolean> =>
   state.clusters.has(cluster) && (await readOwningCluster(db, 'orders', id)) !== null
 
-const currentRun = async (context: Context, order: OrderRow): Promise<RunRow | null> => {
+const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null> => {
   if (order.run === null) return null
   const latest = context.state.runs.get(order.cluster)
   return latest?.id === order.run ? latest : readRun(context.db, order.run)
@@ -98,7 +103,7 @@ const advanceRun = (
  * Closes the order's request: as done, with the sealed result in the case of a kubeconfig, or as refused with
  * the host's message.
  */
-const closeRequestOf = (context: Context, order: OrderRow): ClosedRequest | null => {
+const closeRequestOf = (context: Deps, order: OrderRow): ClosedRequest | null => {
   const request = order.request === null ? undefined : context.state.requests.get(order.request)
   if (request === undefined || needsApproval(request) || request.state !== 'open') return null
   const { state } = order
@@ -113,7 +118,7 @@ const closeRequestOf = (context: Context, order: OrderRow): ClosedRequest | null
   return null
 }
 
-const orderResultMessage = (context: Context, order: OrderRow): Message => {
+const orderResultMessage = (context: Deps, order: OrderRow): Message => {
   const host = hostNameOf(context.state, order.host)
   const { state, kind, change, run } = order
   if (state.kind === 'failed' && state.code === 'node.drain' && run !== null)

@@ -21,6 +21,27 @@ import { handleQueryResponse } from './query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from './node-list-assembler.ts'
 import { handleOrderReport } from './handle-order-report.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'questions'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'wallTime'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** The node list that each session has reported. An entry is dropped with its session. */
 type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
 
@@ -28,7 +49,7 @@ type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
  * Creates one handler per agent message. The host's identity always comes from the session, never from the
  * message body.
  */
-export const createMessageHandlers = (context: Context): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
+export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
   const nodeLists: NodeListsBySession = new WeakMap()
   return {
     heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
@@ -61,7 +82,7 @@ export const createMessageHandlers = (context: Context): HubHandlers<typeof TO_C
 
 /** Only a cluster's servers report its nodes, so the message is ignored from any other host. */
 const handleNodes = (
-  context: Context,
+  context: Deps,
   nodeLists: NodeListsBySession,
   options: { readonly session: HubSession; readonly body: NodesMessage },
 ): void => {
@@ -88,7 +109,7 @@ type Received<T extends ToCoordinatorName> = {
 }
 
 const handleHeartbeat = (
-  context: Context,
+  context: Deps,
   session: HubSession,
   { body, arrival }: Received<'heartbeat'>,
 ): void => {
@@ -102,13 +123,12 @@ const handleHeartbeat = (
   })
 }
 
-const arrivedAt = (context: Context, { waitedMs }: MessageArrival): Time =>
-  context.now() - Math.round(waitedMs)
+const arrivedAt = (context: Deps, { waitedMs }: MessageArrival): Time => context.now() - Math.round(waitedMs)
 
 type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['whole']> }
 
 const handleFacts = async (
-  context: Context,
+  context: Deps,
   session: HubSession,
   { body, arrival, nodes }: ReceivedFacts,
 ): Promise<void> => {
@@ -135,7 +155,7 @@ const handleFacts = async (
  * Whether a host's facts are missing, from before its last boot, or too old. Its next report then counts as a
  * change, whatever it contains.
  */
-const isStale = ({ state, now }: Context, host: HostRow): boolean =>
+const isStale = ({ state, now }: Deps, host: HostRow): boolean =>
   host.facts === null || !isHostOnline(state, host) || now() - host.facts.seenAt > STALE_AFTER_MS.host
 
 /** Reuses the stored object if the report is unchanged, so that results cached for it stay valid. */
@@ -153,11 +173,11 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
   return rest(a) === rest(b) && (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
 }
 
-const hasEndedOrder = (context: Context, host: HostId): boolean =>
+const hasEndedOrder = (context: Deps, host: HostId): boolean =>
   [...context.state.orders.values()].some((order) => order.host === host && order.endedAt !== null)
 
 /** An ended order stays in memory only until its host has reported newer facts and its run is over. */
-const evictEndedOrders = (context: Context, host: HostRow): void => {
+const evictEndedOrders = (context: Deps, host: HostRow): void => {
   const { state } = context
   const seenAt = host.facts?.seenAt ?? 0
   evictOrders(state, (order) => {
@@ -168,7 +188,7 @@ const evictEndedOrders = (context: Context, host: HostRow): void => {
 }
 
 const handleInventory = async (
-  context: Context,
+  context: Deps,
   session: HubSession,
   { body, arrival }: Received<'inventory'>,
 ): Promise<void> => {

@@ -11,6 +11,8 @@ import {
 } from '../core/paths/read-path.ts'
 import { queryHost } from './query-host.ts'
 
+type Deps = Pick<Context, 'questions' | 'hub'>
+
 /** The hosts to probe between, a filter for the paths, and how long hosts may keep starting new probes. */
 export type PathProbeOptions = {
   readonly spec: ClusterSpec
@@ -37,11 +39,7 @@ const emptyOnHostError = (error: unknown): readonly never[] => {
   throw error
 }
 
-const listen = async (
-  context: Context,
-  { spec, ends, key }: Probe,
-  forMs: number,
-): Promise<ListeningByHost> => {
+const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number): Promise<ListeningByHost> => {
   const responses = ends.map(async (end) => {
     const ports = requiredPortsBetween(spec, 'server', end.role).map(({ proto, port }) => ({ proto, port }))
     const body = { key, ip: end.ip, ports, pods: spec.network.pods, forMs }
@@ -60,7 +58,7 @@ const listen = async (
  * listened throughout.
  */
 const probeFrom = async (
-  context: Context,
+  context: Deps,
   { spec, key, withinMs, heard: listeners }: Probe & { readonly heard: ListeningByHost },
   { from, peers }: { readonly from: ProbeEndpoint; readonly peers: readonly ProbeEndpoint[] },
 ): Promise<(stillListening: ListeningByHost) => readonly ProbedPath[]> => {
@@ -99,7 +97,7 @@ const probeFrom = async (
  * Has the hosts start listening, probe each other and stop listening. Every host must support the probe
  * messages.
  */
-export const probePaths = async (context: Context, options: PathProbeOptions): Promise<ProbeResult> => {
+export const probePaths = async (context: Deps, options: PathProbeOptions): Promise<ProbeResult> => {
   const probe = { ...options, key: randomUUID() }
   const listeners = await listen(
     context,

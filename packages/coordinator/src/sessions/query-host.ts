@@ -4,6 +4,8 @@ import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { QUERY_RESPONSE_TYPES, type QueryResponseType, type HostQueryType } from './pending-queries.ts'
 
+type Deps = Pick<Context, 'questions' | 'hub'>
+
 /** Default time that a host has to respond to a query. */
 export const QUERY_TIMEOUT_S = 10
 
@@ -23,7 +25,7 @@ type QueryOptions<Q extends HostQueryType, Result> = {
  * none arrives.
  */
 export const queryHost = async <Q extends HostQueryType, Result>(
-  context: Context,
+  context: Deps,
   host: Pick<HostRow, 'id' | 'name'>,
   { t, body, take, timeoutS: limitS = QUERY_TIMEOUT_S }: QueryOptions<Q, Result>,
 ): Promise<Result> => {
@@ -60,7 +62,7 @@ export const queryHost = async <Q extends HostQueryType, Result>(
  * host or expects another message type.
  */
 export const handleQueryResponse = <T extends QueryResponseType>(
-  context: Context,
+  context: Deps,
   host: string,
   { t, part }: { readonly t: T; readonly part: ToCoordinatorBody<T> },
 ): void => {

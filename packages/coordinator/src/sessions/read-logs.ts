@@ -5,7 +5,7 @@ import { queryHost } from './query-host.ts'
 
 /** Queries a host for the last log lines of a systemd unit, with a 10 s timeout. */
 export const readUnitLogs = async (
-  context: Context,
+  context: Pick<Context, 'questions' | 'hub'>,
   { host, ...body }: { readonly host: HostRow } & Omit<ToAgentBody<'logs.read'>, 'id'>,
 ): Promise<string[]> => {
   const lines: string[] = []

@@ -14,6 +14,8 @@ import { type OrderRow, readOrder } from '../store/orders.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
+
 const NO_BYTES = new Uint8Array()
 const STEP_KINDS = {
   sched: 'snapshot.take',
@@ -25,11 +27,7 @@ const STEP_KINDS = {
  * Stores the result of a job that a host ran on its own schedule, as an order row although no order was sent.
  * It is recorded once and only for the reporting host, and dropped if the host has no cluster.
  */
-export const recordScheduledJob = async (
-  context: Context,
-  host: HostId,
-  report: OrderReport,
-): Promise<void> => {
+export const recordScheduledJob = async (context: Deps, host: HostId, report: OrderReport): Promise<void> => {
   const job = parseScheduledJobId(report.order)
   const state = transitionOrder(
     { kind: 'sent', at: context.now() },

@@ -14,6 +14,8 @@ import type { HostRow } from '../store/hosts.ts'
 import { memberHostsOf } from '../state/fleet-state.ts'
 import { queryHost, QUERY_TIMEOUT_S } from './query-host.ts'
 
+type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+
 /**
  * Size limits for all hosts together and for each host, because the responses are held in memory until the
  * last one arrives.
@@ -25,7 +27,7 @@ const [MAX_TOTAL_BYTES, MAX_HOST_BYTES] = [33_554_432, 1_048_576]
  * fail the search.
  */
 export const searchLogs = async (
-  context: Context,
+  context: Deps,
   hosts: readonly HostRow[],
   query: LogsQuery,
 ): Promise<ComponentLogs> => {
@@ -37,7 +39,7 @@ export const searchLogs = async (
 }
 
 const searchHostLogs = async (
-  context: Context,
+  context: Deps,
   host: HostRow,
   { component, lines: max, since, bytes }: LogsQuery & { readonly bytes: number },
 ): Promise<HostLogs> => {
@@ -71,7 +73,7 @@ const SERVER_COMPONENTS: readonly LogComponent[] = ['etcd', 'apiserver', 'schedu
 
 /** The hosts of a cluster that run a component. */
 export const hostsRunningComponent = (
-  { state }: Context,
+  { state }: Deps,
   { settled: { roles } }: ClusterRow,
   component: LogComponent,
 ): readonly HostRow[] =>
@@ -81,7 +83,7 @@ export const hostsRunningComponent = (
 
 /** Converts the query parameters of an API request into a log query. */
 export const toLogsQuery = (
-  { now }: Context,
+  { now }: Deps,
   {
     component,
     lines,

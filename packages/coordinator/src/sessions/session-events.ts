@@ -12,8 +12,27 @@ import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { recordBoot } from './detect-clone.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'wallTime'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Creates the handlers for hosts connecting and disconnecting. */
-export const createSessionEvents = (context: Context): HubEvents => {
+export const createSessionEvents = (context: Deps): HubEvents => {
   // A session may be closed while the lock is held, so the handler must leave that async context to acquire
   // the lock itself.
   const runOutsideLock = AsyncLocalStorage.snapshot()
@@ -35,7 +54,7 @@ export const createSessionEvents = (context: Context): HubEvents => {
   }
 }
 
-const handleOpen = async (context: Context, session: HubSession): Promise<void> => {
+const handleOpen = async (context: Deps, session: HubSession): Promise<void> => {
   const id = session.nodeId as HostId
   const now = context.now()
   const host = context.state.hosts.get(id)
@@ -68,7 +87,7 @@ const handleOpen = async (context: Context, session: HubSession): Promise<void> 
   wakeFor(context, id)
 }
 
-const handleClose = async (context: Context, session: HubSession, code: number): Promise<void> => {
+const handleClose = async (context: Deps, session: HubSession, code: number): Promise<void> => {
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
   const replaced = context.hub().session(id)
@@ -89,7 +108,7 @@ const handleClose = async (context: Context, session: HubSession, code: number):
   wakeFor(context, id)
 }
 
-const wakeFor = (context: Context, id: HostId): void => {
+const wakeFor = (context: Deps, id: HostId): void => {
   const cluster = clusterOfHost(context.state, id)
   if (cluster !== null) context.wake(cluster.name)
 }

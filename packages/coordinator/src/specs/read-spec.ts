@@ -10,12 +10,14 @@ import type { VersionAliasQuery } from '../core/spec/release/version-alias.ts'
 import type { SpecFiles } from '../core/spec/parse/inline-files.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>
+
 /**
  * Parses a user's spec. If it names its k3s release by an alias (`stable`, `1.36`), the alias is resolved
  * here once, so that later code only sees the exact tag.
  */
 export const parseAndPinSpec = async (
-  context: Context,
+  context: Deps,
   text: string,
   { upgrade, files }: { readonly upgrade: boolean; readonly files?: SpecFiles | undefined },
 ): Promise<ParsedSpec> => {
@@ -25,7 +27,7 @@ export const parseAndPinSpec = async (
 }
 
 const findRelease = async (
-  context: Context,
+  context: Deps,
   wanted: VersionAliasQuery,
   upgrade: boolean,
 ): Promise<ReleaseChoice> => {
@@ -46,7 +48,7 @@ const BUILD_NUMBERS = [5, 4, 3, 2, 1]
  * Resolves a channel. A patch version such as `v1.36.2` has no channel, so it resolves to its latest build
  * with a checksum list.
  */
-const queryUpstream = async ({ channels, releases }: Context, alias: string): Promise<UpstreamLookup> => {
+const queryUpstream = async ({ channels, releases }: Deps, alias: string): Promise<UpstreamLookup> => {
   if (!/^v\d+\.\d+\.\d+$/.test(alias)) return channels.read(alias)
   const tags = BUILD_NUMBERS.map((build) => `${alias}+k3s${String(build)}`)
   const lists = await Promise.all(

@@ -11,6 +11,11 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
+>
+
 /** Key of the setting that lists the warnings that were already emitted and still apply. */
 const EMITTED_SETTING_KEY = 'foretold'
 
@@ -22,7 +27,7 @@ const CODES_WITH_OWN_EVENTS: readonly string[] = ['finding.no-snapshot', 'findin
 const needsEvent = ({ said: message }: Finding): boolean => !CODES_WITH_OWN_EVENTS.includes(message.code)
 
 const clusterWarnings = (
-  { state, now }: Context,
+  { state, now }: Deps,
   cluster: ClusterRow,
 ): readonly (readonly [string, NewEvent])[] => {
   const at = now()
@@ -36,7 +41,7 @@ const clusterWarnings = (
 }
 
 /** Warnings about the coordinator itself. The key includes the id, because several tokens may be expiring. */
-const coordinatorWarnings = async (context: Context): Promise<readonly (readonly [string, NewEvent])[]> =>
+const coordinatorWarnings = async (context: Deps): Promise<readonly (readonly [string, NewEvent])[]> =>
   (await findCoordinatorFindings(context)).map(({ said: message }) => [
     ` ${message.code} ${String(message.args['id'] ?? '')}`,
     { at: context.now(), said: message },
@@ -46,7 +51,7 @@ const coordinatorWarnings = async (context: Context): Promise<readonly (readonly
  * Emits one event for each upcoming problem of a cluster or the coordinator, once two consecutive polls have
  * found it. Returns the current warnings for the next poll.
  */
-export const emitEarlyWarnings = async (context: Context, before: EarlyWarnings): Promise<EarlyWarnings> => {
+export const emitEarlyWarnings = async (context: Deps, before: EarlyWarnings): Promise<EarlyWarnings> => {
   const clusters = [...context.state.clusters.values()]
   const warnings = new Map([
     ...(await mapYielding(clusters, (cluster) => clusterWarnings(context, cluster))).flat(),
@@ -68,7 +73,7 @@ export const emitEarlyWarnings = async (context: Context, before: EarlyWarnings)
 }
 
 /** Wraps {@link emitEarlyWarnings} as a background task that remembers the previous poll's warnings. */
-export const createEarlyWarningTask = (context: Context): (() => Promise<void>) => {
+export const createEarlyWarningTask = (context: Deps): (() => Promise<void>) => {
   let warnings: EarlyWarnings = new Map()
   return async () => {
     warnings = await emitEarlyWarnings(context, warnings)

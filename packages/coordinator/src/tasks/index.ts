@@ -12,10 +12,30 @@ import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import type { Task } from './task.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'dataDir'
+  | 'questions'
+  | 'backups'
+  | 'uploads'
+  | 'freeBytes'
+  | 'log'
+  | 'now'
+  | 'wallTime'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 
 /** Every background task of a coordinator. */
-export const createTasks = (context: Context, backup: WriteDatabaseBackup): readonly Task[] => [
+export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
   {

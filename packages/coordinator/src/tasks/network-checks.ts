@@ -3,6 +3,8 @@ import type { Context } from '../context/context.ts'
 import { checkNetwork } from '../sessions/check-network.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
+type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+
 /**
  * Delays before the next network check. Pod network routes need a moment after a run, and a fault is
  * rechecked soon so that `drover status` stops showing it once fixed. A healthy network is rechecked hourly,
@@ -33,7 +35,7 @@ export const isNetworkCheckDue = (
  * wait for it.
  */
 export const checkNetworkUntilAborted = (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   signal: AbortSignal,
 ): Promise<unknown> =>

@@ -3,6 +3,8 @@ import type { Context } from '../context/context.ts'
 import { retentionCutoffOf, type RetentionRule, RETENTION_RULES } from '../store/retention.ts'
 import { transact } from '../store/transact.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'log' | 'now'>
+
 /** A batch that takes longer than this is followed by a smaller one. */
 const SLOW_BATCH_MS = 5
 /** Pause between batches, which leaves the database to other work. */
@@ -48,7 +50,7 @@ export const deleteExpiredRows = async (
 }
 
 /** Wraps {@link deleteExpiredRows} as a background task. */
-export const pruneHistory = async (context: Context, signal: AbortSignal): Promise<void> => {
+export const pruneHistory = async (context: Deps, signal: AbortSignal): Promise<void> => {
   const count = await deleteExpiredRows(context, { signal })
   if (count === 0) return
   context.state.cache.steps.clear()

@@ -4,6 +4,8 @@ import type { Context } from '../context/context.ts'
 import { type FreeSpaceSample, freeSpaceSetting } from '../state/free-space.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
+
 const DAY_MS = 86_400_000
 /** Eight daily samples are enough to see the trend. */
 const MAX_SAMPLES = 8
@@ -21,7 +23,7 @@ const nextSample = (
 }
 
 /** Stores one free disk space sample per day for each connected host. Call it while holding the lock. */
-export const recordHostFreeSpace = async (context: Context): Promise<void> => {
+export const recordHostFreeSpace = async (context: Deps): Promise<void> => {
   const { hosts, freeSpace } = context.state
   const now = context.now()
   const updates = [...hosts.keys()].flatMap((id) => {

@@ -9,10 +9,12 @@ import { readRun } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { isPlanOutOfDate } from '../state/plan-base.ts'
 
+type Deps = Pick<Context, 'db' | 'state'>
+
 /** The change summaries of at most this many plans are cached. */
 const MAX_CACHED_CHANGES = 1_000
 
-const requestsOf = async ({ db }: Context, { requests }: Plan): Promise<readonly RequestRow[]> =>
+const requestsOf = async ({ db }: Deps, { requests }: Plan): Promise<readonly RequestRow[]> =>
   (await Promise.all(requests.map((id) => readRequest(db, id)))).filter((row) => row !== null)
 
 /**
@@ -20,7 +22,7 @@ const requestsOf = async ({ db }: Context, { requests }: Plan): Promise<readonly
  * result of the previously approved plan.
  */
 const clusterBeforePlan = async (
-  context: Context,
+  context: Deps,
   { cluster, cluster_uid: uid, approved_at: before }: PlanRow,
 ): Promise<OutlineInput['found']> => {
   if (before === null) return context.state.clusters.get(cluster) ?? null
@@ -35,7 +37,7 @@ const clusterBeforePlan = async (
 }
 
 /** Summarises what a plan changes. The result is cached. */
-export const planChangeOf = async (context: Context, row: PlanRow): Promise<PlanChange> => {
+export const planChangeOf = async (context: Deps, row: PlanRow): Promise<PlanChange> => {
   const { state } = context
   const { changes } = state.cache
   const key = `${row.id} ${String(row.approved_at ?? state.clusters.get(row.cluster)?.revision)}`
@@ -50,7 +52,7 @@ export const planChangeOf = async (context: Context, row: PlanRow): Promise<Plan
 }
 
 const stateOf = async (
-  { db, state }: Context,
+  { db, state }: Deps,
   row: PlanRow,
   isDiscarded: boolean,
 ): Promise<PlanOutline['state']> => {
@@ -61,7 +63,7 @@ const stateOf = async (
 }
 
 /** Builds a plan's outline: its summary, state and run, without the steps. */
-export const planOutlineView = async (context: Context, row: PlanRow): Promise<PlanOutline> => {
+export const planOutlineView = async (context: Deps, row: PlanRow): Promise<PlanOutline> => {
   const { db } = context
   const { isFatal: _isFatal, ...change } = await planChangeOf(context, row)
   const { written, discardedBy } = await readPlanNote(db, row.id)

@@ -5,13 +5,15 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { readRequest } from '../store/requests.ts'
 import { snapshotsView } from './snapshots.ts'
 
-const requesterOf = async ({ db }: Context, name: string): Promise<string | null> =>
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
+const requesterOf = async ({ db }: Deps, name: string): Promise<string | null> =>
   name.startsWith('manual-')
     ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
     : null
 
 /** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
-export const restorePointsView = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
+export const restorePointsView = async (context: Deps, cluster: ClusterRow): Promise<RestorePoint[]> => {
   const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
   const locations = Map.groupBy(own, ({ name }) => name)
   return Promise.all(

@@ -11,14 +11,16 @@ import { runStepsView } from './steps.ts'
 import { waitView } from './waits-and-findings.ts'
 import { upgradeRollbackHint } from './upgrade-rollback.ts'
 
+type Deps = Pick<Context, 'db' | 'state'>
+
 /** Builds a run's API response: its orders with their latest progress, and its current waits. */
-export const runView = async (context: Context, run: RunRow): Promise<RunResponse> => {
+export const runView = async (context: Deps, run: RunRow): Promise<RunResponse> => {
   const steps = await runStepsView(context, [run])
   return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
 }
 
 /** Like {@link runView} for many runs, yielding to the event loop in between. */
-export const runsView = async (context: Context, runs: readonly RunRow[]): Promise<RunResponse[]> => {
+export const runsView = async (context: Deps, runs: readonly RunRow[]): Promise<RunResponse[]> => {
   const steps = await runStepsView(context, runs)
   const all: RunWithStepCount[] = []
   for (const run of runs) all.push(await withStepCount(context, run))
@@ -28,7 +30,7 @@ export const runsView = async (context: Context, runs: readonly RunRow[]): Promi
 type RunWithStepCount = RunRow & { readonly planned: number }
 
 /** Adds the plan's step count to a run, because older versions didn't store it. */
-const withStepCount = async ({ db }: Context, run: RunRow): Promise<RunWithStepCount> => {
+const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCount> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
   const row = await readPlanRow(db, run.forecast)
   return { ...run, planned: row === null ? 0 : countPlanSteps(parseStoredPlan(row)) }

@@ -7,6 +7,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { readPlanNote } from '../store/plan-notes.ts'
 import { type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
 
+type Deps = Pick<Context, 'db'>
+
 /**
  * Rotations, restores and repairs are approved without a spec text, so this many approved plans are searched
  * for one.
@@ -20,13 +22,13 @@ const generateSpecText = (spec: ClusterSpec): SpecText => ({
 })
 
 /** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
-export const plannedSpecView = async ({ db }: Context, row: PlanRow): Promise<SpecText> => {
+export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecText> => {
   const { written } = await readPlanNote(db, row.id)
   return written === null ? generateSpecText(parseStoredPlan(row).spec) : { ...written, isOriginal: true }
 }
 
 /** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
-export const approvedSpecView = async ({ db }: Context, { name, spec }: ClusterRow): Promise<SpecText> => {
+export const approvedSpecView = async ({ db }: Deps, { name, spec }: ClusterRow): Promise<SpecText> => {
   for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
     const { written } = await readPlanNote(db, id)
     const row = written === null ? null : await readPlanRow(db, id)

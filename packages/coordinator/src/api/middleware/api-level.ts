@@ -50,7 +50,7 @@ const rejectLegacyCli = (request: FastifyRequest, tokenId: string): never => {
 }
 
 /** Sets each request's API level: from its header, else its token's default, else the installation's. */
-export const useApiLevel = (app: Api, { db }: Context): void => {
+export const useApiLevel = (app: Api, { db }: Pick<Context, 'db'>): void => {
   app.decorateRequest('apiLevel', API_LEVEL)
   app.addHook('onRequest', async (request, reply) => {
     const requested = request.headers[API_LEVEL_HEADER]

@@ -12,7 +12,7 @@ const KEY_PATTERN = /^[\x21-\x7e]{8,128}$/
  * return secrets, aren't stored. If the client disconnects, the request still completes and a repeat waits
  * for its response.
  */
-export const useIdempotency = (app: FastifyInstance, context: Context): void => {
+export const useIdempotency = (app: FastifyInstance, context: Pick<Context, 'db' | 'now'>): void => {
   const inFlight = new Map<string, PromiseWithResolvers<void>>()
   app.addHook('preHandler', async (request, reply) => {
     const key = request.headers['idempotency-key']

@@ -9,7 +9,7 @@ import type { Api } from '../types.ts'
  * Rejects requests whose Host header doesn't name this coordinator, which prevents DNS rebinding. Also
  * rejects cross-site requests, except links to the web page, and cookies sent along with a bearer token.
  */
-export const useOriginCheck = (app: Api, context: Context): void => {
+export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): void => {
   const allowed = new Set([
     'localhost',
     '127.0.0.1',

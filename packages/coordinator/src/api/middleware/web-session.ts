@@ -6,6 +6,8 @@ import type { Context } from '../../context/context.ts'
 import { type Principal, readApiToken } from '../../store/api-tokens.ts'
 import { readSession, type WebSessionRow } from '../../store/web-sessions.ts'
 
+type Deps = Pick<Context, 'db' | 'wallTime'>
+
 /** The session cookie's name. The `__Host-` prefix makes browsers restrict it to this host and to HTTPS. */
 export const SESSION_COOKIE = '__Host-drover'
 const IDLE_TIMEOUT_MS = 30 * 60_000
@@ -23,7 +25,7 @@ export const idleExpiryOf = ({ wall, input_at }: WebSessionRow): Time | null =>
 
 /** Returns a session's principal, or null if the session or its token has expired or been revoked. */
 export const principalOfSession = async (
-  { db, wallTime }: Context,
+  { db, wallTime }: Deps,
   session: WebSessionRow | null,
 ): Promise<Principal | null> => {
   const token = session === null ? null : await readApiToken(db, session.token_id)
@@ -40,7 +42,7 @@ export const principalOfSession = async (
 }
 
 /** Returns false once the principal's web session has ended. Always true for bearer tokens. */
-export const isStillSignedIn = async (context: Context, { session }: Principal): Promise<boolean> =>
+export const isStillSignedIn = async (context: Deps, { session }: Principal): Promise<boolean> =>
   session === undefined ||
   (await principalOfSession(context, await readSession(context.db, session.cookie))) !== null
 
@@ -54,7 +56,7 @@ export const isWebPageRequest = (headers: IncomingHttpHeaders): boolean =>
  * origin can read.
  */
 export const authenticateSession = async (
-  context: Context,
+  context: Deps,
   headers: IncomingHttpHeaders,
   route: string,
 ): Promise<Principal> => {

@@ -18,6 +18,11 @@ import { requireCluster } from './helpers/lookups.ts'
 import { revokeOwnToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'settings' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
+>
+
 const DEFAULT_LIFETIME_MS = 30 * 86_400_000
 
 /** Handlers for API tokens: list and create them, and read, rotate or revoke the caller's own. */
@@ -65,17 +70,13 @@ export const accessHandlers: Handlers<'access'> = {
   },
 }
 
-const toLoginResponse = (
-  { settings, keys }: Context,
-  token: TokenParts,
-  row: ApiTokenRow,
-): LoginResponse => ({
+const toLoginResponse = ({ settings, keys }: Deps, token: TokenParts, row: ApiTokenRow): LoginResponse => ({
   ...loginDetailsOf(settings, keys),
   token: formatToken(token),
   access: toAccessResponse(row),
 })
 
-const storeApiToken = async (context: Context, row: ApiTokenRow, principal: Principal): Promise<void> => {
+const storeApiToken = async (context: Deps, row: ApiTokenRow, principal: Principal): Promise<void> => {
   const { id, owner: name, role, cluster, created_at: at } = row
   // Recheck the caller's token, which may have been revoked while this request waited for the lock.
   if ((await readApiToken(context.db, ownToken(principal).id))?.revoked_at !== null)
@@ -89,7 +90,7 @@ const storeApiToken = async (context: Context, row: ApiTokenRow, principal: Prin
  * Events identify users by their token's name, so only an admin of all clusters may reuse a name that someone
  * else issued.
  */
-const requireUnusedName = async ({ db }: Context, name: string, principal: Principal): Promise<void> => {
+const requireUnusedName = async ({ db }: Deps, name: string, principal: Principal): Promise<void> => {
   if (principal.role === 'admin' && principal.cluster === null) return
   const isTaken = (await readApiTokens(db)).some(
     (row) => row.owner.toLowerCase() === name.toLowerCase() && row.created_by !== principal.name,
@@ -109,7 +110,7 @@ const validatedRole = ({ role }: ApiTokenBody, principal: Principal): ApiRole =>
   )
 }
 
-const validatedCluster = (context: Context, body: ApiTokenBody, principal: Principal): string | null => {
+const validatedCluster = (context: Deps, body: ApiTokenBody, principal: Principal): string | null => {
   const cluster = body.cluster ?? principal.cluster
   if (principal.cluster !== null && cluster !== principal.cluster)
     throw new DroverError('auth.forbidden', `your token is only for cluster ${principal.cluster}`)

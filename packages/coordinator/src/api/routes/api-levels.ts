@@ -5,7 +5,9 @@ import { defaultApiLevelSetting, readDefaultApiLevel } from '../../store/api-lev
 import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import type { Handlers } from '../types.ts'
 
-const readLevels = async ({ db, wallTime }: Context): Promise<ApiLevels> => ({
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'>
+
+const readLevels = async ({ db, wallTime }: Deps): Promise<ApiLevels> => ({
   newest: API_LEVEL,
   default: await readDefaultApiLevel(db),
   tokens: (await readApiTokens(db))

@@ -7,6 +7,8 @@ import { readEventsBefore } from '../../store/events.ts'
 import { memberHostsOf } from '../../state/fleet-state.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
+
 const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
 
 type Line = { readonly seq: number; readonly entry: ActivityLogEntry }
@@ -35,7 +37,7 @@ const lineFromEvent = ({ seq, at, cluster, said: message }: Event): Line => ({
   },
 })
 
-const eventsFor = async ({ db, state }: Context, filter: AuditFilter): Promise<Line[]> => {
+const eventsFor = async ({ db, state }: Deps, filter: AuditFilter): Promise<Line[]> => {
   const { roles = {} } = state.clusters.get(filter.cluster ?? '')?.settled ?? {}
   const members = memberHostsOf(state, roles).map(({ name }) => name)
   return (await readEventsBefore(db, filter, members)).map(lineFromEvent)

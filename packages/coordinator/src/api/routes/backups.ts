@@ -10,6 +10,21 @@ import { deleteBackup } from '../../operations/snapshots/delete-backup.ts'
 import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../../state/find-backup.ts'
 import type { RouteRequest, Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'uploads'
+  | 'log'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /**
  * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or
  * delete them.
@@ -53,11 +68,7 @@ export const backupHandlers: Handlers<'copy'> = {
  * Sends a backup, decrypting it frame by frame. The first frame is read before the response starts, so a
  * missing or truncated file gives a proper error. Later corruption closes the connection.
  */
-const sendBackup = async (
-  context: Context,
-  reply: FastifyReply,
-  backup: FoundBackup,
-): Promise<FastifyReply> => {
+const sendBackup = async (context: Deps, reply: FastifyReply, backup: FoundBackup): Promise<FastifyReply> => {
   const frames = readBackup(context, backup)
   const first = await frames.next()
   const body = Readable.from(frames)
@@ -72,7 +83,7 @@ type TicketedRequest = RouteRequest<'copy.fetch' | 'copy.standing' | 'copy.bring
  * operation.
  */
 const requireTicket = (
-  context: Context,
+  context: Deps,
   { headers, params }: TicketedRequest,
   kind: TicketKind,
 ): TransferTicket => {

@@ -31,6 +31,27 @@ import { SpecFaultsError } from '../middleware/error-handler.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'questions'
+  | 'backups'
+  | 'releases'
+  | 'channels'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Handlers for clusters: list, read, members, plan a spec, adopt, delete, rotate and request a kubeconfig. */
 export const clusterHandlers: Handlers<'cluster'> = {
   'cluster.list': async (context) => {
@@ -144,7 +165,7 @@ export const clusterHandlers: Handlers<'cluster'> = {
 }
 
 const loadClusterResponse = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
 ): Promise<ReturnType<typeof clusterView>> => {
   const pending = await readPendingPlans(context.db, cluster.name)

@@ -18,6 +18,27 @@ import { newPlanResponse } from './helpers/lookups.ts'
 import { throwIfHostAlive } from './helpers/reject-live-host.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'epoch'
+  | 'questions'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {
   'host.list': async ({ state, now }) =>
@@ -71,14 +92,14 @@ export const hostHandlers: Handlers<'host'> = {
     ),
 }
 
-const requireHost = (context: Context, name: string): HostRow => {
+const requireHost = (context: Deps, name: string): HostRow => {
   const host = hostByName(context.state, name)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
   return host
 }
 
 /** Approves everything that is pending for a host: a detected clone, a rollback finding, and its enrolment. */
-const approveHost = async (context: Context, host: HostRow, by: string): Promise<HostRow> =>
+const approveHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> =>
   activatePendingHost(
     context,
     await acknowledgeRollback(context, await clearCloneFlag(context, host, by)),
@@ -86,7 +107,7 @@ const approveHost = async (context: Context, host: HostRow, by: string): Promise
   )
 
 /** Clears the host's rolled-back finding, because the operator has now acknowledged it. */
-const acknowledgeRollback = async (context: Context, host: HostRow): Promise<HostRow> => {
+const acknowledgeRollback = async (context: Deps, host: HostRow): Promise<HostRow> => {
   const findings = host.findings.filter(({ code }) => code !== 'host.rolled-back')
   if (findings.length === host.findings.length) return host
   const row: HostRow = { ...host, findings }
@@ -94,7 +115,7 @@ const acknowledgeRollback = async (context: Context, host: HostRow): Promise<Hos
   return row
 }
 
-const activatePendingHost = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
+const activatePendingHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> => {
   if (host.state === 'active') return host
   if (host.state !== 'pending') throw new DroverError('resource.conflict', `${host.name} is ${host.state}`)
   const active: HostRow = { ...host, state: 'active' }
@@ -105,7 +126,7 @@ const activatePendingHost = async (context: Context, host: HostRow, by: string):
   return active
 }
 
-const removeHost = async (context: Context, host: HostRow): Promise<HostRow> => {
+const removeHost = async (context: Deps, host: HostRow): Promise<HostRow> => {
   const cluster = clusterOfHost(context.state, host.id)
   if (cluster !== null)
     throw new DroverError('host.in-cluster', `${host.name} belongs to cluster ${cluster.name}`)

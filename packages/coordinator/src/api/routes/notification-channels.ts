@@ -13,7 +13,9 @@ import {
 import { requireCluster } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 
-const requireChannel = async ({ db }: Context, name: string): Promise<NotificationChannelRow> => {
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'settings' | 'proxies' | 'version' | 'wallTime'>
+
+const requireChannel = async ({ db }: Deps, name: string): Promise<NotificationChannelRow> => {
   const row = (await readNotificationChannels(db)).find(({ shown }) => shown.name === name)
   if (row === undefined) throw new DroverError('resource.unknown', `there is no receiver called ${name}`)
   return row

@@ -11,6 +11,22 @@ import { clusterOfHost } from '../../state/fleet-state.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 const MAX_LIMIT = 100
 
 /** Handlers for plans: list, read, discard, and approve by hash, which starts a run. */
@@ -57,7 +73,7 @@ export const planHandlers: Handlers<'forecast'> = {
  * Throws if the plan adds hosts that belong to no cluster yet, because a cluster-scoped token has no access
  * to them.
  */
-const rejectUnassignedHosts = ({ state }: Context, content: Plan): void => {
+const rejectUnassignedHosts = ({ state }: Deps, content: Plan): void => {
   const unassigned = hostsInPlan(content).filter((id) => clusterOfHost(state, id)?.name !== content.cluster)
   if (unassigned.length > 0)
     throw new DroverError(
@@ -66,7 +82,7 @@ const rejectUnassignedHosts = ({ state }: Context, content: Plan): void => {
     )
 }
 
-const requirePlan = async (context: Context, id: string): Promise<PlanRow> => {
+const requirePlan = async (context: Deps, id: string): Promise<PlanRow> => {
   const row = await readPlanRow(context.db, id)
   if (row === null) throw new DroverError('resource.unknown', `there is no plan ${id}`)
   return row

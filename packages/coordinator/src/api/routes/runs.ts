@@ -9,6 +9,24 @@ import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** Handlers for runs: list, read, cancel, pause, resume, retry, and receive the CLI's probe results. */
 export const runHandlers: Handlers<'run'> = {
   'run.list': async (context, { query, principal }) => {
@@ -48,14 +66,14 @@ export const runHandlers: Handlers<'run'> = {
   },
 }
 
-const requireRun = async (context: Context, id: string): Promise<RunRow> => {
+const requireRun = async (context: Deps, id: string): Promise<RunRow> => {
   const row = await readRun(context.db, id)
   if (row === null) throw new DroverError('resource.unknown', `there is no run ${id}`)
   return row
 }
 
 /** Continuing a run executes its plan, so it requires the same role as approving that plan. */
-const requireContinuableRun = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
+const requireContinuableRun = async (context: Deps, id: string, role: ApiRole): Promise<RunRow> => {
   const run = await requireRun(context, id)
   const plan = await readPlanRow(context.db, run.forecast)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)

@@ -8,6 +8,11 @@ import { buildJoinCommand } from './helpers/join-command.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'settings' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
+>
+
 const MAX_NON_ADMIN_USES = 50
 
 /** Handlers for tokens: list, create a join token with its join command, and revoke. */
@@ -50,7 +55,7 @@ export const tokenHandlers: Handlers<'token'> = {
 }
 
 /** A new host may take over another host's name only if that host is offline and in no cluster. */
-const validateReplacement = ({ state }: Context, { replace, count }: JoinTokenBody): void => {
+const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody): void => {
   if (replace === undefined) return
   if (count !== 1)
     throw new DroverError('request.invalid', 'an install line that replaces a host can only be used once')

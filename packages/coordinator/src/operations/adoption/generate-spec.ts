@@ -8,6 +8,11 @@ import { clusterOfHost, hostByName, type FleetState } from '../../state/fleet-st
 import { binaryHashFromChecksums } from '../../releases/find-artifacts.ts'
 import { refreshInventories } from '../plans/refresh-inventory.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
+>
+
 const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
   const host = hostByName(state, name)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
@@ -47,7 +52,7 @@ type Arch = 'amd64' | 'arm64'
  * Returns the hash of the k3s binary that would be installed for a version, from the cache or the release's
  * checksum list.
  */
-const findBinaryHash = async (context: Context, version: string, arch: Arch): Promise<string | null> => {
+const findBinaryHash = async (context: Deps, version: string, arch: Arch): Promise<string | null> => {
   const cached = (await readArtifacts(context.db)).find(
     (one) => one.kind === 'k3s' && one.version === version && one.arch === arch,
   )
@@ -61,7 +66,7 @@ const findBinaryHash = async (context: Context, version: string, arch: Arch): Pr
  * a host reports no adoptable k3s or none of them is a server.
  */
 export const generateAdoptionSpec = async (
-  context: Context,
+  context: Deps,
   cluster: string,
   names: readonly string[],
 ): Promise<string> => {

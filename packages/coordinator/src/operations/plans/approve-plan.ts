@@ -23,6 +23,22 @@ import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
 import { generateSecret } from '../../orders/secrets/order-secret.ts'
 import { withdrawRequest } from '../requests/requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 type Approval = {
   readonly row: PlanRow
   readonly hash: string
@@ -35,7 +51,7 @@ type Approval = {
  * Approves a plan and starts its run. Checks that the plan is still current, then commits the spec, the
  * resolved config and the run together.
  */
-export const approvePlan = (context: Context, options: Approval): Promise<RunRow> =>
+export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =>
   context.withLock(async () => {
     const { row, by } = options
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
@@ -56,7 +72,7 @@ export const approvePlan = (context: Context, options: Approval): Promise<RunRow
   })
 
 /** Discards a plan and withdraws the requests that it was made for. */
-export const discardPlan = (context: Context, row: PlanRow, by: string): Promise<void> =>
+export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<void> =>
   context.withLock(async () => {
     await assertUndecided(context, row.id)
     const { requests } = parseStoredPlan(row)
@@ -76,7 +92,7 @@ type ApprovedPlan = { readonly row: PlanRow; readonly content: Plan; readonly by
 /** Everything that an approval changes. `replaced` is the previously open run, if any. */
 type ApprovalResult = { readonly run: RunRow; readonly replaced: RunRow | null; readonly changes: Changes }
 
-const approvedCluster = ({ state, now }: Context, plan: Plan): ClusterRow => {
+const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   const before = state.clusters.get(plan.cluster)
   const { cluster: name, spec, settled: resolved } = plan
   if (before === undefined)
@@ -95,12 +111,12 @@ const approvedCluster = ({ state, now }: Context, plan: Plan): ClusterRow => {
 }
 
 /** Withdraws the open requests that need approval and aren't part of this plan. */
-const withdrawOtherRequests = ({ state }: Context, plan: Plan): readonly RequestRow[] =>
+const withdrawOtherRequests = ({ state }: Deps, plan: Plan): readonly RequestRow[] =>
   openRequests(state, plan.cluster)
     .filter((request) => needsApproval(request) && !plan.requests.includes(request.id))
     .map((request) => withdrawRequest(request, 'another plan has been approved'))
 
-const changesOf = async (context: Context, options: ApprovedPlan): Promise<ApprovalResult> => {
+const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {
   const { row, content: plan, by } = options
   const { cluster } = plan
   const now = context.now()
@@ -140,7 +156,7 @@ const changesOf = async (context: Context, options: ApprovedPlan): Promise<Appro
  * A plan can be approved or discarded only once. This is read from the database under the lock, because the
  * caller's row may predate another approval.
  */
-const assertUndecided = async ({ db }: Context, id: string): Promise<void> => {
+const assertUndecided = async ({ db }: Deps, id: string): Promise<void> => {
   const run = await readRunIdOfPlan(db, id)
   if (run !== null)
     throw new DroverError('resource.conflict', `this plan has already been approved, as run ${run}`)
@@ -162,7 +178,7 @@ const assertNoFatalFindings = (plan: Plan): void => {
  * The compare step of a compare-and-swap. The commit that follows under the same lock increments the
  * generation.
  */
-const assertCurrent = ({ state }: Context, row: PlanRow): void => {
+const assertCurrent = ({ state }: Deps, row: PlanRow): void => {
   if (!isPlanOutOfDate(state, row)) return
   const run = state.runs.get(row.cluster)
   throw new DroverError(
@@ -173,7 +189,7 @@ const assertCurrent = ({ state }: Context, row: PlanRow): void => {
   )
 }
 
-const assertHostsAvailable = (context: Context, plan: Plan): void => {
+const assertHostsAvailable = (context: Deps, plan: Plan): void => {
   for (const id of hostsInPlan(plan)) {
     const other = clusterOfHost(context.state, id)
     if (other !== null && other.name !== plan.cluster) {
@@ -188,7 +204,7 @@ const assertHostsAvailable = (context: Context, plan: Plan): void => {
 }
 
 /** Plans again with the plan's own resolved config, and throws if the actions differ from those the user saw. */
-const assertSameActions = (context: Context, plan: Plan): void => {
+const assertSameActions = (context: Deps, plan: Plan): void => {
   const requests = openRequests(context.state, plan.cluster).filter((request) =>
     plan.requests.includes(request.id),
   )

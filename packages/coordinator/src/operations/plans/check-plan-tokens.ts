@@ -20,18 +20,20 @@ import { memberHostsOf, type FleetState } from '../../state/fleet-state.ts'
 import { requiredTokenNames } from '../../orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../orders/secrets/missing-tokens.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys'>
+
 /**
  * Returns the hosts that already run a cluster that is missing from the database, because it was created
  * after the database backup.
  */
-const membersOfUnknownCluster = ({ state }: Context, plan: NamedConfig): readonly TokenHolder[] =>
+const membersOfUnknownCluster = ({ state }: Deps, plan: NamedConfig): readonly TokenHolder[] =>
   state.clusters.has(plan.name) ? [] : tokenHolders(state, plan)
 
 /**
  * If the database doesn't know the cluster, adds the restores and rotations that its hosts report to the
  * resolved config.
  */
-export const withHostHistory = (context: Context, name: string, chosen: ResolvedConfig): ResolvedConfig => {
+export const withHostHistory = (context: Deps, name: string, chosen: ResolvedConfig): ResolvedConfig => {
   if (context.state.clusters.has(name)) return chosen
   const resolved = withHostIncarnation(context.state, { name, settled: chosen })
   return withRotations(
@@ -43,7 +45,7 @@ export const withHostHistory = (context: Context, name: string, chosen: Resolved
 const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
   requests.some((id) => state.requests.get(id)?.kind === 'delete-cluster')
 
-const tokenFinding = async (context: Context, plan: Plan): Promise<Finding | null> => {
+const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, settled: resolved } = plan
   const { state } = context
   const error = (named: NamedConfig, host: string): Finding => ({
@@ -67,7 +69,7 @@ const tokenFinding = async (context: Context, plan: Plan): Promise<Finding | nul
  * A server that is in a later incarnation than a plan refuses all of its orders. A restore is compared by the
  * incarnation that it starts from: a server that already has the next one would count as restored.
  */
-const findRestoredLater = ({ state }: Context, plan: Plan): readonly Finding[] => {
+const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   const { cluster, settled: resolved, requests } = plan
   if (isDeletion(state, plan)) return []
   const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.settled : null) ?? resolved
@@ -92,14 +94,14 @@ const findRestoredLater = ({ state }: Context, plan: Plan): readonly Finding[] =
  * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or are in a later
  * incarnation. Deletions are exempt.
  */
-export const withTokenFindings = async (context: Context, plan: Plan): Promise<Plan> => {
+export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
   const found = await tokenFinding(context, plan)
   const added = [...(found === null ? [] : [found]), ...findRestoredLater(context, plan)]
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }
 
 /** Whether a plan would undo a rotation. Only a snapshot restore may do so, and that raises the incarnation. */
-const undoesRotation = ({ state }: Context, { cluster, settled: resolved }: Plan): boolean => {
+const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): boolean => {
   const stored = state.clusters.get(cluster)?.settled
   if (stored?.incarnation !== resolved.incarnation) return false
   return Object.entries(stored.rotated ?? {}).some(
@@ -111,7 +113,7 @@ const undoesRotation = ({ state }: Context, { cluster, settled: resolved }: Plan
  * The tokens to generate when a plan is approved: none for a cluster that already runs with its own. Throws
  * forecast.stale if the plan would give a host an older or invented token.
  */
-export const tokensToGenerate = async (context: Context, plan: Plan): Promise<readonly string[]> => {
+export const tokensToGenerate = async (context: Deps, plan: Plan): Promise<readonly string[]> => {
   const found = await tokenFinding(context, plan)
   if (found?.level === 'fatal') throw new DroverError('forecast.stale', formatMessage(found.said))
   if (undoesRotation(context, plan))

@@ -31,6 +31,8 @@ import { buildPlannerView } from '../../state/planner-view.ts'
 import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }
 
@@ -38,7 +40,7 @@ export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }
 export type HostScope = 'all' | 'members'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
-export type PlanOptions = {
+export type PlanRequest = {
   readonly spec: ClusterSpec
   readonly by: string
   /** The cluster as it was when the spec was taken from it. Defaults to the cluster as it is now. */
@@ -60,8 +62,8 @@ export type PlanOptions = {
  * the cluster's stored config as the starting point.
  */
 export const resolveSpec = async (
-  context: Context,
-  options: PlanOptions,
+  context: Deps,
+  options: PlanRequest,
   previous?: ResolvedConfig,
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
@@ -94,7 +96,7 @@ export const resolveSpec = async (
 
 /** Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in. */
 const startingPoint = (
-  { state }: Context,
+  { state }: Deps,
   cluster: ClusterRow | undefined,
   previous: ResolvedConfig | undefined,
 ): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
@@ -109,7 +111,7 @@ const findNoAgents = ({ agents }: ClusterSpec, { roles }: ResolvedConfig): reado
     ? []
     : [finding('asks', createMessage('finding.no-agents', { selector: formatSelector(agents.select) }))]
 
-const withVersionAlias = (resolved: ResolvedConfig, alias: PlanOptions['versionWord']): ResolvedConfig =>
+const withVersionAlias = (resolved: ResolvedConfig, alias: PlanRequest['versionWord']): ResolvedConfig =>
   typeof alias === 'string' ? { ...resolved, versionWord: alias } : resolved
 
 /**
@@ -117,8 +119,8 @@ const withVersionAlias = (resolved: ResolvedConfig, alias: PlanOptions['versionW
  * {@link resolveSpec}.
  */
 export const createPlan = async (
-  context: Context,
-  options: PlanOptions,
+  context: Deps,
+  options: PlanRequest,
   previous?: ResolvedConfig,
 ): Promise<StoredPlan> => {
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
@@ -130,7 +132,7 @@ export const createPlan = async (
   })
 }
 
-const callersOf = ({ state: fleet }: Context): readonly HostConnection[] =>
+const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
   [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
     const isAdmitted = state === 'active' || state === 'pending'
     return address === null || !isAdmitted
@@ -152,10 +154,7 @@ export type RequestPlanOptions = {
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
-export const createRequestPlan = async (
-  context: Context,
-  options: RequestPlanOptions,
-): Promise<StoredPlan> => {
+export const createRequestPlan = async (context: Deps, options: RequestPlanOptions): Promise<StoredPlan> => {
   const { cluster, requests, by, hosts = 'members', findings = [] } = options
   const input = buildPlannerInput(context, cluster.name, {
     spec: cluster.spec,
@@ -167,11 +166,7 @@ export const createRequestPlan = async (
 }
 
 /** Resolves a spec against the current state without storing anything. */
-export const previewConfig = (
-  context: Context,
-  spec: ClusterSpec,
-  scope: HostScope = 'all',
-): ResolvedConfig => {
+export const previewConfig = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): ResolvedConfig => {
   const cluster = context.state.clusters.get(spec.cluster)
   return resolveConfig({
     ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
@@ -183,7 +178,7 @@ export const previewConfig = (
 }
 
 /** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
-export const previewNewMembers = (context: Context, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
+export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
   (Object.keys(previewConfig(context, spec, scope).roles) as HostId[]).filter(
     (id) => (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
   )
@@ -191,7 +186,7 @@ export const previewNewMembers = (context: Context, spec: ClusterSpec, scope: Ho
 type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 
 const inputFor = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   scope: HostScope = 'all',
 ): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
@@ -201,7 +196,7 @@ const inputFor = async (
   return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
 }
 
-const candidates = ({ state, now }: Context, cluster: string, scope: HostScope): View => {
+const candidates = ({ state, now }: Deps, cluster: string, scope: HostScope): View => {
   const view = buildPlannerView(state, { cluster, hosts: 'all', now: now() })
   if (scope === 'all') return view
   const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
@@ -209,7 +204,7 @@ const candidates = ({ state, now }: Context, cluster: string, scope: HostScope):
 }
 
 const unresolvedInput = (
-  context: Context,
+  context: Deps,
   {
     spec,
     among: scope,
@@ -227,7 +222,7 @@ const unresolvedInput = (
 
 /** Builds the planner's input for a resolved cluster from the current state. */
 export const buildPlannerInput = (
-  context: Context,
+  context: Deps,
   cluster: string,
   options: {
     readonly spec: ClusterSpec
@@ -249,7 +244,7 @@ export const buildPlannerInput = (
 }
 
 const storePlan = async (
-  context: Context,
+  context: Deps,
   planned: Plan,
   { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {

@@ -20,6 +20,11 @@ import {
 import { type HostScope, previewConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
+>
+
 type Results = ToCoordinatorBody<'probed'>['results']
 /** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
 type ProbingServer = { readonly host: HostId; readonly from: string; readonly network: AddressPool }
@@ -33,7 +38,7 @@ const TARGETS_PER_PROBE = 32
 const MAX_ADDRESSES = 256
 
 const chooseProbingServer = (
-  { hub, state }: Context,
+  { hub, state }: Deps,
   { roles, node }: ResolvedConfig,
 ): ProbingServer | undefined =>
   (Object.keys(roles) as HostId[])
@@ -52,7 +57,7 @@ const firstAddressesOf = ({ family, first, last }: AddressPool): readonly string
 
 /** Has a server probe the addresses. Returns no results if it doesn't respond in time. */
 const probeAddresses = async (
-  context: Context,
+  context: Deps,
   { host, from }: ProbingServer,
   ips: readonly string[],
 ): Promise<Results> => {
@@ -95,7 +100,7 @@ const findingOf = (
  * firewall. Waits a few seconds at most.
  */
 export const findAddressConflicts = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   among?: HostScope,
 ): Promise<readonly Finding[]> => {
@@ -123,7 +128,7 @@ export const findAddressConflicts = async (
 
 /** Records a server's address probe result. A result that wasn't requested from this host is dropped. */
 export const handleAddressProbeResult = (
-  { state }: Context,
+  { state }: Deps,
   from: HostId,
   { id, results }: ToCoordinatorBody<'probed'>,
 ): void => {

@@ -11,6 +11,11 @@ import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-se
 import { type HostScope, previewConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
+>
+
 /** SSH is open nearly everywhere, and a closed port responds just as quickly. */
 const PORTS = [22, 6_443] as const
 
@@ -31,7 +36,7 @@ type ProbeRequest = { readonly host: HostId; readonly from: string; readonly tar
  * because etcd's timing is derived from them. Waits a few seconds at most; unanswered probes stay unknown.
  */
 export const measureRoundTrips = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   among?: HostScope,
 ): Promise<void> => {
@@ -47,7 +52,7 @@ export const measureRoundTrips = async (
   for (const id of ids) roundTrips.delete(id)
 }
 
-const probeRequestsFor = (context: Context, { roles, node }: ResolvedConfig): readonly ProbeRequest[] => {
+const probeRequestsFor = (context: Deps, { roles, node }: ResolvedConfig): readonly ProbeRequest[] => {
   const servers = (Object.keys(roles) as HostId[]).flatMap((host) =>
     roles[host] === 'server' && node[host] !== undefined ? [{ host, ip: node[host].ip }] : [],
   )
@@ -64,7 +69,7 @@ const probeRequestsFor = (context: Context, { roles, node }: ResolvedConfig): re
 
 /** Sends a probe request to a connected host. Returns its id, or null if it couldn't be sent. */
 const sendProbe = async (
-  { hub, state }: Context,
+  { hub, state }: Deps,
   { host, from, targets }: ProbeRequest,
 ): Promise<string | null> => {
   const session = hub().session(host)

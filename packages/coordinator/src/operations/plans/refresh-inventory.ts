@@ -4,11 +4,16 @@ import { type HostScope, previewConfig, previewNewMembers } from './create-plan.
 import { refreshServerFacts } from './refresh-server-facts.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
+>
+
 /**
  * Requests a fresh inventory from those hosts that are connected, and waits a few seconds at most. A host
  * that doesn't respond keeps its last inventory.
  */
-export const refreshInventories = async (context: Context, ids: readonly HostId[]): Promise<void> => {
+export const refreshInventories = async (context: Deps, ids: readonly HostId[]): Promise<void> => {
   const requestedAt = context.now()
   const hosts = ids.filter((id) => seenAt(context, id) < requestedAt)
   const sent = await Promise.all(hosts.map((id) => sendRefresh(context, id)))
@@ -17,7 +22,7 @@ export const refreshInventories = async (context: Context, ids: readonly HostId[
 }
 
 /** Requests a fresh inventory from those hosts that are connected, without waiting. */
-export const requestInventoryRefresh = async (context: Context, ids: readonly HostId[]): Promise<void> =>
+export const requestInventoryRefresh = async (context: Deps, ids: readonly HostId[]): Promise<void> =>
   void (await Promise.all(ids.map((id) => sendRefresh(context, id))))
 
 /**
@@ -25,7 +30,7 @@ export const requestInventoryRefresh = async (context: Context, ids: readonly Ho
  * disk space and quorum are then evaluated on current data.
  */
 export const refreshHostsForSpec = async (
-  context: Context,
+  context: Deps,
   spec: ClusterSpec,
   among?: HostScope,
 ): Promise<void> =>
@@ -41,7 +46,7 @@ export const refreshHostsForSpec = async (
  * Returns the servers if a host would leave a cluster that runs Longhorn, because they report where the
  * replicas are.
  */
-const replicaReporters = (context: Context, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
+const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
   const { clusters, hosts } = context.state
   const cluster = clusters.get(spec.cluster)
   if (cluster === undefined) return []
@@ -53,9 +58,9 @@ const replicaReporters = (context: Context, spec: ClusterSpec, among?: HostScope
   return hasLonghorn && (previewConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
 }
 
-const seenAt = ({ state }: Context, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0
+const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0
 
-const sendRefresh = async (context: Context, id: HostId): Promise<boolean> => {
+const sendRefresh = async (context: Deps, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
   if (session === undefined || session.state !== 'active') return false
   return session.send('inventory.refresh', {}).then(

@@ -3,6 +3,8 @@ import type { Context } from '../../context/context.ts'
 import { hasStaleEtcdFacts } from '../../orders/fast-reporting.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
+type Deps = Pick<Context, 'state' | 'hostWaitTimeoutMs' | 'now' | 'hub'>
+
 /** Lasts as long as a busy host may need to report once. */
 const OBSERVE_PACE = { everyMs: 1000, forMs: 10_000 } as const
 
@@ -10,7 +12,7 @@ const OBSERVE_PACE = { everyMs: 1000, forMs: 10_000 } as const
  * Requests fresh facts from the connected servers of an etcd cluster, and waits a few seconds at most. Quorum
  * is then evaluated on current data rather than on an old report from a busy host.
  */
-export const refreshServerFacts = async (context: Context, cluster: string): Promise<void> => {
+export const refreshServerFacts = async (context: Deps, cluster: string): Promise<void> => {
   const resolved = context.state.clusters.get(cluster)?.settled
   if (resolved?.etcd === undefined) return
   const { roles } = resolved
@@ -22,7 +24,7 @@ export const refreshServerFacts = async (context: Context, cluster: string): Pro
   await waitUntil(context, () => waiting.every((id) => !hasStaleEtcdFacts(context, id)))
 }
 
-const requestFacts = async (context: Context, id: HostId): Promise<boolean> => {
+const requestFacts = async (context: Deps, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
   if (session?.state !== 'active') return false
   return session.send('observe', OBSERVE_PACE).then(

@@ -6,6 +6,23 @@ import { policyFailure, type PolicyTask } from '../../state/tasks.ts'
 import { approvePlan } from '../plans/approve-plan.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {
   readonly task: PolicyTask
@@ -38,7 +55,7 @@ const approvablePlan = async ({
  * off.
  */
 export const planAndAutoApprove = async (
-  context: Context,
+  context: Deps,
   { name }: ClusterRow,
   change: AutomaticChange,
 ): Promise<void> => {

@@ -8,6 +8,26 @@ import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { planHostReplacement } from '../replace-host/replace-host.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'
 /**
@@ -32,7 +52,7 @@ const activeServersOf = ({ settled: { roles, leaving = [] } }: ClusterRow): read
  * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
  * path to them.
  */
-const onlyOfflineServer = ({ state }: Context, cluster: ClusterRow): HostRow | null => {
+const onlyOfflineServer = ({ state }: Deps, cluster: ClusterRow): HostRow | null => {
   const servers = activeServersOf(cluster)
   const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
   return offline === undefined || more.length > 0 || servers.length < 3
@@ -40,14 +60,14 @@ const onlyOfflineServer = ({ state }: Context, cluster: ClusterRow): HostRow | n
     : (state.hosts.get(offline) ?? null)
 }
 
-const hasBusyRun = ({ state }: Context, { name }: ClusterRow): boolean =>
+const hasBusyRun = ({ state }: Deps, { name }: ClusterRow): boolean =>
   state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
 
 /**
  * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
  * `repair.after`.
  */
-const findDeadServer = (context: Context, cluster: ClusterRow): DeadServer | null => {
+const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null => {
   const { state, now } = context
   const { repair: policy } = cluster.spec
   if (policy === undefined || hasBusyRun(context, cluster)) return null
@@ -65,7 +85,7 @@ const findDeadServer = (context: Context, cluster: ClusterRow): DeadServer | nul
 }
 
 /** Why the cluster's last run rules out an automatic repair, or null. */
-const repairBlockedReason = ({ state, now }: Context, { name }: ClusterRow): string | null => {
+const repairBlockedReason = ({ state, now }: Deps, { name }: ClusterRow): string | null => {
   const run = state.runs.get(name)
   if (run?.approvedBy === APPROVER && now() - run.startedAt < MIN_REPAIR_INTERVAL_MS)
     return 'it already replaced one within the last day'
@@ -74,11 +94,11 @@ const repairBlockedReason = ({ state, now }: Context, { name }: ClusterRow): str
 }
 
 /** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
-export const isRepairDue = (context: Context, cluster: ClusterRow): boolean =>
+export const isRepairDue = (context: Deps, cluster: ClusterRow): boolean =>
   findDeadServer(context, cluster) !== null
 
 /** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
-export const repairCluster = async (context: Context, cluster: ClusterRow): Promise<void> => {
+export const repairCluster = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const dead = findDeadServer(context, cluster)
   if (dead === null) return
   const args = { host: dead.host.name, minutes: dead.minutes }

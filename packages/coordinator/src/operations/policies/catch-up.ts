@@ -10,11 +10,29 @@ import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** A catch-up needs no new approval, because it is the remainder of an approved plan. */
 const APPROVER = 'catch-up'
 
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */
-const returnedHosts = ({ state }: Context, run: RunRow): readonly HostId[] =>
+const returnedHosts = ({ state }: Deps, run: RunRow): readonly HostId[] =>
   agentsSkippedBy(run).filter((id) => {
     const host = state.hosts.get(id)
     return host === undefined || isHostOnline(state, host)
@@ -36,7 +54,7 @@ const checkOnlySkippedHosts =
   }
 
 /** Removes hosts that need no changes from the run's list of skipped hosts. */
-const markCaughtUp = (context: Context, run: RunRow, back: readonly HostId[]): Promise<void> =>
+const markCaughtUp = (context: Deps, run: RunRow, back: readonly HostId[]): Promise<void> =>
   context.withLock(async () => {
     const left = agentsSkippedBy(run).filter((id) => !back.includes(id))
     if (context.state.runs.get(run.cluster) !== run) return
@@ -46,13 +64,13 @@ const markCaughtUp = (context: Context, run: RunRow, back: readonly HostId[]): P
     context.state.cache.steps.delete(run.id)
   })
 
-const planCatchUp = async (context: Context, cluster: ClusterRow): Promise<StoredPlan> => {
+const planCatchUp = async (context: Deps, cluster: ClusterRow): Promise<StoredPlan> => {
   await waitForLeftoverOrders(context, cluster.name)
   return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
 }
 
 /** Whether a host that the cluster's last run skipped is back online or was removed. */
-export const isCatchUpDue = (context: Context, { name }: ClusterRow): boolean => {
+export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
   const run = context.state.runs.get(name)
   return run !== undefined && returnedHosts(context, run).length > 0
 }
@@ -61,7 +79,7 @@ export const isCatchUpDue = (context: Context, { name }: ClusterRow): boolean =>
  * Applies the changes that hosts missed while they were offline. It starts a separate run, which waits for
  * the upgrade window like any other.
  */
-export const catchUpSkippedHosts = async (context: Context, cluster: ClusterRow): Promise<void> => {
+export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const run = context.state.runs.get(cluster.name)
   if (run === undefined) return
   const back = returnedHosts(context, run)

@@ -9,13 +9,32 @@ import { isHostOnline } from '../../state/fleet-state.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { planRotation } from '../rotation/plan-rotation.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const APPROVER = 'upgrade.window in the spec'
 /** Hosts report their certificates only occasionally, so reports may still show the old ones after a renewal. */
 const MIN_RENEWAL_INTERVAL_MS = 30 * 86_400_000
 
 /** Returns the earliest certificate expiry among the online hosts if it is soon, otherwise null. */
-const earliestExpiry = ({ state, now }: Context, cluster: ClusterRow): number | null => {
+const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | null => {
   const isOnline = (id: HostId): boolean => {
     const host = state.hosts.get(id)
     return host !== undefined && isHostOnline(state, host)
@@ -24,19 +43,19 @@ const earliestExpiry = ({ state, now }: Context, cluster: ClusterRow): number | 
 }
 
 /** An unfinished or stopped run takes precedence over a renewal. */
-const isIdle = ({ state }: Context, { name }: ClusterRow): boolean => {
+const isIdle = ({ state }: Deps, { name }: ClusterRow): boolean => {
   const run = state.runs.get(name)
   return run === undefined || run.state.kind === 'done'
 }
 
 /** Whether the cluster's certificates expire soon, its upgrade window is open, and no run takes precedence. */
-export const isCertificateRenewalDue = (context: Context, cluster: ClusterRow): boolean =>
+export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
   isWindowOpen(cluster.spec, context.now()) &&
   isIdle(context, cluster) &&
   earliestExpiry(context, cluster) !== null
 
 /** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */
-export const renewCertificates = async (context: Context, cluster: ClusterRow): Promise<void> => {
+export const renewCertificates = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { db, now } = context
   const expiresAt = earliestExpiry(context, cluster)
   const recentRotations = await readCompletedRequests(db, {

@@ -8,12 +8,31 @@ import type { HostRow } from '../../store/hosts.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
 import { refreshHostsForSpec } from '../plans/refresh-inventory.ts'
-import { type PlanOptions, createPlan, type StoredPlan } from '../plans/create-plan.ts'
+import { type PlanRequest, createPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { measureRoundTrips } from '../plans/measure-round-trips.ts'
 import { assertNoActiveRun } from '../requests/requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
-export type ReplaceHostOptions = Omit<PlanOptions, 'spec'> & {
+export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
   readonly other?: string | undefined
   /** Set for an automatic repair, whose plan no operator reviews. */
   readonly unasked?: true
@@ -25,7 +44,7 @@ export type ReplaceHostOptions = Omit<PlanOptions, 'spec'> & {
  * is really unreachable.
  */
 export const planHostReplacement = async (
-  context: Context,
+  context: Deps,
   host: HostRow,
   { other, unasked, ...options }: ReplaceHostOptions,
 ): Promise<StoredPlan> => {

@@ -13,6 +13,11 @@ import { openRequests } from '../../state/fleet-state.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { newRequest } from './requests.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'keys' | 'releases' | 'specThread' | 'location' | 'now' | 'publishEvent'
+>
+
 /** A request, its author and the findings to add to its plan. `hosts` is as in RequestPlanOptions. */
 export type RequestToPlan<K extends RequestKind> = {
   readonly kind: K
@@ -24,7 +29,7 @@ export type RequestToPlan<K extends RequestKind> = {
 
 /** Stores a request and creates its plan. An identical open request is reused. */
 export const storeAndPlanRequest = async <K extends RequestKind>(
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { kind, params, by, findings = [], hosts = 'members' }: RequestToPlan<K>,
 ): Promise<StoredPlan> => {

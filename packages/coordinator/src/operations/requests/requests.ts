@@ -22,6 +22,24 @@ import { hostByName, openRequests } from '../../state/fleet-state.ts'
 import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 const REQUEST_TIMEOUT_MS = 600_000
 
 /**
@@ -39,7 +57,7 @@ export type KubeconfigOptions = {
  * `request.invalid` if the named host isn't a server.
  */
 export const requestKubeconfig = (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: KubeconfigOptions,
 ): Promise<RequestRow> =>
@@ -57,7 +75,7 @@ export const requestKubeconfig = (
     return row
   })
 
-const requireServerId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+const requireServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
     throw new DroverError('request.invalid', `${name} isn't a server in cluster ${cluster.name}`)
@@ -69,7 +87,7 @@ const requireServerId = ({ state }: Context, cluster: ClusterRow, name: string):
  * approved to execute it. It waits for a finished run's leftover orders, but not for an active run.
  */
 export const planClusterDeletion = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   asked: ClusterDeletionOptions,
 ): Promise<StoredPlan> => {
@@ -88,7 +106,7 @@ export type ClusterDeletionOptions = {
 }
 
 const storeDeletion = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { by, without, release }: ClusterDeletionOptions,
 ): Promise<StoredPlan> => {
@@ -114,7 +132,7 @@ const storeDeletion = async (
 }
 
 /** Backups outlive their cluster, in case it was deleted by mistake. */
-const findRemainingBackups = ({ state, backups: copies }: Context, cluster: string): readonly Finding[] => {
+const findRemainingBackups = ({ state, backups: copies }: Deps, cluster: string): readonly Finding[] => {
   const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
   return count === 0
     ? []
@@ -130,7 +148,7 @@ const findRemainingBackups = ({ state, backups: copies }: Context, cluster: stri
  * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
  * for it. A run that is only waiting for its upgrade window doesn't count.
  */
-export const assertNoActiveRun = ({ state }: Context, cluster: ClusterRow): void => {
+export const assertNoActiveRun = ({ state }: Deps, cluster: ClusterRow): void => {
   const running = state.runs.get(cluster.name)
   if (running === undefined || !isRunActive(running) || isWaitingForUpgradeWindow(state, cluster.name)) return
   throw new DroverError(
@@ -143,7 +161,7 @@ export const assertNoActiveRun = ({ state }: Context, cluster: ClusterRow): void
  * Returns the id of an offline member. A connected one can't be skipped, because it is uninstalled with the
  * others.
  */
-const requireOfflineMemberId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+const requireOfflineMemberId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] === undefined)
     throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
@@ -176,7 +194,7 @@ export const withdrawRequest = (row: RequestRow, message: string): ClosedRequest
  * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
  * requester has given up by then.
  */
-export const withdrawUnansweredRequests = async (context: Context, cluster: string): Promise<void> => {
+export const withdrawUnansweredRequests = async (context: Deps, cluster: string): Promise<void> => {
   const before = context.now() - REQUEST_TIMEOUT_MS
   const { state } = context
   const inFlight = new Set(

@@ -10,6 +10,24 @@ import { buildPlannerInput, type StoredPlan } from '../plans/create-plan.ts'
 import { storeAndPlanRequest } from '../requests/plan-request.ts'
 import { assertNoActiveRun } from '../requests/requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
 export type RotationOptions = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
 
@@ -30,7 +48,7 @@ const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): Reso
 
 /** Stores a rotation request and creates the plan that brings every host to the new revision. */
 export const planRotation = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { what, by, inWindow = false }: RotationOptions,
 ): Promise<StoredPlan> => {

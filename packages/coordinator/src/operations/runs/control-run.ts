@@ -10,8 +10,25 @@ import { hostByName } from '../../state/fleet-state.ts'
 import { requestInventoryRefresh } from '../plans/refresh-inventory.ts'
 import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Cancels a run. Steps already running on hosts finish, and nothing new is sent. */
-export const cancelRun = (context: Context, found: RunRow, by: string): Promise<RunRow> =>
+export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<RunRow> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (run.state.kind === 'cancelled') return run
@@ -32,7 +49,7 @@ export const cancelRun = (context: Context, found: RunRow, by: string): Promise<
  * Pauses a run. Steps already running on hosts finish, and nothing new is sent until the operator resumes it.
  * It remains the cluster's open run, even across a coordinator restart.
  */
-export const pauseRun = (context: Context, found: RunRow, by: string): Promise<RunRow> =>
+export const pauseRun = (context: Deps, found: RunRow, by: string): Promise<RunRow> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (run.state.kind === 'paused') return run
@@ -42,7 +59,7 @@ export const pauseRun = (context: Context, found: RunRow, by: string): Promise<R
     return commitRun(context, paused, { orders: superseded, said: createMessage('run.paused', { who: by }) })
   })
 
-export const resumeRun = async (context: Context, found: RunRow): Promise<RunRow> => {
+export const resumeRun = async (context: Deps, found: RunRow): Promise<RunRow> => {
   const run = currentRun(context, found)
   if (!isRunActive(run) && run.state.kind !== 'paused')
     throw new DroverError('run.not-open', `run ${run.id} isn't paused: it is ${run.state.kind}`)
@@ -53,7 +70,7 @@ export const resumeRun = async (context: Context, found: RunRow): Promise<RunRow
  * Continues a run that needs attention, failed or was cancelled: failed steps may be retried and wait timers
  * restart. `force` names a host whose pods are deleted, for the rest of this run, if they block a drain.
  */
-export const retryRun = (context: Context, found: RunRow, force: string | null = null): Promise<RunRow> =>
+export const retryRun = (context: Deps, found: RunRow, force: string | null = null): Promise<RunRow> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (isRunActive(run) && force === null) return run
@@ -80,7 +97,7 @@ export const retryRun = (context: Context, found: RunRow, force: string | null =
   })
 
 /** Returns the cluster with a host added to those whose drain is forced. Throws if the host isn't a member. */
-const withForcedDrain = ({ state }: Context, cluster: ClusterRow, name: string): ClusterRow => {
+const withForcedDrain = ({ state }: Deps, cluster: ClusterRow, name: string): ClusterRow => {
   const { roles, forced = [] } = cluster.settled
   const id = hostByName(state, name)?.id
   if (id === undefined || !Object.hasOwn(roles, id))
@@ -89,7 +106,7 @@ const withForcedDrain = ({ state }: Context, cluster: ClusterRow, name: string):
 }
 
 /** Returns the run's current row, because the caller looked it up before acquiring the lock. */
-const currentRun = (context: Context, found: RunRow): RunRow => {
+const currentRun = (context: Deps, found: RunRow): RunRow => {
   const latest = context.state.runs.get(found.cluster)
   return latest?.id === found.id ? latest : found
 }
@@ -97,7 +114,7 @@ const currentRun = (context: Context, found: RunRow): RunRow => {
 type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters'> & { readonly said: Message }
 
 const commitRun = async (
-  context: Context,
+  context: Deps,
   run: RunRow,
   { said: message, ...changes }: RunChanges,
 ): Promise<RunRow> => {

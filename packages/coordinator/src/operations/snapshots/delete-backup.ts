@@ -8,11 +8,16 @@ import { reportedSnapshotsOf } from '../../state/reported-snapshots.ts'
 import { openRequests } from '../../state/fleet-state.ts'
 import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
 
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
+>
+
 /**
  * A snapshot that a server still has must be deleted there, through an approved plan. That deletes its backup
  * too.
  */
-const assertNotOnServer = ({ state }: Context, row: ClusterRow, { snapshot: copy }: CachedBackup): void => {
+const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }: CachedBackup): void => {
   const holder = reportedSnapshotsOf(state, row).find(
     ({ snapshot }) =>
       snapshot.cluster === row.name && snapshot.name === copy.name && snapshot.sha256 === copy.sha256,
@@ -25,7 +30,7 @@ const assertNotOnServer = ({ state }: Context, row: ClusterRow, { snapshot: copy
 }
 
 const assertNotBeingRestored = (
-  { state }: Context,
+  { state }: Deps,
   row: ClusterRow,
   { snapshot: { name } }: CachedBackup,
 ): void => {
@@ -39,7 +44,7 @@ const assertNotBeingRestored = (
     )
 }
 
-const assertNotLastGood = (context: Context, row: ClusterRow, { snapshot: { name } }: CachedBackup): void => {
+const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: { name } }: CachedBackup): void => {
   const usable = listRestoreCandidates(context, row).filter(
     ({ flaw }) => flaw === null || flaw.kind === 'misdated',
   )
@@ -48,7 +53,7 @@ const assertNotLastGood = (context: Context, row: ClusterRow, { snapshot: { name
 }
 
 /** Deletes a backup at the operator's request, unless it is intact and its cluster still needs it. */
-export const deleteBackup = (context: Context, copy: CachedBackup, by: string): Promise<void> =>
+export const deleteBackup = (context: Deps, copy: CachedBackup, by: string): Promise<void> =>
   removeBackup(context, copy, {
     why: `${by} deleted it`,
     mayDrop: () => {

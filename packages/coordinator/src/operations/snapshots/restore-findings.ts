@@ -6,6 +6,8 @@ import type { EarlierClusterBackup } from '../../store/backups.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/choose-snapshot.ts'
 
+type Deps = Pick<Context, 'state' | 'now'>
+
 /** The operator's options for a restore. `snapshot` is null for `--latest`. */
 export type RestoreOptions = {
   readonly snapshot: string | null
@@ -31,7 +33,7 @@ const commandFor = ({ snapshot }: SkippedSnapshot, { without = [], onto, withK3s
   ].join(' ')
 
 const skippedSnapshotFinding = (
-  { state }: Context,
+  { state }: Deps,
   skipped: SkippedSnapshot,
   options: RestoreOptions,
 ): Finding => {
@@ -54,7 +56,7 @@ const skippedSnapshotFinding = (
  * was skipped.
  */
 export const restoreFindings = (
-  context: Context,
+  context: Deps,
   chosen: ChosenSnapshot,
   options: RestoreOptions,
 ): readonly Finding[] => {

@@ -12,6 +12,8 @@ import { finding } from '../../core/planner/preflight/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+
 /** A cluster's spec and resolved config for another k3s version. */
 export type K3sVersionChange = {
   readonly spec: ClusterSpec
@@ -24,7 +26,7 @@ export type K3sVersionChange = {
  * an alias such as `stable` are dropped, because they describe the current version.
  */
 export const withSnapshotK3sVersion = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   { snapshot, by }: { readonly snapshot: Pick<Snapshot, 'name' | 'version'>; readonly by: string },
 ): Promise<K3sVersionChange> => {

@@ -17,6 +17,8 @@ import { withSnapshotToken } from '../../orders/secrets/cluster-tokens.ts'
 import { currentDatastoreOf } from '../../backups/restore-candidates.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
 export type RestoreOntoResult = {
   readonly chosen: ChosenSnapshot
@@ -27,7 +29,7 @@ export type RestoreOntoResult = {
 }
 
 /** Returns the target host's id. Throws unless it is connected and belongs to no cluster. */
-const requireFreeHost = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+const requireFreeHost = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
   const owner = clusterOfHost(state, host.id)
@@ -47,7 +49,7 @@ const requireFreeHost = ({ state }: Context, cluster: ClusterRow, name: string):
  * Returns the cluster's servers, all of which must be offline. If one is connected, the restore has to happen
  * there.
  */
-const lostServers = ({ state }: Context, { name, settled: resolved }: ClusterRow): readonly HostId[] => {
+const lostServers = ({ state }: Deps, { name, settled: resolved }: ClusterRow): readonly HostId[] => {
   const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
   const online = servers.find((id) => state.live.get(id)?.online === true)
   if (online !== undefined)
@@ -77,7 +79,7 @@ const withoutHosts = (resolved: ResolvedConfig, lost: readonly HostId[]): Resolv
  * server. The agent nodes restart, because they still point at the old servers.
  */
 export const prepareRestoreOntoHost = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: Pick<SnapshotSelector, 'earlier'> & {
     readonly onto: string

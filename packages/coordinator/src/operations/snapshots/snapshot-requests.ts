@@ -18,8 +18,26 @@ import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'keys'
+  | 'backups'
+  | 'releases'
+  | 'specThread'
+  | 'log'
+  | 'location'
+  | 'hostWaitTimeoutMs'
+  | 'now'
+  | 'withLock'
+  | 'wake'
+  | 'publishEvent'
+>
+
 /** Stores a request for a snapshot. The next round serves it, without approval. */
-export const requestSnapshot = (context: Context, cluster: ClusterRow, by: string): Promise<RequestRow> =>
+export const requestSnapshot = (context: Deps, cluster: ClusterRow, by: string): Promise<RequestRow> =>
   context.withLock(async () => {
     const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
     await commit(context, { requests: [row] })
@@ -30,7 +48,7 @@ export const requestSnapshot = (context: Context, cluster: ClusterRow, by: strin
 
 /** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */
 export const planSnapshotDeletion = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: { readonly snapshot: string; readonly by: string },
 ): Promise<StoredPlan> => {
@@ -56,7 +74,7 @@ export type RestoreRequestOptions = RestoreOptions & { readonly by: string }
 
 /** Stores a request to restore a snapshot and creates its plan, as the next incarnation of the cluster. */
 export const planSnapshotRestore = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: RestoreRequestOptions,
 ): Promise<StoredPlan> => {
@@ -74,7 +92,7 @@ export const planSnapshotRestore = async (
 }
 
 /** Throws snapshot.unknown if a backup was removed during planning. A stored request protects it. */
-const requireBackup = ({ state }: Context, backup: Snapshot | undefined): void => {
+const requireBackup = ({ state }: Deps, backup: Snapshot | undefined): void => {
   const all = [...state.backups.values(), ...state.earlierBackups.values()]
   if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))
     throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
@@ -84,7 +102,7 @@ const requireBackup = ({ state }: Context, backup: Snapshot | undefined): void =
 type PreparedRestore = { readonly target: ClusterRow; readonly asked: RequestToPlan<'restore'> }
 
 const restoreInPlace = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: RestoreRequestOptions,
 ): Promise<PreparedRestore> => {
@@ -121,7 +139,7 @@ const restoreInPlace = async (
 
 /** Returns a note if the restore runs on a server other than the cluster's first server. */
 const findChangedFirstServer = (
-  { state }: Context,
+  { state }: Deps,
   { settled: resolved }: ClusterRow,
   seed: HostId,
 ): readonly Finding[] => {
@@ -138,7 +156,7 @@ const findChangedFirstServer = (
 }
 
 /** Returns the id of an offline server. A connected one can't be declared lost. */
-const requireOfflineServerId = ({ state }: Context, cluster: ClusterRow, name: string): HostId => {
+const requireOfflineServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
     throw new DroverError('resource.unknown', `${name} isn't a server in cluster ${cluster.name}`)
@@ -150,13 +168,13 @@ const requireOfflineServerId = ({ state }: Context, cluster: ClusterRow, name: s
   return host.id
 }
 
-const snapshotsOnHosts = (context: Context, cluster: ClusterRow): readonly HostSnapshot[] =>
+const snapshotsOnHosts = (context: Deps, cluster: ClusterRow): readonly HostSnapshot[] =>
   (Object.keys(cluster.settled.roles) as HostId[])
     .flatMap((host) => snapshotsOnHost(context.state, host).map((snapshot) => ({ host, snapshot })))
     .filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
 const restoreOnto = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
   options: RestoreRequestOptions & { readonly onto: string },
 ): Promise<PreparedRestore> => {

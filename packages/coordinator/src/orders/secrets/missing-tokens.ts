@@ -14,6 +14,8 @@ import {
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'keys'>
+
 /**
  * Caches the checks that passed, so that a round doesn't read the database. Stored secrets are never lost, so
  * they stay valid.
@@ -27,7 +29,7 @@ const passes = async (cluster: ClusterRow, key: string, check: () => Promise<boo
 }
 
 const hasRevisions = async (
-  { db }: Context,
+  { db }: Deps,
   cluster: ClusterRow,
   { role, held }: TokenHolder,
 ): Promise<boolean> => {
@@ -39,7 +41,7 @@ const hasRevisions = async (
   return withRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
 }
 
-const hasServerToken = async (context: Context, cluster: string, fingerprint: string): Promise<boolean> => {
+const hasServerToken = async (context: Deps, cluster: string, fingerprint: string): Promise<boolean> => {
   for (const revision of await storedTokenRevisions(context, cluster, 'server-token')) {
     const id = secretId(cluster, tokenSecretName('server-token', revision))
     if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)
@@ -53,11 +55,7 @@ const hasServerToken = async (context: Context, cluster: string, fingerprint: st
  * this name. A server's newest snapshot carries its token's fingerprint, with Drover agents of every
  * version.
  */
-const opensSnapshot = async (
-  context: Context,
-  cluster: ClusterRow,
-  { host }: TokenHolder,
-): Promise<boolean> => {
+const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: TokenHolder): Promise<boolean> => {
   const { restore, tokenReads } = context.state.recovery
   if (restore === null || tokenReads.get(cluster.name)?.result === 'taken') return true
   const newest = host.facts?.value.facts.snapshots.find((one) => one.cluster === cluster.name && one.opens)
@@ -68,7 +66,7 @@ const opensSnapshot = async (
 }
 
 /** A host whose Drover agent has refused the coordinator's token since the tokens were last read. */
-const refusingHost = ({ state: fleet }: Context, cluster: string): string | undefined => {
+const refusingHost = ({ state: fleet }: Deps, cluster: string): string | undefined => {
   const read = fleet.recovery.tokenReads.get(cluster)
   const since = read?.result === 'taken' ? read.at : -1
   for (const { kind, cluster: of, state, host } of fleet.orders.values()) {
@@ -79,14 +77,14 @@ const refusingHost = ({ state: fleet }: Context, cluster: string): string | unde
 }
 
 /** An adoption stores the tokens with the result of its first order. */
-const isAdopting = ({ state }: Context, cluster: string): boolean =>
+const isAdopting = ({ state }: Deps, cluster: string): boolean =>
   [...state.orders.values()].some(
     (order) => order.kind === 'k3s.adopt' && order.cluster === cluster && order.endedAt === null,
   )
 
 /** The name of a connected host that uses a token or key that the coordinator lacks; null if there is none. */
 export const findHostWithUnknownToken = async (
-  context: Context,
+  context: Deps,
   cluster: ClusterRow,
 ): Promise<string | null> => {
   if (isAdopting(context, cluster.name)) return null
@@ -102,7 +100,7 @@ export const findHostWithUnknownToken = async (
  * Builds the message for a host that uses a token that the coordinator lacks, with the reason why it can't be
  * read yet.
  */
-export const explainUnknownToken = ({ state }: Context, named: NamedConfig, host: string): Message => {
+export const explainUnknownToken = ({ state }: Deps, named: NamedConfig, host: string): Message => {
   const args = { host, cluster: named.name }
   const outdated = serverNeedingAgentUpdate(tokenHolders(state, named))
   if (outdated !== undefined) return createMessage('finding.tokens-old-agent', { ...args, server: outdated })

@@ -11,6 +11,8 @@ import { unsealReportedTokens } from './adopted-tokens.ts'
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'keys' | 'log' | 'now' | 'publishEvent'>
+
 const ResultSchema = z.object({ held: CredentialGenerationsSchema })
 
 type Token = { readonly kind: string; readonly revision: number; readonly value: string }
@@ -20,7 +22,7 @@ type Token = { readonly kind: string; readonly revision: number; readonly value:
  * may need it.
  */
 const rowsFor = async (
-  context: Context,
+  context: Deps,
   cluster: string,
   { kind, revision, value }: Token,
 ): Promise<SecretRow[]> => {
@@ -35,7 +37,7 @@ const rowsFor = async (
   return [await box(Math.max(...revisions) + 1, stored), await box(revision, utf8(value))]
 }
 
-const changesFor = async (context: Context, order: OrderRow): Promise<Changes | null> => {
+const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | null> => {
   const cluster = context.state.clusters.get(order.cluster)
   const result = ResultSchema.safeParse(order.state.kind === 'done' ? order.state.result : null)
   const tokens = await unsealReportedTokens(context, order)
@@ -59,7 +61,7 @@ const changesFor = async (context: Context, order: OrderRow): Promise<Changes | 
  * Stores the tokens from a finished `tokens.read` order, or records why there are none. Other orders are
  * ignored, as are those that this coordinator process isn't waiting for.
  */
-export const storeReportedTokens = async (context: Context, order: OrderRow): Promise<void> => {
+export const storeReportedTokens = async (context: Deps, order: OrderRow): Promise<void> => {
   const { tokenReads } = context.state.recovery
   const read = tokenReads.get(order.cluster)
   if (read?.order !== order.id) return

@@ -4,8 +4,10 @@ import { evaluateTrial } from '../../core/planner/firewall/evaluate-trial.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import { isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
 
+type Deps = Pick<Context, 'state' | 'now' | 'wake' | 'emitEvent'>
+
 /** Returns a prober's display name. */
-export const proberName = ({ state }: Context, prober: Prober): string => {
+export const proberName = ({ state }: Deps, prober: Prober): string => {
   if (prober === 'coordinator') return 'the coordinator'
   return prober === 'operator' ? 'the drover command' : hostNameOf(state, prober)
 }
@@ -15,7 +17,7 @@ export const proberName = ({ state }: Context, prober: Prober): string => {
  * the trial unchanged while it is undecided.
  */
 export const concludeFirewallTrial = async (
-  context: Context,
+  context: Deps,
   host: HostId,
   trial: FirewallTrial,
 ): Promise<FirewallTrial> => {

@@ -4,6 +4,8 @@ import type { TrialProbe, FirewallTrial } from '../../state/firewall-trial.ts'
 import { recordRoundTrips } from '../record-round-trips.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wake' | 'emitEvent' | 'publishEvent'>
+
 type ProbeReport = ToCoordinatorBody<'probed'>
 
 const isReached = (result: ProbeReport['results'][number]): boolean =>
@@ -14,7 +16,7 @@ const isReached = (result: ProbeReport['results'][number]): boolean =>
  * rules now on trial.
  */
 export const handleFirewallProbeResult = async (
-  context: Context,
+  context: Deps,
   prober: Prober,
   report: ProbeReport,
 ): Promise<void> => {

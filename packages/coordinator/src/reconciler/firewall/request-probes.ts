@@ -15,17 +15,33 @@ import { isCloned } from '../../state/fleet-state.ts'
 import { handleFirewallProbeResult } from './handle-probe-result.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
+type Deps = Pick<
+  Context,
+  | 'db'
+  | 'state'
+  | 'removals'
+  | 'log'
+  | 'location'
+  | 'dial'
+  | 'now'
+  | 'hub'
+  | 'withLock'
+  | 'wake'
+  | 'emitEvent'
+  | 'publishEvent'
+>
+
 /**
  * Has probers connect to each host whose new firewall rules are on trial. Up to three probe at a time, chosen
  * to cover every required port, and one that doesn't respond is replaced. A finished trial is dropped unless
  * its result is in doubt.
  */
-export const requestFirewallProbes = async (context: Context, input: PlannerInput): Promise<void> => {
+export const requestFirewallProbes = async (context: Deps, input: PlannerInput): Promise<void> => {
   if (input.spec.firewall === undefined) return
   for (const member of membersOf(input)) await advanceTrial(context, input, member)
 }
 
-const advanceTrial = async (context: Context, input: PlannerInput, member: Member): Promise<void> => {
+const advanceTrial = async (context: Deps, input: PlannerInput, member: Member): Promise<void> => {
   const { trials } = context.state
   const wanted = desiredFirewallOf(input, member)
   const before = trials.get(member.id)
@@ -66,7 +82,7 @@ type ProbeRoute = {
   readonly ports: readonly number[]
 }
 
-const requestMoreProbes = (context: Context, scope: TrialContext): FirewallTrial => {
+const requestMoreProbes = (context: Deps, scope: TrialContext): FirewallTrial => {
   const { trial } = scope
   const asked = new Map(trial.asked)
   for (const [prober, entry] of asked) {
@@ -89,7 +105,7 @@ const requestMoreProbes = (context: Context, scope: TrialContext): FirewallTrial
  * three.
  */
 const nextRoutes = (
-  context: Context,
+  context: Deps,
   scope: TrialContext,
   asked: ReadonlyMap<Prober, TrialProbe>,
 ): readonly ProbeRoute[] => {
@@ -114,7 +130,7 @@ const nextRoutes = (
   return [...chosen, ...more]
 }
 
-const isAvailable = (context: Context, prober: Prober): boolean => {
+const isAvailable = (context: Deps, prober: Prober): boolean => {
   if (prober === 'coordinator' || prober === 'operator') return true
   const host = context.state.hosts.get(prober)
   return context.hub().session(prober)?.state === 'active' && host?.state === 'active' && !isCloned(host)
@@ -124,7 +140,7 @@ const isAvailable = (context: Context, prober: Prober): boolean => {
  * Returns a prober's candidate source addresses. A member probes from its node address, and any other prober
  * from an address in the admin networks.
  */
-const addressesOf = (context: Context, { input }: TrialContext, prober: Prober): readonly string[] => {
+const addressesOf = (context: Deps, { input }: TrialContext, prober: Prober): readonly string[] => {
   if (prober === 'coordinator') return context.location.addresses
   if (prober === 'operator')
     return [input.settled.firewall?.operator ?? ''].filter((address) => address !== '')
@@ -135,7 +151,7 @@ const addressesOf = (context: Context, { input }: TrialContext, prober: Prober):
   )
 }
 
-const routeOf = (context: Context, scope: TrialContext, prober: Prober): ProbeRoute => {
+const routeOf = (context: Deps, scope: TrialContext, prober: Prober): ProbeRoute => {
   const { ruleset, keep } = scope.wanted
   const routes = addressesOf(context, scope, prober).map((from) => ({
     witness: prober,
@@ -168,7 +184,7 @@ const addressFor = (scope: TrialContext, prober: Prober, again: boolean): string
 }
 
 const sendProbe = (
-  context: Context,
+  context: Deps,
   scope: TrialContext,
   options: { readonly way: ProbeRoute; readonly again: boolean },
 ): TrialProbe => {
@@ -190,7 +206,7 @@ const sendProbe = (
 
 /** Probes from the coordinator itself, in the background. */
 const probeFromCoordinator = (
-  context: Context,
+  context: Deps,
   options: {
     readonly id: string
     readonly host: HostId

@@ -19,7 +19,11 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
  * Throws auth.forbidden if the role may not execute the plan, whether by approving it or by retrying or
  * resuming its run.
  */
-export const requireApprovalRole = async ({ db }: Context, plan: Plan, role: ApiRole): Promise<void> => {
+export const requireApprovalRole = async (
+  { db }: Pick<Context, 'db'>,
+  plan: Plan,
+  role: ApiRole,
+): Promise<void> => {
   if (hasPermission(role, 'admin')) return
   for (const id of plan.requests) {
     const request = await readRequest(db, id)

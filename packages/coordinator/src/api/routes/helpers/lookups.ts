@@ -4,13 +4,15 @@ import type { StoredPlan } from '../../../operations/plans/create-plan.ts'
 import { planView } from '../../../views/plan.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 
+type Deps = Pick<Context, 'state'>
+
 /** Returns the cluster with the given name, or throws resource.unknown. */
-export const requireCluster = (context: Context, name: string): ClusterRow => {
+export const requireCluster = (context: Deps, name: string): ClusterRow => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) throw new DroverError('resource.unknown', `there is no cluster called ${name}`)
   return cluster
 }
 
 /** Builds the API response for a plan that was just created. */
-export const newPlanResponse = (context: Context, stored: StoredPlan): PlanResponse =>
+export const newPlanResponse = (context: Deps, stored: StoredPlan): PlanResponse =>
   planView(context.state, stored.row, { content: stored.forecast, run: null })

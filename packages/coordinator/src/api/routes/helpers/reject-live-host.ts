@@ -8,7 +8,7 @@ import { clusterOfHost } from '../../../state/fleet-state.ts'
  * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or
  * etcd members reach it.
  */
-export const throwIfHostAlive = ({ state, now }: Context, host: HostRow): void => {
+export const throwIfHostAlive = ({ state, now }: Pick<Context, 'state' | 'now'>, host: HostRow): void => {
   const { name } = host
   const cluster = clusterOfHost(state, host.id)
   if (cluster === null) return

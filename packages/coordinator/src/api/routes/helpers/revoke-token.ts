@@ -5,6 +5,8 @@ import { revokeApiTokens } from '../../../context/revoke-api-tokens.ts'
 import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../../../store/api-tokens.ts'
 import { readJoinToken, revokeJoinToken } from '../../../store/join-tokens.ts'
 
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'>
+
 const rejectHigherRole = ({ role }: Principal, needed: ApiRole, token: string): void => {
   if (!canGrantRole(role, needed))
     throw new DroverError('auth.forbidden', `your role is ${role}, so you can't remove ${token}`)
@@ -65,7 +67,7 @@ const requireMayRevoke = (principal: Principal, row: ApiTokenRow): void => {
  * Revokes the token's rotation descendants even if the token is already revoked, because a thief may have
  * rotated and revoked it.
  */
-const revokeApiToken = async (context: Context, id: string, principal: Principal): Promise<TokenRevoked> => {
+const revokeApiToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const all = await readApiTokens(context.db)
   const row = all.find((one) => one.id === id)
   if (row === undefined) throw unknownToken(id)
@@ -94,11 +96,7 @@ const revokeApiToken = async (context: Context, id: string, principal: Principal
  * Revokes a join token, or an API token and its rotation descendants. The caller's own token is never revoked
  * as a descendant.
  */
-export const revokeToken = async (
-  context: Context,
-  id: string,
-  principal: Principal,
-): Promise<TokenRevoked> => {
+export const revokeToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const join = await readJoinToken(context.db, id)
   if (join === null) return context.withLock(() => revokeApiToken(context, id, principal))
   const { creatorRole = 'operator' } = join
@@ -112,7 +110,7 @@ export const revokeToken = async (
  * Revokes the caller's own token and its rotation descendants, except the newest. The newest is the caller's
  * replacement, while earlier ones may belong to an attacker.
  */
-export const revokeOwnToken = (context: Context, row: ApiTokenRow): Promise<void> =>
+export const revokeOwnToken = (context: Deps, row: ApiTokenRow): Promise<void> =>
   context.withLock(async () => {
     const all = await readApiTokens(context.db)
     const replacement = all.find(({ rotated_from }) => rotated_from === row.id)
