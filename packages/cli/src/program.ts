@@ -3,7 +3,9 @@ import { CliError } from './cli-error.ts'
 import { COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
 import { renderError } from './render/text/error.ts'
-import { VERSION } from './version.ts'
+
+/** The version of this build, injected by the bundler. */
+const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
 const DEFAULT_HELP_COLUMNS = 100
 

@@ -2,7 +2,20 @@ import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import { readText } from './read-text.ts'
-import { listK3sConfigFiles } from './k3s-config-files.ts'
+import { isConfigDropIn } from '../core/k3s/settings/startup.ts'
+
+/** Lists k3s's config files in the order that it reads them. Some may not exist. */
+const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => {
+  const dropIns = join(folder, 'config.yaml.d')
+  const names = await readdir(dropIns).catch((): string[] => [])
+  return [
+    join(folder, 'config.yaml'),
+    ...names
+      .filter(isConfigDropIn)
+      .toSorted()
+      .map((name) => join(dropIns, name)),
+  ]
+}
 
 /** Matches a token in a command line or environment, but not the path of a token file. */
 const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m

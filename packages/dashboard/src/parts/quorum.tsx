@@ -6,11 +6,30 @@ import {
   formatDuration,
   spareVoters,
 } from '@drover/protocol/summary'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
 import { hostStatusLabel } from '../format.ts'
 import { FormattedText } from './text.tsx'
-import { useSlide } from './use-slide.ts'
+
+const SLIDE_DURATION_MS = 120
+
+/**
+ * Returns a ref for an element whose buttons slide to their new positions when `cause` changes. Respects
+ * prefers-reduced-motion.
+ */
+const useSlide = (cause: unknown) => {
+  const [parent, places] = [useRef<HTMLDivElement>(null), useRef(new WeakMap<Element, number>()).current]
+  useLayoutEffect(() => {
+    const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches
+    for (const child of parent.current?.querySelectorAll('button') ?? []) {
+      const by = (places.get(child) ?? child.offsetLeft) - child.offsetLeft
+      places.set(child, child.offsetLeft)
+      if (by !== 0 && mayMove) child.animate({ translate: [`${String(by)}px`, '0'] }, SLIDE_DURATION_MS)
+    }
+  }, [cause])
+  return parent
+}
 
 /** A compact quorum indicator for table cells, with one small bar per server. */
 export const VoterBars = ({ of, up }: { readonly of: number; readonly up: number }) => (
