@@ -23,9 +23,9 @@ const MINUTE_MS = 60_000
  * /var/lib/drover.
  */
 const entry = (paths: object): string => `
-  import { dispatch } from './main/dispatch.ts'
-  import { run } from './main/run.ts'
-  dispatch({ run: () => run('0.0.0', ${JSON.stringify(paths)}) }, '')`
+  import { dispatchCommand } from './main/dispatch.ts'
+  import { runAgent } from './main/run.ts'
+  dispatchCommand({ run: () => runAgent('0.0.0', ${JSON.stringify(paths)}) }, '')`
 
 const medianOf = (children: readonly ChildProcess[]): ProcessMemory => {
   const memories = children.map((child) => memoryOf(pidOf(child)))

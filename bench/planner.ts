@@ -91,23 +91,23 @@ const firewallRows = (): readonly BenchRow[] => {
   const text = Buffer.from(canonicalJson(predicted as unknown as Json))
   return [
     {
-      name: `planCluster, ${HOSTS} bare hosts with a firewall, the very first`,
+      name: `planRound, ${HOSTS} bare hosts with a firewall, the very first`,
       value: `${first.toFixed(1)} ms`,
     },
     {
       ...row(
-        `planCluster, ${HOSTS} bare hosts with a firewall`,
+        `planRound, ${HOSTS} bare hosts with a firewall`,
         time(21, () => planRound({ ...bare })),
       ),
       ...BUDGET,
     },
     {
-      ...row(`planCluster, ${HOSTS} hosts with new rules to try`, timeOf(withOutdatedFirewall(bare, false))),
+      ...row(`planRound, ${HOSTS} hosts with new rules to try`, timeOf(withOutdatedFirewall(bare, false))),
       ...BUDGET,
     },
     {
       ...row(
-        `planCluster, ${HOSTS} hosts with other members to let in`,
+        `planRound, ${HOSTS} hosts with other members to let in`,
         timeOf(withOutdatedFirewall(bare, true)),
       ),
       ...BUDGET,
@@ -131,21 +131,21 @@ export const measurePlanner = async (): Promise<readonly BenchRow[]> => {
   return [
     {
       ...row(
-        `planCluster, ${HOSTS} bare hosts`,
+        `planRound, ${HOSTS} bare hosts`,
         time(21, () => planRound({ ...bare })),
       ),
       ...BUDGET,
     },
     {
       ...row(
-        `planCluster, ${HOSTS} hosts at rest`,
+        `planRound, ${HOSTS} hosts at rest`,
         time(21, () => planRound({ ...resting })),
       ),
       ...BUDGET,
     },
     {
       ...row(
-        `planCluster, ${HOSTS} hosts to be changed`,
+        `planRound, ${HOSTS} hosts to be changed`,
         time(21, () => planRound({ ...changed })),
       ),
       ...BUDGET,

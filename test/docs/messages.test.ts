@@ -6,7 +6,10 @@ const root = new URL('../../', import.meta.url)
 const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
   readdirSync(new URL(`packages/${name}/src/`, root), { recursive: true, encoding: 'utf8' })
     .filter(
-      (path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !/^messages\/catalog\//.test(path),
+      (path) =>
+        path.endsWith('.ts') &&
+        !path.endsWith('.test.ts') &&
+        !/^messages\/(?:catalog\/|remedies\.ts)/.test(path),
     )
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )

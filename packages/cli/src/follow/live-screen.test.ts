@@ -65,7 +65,7 @@ describe('live screen', () => {
     const screen = JSON.stringify(new URL('live-screen.ts', import.meta.url).href)
     const io =
       'const tty = process.stdout; const io = { out: (text) => tty.write(text), get columns() { return tty.columns }, get rows() { return tty.rows } };'
-    const draw = `import { createScreen } from ${screen}; import { execSync } from 'node:child_process'; ${io} const screen = createScreen(io);
+    const draw = `import { createLiveScreen } from ${screen}; import { execSync } from 'node:child_process'; ${io} const screen = createLiveScreen(io);
       screen.draw(['one of two rows that are long', 'two']);
       const patience = setTimeout(() => {}, 10_000);
       tty.once('resize', () => { screen.draw(['one of two rows that are long', 'three']); clearTimeout(patience) });
