@@ -45,7 +45,7 @@ main() {
       *) die 2 "unknown argument $argument; see --help" ;;
     esac
   done
-  if [ "$PURGE" = yes ] && [ "$MODE" = install ]; then die 2 '--purge belongs to --uninstall'; fi
+  if [ "$PURGE" = yes ] && [ "$MODE" = install ]; then die 2 '--purge only works with --uninstall'; fi
   SOURCE=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
   if [ "$(id -u)" -ne 0 ]; then
     command -v sudo >/dev/null 2>&1 || die 1 'this needs root, and sudo is not installed: become root (su -) and run it again'
@@ -193,7 +193,7 @@ exec $CURRENT/node $CURRENT/coordinator.mjs "\$@"
 END
 }
 
-# Where npm has installed Drover too, its links stay; its drover-coordinator goes on with the one in $OPT.
+# Where npm has installed Drover too, its links stay; its launcher then runs the coordinator in $OPT.
 put_command() { is_link "$1" || put "$BIN/$1" 0755 "$2"; }
 remove_command() { is_link "$1" || rm -f "$BIN/$1"; }
 is_link() { [ -L "$BIN/$1" ] && [ -e "$BIN/$1" ]; }
@@ -261,7 +261,7 @@ await_coordinator() {
   warn 'drover: the coordinator does not stay up; its last log lines:'
   journalctl -u "$SERVICE" -n 10 --no-pager -o cat >&2 || true
   [ -z "$BACKUP" ] || warn "  Database backup from before the upgrade: $BACKUP"
-  [ -z "$OLD_RELEASE" ] || warn "  Previous version: $OPT/$OLD_RELEASE (to go back, run its install-coordinator.sh)"
+  [ -z "$OLD_RELEASE" ] || warn "  Previous version: $OPT/$OLD_RELEASE (to roll back, run its install-coordinator.sh)"
   exit 1
 }
 

@@ -21,13 +21,13 @@ UNIT=/etc/systemd/system/drover-agent.service
 PROXY_FILE=/etc/drover/proxy.env
 RESTART_MARK=/run/drover-install.restart
 LOCK=/run/drover-install.lock
-COPY_LINE="copy the whole line that 'drover install-line' printed"
+COPY_LINE="copy the whole command that 'drover join-command' printed"
 
 usage() {
   cat <<'END'
 Installs, upgrades or removes the Drover agent on this host.
 
-  install or upgrade, as `drover install-line` prints it:
+  install or upgrade, as `drover join-command` prints it:
       printf %s TOKEN | sh install.sh --url URL --key KEY [--pin PIN] [--re-enrol]
   remove:
       sh /opt/drover/current/install.sh --uninstall [--keep-k3s]
@@ -82,7 +82,7 @@ parse_arguments() {
     shift
   done
   if [ "$MODE" = uninstall ]; then return; fi
-  [ "$KEEP_K3S" = no ] || die 2 '--keep-k3s belongs to --uninstall'
+  [ "$KEEP_K3S" = no ] || die 2 '--keep-k3s only works with --uninstall'
   if [ -z "$URLS" ] || [ -z "$KEY" ]; then die 2 "--url and --key are both required; $COPY_LINE"; fi
   for url in $URLS; do
     case $url in
@@ -119,7 +119,7 @@ once() {
 }
 
 become_root() {
-  command -v sudo >/dev/null 2>&1 || die 1 'this needs root, and sudo is not installed: become root (su -) and run the line again'
+  command -v sudo >/dev/null 2>&1 || die 1 'this needs root, and sudo is not installed: become root (su -) and run the command again'
   [ -r "$0" ] || die 1 'this needs root: save the script to a file and run that'
   say 'This needs root: starting again with sudo.'
   read_proxies
@@ -313,7 +313,7 @@ can_write() {
 check_belonging() {
   if [ "$ENROLLED" = no ]; then return; fi
   if [ "$RE_ENROL" = no ]; then
-    [ "$SAME_KEY" = yes ] || die 3 "this host belongs to another coordinator ($(json_urls)). To move it here, run the line again with --re-enrol at the end."
+    [ "$SAME_KEY" = yes ] || die 3 "this host belongs to another coordinator ($(json_urls)). To move it here, run the command again with --re-enrol at the end."
     return
   fi
   [ ! -e "$STATE_DIR/claim.json" ] || die 3 'Drover manages k3s on this host; remove the host from its cluster first'
@@ -328,7 +328,7 @@ json_urls() { sed -n 's/.*"urls"[[:space:]]*:[[:space:]]*\[\([^]]*\)\].*/\1/p' "
 confirm_re_enrol() {
   [ "$ASK" = yes ] || return 0
   if ! (: </dev/tty) 2>/dev/null; then die 3 'confirm --re-enrol on a terminal, or add --yes'; fi
-  printf 'This host will leave its present coordinator. To continue, type its name (%s): ' "$HOST" >/dev/tty
+  printf 'This host will leave its current coordinator. To continue, type its name (%s): ' "$HOST" >/dev/tty
   IFS= read -r answer </dev/tty || answer=''
   [ "$answer" = "$HOST" ] || die 3 'not confirmed, so nothing was changed'
 }
@@ -380,7 +380,7 @@ download() {
       -o "$1" "$url/artifacts/sha256/$SHA256"; then return; else status=$?; fi
     case $status in
       90) warn "drover: the certificate of $url does not match the pin" ;;
-      22) warn "drover: $url does not have this Drover agent; get a new install line with 'drover install-line'" ;;
+      22) warn "drover: $url does not have this Drover agent; get a new join command with 'drover join-command'" ;;
       *) warn "drover: $url: curl failed with exit code $status" ;;
     esac
   done
@@ -494,7 +494,7 @@ await_agent() {
 refused() {
   case "$ENROLLED $1" in
     *--re-enrol* | 'no '*) die 3 "this host was refused: $1" ;;
-    *) die 3 "this host was refused: $1. It still has its old enrolment: run a new install line with --re-enrol at the end" ;;
+    *) die 3 "this host was refused: $1. It still has its old enrolment: run a new join command with --re-enrol at the end" ;;
   esac
 }
 
@@ -521,10 +521,10 @@ tell_end() {
   say "  coordinator's key   $(json_field coordinatorKey "$file")"
   if [ "$1" = pending ]; then
     id=$(json_field id "$file")
-    say "This host is waiting to be let in. On the coordinator, run: drover approve host ${id:-${name:-$HOST}}"
+    say "This host is waiting for approval. On the coordinator, run: drover approve host ${id:-${name:-$HOST}}"
   else
     say "This host is enrolled. To see it, run this on the coordinator: drover get hosts"
-    if [ "$ENROLLED" = yes ]; then say "It was already enrolled, so the install line has not been used up, and the host keeps its labels and limits."; fi
+    if [ "$ENROLLED" = yes ]; then say "It was already enrolled, so the join command has not been used up, and the host keeps its labels and limits."; fi
   fi
 }
 
@@ -571,7 +571,7 @@ uninstall() {
 
 may_go() {
   if [ -e "$STATE_DIR/claim.json" ] && [ "$KEEP_K3S" = no ]; then
-    die 3 "Drover manages k3s on this host. On the coordinator, run drover delete cluster or drover remove host first; or add --keep-k3s to leave k3s running without Drover."
+    die 3 "Drover manages k3s on this host. On the coordinator, run drover delete cluster NAME or drover remove host NAME first; or add --keep-k3s to leave k3s running without Drover."
   fi
   no_step_runs
 }

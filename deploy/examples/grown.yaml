@@ -3,7 +3,7 @@ cluster: home
 k3s:
   version: v1.36.2+k3s1
 servers:
-  count: 3                   # an odd number: two can't lose any, and four no more than three
+  count: 3                   # an odd number: two tolerate no failure, and four only one, like three
   select: { role: server }
 agents:
   select: { role: worker }

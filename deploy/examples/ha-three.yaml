@@ -1,4 +1,4 @@
-# Three servers, of which the cluster can lose one, and agents.
+# Three servers, which tolerate the failure of one, and agents.
 cluster: ha-three
 k3s:
   version: v1.36.2+k3s1

@@ -1,8 +1,8 @@
-# Two hosts in a network without a way out: no default route, and files from the coordinator's cache.
+# Two hosts in an air-gapped network: no default route, and files from the coordinator's cache.
 cluster: home
 k3s:
   version: v1.36.2+k3s1
-  origin: cache            # fill it with drover artifacts import: docs/guides/air-gap.md
+  origin: cache            # fill it with drover artifacts import FILE, see docs/guides/air-gap.md
 servers:
   count: 1
   select: { role: server }

@@ -1,4 +1,4 @@
-# Hosts with two NICs: one network for the nodes alone, one by which people and clients come.
+# Hosts with two NICs: a private network for the nodes, and a public one for admins and clients.
 cluster: segregated
 k3s:
   version: v1.36.2+k3s1
@@ -8,8 +8,8 @@ servers:
 agents:
   select: { role: worker }
 network:
-  node: 10.10.0.0/24             # the inside: what only nodes may use is open here alone
-  external: 198.51.100.0/24      # the outside
+  node: 10.10.0.0/24             # private: ports for nodes are open only on this network
+  external: 198.51.100.0/24      # public
 options:
   disable: [traefik, servicelb]
   embedded-registry: true        # nodes get images from each other

@@ -1,11 +1,11 @@
-# Hosts at two sites, joined by a VPN that is there already: Tailscale, or WireGuard set up by you.
+# Hosts at two sites, joined by a VPN that already exists: Tailscale, or WireGuard set up by you.
 # Drover never sees its keys.
 cluster: two-sites
 k3s:
   version: v1.36.2+k3s1
 servers:
   count: 3
-  select: { role: server }       # at one site: every write of etcd waits for the way between servers
+  select: { role: server }       # keep them at one site: every etcd write waits for a round trip between servers
 agents:
   select: { role: worker }       # at any site
 network:

@@ -1,5 +1,5 @@
 # Two virtual machines at home: master is the server, worker an agent.
-# Services get addresses of your LAN, and volumes have a copy on each machine.
+# Services get addresses of your LAN, and volumes have a replica on each machine.
 cluster: home
 k3s:
   version: v1.36.2+k3s1
@@ -16,5 +16,5 @@ firewall:
     - { ports: [80, 443], to: anyone } # also at the addresses of Services
 addons:
   - name: metallb # takes the place of k3s's own ServiceLB
-    pool: [192.168.1.100-192.168.1.150] # your router must not give these to anybody
+    pool: [192.168.1.100-192.168.1.150] # outside your router's DHCP range
   - name: longhorn # Drover installs open-iscsi and an NFS client on both machines

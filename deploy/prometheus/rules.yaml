@@ -13,13 +13,13 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.cluster }} accepts no writes, or none of its servers is heard from. Run drover status {{ $labels.cluster }}."
+          summary: "{{ $labels.cluster }} accepts no writes, or none of its servers is reachable. Run drover status {{ $labels.cluster }}."
       - alert: DroverServerLost
         expr: drover_cluster_voters_up < drover_cluster_voters and drover_cluster_spare_servers >= 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "A server of {{ $labels.cluster }} isn't voting. Bring it back, or run drover replace host."
+          summary: "A server of {{ $labels.cluster }} isn't voting. Bring it back, or run drover replace host NAME."
       - alert: DroverHostsAway
         expr: drover_hosts{state=~"silent|down|failed",cluster!=""} > 0
         for: 5m
@@ -31,13 +31,13 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The run on {{ $labels.cluster }} needs a decision. Run drover status {{ $labels.cluster }}."
+          summary: "The run on {{ $labels.cluster }} needs attention. Run drover status {{ $labels.cluster }}."
       - alert: DroverRestorePointOld
         expr: time() - drover_restore_point_timestamp_seconds > 26 * 3600
         for: 7h
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.cluster }} has no snapshot from the last day that a restore would accept. Run drover snapshot now {{ $labels.cluster }}."
+          summary: "{{ $labels.cluster }} has no snapshot from the last day that a restore would accept. Run drover snapshot create {{ $labels.cluster }}."
       - alert: DroverBackupOld
         expr: time() - drover_backup_timestamp_seconds > 26 * 3600
         for: 7h
@@ -49,7 +49,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "A certificate ({{ $labels.use }} {{ $labels.cluster }}) ends within 30 days. Run drover get certificates."
+          summary: "A certificate ({{ $labels.use }} {{ $labels.cluster }}) expires within 30 days. Run drover get certificates."
       - alert: DroverEtcdFilling
         expr: drover_etcd_file_size_bytes / drover_etcd_quota_bytes > 0.8
         for: 15m
@@ -61,7 +61,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "Messages to {{ $labels.receiver }} don't arrive. Run drover notify test {{ $labels.receiver }}."
+          summary: "Alerts to {{ $labels.receiver }} don't arrive. Run drover notify test {{ $labels.receiver }}."
       - alert: DroverTaskFailing
         expr: drover_task_failing > 0
         for: 30m

@@ -108,10 +108,10 @@ test('the CLI bundle runs standalone', async () => {
     `import { Command } from 'commander'
      import { parse } from 'yaml'
      const main = async (): Promise<void> => {
-       const { Listr } = await import('listr2')
-       const clack = await import('@clack/prompts')
+       const { default: wrap } = await import('wrap-ansi')
+       const { default: truncate } = await import('cli-truncate')
        const { default: width } = await import('string-width')
-       console.log(JSON.stringify([new Command('drover').name(), parse('a: 1'), typeof Listr, typeof clack.confirm, width('日本')]))
+       console.log(JSON.stringify([new Command('drover').name(), parse('a: 1'), typeof wrap, typeof truncate, width('日本')]))
      }
      void main()`,
   )

@@ -94,6 +94,6 @@ it.runIf(hasApt)(
     // Scripted hosts don't report the data behind these panels.
     await expect
       .poll(stillEmpty)
-      .toEqual(['First certificate ends in', "etcd's share of its quota", 'Round trips between servers'])
+      .toEqual(['First certificate expires in', "etcd's share of its quota", 'Round trips between servers'])
   },
 )

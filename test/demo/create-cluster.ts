@@ -12,7 +12,7 @@ export const demoCreateCluster = async (stage: DemoContext): Promise<void> => {
   } = stage
   printTitle('drover artifacts import k3s: the coordinator gets the k3s binary')
   print(await drover.must(['artifacts', 'import', k3s.path, '--version', k3s.version]))
-  printTitle('drover install-line: one line for each role, pasted on the hosts')
+  printTitle('drover join-command: one command for each role, pasted on the hosts')
   await enrolDemoHosts(stage, [
     [server, 'server'],
     [worker, 'worker'],

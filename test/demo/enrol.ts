@@ -21,11 +21,11 @@ export const enrolDemoHosts = async (
   parts: readonly (readonly [Host, 'server' | 'worker'])[],
 ): Promise<void> => {
   for (const [host, role] of parts) {
-    const line = (await drover.must(['install-line', '--quiet', '--label', `role=${role}`])).trim()
+    const line = (await drover.must(['join-command', '--quiet', '--label', `role=${role}`])).trim()
     print(`${host.name}# ${line.replace(/drvj1_\S+/, 'drvj1_…')}`)
     const done = await clock.time(`${host.name} enrolled`, () => drover.enrol(host, line))
     print(done.stdout)
-    if (done.code !== 0) throw new Error(`the install line failed on ${host.name}: ${done.stderr}`)
+    if (done.code !== 0) throw new Error(`the join command failed on ${host.name}: ${done.stderr}`)
   }
   await awaitInventory(drover)
 }

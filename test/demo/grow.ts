@@ -12,17 +12,17 @@ export const demoGrowCluster = async (stage: DemoContext): Promise<void> => {
     servers: [, ...servers],
     workers: [, ...workers],
   } = stage
-  printTitle('kubectl create configmap dear: data that must survive')
-  print(await kubectl(stage, '-n', 'default', 'create', 'configmap', 'dear', '--from-literal=word=kept'))
-  printTitle('drover install-line: three more hosts')
+  printTitle('kubectl create configmap important: data that must survive')
+  print(await kubectl(stage, '-n', 'default', 'create', 'configmap', 'important', '--from-literal=word=kept'))
+  printTitle('drover join-command: three more hosts')
   await enrolDemoHosts(stage, [
     ...servers.map((host) => [host, 'server'] as const),
     ...workers.map((host) => [host, 'worker'] as const),
   ])
   printTitle('drover apply -f deploy/examples/grown.yaml')
   await applyExample(stage, { file: 'grown.yaml', takes: 'from 1 server and 1 worker to 3 and 2' })
-  printTitle('kubectl get nodes; kubectl get configmap dear; drover get members home')
+  printTitle('kubectl get nodes; kubectl get configmap important; drover get members home')
   print(await kubectl(stage, 'get', 'nodes'))
-  print(await kubectl(stage, '-n', 'default', 'get', 'configmap', 'dear'))
+  print(await kubectl(stage, '-n', 'default', 'get', 'configmap', 'important'))
   print(await drover.must(['get', 'members', 'home']))
 }

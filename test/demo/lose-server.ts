@@ -43,12 +43,12 @@ export const demoServerFailure = async (stage: DemoContext): Promise<void> => {
   printTitle('drover status')
   await until(
     'the coordinator to notice',
-    async () => ((await drover.must(['status'])).includes(' silent ') ? true : null),
+    async () => ((await drover.must(['status'])).includes(' unreachable ') ? true : null),
     { limitMs: 120_000 },
   )
   print(await drover.must(['status']))
   printTitle(`${leader.name} has power again`)
-  await clock.time('from power on until the cluster can lose a server again', async () => {
+  await clock.time('from power on until the cluster tolerates a server failure again', async () => {
     await leader.boot()
     const at = Date.now()
     await until(

@@ -38,9 +38,9 @@ const STORIES: Readonly<
 }
 
 const HELP = `npm run demo [-- --story NAME] [--keep]
-Boots bare lab hosts, starts a coordinator, adds the hosts with install lines, and then tells one of these stories:
+Boots bare lab hosts, starts a coordinator, adds the hosts with join commands, and then runs one of these stories:
   three-servers  (default) deploy/examples/small.yaml creates a cluster of 1 server and 1 worker; grown.yaml grows it to
-                 3 and 2; the etcd leader loses power, the API carries on, and the server comes back
+                 3 and 2; the etcd leader loses power, the API stays up, and the server comes back
   two-hosts      small.yaml; a firewall, with what a stranger reaches before and after; a snapshot, an accident, a restore
 It takes everything down at the end; with --keep the cluster stays, and the last lines say how to use it.
 `

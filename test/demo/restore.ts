@@ -7,12 +7,12 @@ const LIST_CONFIGMAPS = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as 
 export const demoRestore = async (stage: DemoContext): Promise<void> => {
   const { drover, clock } = stage
   const LONG_TIMEOUT = { timeoutMs: 900_000 }
-  printTitle('kubectl create configmap dear; drover snapshot now home')
-  print(await kubectl(stage, '-n', 'default', 'create', 'configmap', 'dear', '--from-literal=word=kept'))
-  print(await clock.time('snapshot', () => drover.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)))
+  printTitle('kubectl create configmap important; drover snapshot create home')
+  print(await kubectl(stage, '-n', 'default', 'create', 'configmap', 'important', '--from-literal=word=kept'))
+  print(await clock.time('snapshot', () => drover.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)))
   print(await drover.must(['get', 'snapshots']))
-  printTitle('kubectl delete configmap dear: oops')
-  print(await kubectl(stage, '-n', 'default', 'delete', 'configmap', 'dear'))
+  printTitle('kubectl delete configmap important: oops')
+  print(await kubectl(stage, '-n', 'default', 'delete', 'configmap', 'important'))
   print(await kubectl(stage, ...LIST_CONFIGMAPS))
   printTitle('drover restore home --latest')
   print(
@@ -23,5 +23,5 @@ export const demoRestore = async (stage: DemoContext): Promise<void> => {
   printTitle('kubectl get configmaps')
   const names = await kubectl(stage, ...LIST_CONFIGMAPS)
   print(names)
-  if (!names.includes('configmap/dear')) throw new Error('the deleted configmap is not back')
+  if (!names.includes('configmap/important')) throw new Error('the deleted configmap is not back')
 }

@@ -18,7 +18,7 @@ export const demoWebPage = async ({ drover }: DemoContext): Promise<void> => {
   )
   print(
     code === 0
-      ? `It says: ${stdout}\nIts picture: ${relative('.', screenshot)}`
-      : `There is no picture of it; that takes Debian's chromium:\n${stderr}`,
+      ? `It says: ${stdout}\nScreenshot: ${relative('.', screenshot)}`
+      : `No screenshot was taken; that needs Debian's chromium:\n${stderr}`,
   )
 }

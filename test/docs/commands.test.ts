@@ -76,7 +76,9 @@ describe('drover commands in the docs', () => {
   })
 
   it('every subcommand mentioned in the docs exists', () => {
-    const verbs = new Set(buildProgram(noopIo).commands.map((command) => command.name()))
+    const verbs = new Set(
+      buildProgram(noopIo).commands.flatMap((command) => [command.name(), ...command.aliases()]),
+    )
     const named = readPages().flatMap((page) =>
       inlineCodeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),
     )

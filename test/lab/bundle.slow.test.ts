@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
 
     test("planning the bundle's spec reports the missing chart until the bundle is imported", async () => {
       const made = await bundle('traefik.tgz')
-      expect([made.code, made.stderr]).toEqual([0, expect.not.stringContaining('not in it')])
+      expect([made.code, made.stderr]).toEqual([0, expect.not.stringContaining('not included')])
       const { stdout } = await site.drover(['plan', '-f', join(folder(), 'two-vps.yaml')])
       expect(stdout).toContain("the chart of add-on traefik isn't in the coordinator's cache")
     })

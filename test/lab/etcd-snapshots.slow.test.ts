@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
   test('takes the snapshot on another server while one is powered off', async () => {
     await host('two').powerCut()
     await until('two to be missed', async () =>
-      (await site.must(['status', 'home'])).includes(' silent ') ? true : null,
+      (await site.must(['status', 'home'])).includes(' unreachable ') ? true : null,
     )
     const taken = await take()
     expect(taken.on).not.toBe('two')

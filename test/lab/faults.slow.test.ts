@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         writeFileSync(file, good),
       )
       expect(output).toMatch(
-        /^3 [^]*drover: run run-[a-z2-7]{16} asks you what to do: .*k3s from 10\.0\.0\.2:8443 has the wrong SHA-256\nSee why with drover status home, then continue with drover retry run-/,
+        /^3 [^]*drover: run run-[a-z2-7]{16} needs attention: .*k3s from 10\.0\.0\.2:8443 has the wrong SHA-256\nSee why with drover status home, then continue with drover retry run-/,
       )
       expect(output).toContain('Correct the hash in the spec, or replace the file at its origin.')
     })
@@ -165,7 +165,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         applied({ k3s: `version: VERSION, origin: file, sha256: { amd64: ${WRONG_SHA256} }` }),
       )
       expect(output).toMatch(
-        /^3 [^]*asks you what to do: .*no file in \/var\/lib\/drover\/import with the SHA-256 b{64}\nSee why with/,
+        /^3 [^]*needs attention: .*no file in \/var\/lib\/drover\/import with the SHA-256 b{64}\nSee why with/,
       )
     })
 
@@ -181,7 +181,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(result).toMatchObject({
         code: 3,
         stderr: expect.stringMatching(
-          /asks you what to do: .*(?:MB free and needs 1024 MB|300 MB free for k3s and needs 2048 MB.*)\nSee why/,
+          /needs attention: .*(?:MB free and needs 1024 MB|300 MB free for k3s and needs 2048 MB.*)\nSee why/,
         ) as string,
       })
     })
@@ -207,7 +207,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         }),
       ).toEqual([])
       run = idIn(output, 'run')
-      expect(output).toMatch(/^3 [^]*asks you what to do: .*\/etc\/drover\/VETO exists\nSee why with/)
+      expect(output).toMatch(/^3 [^]*needs attention: .*\/etc\/drover\/VETO exists\nSee why with/)
       expect(await site.must(['status', 'home'])).toContain(
         'Delete that file on the host, then run `drover retry`.',
       )

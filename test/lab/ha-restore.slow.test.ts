@@ -82,9 +82,13 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     await kubectl('create', 'configmap', 'later', '--from-literal=a=b', '-n', 'default')
     const [onlinePeer = '', late = ''] = others()
     await host(late).powerCut()
-    await until('the third to be missed', async () => ((await status()).includes(' silent ') ? true : null), {
-      limitMs: 90_000,
-    })
+    await until(
+      'the third to be missed',
+      async () => ((await status()).includes(' unreachable ') ? true : null),
+      {
+        limitMs: 90_000,
+      },
+    )
     await until('the snapshot to be told', async () =>
       (await site.must(['get', 'snapshots', 'ha-three'])).includes('dear') ? true : null,
     )

@@ -139,7 +139,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
 
   test('a restore brings back a deleted object and drops a newer one on all three servers', async () => {
     await until('status without one that is away', async () =>
-      (await site.must(['status', 'ha-three'])).includes(' silent ') ? null : true,
+      (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
     )
     await kubectl('create', 'configmap', 'kept', '-n', 'default')
     await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)

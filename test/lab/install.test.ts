@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       const before = [await installedFiles(host), await pidOf(host)]
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('repairing whatever is missing or changed')])
-      expect(stdout).toContain('It was already enrolled, so the install line has not been used up')
+      expect(stdout).toContain('It was already enrolled, so the join command has not been used up')
       expect([await installedFiles(host), await pidOf(host)]).toEqual(before)
     })
 
@@ -410,7 +410,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     await bare.must('echo {} >/var/lib/drover/enrolment.json')
     expect(await runJoinCommand(bare, { word: 'used' })).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('run a new install line with --re-enrol at the end') as string,
+      stderr: expect.stringContaining('run a new join command with --re-enrol at the end') as string,
     })
   })
 })

@@ -176,7 +176,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     expect(await one.must('systemctl is-active k3s')).toBe('active\n')
     await site.startCoordinator()
     const ended = await applied
-    expect(ended.stderr).toContain('the hosts carry on, and this command retries every second')
+    expect(ended.stderr).toContain('the hosts continue, and this command retries every second')
     await expectConverged(ended)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })

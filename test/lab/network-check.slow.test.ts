@@ -71,7 +71,10 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
       index: 1,
       hostPorts: [],
     })
-    await until('the pod to be ready', async () => (await check()).text.includes('up to a pod on 2') || null)
+    await until(
+      'the pod to be ready',
+      async () => (await check()).text.includes('2 of them all the way to a pod') || null,
+    )
     const { paths } = NetworkCheckSchema.parse(
       JSON.parse(await site.must(['check', 'network', 'paths', '-o', 'json'])),
     )

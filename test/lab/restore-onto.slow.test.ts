@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail()).each([
     for (const name of servers) await site.lab.host(name).powerCut()
     await until('the loss to be seen', async () => {
       const hosts = await site.must(['get', 'hosts'])
-      return servers.every((name) => new RegExp(`^${name} .*(?:silent|offline)`, 'm').test(hosts))
+      return servers.every((name) => new RegExp(`^${name} .*(?:unreachable|offline)`, 'm').test(hosts))
         ? true
         : null
     })

@@ -81,7 +81,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     const output = await one.must(await main.must('drover install-line --quiet'), {
       timeoutMs: 5 * MINUTE_MS,
     })
-    expect(output).toContain('It was already enrolled, so the install line has not been used up')
+    expect(output).toContain('It was already enrolled, so the join command has not been used up')
     expect(await one.must('cat /var/lib/drover/enrolment.json')).toBe(before)
   })
 
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     const [before, had] = [await pid(), await tokens()]
     const output = await main.must(`drover-coordinator restore ${BACKUP} --yes`)
     expect(output).toMatch(
-      /hosts +1\n[^]*The one from before is now \/[^]*The coordinator is running again\.\n$/,
+      /hosts +1\n[^]*The previous one is now \/[^]*The coordinator is running again\.\n$/,
     )
     await waitForHostOnline()
     expect([await pid(), await tokens()]).toEqual([expect.not.stringMatching(before), had - 1])

@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     })
     await one.writeFile(`/root/${ARCHIVE}`, readFileSync(`${root}dist/${ARCHIVE}`))
     expect(await runBlock('tar xf')).toContain('drover init --advertise https://10.0.0.11:8443')
-    expect(await runBlock('drover init')).toContain('drover install-line --count 2')
+    expect(await runBlock('drover init')).toContain('drover join-command --count 2')
   })
 
   test('the join commands enrol three hosts', async () => {

@@ -1,4 +1,11 @@
-import type { FieldError } from '@drover/protocol'
+import { getSystemErrorMessage } from 'node:util'
+import type { ErrorCode, FieldError } from '@drover/protocol'
+
+type Details = {
+  readonly remedy?: string
+  readonly faults?: readonly FieldError[]
+  readonly code?: ErrorCode
+}
 
 /** An error that ends a command. Exit codes: 1 failed, 2 usage error, 3 waiting for approval or refused. */
 export class CliError extends Error {
@@ -6,15 +13,41 @@ export class CliError extends Error {
   readonly exitCode: 1 | 2 | 3
   readonly remedy: string
   readonly faults: readonly FieldError[]
+  /** The coordinator's error code, or null if the error arose in the CLI. */
+  readonly code: ErrorCode | null
   /** `remedy` tells the user what to do next. */
-  constructor(
-    exitCode: 1 | 2 | 3,
-    message: string,
-    details: { readonly remedy?: string; readonly faults?: readonly FieldError[] } = {},
-  ) {
+  constructor(exitCode: 1 | 2 | 3, message: string, details: Details = {}) {
     super(message)
     this.exitCode = exitCode
     this.remedy = details.remedy ?? ''
     this.faults = details.faults ?? []
+    this.code = details.code ?? null
   }
 }
+
+export const errorMessageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error)
+
+/** Describes a failed file operation in words, such as "no such file or directory" for ENOENT. */
+export const fileErrorText = (error: unknown): string => {
+  const { errno } = error as NodeJS.ErrnoException
+  return errno === undefined ? errorMessageOf(error) : getSystemErrorMessage(errno)
+}
+
+/** A rejection handler for optional data: turns a CliError into null, and rethrows bugs. */
+export const nullOnCliError = (error: unknown): null => {
+  if (error instanceof CliError) return null
+  throw error
+}
+
+/**
+ * A rejection handler that turns "not found" into null. A coordinator uses the same code and status for an
+ * unknown name and for a route that it is too old to have.
+ */
+export const nullIfNotFound = (error: unknown): null => {
+  if (isNotFoundError(error)) return null
+  throw error
+}
+
+export const isNotFoundError = (error: unknown): error is CliError =>
+  error instanceof CliError && error.code === 'resource.unknown'

@@ -54,7 +54,10 @@ describe('CLI process', () => {
     expect([done.status, done.stderr]).toEqual([2, expect.stringContaining('1 MiB')])
   })
 
-  it('aborts without changes on Ctrl-C or Ctrl-D at a prompt', () => {
+  // Node can't create a pseudo-terminal, so this test needs Python.
+  const hasPython = spawnSync('python3', ['--version']).error === undefined
+
+  it.skipIf(!hasPython)('aborts without changes on Ctrl-C or Ctrl-D at a prompt', () => {
     for (const key of ['\u0003', '\u0004']) {
       const script = `import pty, os, sys, time
 pid, fd = pty.fork()
@@ -71,9 +74,7 @@ while True:
 _, status = os.waitpid(pid, 0)
 print(os.waitstatus_to_exitcode(status))`
       const done = spawnSync('python3', ['-c', script], { encoding: 'utf8', timeout: 60_000 })
-      // The test needs Python to create a pseudo-terminal. Without Python, it passes without checking
-      // anything.
-      expect(done.error === undefined ? done.stdout.trim() : '3').toBe('3')
+      expect(done.stdout.trim()).toBe('3')
     }
   })
 })

@@ -6,7 +6,7 @@ import { SAMPLE_IDS } from '@drover/test/kit/cli/fixtures.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildProgram } from './program.ts'
+import { buildProgram, runCli } from './program.ts'
 
 // Not covered yet: coordinator keys and URLs as flags (partly), --debug, --timeout, and a clock that is a
 // year off. The shell's environment has no effect on these tests: no proxy, locale or file in the working
@@ -147,6 +147,32 @@ describe('an invalid command line exits with 2, prints to standard error and sen
   it('suggests the closest command or option for a typo', async () => {
     expect((await runCliCommand(['gett'])).said.err).toContain('Did you mean get?')
     expect((await runCliCommand(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
+  })
+})
+
+describe('aliases', () => {
+  it.each([
+    ['join-command --count 2', 'install-line --count 2'],
+    ['get jobs home', 'get firings home'],
+    ['get channels', 'get receivers'],
+    ['get ports home --from 10.0.0.9 --probe', 'get ports home --from 10.0.0.9 --dial'],
+    ['get hosts --probe', 'get hosts --dial'],
+    ['snapshot create home', 'snapshot now home'],
+    [
+      'notify add a --to https://example.com --format slack',
+      'notify add a --to https://example.com --form slack',
+    ],
+  ])('%s does the same as %s', async (...lines) => {
+    const [name, alias] = await Promise.all(
+      lines.map(async (line) => {
+        const io = createFakeIo()
+        // The fake has no responses, so each command ends at its first request.
+        await runCli(line.split(' '), io).catch(() => null)
+        return { sent: io.sent, bodies: io.bodies, err: io.said.err }
+      }),
+    )
+    expect(name?.err).not.toContain('see --help')
+    expect(name).toEqual(alias)
   })
 })
 

@@ -1,8 +1,9 @@
 import { Command, CommanderError, type Option } from 'commander'
+import type { FieldError } from '@drover/protocol'
 import { CliError } from './cli-error.ts'
 import { COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
-import { renderError } from './render/text/error.ts'
+import { sanitizeLine, sanitizeText } from './sanitize-text.ts'
 
 /** The version of this build, injected by the bundler. */
 const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
@@ -31,7 +32,8 @@ export const buildProgram = (io: Io): Command => {
   for (const command of program.commands)
     for (const option of command.options) {
       rejectAmbiguousOption(command, option)
-      if (Array.isArray(option.defaultValue)) option.default(option.defaultValue, 'none')
+      if (Array.isArray(option.defaultValue))
+        option.default(option.defaultValue, option.defaultValue.join(', ') || 'none')
     }
   return program
 }
@@ -82,4 +84,19 @@ const rejectTokenArgument = (argv: readonly string[]): void => {
       remedy: 'Use a pipe instead: ssh root@coordinator drover-coordinator recover | drover login',
     },
   )
+}
+
+/** Renders a command's error: one line per validation fault, then the message, then the remedy. */
+const renderError = (error: CliError): string =>
+  [
+    ...error.faults.map(faultText),
+    sanitizeText(`drover: ${error.message}\n`),
+    error.remedy === '' ? '' : sanitizeText(`${error.remedy}\n`),
+  ].join('')
+
+const faultText = (fault: FieldError): string => {
+  const position = fault.line === null ? '' : `line ${String(fault.line)}:${String(fault.column ?? 1)} `
+  const value = fault.value === null ? '' : ` (${fault.value})`
+  const nearest = fault.nearest === null ? '' : `; did you mean ${fault.nearest}?`
+  return `  ${sanitizeLine(`${position}${fault.path}: ${fault.reason}${value}${nearest}`)}\n`
 }

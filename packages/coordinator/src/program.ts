@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DroverError, ERRORS } from '@drover/protocol'
-import { parseCommandArguments } from './commands/arguments.ts'
+import { ARGUMENT_PARSERS } from './commands/arguments.ts'
 import { runBackupCommand } from './commands/backup.ts'
 import {
   chownToDataDirOwner,
@@ -17,29 +17,29 @@ import { runRotateCommand } from './commands/rotate-key.ts'
 import { dataDirAt, readSettings } from './system/data-dir.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
-const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and keeps watch over both.
+const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and monitors both.
 
   drover-coordinator install               install or upgrade it as a service on this machine; needs root
                           [--uninstall [--purge]]
   drover-coordinator serve                 listen for hosts and the drover command (what the service runs)
-  drover-coordinator init --advertise URL  create keys and settings, and print what a profile needs, as JSON
+  drover-coordinator init --advertise URL  create keys and settings, and print login details as JSON
                           [--listen 0.0.0.0:8443] [--owner NAME]
   drover-coordinator recover               print a new API token, as JSON
                           [--owner NAME] [--role admin|operator|auditor|viewer]
-  drover-coordinator backup FILE           write a verified copy of the database
-  drover-coordinator restore FILE          replace the database with such a copy, and keep the present one
+  drover-coordinator backup FILE           write a verified backup of the database
+  drover-coordinator restore FILE          replace the database with a backup, and keep the current one
                           [--yes]
-  drover-coordinator rotate tls            replace the key of the coordinator's certificate; hosts follow by themselves
+  drover-coordinator rotate tls            replace the coordinator's TLS key; hosts accept it automatically
                           [--without HOST]
   drover-coordinator rotate signing        replace the key that signs orders, in the same way
-  drover-coordinator promote               after restoring an older database: move past the epoch that hosts have seen
+  drover-coordinator promote               after restoring an older database: make hosts accept this coordinator's orders
   drover-coordinator --version
 
 It keeps its data in /var/lib/drover-coordinator, or in $DROVER_HOME.
 `
 const INIT_NEXT_STEPS = `
-Next: start it with \`drover-coordinator serve\`; a service with \`systemctl restart drover-coordinator\`. Then give the line
-above to \`drover login\` on standard input. It has an admin's token in it, which isn't shown again.
+Next: start it with \`drover-coordinator serve\`, or as a service with \`systemctl restart drover-coordinator\`. Then pipe the
+line above into \`drover login\`. It contains an admin token, which isn't shown again.
 `
 /**
  * The program's environment: its install folder (`here`), data directory (`root`), version, server entry
@@ -70,7 +70,7 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnviro
   const print = (text: string): void => out(`${text}\n`)
   return {
     serve: async (args) => {
-      parseCommandArguments(args, {})
+      ARGUMENT_PARSERS.serve(args)
       readSettings(target.dataDir)
       await serve(target, lockDataDir(target))
     },
@@ -80,15 +80,14 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnviro
       err(INIT_NEXT_STEPS)
     },
     recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),
-    backup: async (args) =>
-      print(await runBackupCommand(parseCommandArguments(args, {}, 1).positionals[0], target)),
+    backup: async (args) => print(await runBackupCommand(ARGUMENT_PARSERS.backup(args), target)),
     restore: async (args) => runRestoreCommand(args, target, { out, ask }),
     rotate: async (args) => {
       print(await runRotateCommand(args, target))
       chownToDataDirOwner(root)
     },
     promote: async (args) => {
-      parseCommandArguments(args, {})
+      ARGUMENT_PARSERS.promote(args)
       print(await runPromoteCommand(target))
       chownToDataDirOwner(root)
     },

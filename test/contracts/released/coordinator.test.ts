@@ -100,11 +100,11 @@ describe('data directory of release 0d90f54 only', () => {
     await coordinator.stop()
   })
 
-  it('refuses key rotation and names the hosts whose Drover agents are too old to follow it', async () => {
+  it('refuses key rotation and names the hosts whose Drover agents are too old to accept a new key it', async () => {
     const home = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
     const before = readFileSync(home.tlsKey, 'utf8')
     await expect(runRotateCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
-      /too old to follow.*: node-1, /,
+      /too old to accept a new key.*: node-1, /,
     )
     expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)
   })

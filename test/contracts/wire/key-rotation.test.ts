@@ -116,7 +116,7 @@ it.each([[['tls']], [['signing', 'tls']]])(
     await (await away(await newToken())).link.close()
 
     await expect(runRotateCommand(keyKinds.slice(0, 1), commandOptions())).rejects.toThrow(
-      /too old to follow: away, stays\. Nothing was changed/,
+      /too old to accept a new key: away, stays\. Nothing was changed/,
     )
     const before = first.states.length
     const output = await rotateAndRestart(...keyKinds)

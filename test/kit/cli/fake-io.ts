@@ -64,7 +64,7 @@ const defaultResponse = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return OWN_ACCESS
   if (line === 'GET /api/v1/findings') return []
   return line.endsWith('/checks') || line.endsWith('/live')
-    ? new CliError(1, 'there is no such route (resource.unknown)')
+    ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
     : undefined
 }
 

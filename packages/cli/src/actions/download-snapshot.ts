@@ -3,9 +3,10 @@ import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { IncomingMessage } from 'node:http'
 import type { SnapshotResponse } from '@drover/protocol'
-import { CliError } from '../cli-error.ts'
+import { pluralize } from '@drover/protocol/summary'
+import { CliError, errorMessageOf, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { formatSize } from '../render/resources/listings.ts'
+import { formatSize } from '../render/text/units.ts'
 
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
@@ -33,15 +34,12 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
     await rm(partPath, { force: true })
     throw error instanceof CliError
       ? error
-      : new CliError(
-          1,
-          `snapshot ${name} couldn't be downloaded: ${error instanceof Error ? error.message : String(error)}`,
-        )
+      : new CliError(1, `snapshot ${name} couldn't be downloaded: ${errorMessageOf(error)}`)
   } finally {
     await file.close()
   }
   io.out(
-    `Saved to ${to}: snapshot ${name} of ${cluster}, ${formatSize(snapshot.bytes)}, ${String(snapshot.objects)} objects, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
+    `Saved to ${to}: snapshot ${name} of ${cluster}, ${formatSize(snapshot.bytes)}, ${pluralize(snapshot.objects, 'object')}, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
   )
 }
 
@@ -49,7 +47,7 @@ const findBackedUpSnapshot = async (io: Io, cluster: string, name: string): Prom
   const all = await io.client().call('snapshot.list')
   const found = all.find((one) => one.cluster === cluster && one.name === name && one.copied !== null)
   if (found === undefined)
-    throw new CliError(1, `the coordinator has no copy of snapshot ${name} of ${cluster}`, {
+    throw new CliError(1, `the coordinator has no backup of snapshot ${name} of ${cluster}`, {
       remedy: `See where each snapshot is with drover get snapshots ${cluster}`,
     })
   return found
@@ -59,7 +57,7 @@ const openNew = (path: string): Promise<FileHandle> =>
   open(path, 'wx', 0o600).catch((error: NodeJS.ErrnoException) => {
     throw new CliError(
       2,
-      `can't write ${path}: ${error.code ?? error.message}`,
+      `can't write ${path}: ${fileErrorText(error)}`,
       error.code === 'EEXIST'
         ? {
             remedy:
@@ -86,7 +84,7 @@ const receive = async (
       1,
       `the download isn't snapshot ${name}: got ${String(receivedBytes)} of ${String(bytes)} bytes`,
       {
-        remedy: "Try again; if this keeps happening, the copy is damaged: see the coordinator's log.",
+        remedy: "Try again; if this keeps happening, the backup is damaged: see the coordinator's log.",
       },
     )
 }

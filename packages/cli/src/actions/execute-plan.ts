@@ -1,5 +1,4 @@
 import type { PlanResponse } from '@drover/protocol'
-import { approvePlan } from './approve-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
@@ -35,8 +34,19 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
       remedy: `Approve it with: drover approve ${plan.id}`,
     })
   }
-  const run = await approvePlan(io, plan)
-  if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
+  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+}
+
+/**
+ * Approves a plan, and with `follow` follows its run to the end. Sends the hash of the plan that the user
+ * saw, so that a changed plan is rejected.
+ */
+export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): Promise<void> => {
+  const run = await io
+    .client()
+    .call('forecast.approve', { params: { id: plan.id }, body: { hash: plan.hash } })
+  io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${plan.cluster}\n`)
+  if (follow) await followRun(io, run.id, plan)
 }
 
 const confirmPlan = async (io: Io): Promise<boolean> =>

@@ -11,7 +11,7 @@ export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
   readonly sha256?: string
 }
 
-const KINDS = { k3s: 'a k3s', images: 'an image archive', chart: 'a Helm chart' } as const
+const KINDS = { k3s: 'a k3s binary', images: 'an image archive', chart: 'a Helm chart' } as const
 
 /** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
 export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<void> => {

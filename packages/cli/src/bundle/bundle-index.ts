@@ -36,7 +36,7 @@ export const readBundle = (folder: string): Bundle => {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
     throw new CliError(
       2,
-      `${folder} isn't a bundle: ${isMissing ? `it has no ${BUNDLE_INDEX_FILE}` : `its ${BUNDLE_INDEX_FILE} is damaged, or of a newer drover`}`,
+      `${folder} isn't a bundle: ${isMissing ? `it has no ${BUNDLE_INDEX_FILE}` : `its ${BUNDLE_INDEX_FILE} is damaged, or from a newer version of Drover`}`,
       {
         remedy: 'Make one with drover bundle -f SPEC -o FOLDER, on a machine with access to the Internet.',
       },

@@ -4,7 +4,7 @@ import { open, rename, rm, stat } from 'node:fs/promises'
 import type { IncomingMessage } from 'node:http'
 import type { ProxySettings } from '@drover/protocol'
 import { followRedirects } from '@drover/protocol/node'
-import { CliError } from '../cli-error.ts'
+import { CliError, errorMessageOf } from '../cli-error.ts'
 
 /** A file to download: its URL, destination path and expected SHA-256. */
 export type DownloadTarget = { readonly url: string; readonly path: string; readonly sha256: string }
@@ -84,15 +84,15 @@ export const downloadFile = async (target: DownloadTarget, options: DownloadOpti
     else await receive(response, part, options)
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new CliError(1, `${url}: ${error instanceof Error ? error.message : String(error)}`, {
-      remedy: 'Run the same command again: it goes on where it stopped.',
+    throw new CliError(1, `${url}: ${errorMessageOf(error)}`, {
+      remedy: 'Run the same command again: it resumes the download.',
     })
   }
   const actualSha256 = await sha256OfFile(part)
   if (actualSha256 !== sha256) {
     await rm(part)
     throw new CliError(1, `${url} has the SHA-256 ${actualSha256}, and its release says ${sha256}`, {
-      remedy: 'Run the same command again; if that keeps happening, something on the way changes files.',
+      remedy: 'Run the same command again; if that keeps happening, a proxy or mirror is modifying the file.',
     })
   }
   await rename(part, path)

@@ -21,7 +21,7 @@ const documentOf = (text: string): Document => {
   const fault = document.errors[0] ?? duplicateKeyIn(document)
   if (fault !== undefined || !isMap(document.contents))
     throw new CliError(2, `the spec can't be read: ${fault?.message ?? 'it has no fields'}`, {
-      remedy: 'drover plan -f SPEC says where.',
+      remedy: 'To find the line: drover plan -f SPEC',
     })
   return document
 }
@@ -61,7 +61,7 @@ export const addonsInSpec = (text: string): readonly AddonSpec[] => {
     const faults = addon.error.issues.map(
       ({ path, message }) => `addons[${String(at)}].${path.join('.')} ${message}`,
     )
-    throw new CliError(2, faults.join('; '), { remedy: 'drover plan -f SPEC says where.' })
+    throw new CliError(2, faults.join('; '), { remedy: 'To find the line: drover plan -f SPEC' })
   })
 }
 

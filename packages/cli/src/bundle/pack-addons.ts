@@ -55,7 +55,7 @@ const collectArtifacts = async (
   if (cachedChartHash(addon) !== undefined)
     return {
       skipped: [
-        `add-on ${addon.name}: its chart is one of the cache; remove chart from it to have it packed`,
+        `add-on ${addon.name}: its chart comes from the coordinator's cache; remove its chart field to bundle it`,
       ],
     }
   io.err(`chart of ${addon.name}\n`)

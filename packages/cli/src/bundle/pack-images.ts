@@ -24,7 +24,7 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
   // skopeo copies a single-architecture image regardless of the requested architecture.
   const actualArch = (await runTool('skopeo', ['inspect', '--format={{.Architecture}}', to])).trim()
   if (actualArch !== arch)
-    throw new CliError(1, `${image} is for ${actualArch} alone, and wouldn't start on ${arch}`, {
+    throw new CliError(1, `${image} is only for ${actualArch}, and wouldn't start on ${arch}`, {
       remedy: `Use an image that is built for ${arch} too, or leave that out of --arch.`,
     })
 }
@@ -40,7 +40,7 @@ export const packImages = async (
 ): Promise<ReleaseFile> => {
   const name = `addon-images-${arch}-${textDigest(images.join('\n')).slice(0, 8)}.tar`
   const path = join(folder, name)
-  if (existsSync(path)) io.err(`${name} is there already\n`)
+  if (existsSync(path)) io.err(`${name} is already downloaded\n`)
   else {
     const layout = `${path}.layers`
     await runTool('skopeo', ['--version'])

@@ -1,6 +1,6 @@
 import { type ProxySettings, releaseBinaryName, releaseUrl } from '@drover/protocol'
 import { followRedirects, isInsecureUrl } from '@drover/protocol/node'
-import { CliError } from '../cli-error.ts'
+import { CliError, errorMessageOf } from '../cli-error.ts'
 
 /** A CPU architecture, by k3s's name for it. */
 export type Arch = 'amd64' | 'arm64'
@@ -30,14 +30,17 @@ const namesFor = (arch: Arch): readonly Pick<ReleaseFile, 'name' | 'kind'>[] => 
 const readSums = async ({ version, base, proxies }: ReleaseSource, arch: Arch): Promise<string> => {
   const url = releaseUrl(base, version, `sha256sum-${arch}.txt`)
   if (isInsecureUrl(url))
-    throw new CliError(2, `${base} has no HTTPS: anybody on the way could change a file and its checksum`)
+    throw new CliError(
+      2,
+      `${base} doesn't use HTTPS, so a file and its checksum could be modified in transit`,
+    )
   const response = await followRedirects(new URL(url), {
     proxies,
     headers: { 'accept-encoding': 'identity', 'user-agent': 'drover' },
     timeoutMs: TIMEOUT_MS,
     signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch((error: unknown) => {
-    throw new CliError(1, `${url}: ${error instanceof Error ? error.message : String(error)}`)
+    throw new CliError(1, `${url}: ${errorMessageOf(error)}`)
   })
   if (response.statusCode === 200) return Buffer.concat(await response.toArray()).toString()
   response.destroy()

@@ -194,7 +194,7 @@ describe('API client', () => {
     const found = []
     for (const code of codes) {
       const error = await callExpectingError(answerOf(code) as RequestListener)
-      found.push([code, error.exitCode, error.remedy === ERRORS[code].remedy])
+      found.push([error.code, error.exitCode, error.remedy === ERRORS[code].remedy])
     }
     expect(found).toEqual(codes.map((code, index) => [code, index < 4 ? 3 : 1, true]))
   })

@@ -20,10 +20,11 @@ import {
 } from '@drover/protocol'
 import { tunnelIfProxied } from '@drover/protocol/node'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, errorMessageOf } from '../cli-error.ts'
 import { verifyNewPin } from './verify-new-pin.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
+import { tryParseJson } from './parse-pasted-json.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864
 const TIMEOUT_MS = 30_000
@@ -177,11 +178,9 @@ const openProxyTunnel = async (profile: Profile, url: URL): Promise<Socket | nul
   try {
     return await tunnelIfProxied(url, proxySettingsFromEnv(process.env), AbortSignal.timeout(TIMEOUT_MS))
   } catch (error) {
-    throw new CliError(
-      1,
-      `can't reach the coordinator at ${profile.url}: ${error instanceof Error ? error.message : String(error)}`,
-      { remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}` },
-    )
+    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
+      remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
+    })
   }
 }
 
@@ -199,7 +198,7 @@ const connectPinned = async (profile: Profile): Promise<PinnedConnection> => {
     `the server at ${profile.url} isn't the coordinator in your profile: its key has pin ${found}`,
     {
       remedy:
-        'Either something else is answering at this address, or the coordinator was set up again: compare the pin, then run `drover init` again.',
+        'Either something else is answering at this address, or the coordinator was set up again: compare the pin, then log in again with `drover login`.',
     },
   )
 }
@@ -222,7 +221,7 @@ const connectTls = async (profile: Profile): Promise<TLSSocket> => {
       socket.setTimeout(0)
       resolve(socket)
     })
-    socket.once('timeout', () => socket.destroy(new Error('no answer within 30 s')))
+    socket.once('timeout', () => socket.destroy(new Error('no response within 30 s')))
     socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
   })
 }
@@ -244,13 +243,13 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
   const chunks: Buffer[] = []
   let size = 0
   const deadline = setTimeout(
-    () => response.destroy(new Error('the answer took longer than 30 s')),
+    () => response.destroy(new Error('the response took longer than 30 s')),
     TIMEOUT_MS,
   )
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
       size += chunk.length
-      if (size > MAX_RESPONSE_BYTES) throw new CliError(1, "the coordinator's answer is larger than 64 MiB")
+      if (size > MAX_RESPONSE_BYTES) throw new CliError(1, "the coordinator's response is larger than 64 MiB")
       chunks.push(chunk)
     }
     return Buffer.concat(chunks).toString('utf8')
@@ -263,11 +262,11 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
 
 const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): RouteResponse<K> => {
   if (response.status < 200 || response.status > 299) throw toCliError(response)
-  const parsed = toLenientSchema<unknown>(ROUTE_SCHEMAS[name].answer).safeParse(parse(response.text))
+  const parsed = toLenientSchema<unknown>(ROUTE_SCHEMAS[name].answer).safeParse(tryParseJson(response.text))
   if (!parsed.success)
     throw new CliError(
       1,
-      `the coordinator's answer to ${ROUTES[name].method} ${ROUTES[name].path} doesn't have the expected form`,
+      `the coordinator's response to ${ROUTES[name].method} ${ROUTES[name].path} doesn't have the expected form`,
       {
         remedy: 'The drover command and the coordinator may have different versions: upgrade the older one.',
       },
@@ -288,7 +287,7 @@ const REFUSAL_CODES = new Set([
 ])
 
 const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
-  const parsed = toLenientSchema(ProblemSchema).safeParse(parse(text))
+  const parsed = toLenientSchema(ProblemSchema).safeParse(tryParseJson(text))
   if (!parsed.success)
     return new CliError(
       1,
@@ -302,16 +301,10 @@ const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
   return new CliError(REFUSAL_CODES.has(code) ? 3 : 1, `${message} (${code})`, {
     remedy: next === '' && Object.hasOwn(ERRORS, code) ? ERRORS[code].remedy : next,
     faults,
+    code,
   })
 }
 
+/** Rounds up, so that the user doesn't retry too early. */
 const formatSeconds = (seconds: number): string =>
   seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`
-
-const parse = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
-}

@@ -1,6 +1,7 @@
 import { normalizePastedJson } from '@drover/protocol'
 
-const tryParse = (text: string): unknown => {
+/** Returns null for invalid JSON. */
+export const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {
@@ -13,4 +14,4 @@ const tryParse = (text: string): unknown => {
  * invalid JSON.
  */
 export const parsePastedJson = (text: string): unknown =>
-  tryParse(text) ?? tryParse(normalizePastedJson(text).replaceAll(/\s*\n\s*/g, ''))
+  tryParseJson(text) ?? tryParseJson(normalizePastedJson(text).replaceAll(/\s*\n\s*/g, ''))

@@ -92,7 +92,7 @@ describe('profile', () => {
     mkdirSync(join(fixture.folder, 'drover'), { mode: 0o700 })
     writeFileSync(fixture.path, text, { mode: 0o600 })
     const read = (): unknown => readProfile(fixture.path)
-    expect(read).toThrow('drover init')
+    expect(read).toThrow('drover login')
     expect(read).not.toThrow('drvp1_a')
   })
 

@@ -3,7 +3,7 @@ import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { decodeText } from '@drover/protocol/node'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 import { parsePastedJson } from './parse-pasted-json.ts'
 
 /**
@@ -59,7 +59,7 @@ export const readProfile = (path = profilePath()): Profile => {
   if (!parsed.success)
     throw new CliError(
       1,
-      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): run \`drover init\` again`,
+      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): log in again with \`drover login\``,
     )
   return { ...readEpoch(path, parsed.data.key), ...parsed.data }
 }
@@ -93,10 +93,8 @@ export const writeProfile = ({ epoch, ...profile }: Profile, path = profilePath(
     if (epoch !== undefined) writePrivate(epochPath(path), { key: profile.key, epoch })
     writePrivate(path, profile)
   } catch (error) {
-    throw new CliError(
-      1,
-      `can't write the profile ${path}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
-      { remedy: 'Set DROVER_PROFILE to a file in a folder that you own.' },
-    )
+    throw new CliError(1, `can't write the profile ${path}: ${fileErrorText(error)}`, {
+      remedy: 'Set DROVER_PROFILE to a file in a folder that you own.',
+    })
   }
 }

@@ -46,7 +46,7 @@ describe('adopt', () => {
       },
     )
     expect(bodies[1]).toEqual({ spec: 'cluster: home\n# mine\n' })
-    expect(message.out).toContain('exists already, so this plans the spec in it')
+    expect(message.out).toContain('already exists, so the plan uses the spec in it')
   })
 
   it('requires --from', async () => {

@@ -4,7 +4,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
 
@@ -22,13 +22,11 @@ const collect = (text: string, before: readonly string[] = []): readonly string[
  */
 const writeOrReadSpec = async (io: Io, file: string, spec: string): Promise<string> => {
   if (existsSync(file)) {
-    io.out(
-      `${file} exists already, so this plans the spec in it. To have it written again, delete it first.\n\n`,
-    )
+    io.out(`${file} already exists, so the plan uses the spec in it. To regenerate it, delete it first.\n\n`)
     return (await readSpec(io, file)).text
   }
   writeFileSync(file, spec, { flag: 'wx' })
-  io.out(`The spec of the cluster is now in ${file}. Keep it: from now on you change the cluster by it.\n\n`)
+  io.out(`The spec of the cluster is now in ${file}. Keep it: to change the cluster, edit and apply it.\n\n`)
   return spec
 }
 
@@ -37,12 +35,12 @@ export const adopt: CliCommand = (program, io) => {
   program
     .command('adopt')
     .description(
-      'take over a k3s cluster that runs already: write its spec, show what would change, ask for approval, and carry it out; nothing restarts',
+      'take over an existing k3s cluster: write its spec, show the plan, ask for approval and run it; nothing restarts',
     )
     .argument('<name>', 'name for the cluster', nameArgument)
     .requiredOption(
       '--from <hosts>',
-      'all its hosts by name, separated by commas; each has a Drover agent already',
+      'names of all its hosts, separated by commas; each must already be enrolled',
       collect,
     )
     .option('-f, --file <file>', 'where to write the spec (default: NAME.yaml)')

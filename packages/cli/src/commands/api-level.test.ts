@@ -11,7 +11,7 @@ const answers = {
 
 it('drover api-level prints the default level and per-token levels', async () => {
   expect((await runCliCommand(['api-level'], { answers })).said.out).toBe(
-    `Clients that name no API level get level 2; the newest is 3.\nWith token ${ID} (anna) they get level 1.\n`,
+    `Clients that request no API level get level 2; the newest is 3.\nWith token ${ID} (anna) they get level 1.\n`,
   )
   expect(JSON.parse((await runCliCommand(['api-level', '-o', 'json'], { answers })).said.out)).toEqual(LEVELS)
 })

@@ -1,26 +1,28 @@
-import { Option } from 'commander'
 import { API_LEVEL, type ApiLevels } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
+import { outputOption, parseTokenId } from '../input/arguments.ts'
 
 type Options = { readonly forToken?: string; readonly output: 'text' | 'json' }
 
 const HELP = `
-Level 1 works with every drover 0.1.0. Level 2 tells more, but only suits those that have the command "token".
-From 0.2.0 on, drover names its own level.
+Level 1 works with every drover 0.1.0. Level 2 returns more data, but needs a CLI that has the "token" command.
+From 0.2.0 on, the CLI requests its own level.
 Example: drover api-level 2 --for-token abcdefghij`
 
 /** `drover api-level [LEVEL] [--for-token ID]` */
 export const apiLevel: CliCommand = (program, io) => {
   program
     .command('api-level')
-    .description('show or set the API level for clients that name none, such as older drover commands')
-    .argument('[level]', `1 to ${String(API_LEVEL)}; with --for-token also default`)
+    .description(
+      "show or set the API level for clients that don't request one, such as older versions of this CLI",
+    )
+    .argument('[level]', `1 to ${String(API_LEVEL)}, or default with --for-token`)
     .option('--for-token <id>', 'set it only for this API token (drover get tokens)')
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action((level: string | undefined, { forToken, output }: Options) =>
       forToken === undefined
@@ -38,7 +40,7 @@ const parseLevel = (text: string): number => {
 
 const levelsText = ({ default: level, newest, tokens }: ApiLevels): string =>
   [
-    `Clients that name no API level get level ${String(level)}; the newest is ${String(newest)}.\n`,
+    `Clients that request no API level get level ${String(level)}; the newest is ${String(newest)}.\n`,
     ...tokens.map(
       (token) => `With token ${token.id} (${token.name}) they get level ${String(token.level)}.\n`,
     ),
@@ -61,10 +63,7 @@ const setTokenLevel = async (
   given: string | undefined,
   { forToken: id, output }: Required<Options>,
 ): Promise<void> => {
-  if (!/^[a-z2-7]{10}$/.test(id))
-    throw new CliError(2, `${JSON.stringify(id.slice(0, 20))} isn't the ID of a token`, {
-      remedy: 'List them with drover get tokens',
-    })
+  parseTokenId(id)
   if (given === undefined)
     throw new CliError(2, '--for-token needs a level', {
       remedy: `For example: drover api-level 2 --for-token ${id}`,
@@ -75,6 +74,6 @@ const setTokenLevel = async (
   io.out(
     output === 'json'
       ? jsonText(token)
-      : sanitizeText(`With token ${id} (${token.name}), clients that name no API level get ${gets}.\n`),
+      : sanitizeText(`With token ${id} (${token.name}), clients that request no API level get ${gets}.\n`),
   )
 }

@@ -36,12 +36,12 @@ describe('plan and apply', () => {
     })
     expect([code, bodies]).toEqual([0, [{ spec: SPEC }]])
     expect(message.out).toMatchInlineSnapshot(`
-      "Plan for cluster home (steps: 1, hosts: 1)
+      "Plan for cluster home (1 step on 1 host)
       server  node-1  10.0.0.11 on eth0
 
        1  node-1  start the k3s server of cluster home
 
-      A failed step is undone and retried up to 3 times, then the run asks you.
+      A failed step is undone and retried up to 3 times, then needs attention.
       Details: drover describe plan fc-aaaaaaaaaaaaaaaa --steps
 
       Approve it with: drover approve fc-aaaaaaaaaaaaaaaa
@@ -63,8 +63,8 @@ describe('plan and apply', () => {
          1  node-1  start the k3s server of cluster home   why: node-1 has no k3s; the spec wants v1.36.2+k3s1
               changes unit k3s.service
             WAIT node-2: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
-              after this: 1 server, can't lose any
-      A failed step is undone and retried up to 3 times, then the run asks you.
+              after this: 1 server, tolerates 0 failures
+      A failed step is undone and retried up to 3 times, then needs attention.
 
       Approve it with: drover approve fc-aaaaaaaaaaaaaaaa
       "
@@ -242,14 +242,14 @@ describe('following a run', () => {
   it('keeps following through a short coordinator outage, and gives up after two minutes', async () => {
     const unreachable = new CliError(1, "can't reach the coordinator")
     const back = await follow([SAMPLE_RUN, unreachable, unreachable, FINISHED_RUN])
-    expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts carry on')])
-    expect(back.said.err.match(/the hosts carry on/g)).toHaveLength(1)
+    expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts continue')])
+    expect(back.said.err.match(/the hosts continue/g)).toHaveLength(1)
     expect((await follow([SAMPLE_RUN, unreachable])).code).toBe(1)
     const drawn = await follow([SAMPLE_RUN, unreachable, FINISHED_RUN], { isTerminal: true, columns: 60 })
     expect([drawn.code, drawn.said.err, drawn.said.out]).toEqual([
       0,
       '',
-      expect.stringContaining('the hosts carry on'),
+      expect.stringContaining('the hosts continue'),
     ])
   })
 })

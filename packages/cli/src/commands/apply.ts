@@ -1,4 +1,3 @@
-import { Option } from 'commander'
 import type { PlanResponse } from '@drover/protocol'
 import {
   type ApprovalOptions,
@@ -13,13 +12,14 @@ import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../actions/print-plan.ts'
+import { outputOption } from '../input/arguments.ts'
 
 /** The spec file to plan. `upgrade` resolves a version such as `stable` or `1.36` to its newest release. */
 type SpecOptions = { readonly file: string; readonly upgrade?: true }
 
 const UPGRADE_OPTION = [
   '--upgrade',
-  'if k3s.version is a word such as stable or 1.36, take the newest release of it',
+  'if k3s.version is a channel such as stable or 1.36, upgrade to its newest release',
 ] as const
 
 const requestPlan = async (io: Io, { file, upgrade }: SpecOptions): Promise<PlanResponse> => {
@@ -40,7 +40,7 @@ export const plan: CliCommand = (program, io) => {
     .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(outputOption())
     .action(async (options: PlanDetailOptions & SpecOptions & { output: string }) => {
       const response = await requestPlan(io, options)
       if (options.output === 'json') io.out(jsonText(response))
@@ -55,7 +55,7 @@ export const plan: CliCommand = (program, io) => {
 export const apply: CliCommand = (program, io) => {
   program
     .command('apply')
-    .description('show what a spec would change, ask for approval, and carry it out')
+    .description('show what a spec would change, ask for approval, and apply it')
     .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)

@@ -1,16 +1,15 @@
-import { approvePlan } from '../actions/approve-plan.ts'
+import { approvePlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow/follow-run.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument, parsePlanId } from '../input/arguments.ts'
 
 /** `drover approve PLAN` and `drover approve host NAME` */
 export const approve: CliCommand = (program, io) => {
   program
     .command('approve')
     .description(
-      'approve a plan by its ID, or a host (approve host NAME): let a pending one in, or confirm that its copy is gone',
+      'approve a plan by its ID, or a host (approve host NAME): admit a pending host, or confirm that its clone is gone',
     )
     .argument('<plan>', 'ID of the plan, or the word host')
     .argument('[name]', 'name of the host')
@@ -24,11 +23,7 @@ export const approve: CliCommand = (program, io) => {
         io.out(`${host.name} is now ${host.state}\n`)
         return
       }
-      if (!/^fc-[a-z2-7]{16}$/.test(target))
-        throw new CliError(
-          2,
-          `${JSON.stringify(target)} isn't the ID of a plan (fc-…); drover plan prints it`,
-        )
+      parsePlanId(target)
       if (name !== undefined)
         throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${target}`)
       const plan = await io.client().call('forecast.read', { params: { id: target } })
@@ -37,7 +32,6 @@ export const approve: CliCommand = (program, io) => {
           remedy: `Follow it with: drover status ${plan.cluster}`,
         })
       printPlan(io, plan)
-      const run = await approvePlan(io, plan)
-      if (options.wait === true) await followRun(io, run.id, plan)
+      await approvePlan(io, plan, options.wait === true)
     })
 }

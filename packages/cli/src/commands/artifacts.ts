@@ -4,7 +4,7 @@ import { Argument, Option } from 'commander'
 import { K3sVersionSchema } from '@drover/protocol'
 import type { ArtifactFile } from '../input/validate-artifact.ts'
 import { readBundle, bundleSpecFileName } from '../bundle/bundle-index.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
@@ -17,7 +17,7 @@ export const artifacts: CliCommand = (program, io) => {
     .command('artifacts')
     .description("manage the coordinator's cache of k3s binaries, image archives and charts")
     .addArgument(new Argument('<verb>', 'import').choices(['import']))
-    .argument('<file>', 'the file to import, or a folder that drover bundle has made')
+    .argument('<file>', 'the file to import, or a bundle folder')
     .option('--version <version>', 'the k3s release that a file belongs to, such as v1.36.2+k3s1')
     .addOption(new Option('--arch <arch>', 'architecture').choices(['amd64', 'arm64']).default('amd64'))
     .addOption(
@@ -42,7 +42,7 @@ const statOrThrow = (file: string): Stats => {
   try {
     return statSync(file)
   } catch (error) {
-    throw new CliError(2, `can't read ${file}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)
+    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`)
   }
 }
 
@@ -51,7 +51,7 @@ const importBundle = async (io: Io, folder: string): Promise<void> => {
   const { files, version, cluster } = readBundle(folder)
   const cached = new Set((await io.client().call('artifact.list')).map(({ sha256 }) => sha256))
   for (const { name, kind, arch, sha256 } of files)
-    if (cached.has(sha256)) io.out(`${name} is in the cache already\n`)
+    if (cached.has(sha256)) io.out(`${name} is already in the cache\n`)
     else await importArtifact(io, join(folder, name), { kind, arch, sha256, version })
   io.out(`Now plan the cluster: drover plan -f ${join(folder, bundleSpecFileName(cluster))}\n`)
 }

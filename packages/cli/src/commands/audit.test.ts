@@ -46,7 +46,7 @@ const run = async (lines: readonly AuditEntry[], ...args: readonly string[]): Pr
 }
 
 it.each<[AuditEntry[], RegExp]>([
-  [chain(), /^0 Lines 1 to 4 are whole/],
+  [chain(), /^0 Lines 1 to 4 are intact/],
   [chain().toSpliced(1, 1), /^3 .*line 1 is followed by line 3/],
   [chain().map((line) => (line.seq === 2 ? { ...line, who: 'anna' } : line)), /^3 .*line 2 has been changed/],
   [[...chain('anna').slice(0, 2), ...chain().slice(2)], /^3 .*line 2 isn't the one that line 3 followed/],
@@ -69,7 +69,7 @@ it('compares the log with the heads that hosts recorded, as far back as --since'
       /^3 .*the line 4 that node-1 recorded at 20.*--since/s,
     )
   expect(await run(chain('anna'), 'audit', 'verify', '--since', '1d')).toMatch(
-    /^0 .*No connected host has a record of it from that time, so a cut end wouldn't show/,
+    /^0 .*No connected host has a record of it from that time, so truncation can't be detected/,
   )
 })
 
@@ -77,7 +77,7 @@ it("verifies an export that doesn't start at the first entry", async () => {
   const folder = mkdtempSync(`${tmpdir()}/drover-audit-`)
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(`${folder}/log`, (await run(chain().slice(1), 'audit', 'export', '--since', '7d')).slice(2))
-  expect(await run([], 'audit', 'verify', `${folder}/log`)).toMatch(/^0 Lines 2 to 4 are whole/)
+  expect(await run([], 'audit', 'verify', `${folder}/log`)).toMatch(/^0 Lines 2 to 4 are intact/)
 })
 
 it('lists each request once, including one with an unknown outcome', async () => {

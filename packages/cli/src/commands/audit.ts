@@ -7,36 +7,29 @@ import {
   type AuditHead,
   findAuditChainBreak,
 } from '@drover/protocol'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readAudit } from '../queries/audit.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
-import { parseDurationMinutes } from './join-command.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
+import { tryParseJson } from '../client/parse-pasted-json.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
 const brokenLogError = (what: string, more = ''): CliError =>
   new CliError(3, `the audit log is broken: ${what}`, {
-    remedy: `Somebody has changed it, or the coordinator's database was restored from a backup: compare it with an export.${more}`,
+    remedy: `It was modified, or the coordinator's database was restored from a backup: compare it with an export.${more}`,
   })
 
-const tryParse = (line: string): unknown => {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
-}
-
 async function* readExport(path: string): AsyncGenerator<AuditEntry> {
-  const file = await open(path).catch(() => {
-    throw new CliError(2, `can't read ${path}`)
+  const file = await open(path).catch((error: unknown) => {
+    throw new CliError(2, `can't read ${path}: ${fileErrorText(error)}`)
   })
   for await (const line of file.readLines()) {
     if (line.trim() === '') continue
-    const { data } = AuditEntrySchema.safeParse(tryParse(line))
-    if (data === undefined) throw brokenLogError(`${path} has a line that isn't one of an audit log`)
+    const { data } = AuditEntrySchema.safeParse(tryParseJson(line))
+    if (data === undefined) throw brokenLogError(`${path} has a line that isn't an audit entry`)
     yield data
   }
 }
@@ -58,17 +51,17 @@ const verifyChain = async (entries: AsyncIterable<AuditEntry>, heads: readonly s
 /** Fetches the audit log heads that hosts have recorded since `from`, with a note on which hosts responded. */
 const fetchHostRecordedHeads = async (io: Io, from: number) => {
   const all = await io.client().call('audit.witnesses', { query: {} })
-  const told = all.flatMap(({ host, heads }) =>
+  const recorded = all.flatMap(({ host, heads }) =>
     (heads ?? []).filter(({ at }) => at >= from).map((head) => ({ ...head, host })),
   )
-  const agree = [...new Set(told.map(({ host }) => host))].join(', ')
+  const agree = [...new Set(recorded.map(({ host }) => host))].join(', ')
   const lines = [
     agree === ''
-      ? `No connected host has a record of it${from === 0 ? '' : ' from that time'}, so a cut end wouldn't show.`
+      ? `No connected host has a record of it${from === 0 ? '' : ' from that time'}, so truncation can't be detected.`
       : `It has the lines recorded by ${agree}.`,
     ...all.flatMap(({ host, heads }) => (heads === null ? [`${host} didn't answer.`] : [])),
   ]
-  return { recorded: told, note: ` ${lines.join(' ')}` }
+  return { recorded, note: ` ${lines.join(' ')}` }
 }
 
 const NO_RECORDED_HEADS = { recorded: [], note: '' }
@@ -101,24 +94,22 @@ type VerifyOptions = {
 
 /** Verifies the hash chain locally, so that the result doesn't depend on trusting the coordinator. */
 const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void> => {
-  const { recorded: told, note: words } =
-    file === undefined ? await fetchHostRecordedHeads(io, from) : NO_RECORDED_HEADS
-  const heads = [...told.map(formatHead), ...(head === undefined ? [] : [head])]
-  const {
-    first,
-    last,
-    missing: lacks,
-  } = await verifyChain(file === undefined ? readAudit(io) : readExport(file), heads)
-  if (lacks.has(head ?? '')) throw brokenLogError("it doesn't have the line of --head")
+  const { recorded, note } = file === undefined ? await fetchHostRecordedHeads(io, from) : NO_RECORDED_HEADS
+  const heads = [...recorded.map(formatHead), ...(head === undefined ? [] : [head])]
+  const { first, last, missing } = await verifyChain(
+    file === undefined ? readAudit(io) : readExport(file),
+    heads,
+  )
+  if (missing.has(head ?? '')) throw brokenLogError("it doesn't have the line of --head")
   throwIfHeadMissing(
-    told.filter((one) => lacks.has(formatHead(one))),
+    recorded.filter((one) => missing.has(formatHead(one))),
     first,
   )
   if (first === null || last === null) return io.out('The audit log is empty.\n')
   if (file === undefined && isStartMissing(first, io.now()))
     throw brokenLogError(`the lines before ${String(first.seq)} are missing`)
   io.out(
-    `Lines ${String(first.seq)} to ${String(last.seq)} are whole.${words}\nKeep this elsewhere, to see later whether the end was cut off or all was written anew:\ndrover audit verify --head ${formatHead(last)}\n`,
+    `Lines ${String(first.seq)} to ${String(last.seq)} are intact.${note}\nSave this command elsewhere. It detects whether the log is later truncated or rewritten:\ndrover audit verify --head ${formatHead(last)}\n`,
   )
 }
 
@@ -126,16 +117,16 @@ const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void
 export const audit: CliCommand = (program, io) => {
   program
     .command('audit')
-    .description('verify the log of who did what, or export it as JSON lines; drover get audit shows it')
+    .description('verify the audit log, or export it as JSON lines; to read it: drover get audit')
     .addArgument(new Argument('<what>', 'verify or export').choices(['verify', 'export']))
     .argument('[file]', "an export to verify, instead of the coordinator's log")
-    .option('--since <time>', 'export, or compare with what hosts recorded, only so far back, such as 30d')
+    .option('--since <time>', "how far back to export, or to compare with the hosts' records, such as 30d")
     .option('--head <line>', 'verify that it still has this line, as an earlier verify printed it')
     .action(async (what: string, file: string | undefined, { since, head }: Options) => {
       const from = since === undefined ? 0 : io.now() - parseDurationMinutes(since) * 60_000
       if (what === 'verify') {
         if (since !== undefined && file !== undefined)
-          throw new CliError(2, 'an export is verified whole: leave out --since')
+          throw new CliError(2, 'an export is always verified completely: leave out --since')
         return verify(io, { file, head, from })
       }
       if (file !== undefined || head !== undefined)

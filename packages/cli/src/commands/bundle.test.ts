@@ -111,11 +111,11 @@ it('bundles a release, its images and the spec, and import uploads only uncached
 it('resumes an interrupted download and fetches nothing twice', async () => {
   fixture.cutAt = 100_000
   const cut = await bundle()
-  expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it goes on where it stopped')])
+  expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it resumes the download')])
   fixture.cutAt = Infinity
   expect((await bundle()).code).toBe(0)
   expect(fixture.ranges).toEqual(['k3s ', expect.stringMatching(/^k3s bytes=[1-9]\d*-$/), `${IMAGES} `])
-  expect((await bundle()).io.said.err).toContain('k3s is there already')
+  expect((await bundle()).io.said.err).toContain('k3s is already downloaded')
   expect(fixture.ranges).toHaveLength(3)
 })
 
@@ -138,8 +138,8 @@ it('inlines the manifest files that the spec refers to', async () => {
 it("reports what it couldn't bundle, and requires an exact k3s version", async () => {
   writeFileSync(at('small.yaml'), `${SPEC}addons: [metallb]\nvip: 10.0.0.50\n`)
   const { io } = await bundle()
-  expect(io.said.err).toContain('not in it: add-on metallb: install helm')
-  expect(io.said.err).toContain('not in it: vip, its images: install skopeo')
+  expect(io.said.err).toContain('not included: add-on metallb: install helm')
+  expect(io.said.err).toContain('not included: vip, its images: install skopeo')
   writeFileSync(at('small.yaml'), SPEC.replace(VERSION, 'stable'))
   const unclear = await bundle()
   expect([unclear.code, unclear.io.said.err]).toEqual([2, expect.stringContaining('drover get versions')])

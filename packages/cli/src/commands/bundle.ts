@@ -46,7 +46,7 @@ const downloadReleaseFile = async (
   const { release, file } = of
   const path = join(folder, file.name)
   if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
-    io.err(`${file.name} is there already\n`)
+    io.err(`${file.name} is already downloaded\n`)
     return
   }
   const url = releaseUrl(release.base, release.version, file.name)
@@ -59,16 +59,16 @@ export const bundle: CliCommand = (program, io) => {
   program
     .command('bundle')
     .description(
-      'download k3s and the charts and images that a spec needs into a folder, for hosts without the Internet; drover artifacts import takes it there',
+      'download k3s and the charts and images that a spec needs into a folder, for air-gapped hosts; import it with drover artifacts import FOLDER',
     )
     .requiredOption('-f, --file <file>', 'the cluster spec; - reads standard input')
-    .option('-o, --output <folder>', 'where to put it; default: the name of the cluster with -bundle')
+    .option('-o, --output <folder>', 'the folder to write (default: CLUSTER-bundle)')
     .addOption(
       new Option('--arch <arch...>', 'architectures of the hosts')
         .choices(['amd64', 'arm64'])
         .default(['amd64']),
     )
-    .option('--from <url>', 'where releases of k3s are', K3S_RELEASES_URL)
+    .option('--from <url>', 'base URL of the k3s releases', K3S_RELEASES_URL)
     .action(async ({ file, output, arch, from }: Options) => {
       const { text, cluster, folder: specFolder } = await readSpec(io, file)
       const release: ReleaseSource = {
@@ -94,8 +94,8 @@ export const bundle: CliCommand = (program, io) => {
       }
       writeFileSync(join(folder, BUNDLE_INDEX_FILE), `${JSON.stringify(index, null, 2)}\n`)
       io.out(
-        `${folder} has k3s ${release.version} with its images${packed.files.length === 0 ? '' : `, and ${packed.files.map(({ name }) => name).join(', ')}`}. Take it to where you use drover, and run there:\n  drover artifacts import ${folder}\n  drover apply -f ${folder}/${spec}\n`,
+        `${folder} has k3s ${release.version} with its images${packed.files.length === 0 ? '' : `, and ${packed.files.map(({ name }) => name).join(', ')}`}. Copy it to a machine that can reach the coordinator, and run:\n  drover artifacts import ${folder}\n  drover apply -f ${folder}/${spec}\n`,
       )
-      for (const what of packed.skipped) io.err(`not in it: ${what}\n`)
+      for (const what of packed.skipped) io.err(`not included: ${what}\n`)
     })
 }

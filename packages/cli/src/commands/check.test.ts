@@ -3,6 +3,7 @@ import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { NOW } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
+import { CliError } from '../cli-error.ts'
 
 const fine = { is: null, why: null, fix: null, step: null }
 const CHECKED: HostChecks = {
@@ -35,7 +36,7 @@ it('prints each failed check with its cause and fix, and exits with 3', async ()
   const { said: message, code } = await check(CHECKED)
   expect(code).toBe(3)
   expect(message.out).toMatchInlineSnapshot(`
-    "node-1 isn't ready for k3s   role server, by k3s's defaults, measured 2 s ago
+    "node-1 isn't ready for k3s   role server, checked against k3s's defaults, measured 2 s ago
     ok       memory, free disk space
     unknown  disk latency (not reported by its Drover agent)
     ERROR    node-1 runs without the cgroup controller memory; k3s won't start without it
@@ -62,4 +63,14 @@ it('describe host includes the check results', async () => {
   expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
     '\nChecks for k3s\n  ERROR  node-1 runs without',
   )
+})
+
+it('tells an old coordinator from an unknown host, although both respond with the same code', async () => {
+  const notFound = new CliError(1, 'not found', { code: 'resource.unknown' })
+  const errorWith = async (host: unknown): Promise<string> => {
+    const answers = { [`${path}?look=again`]: notFound, 'GET /api/v1/hosts/node-1': host }
+    return (await runCliCommand(['check', 'host', 'node-1'], { answers })).said.err
+  }
+  expect(await errorWith(SAMPLE_HOST)).toContain('too old')
+  expect(await errorWith(notFound)).toBe('drover: not found\n')
 })

@@ -6,13 +6,17 @@ import { fetchHostChecks } from '../queries/host-checks.ts'
 import { renderHostChecks, hasFatalCheck } from '../render/resources/host-checks.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { renderNetworkCheck } from '../render/resources/network-check.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | 'wide' | 'json' }
 
 const checkHost = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
   const result = await fetchHostChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
-  if (result === null) throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
+  if (result === null) {
+    // This throws for an unknown host. If the host exists, it is the route that the coordinator lacks.
+    await io.client().call('host.read', { params: { name } })
+    throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
+  }
   if (result.seenAt === null)
     throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
       remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,
@@ -32,7 +36,7 @@ const checkNetwork = async (io: Io, name: string, { role, output }: Options): Pr
   const result = await io.client().call('cluster.check-network', { params: { name } })
   io.out(output === 'json' ? jsonText(result) : renderNetworkCheck(result, output === 'wide'))
   if (result.findings.some(({ level }) => level !== 'note'))
-    throw new CliError(3, `something is in the way between the hosts of ${name}`, {
+    throw new CliError(3, `the network between the hosts of ${name} has problems`, {
       remedy: `Fix what is marked ERROR or WARNING, then run drover check network ${name} again.`,
     })
 }
@@ -44,7 +48,7 @@ export const check: CliCommand = (program, io) => {
   program
     .command('check')
     .description(
-      'check what a host has, and lacks, for k3s, or whether the hosts of a cluster reach each other; changes nothing',
+      'check whether a host meets the requirements of k3s, or whether the hosts of a cluster can reach each other; changes nothing',
     )
     .addArgument(new Argument('<what>', 'what to check').choices(Object.keys(CHECKS)))
     .argument('<name>', 'name of the host, or of the cluster', nameArgument)
@@ -55,13 +59,13 @@ export const check: CliCommand = (program, io) => {
       ).choices(['server', 'agent']),
     )
     .addOption(
-      new Option('-o, --output <form>', 'output format; wide has a line for each path of a network')
+      new Option('-o, --output <format>', 'output format; wide has a line for each path of a network')
         .choices(['text', 'wide', 'json'])
         .default('text'),
     )
     .addHelpText(
       'after',
-      '\nHosts measure first, which takes a few seconds.\nExit codes: 0 fine, 3 something keeps k3s from running on the host (ERROR), or is in the way between hosts.',
+      '\nThe hosts take new measurements, which takes a few seconds.\nExit codes: 0 passed, 3 the host has an ERROR or the network has a problem.',
     )
     .action((what: keyof typeof CHECKS, name: string, options: Options) => CHECKS[what](io, name, options))
 }

@@ -26,7 +26,7 @@ export const completeWords: CliCommand = (program, io) => {
     .argument('[words...]')
     .action(async (words: readonly string[]) => {
       const found = await completeCommandLine(program, words, nameSource(io))
-      io.out(found.map(({ word, description: options }) => `${word}\t${sanitizeLine(options)}\n`).join(''))
+      io.out(found.map(({ word, description }) => `${word}\t${sanitizeLine(description)}\n`).join(''))
     })
 }
 
@@ -49,8 +49,10 @@ const SECOND_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>
   cluster: 'clusters',
   run: 'runs',
   now: 'clusters',
+  create: 'clusters',
   delete: 'clusters',
   snapshots: 'clusters',
+  backups: 'clusters',
 }
 
 /**

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { type ComponentLogs, createMessage } from '@drover/protocol'
 import { createFakeIo, inSequence, NOW } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { CliError } from '../cli-error.ts'
 import { runCli } from '../program.ts'
 
@@ -20,7 +21,9 @@ const logsResponse = (lines: ComponentLogs['lines'], more: Partial<ComponentLogs
   ...more,
 })
 const PATH = 'GET /api/v1/clusters/home/logs/etcd'
-const unknown = new CliError(1, 'there is no cluster called home (resource.unknown)')
+const unknown = new CliError(1, 'there is no cluster called home (resource.unknown)', {
+  code: 'resource.unknown',
+})
 const unreachableHost = { host: 'two', said: createMessage('log.silent') }
 
 describe('logs --component', () => {
@@ -63,12 +66,17 @@ describe('logs --component', () => {
   })
 
   it.each([
-    ['neither', [unknown, unknown], [1, 'no cluster or host called home']],
-    ['an old coordinator', [new CliError(1, 'there is no such route (resource.unknown)')], [1, 'too old']],
+    ['neither', [unknown, unknown, unknown], [1, 'no cluster or host called home']],
+    ['an old coordinator', [unknown, unknown, SAMPLE_CLUSTER], [1, 'too old']],
     ['no lines', [logsResponse([])], [0, 'no lines from etcd']],
     ['no host', [logsResponse([], { missing: [unreachableHost] })], [1, 'no host has sent']],
-  ])('explains why there is no output: %s', async (_what, [cluster, host], [exitCode, words]) => {
-    const answers = { [`${PATH}?lines=200`]: cluster, 'GET /api/v1/hosts/home/logs/etcd?lines=200': host }
+  ])('explains why there is no output: %s', async (_what, [cluster, host, existing], [exitCode, words]) => {
+    const answers = {
+      [`${PATH}?lines=200`]: cluster,
+      'GET /api/v1/hosts/home/logs/etcd?lines=200': host,
+      'GET /api/v1/clusters/home': existing,
+      'GET /api/v1/hosts/home': unknown,
+    }
     const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], { answers })
     expect([code, message.err]).toEqual([exitCode, expect.stringContaining(String(words))])
   })

@@ -13,7 +13,9 @@ describe('drover describe and drover status', () => {
   it('describe host prints the age of each fact', async () => {
     const answers = {
       'GET /api/v1/hosts/node-1': SAMPLE_HOST,
-      'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)'),
+      'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)', {
+        code: 'resource.unknown',
+      }),
     }
     expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out)
       .toMatchInlineSnapshot(`

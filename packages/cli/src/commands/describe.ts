@@ -1,8 +1,7 @@
 import { Argument, Option } from 'commander'
 import { stringify } from 'yaml'
-import { type ClusterResponse, groupSimilar, NameSchema, formatMessageGroup } from '@drover/protocol'
+import { type ClusterResponse, groupSimilar, formatMessageGroup } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { describeHost } from '../render/resources/describe-host.ts'
@@ -15,17 +14,7 @@ import { renderSchedules } from '../render/resources/schedules.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
 import { renderFailureImpact } from '../render/resources/failure-impact.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
-
-/** Validates a name argument. An invalid name is a usage error, raised before any request is sent. */
-export const nameArgument = (text: string): string => {
-  const parsed = NameSchema.safeParse(text)
-  if (!parsed.success)
-    throw new CliError(
-      2,
-      `${JSON.stringify(text)} isn't a valid name: ${parsed.error.issues[0]?.message ?? ''}`,
-    )
-  return parsed.data
-}
+import { nameArgument } from '../input/arguments.ts'
 
 /** The kinds of resource that `drover describe` supports, each with a function that fetches and renders it. */
 const KINDS = {
@@ -78,7 +67,7 @@ export const describe: CliCommand = (program, io) => {
     .argument('<name>', 'name of the host or cluster, or ID of the plan or run', nameArgument)
     .option(...STEPS_OPTION)
     .addOption(
-      new Option('-o, --output <form>', 'output format').choices(['text', 'json', 'yaml']).default('text'),
+      new Option('-o, --output <format>', 'output format').choices(['text', 'json', 'yaml']).default('text'),
     )
     .action(
       async (what: keyof typeof KINDS, name: string, options: PlanDetailOptions & { output: string }) => {

@@ -1,4 +1,4 @@
-import { Argument, type Command, Option } from 'commander'
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import type { Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -25,8 +25,7 @@ import { taskListing } from '../render/resources/tasks.ts'
 import { renderTopology } from '../render/resources/topology.ts'
 import { renderTopologySvg } from '../render/resources/topology-svg.ts'
 import { versionListing } from '../render/resources/versions.ts'
-import { nameArgument } from './describe.ts'
-import { parseDurationMinutes } from './join-command.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 
 /** Optional filters for a list: cluster, source address and time. */
 type ListFilters = {
@@ -38,7 +37,7 @@ type ListFilters = {
 type Options = {
   readonly output: OutputFormat | 'svg'
   readonly from?: string
-  readonly dial?: true
+  readonly probe?: true
   readonly since?: string
 }
 
@@ -46,6 +45,11 @@ const requireCluster = (kind: string, cluster: string | undefined): string => {
   if (cluster === undefined) throw new CliError(2, `which cluster? drover get ${kind} CLUSTER`)
   return cluster
 }
+
+const inCluster = <T extends { readonly cluster: string | null }>(
+  all: readonly T[],
+  cluster: string | undefined,
+): readonly T[] => all.filter((one) => cluster === undefined || one.cluster === cluster)
 
 const fetchTopology = (io: Io, cluster: string | undefined): Promise<Topology> =>
   io.client().call('cluster.topology', { params: { name: requireCluster('topology', cluster) } })
@@ -65,11 +69,12 @@ const LISTS: Readonly<Record<string, (io: Io, output: OutputFormat, asked: ListF
       renderList(await io.client().call('artifact.list'), artifactListing(io.now()), output),
     snapshots: async (io, output, { cluster }) => {
       const all = await io.client().call('snapshot.list')
-      return renderList(
-        all.filter((one) => cluster === undefined || one.cluster === cluster),
-        snapshotListing(io.now()),
-        output,
-      )
+      return renderList(inCluster(all, cluster), snapshotListing(io.now()), output)
+    },
+    backups: async (io, output, { cluster }) => {
+      const backups = (await io.client().call('snapshot.list')).filter(({ copied }) => copied !== null)
+      const listing = { ...snapshotListing(io.now()), none: 'The coordinator has no backups yet.' }
+      return renderList(inCluster(backups, cluster), listing, output)
     },
     members: async (io, output, { cluster }) => {
       const params = { name: requireCluster('members', cluster) }
@@ -81,38 +86,26 @@ const LISTS: Readonly<Record<string, (io: Io, output: OutputFormat, asked: ListF
       return renderPorts(await io.client().call('cluster.ports', { params, query }), output)
     },
     topology: async (io, output, { cluster }) => renderTopology(await fetchTopology(io, cluster), output),
-    firings: async (io, output, { cluster }) => {
+    jobs: async (io, output, { cluster }) => {
       const all = await io.client().call('firing.list')
-      return renderList(
-        all.filter((one) => cluster === undefined || one.cluster === cluster),
-        scheduledJobListing(io.now()),
-        output,
-      )
+      return renderList(inCluster(all, cluster), scheduledJobListing(io.now()), output)
     },
     certificates: async (io, output, { cluster }) => {
       const all = await io.client().call('certificate.list')
-      const wanted = all.filter((one) => cluster === undefined || one.cluster === cluster)
+      const wanted = inCluster(all, cluster)
       return renderList(certificateRows(wanted, output), certificateListing(io.now()), output)
     },
-    receivers: async (io, output) =>
+    channels: async (io, output) =>
       renderList(await io.client().call('receiver.list'), notificationChannelListing(io.now()), output),
     tasks: async (io, output) =>
       renderList(await io.client().call('task.list'), taskListing(io.now()), output),
     audit: async (io, output, { cluster, since = '7d' }) => {
       const all = await readAuditedRequests(io, parseDurationMinutes(since) * 60_000)
-      return renderList(
-        all.filter((one) => cluster === undefined || one.cluster === cluster),
-        AUDIT_LISTING,
-        output,
-      )
+      return renderList(inCluster(all, cluster), AUDIT_LISTING, output)
     },
     versions: async (io, output, { cluster }) => {
       const all = await io.client().call('version.list')
-      return renderList(
-        all.filter((one) => cluster === undefined || one.cluster === cluster),
-        versionListing,
-        output,
-      )
+      return renderList(inCluster(all, cluster), versionListing, output)
     },
   }
 
@@ -124,7 +117,7 @@ const printProbedPorts = async (
   if (from === undefined)
     throw new CliError(
       2,
-      '--dial needs the address that the hosts see of this machine: drover get ports CLUSTER --from ADDRESS --dial',
+      "--probe needs this machine's address as the hosts see it: drover get ports CLUSTER --from ADDRESS --probe",
     )
   const asked = await io
     .client()
@@ -154,7 +147,8 @@ const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
 const CLUSTER_SCOPED_LISTS: readonly string[] = [
   'runs',
   'snapshots',
-  'firings',
+  'backups',
+  'jobs',
   'members',
   'ports',
   'topology',
@@ -167,7 +161,7 @@ const CLUSTER_SCOPED_LISTS: readonly string[] = [
 const rejectUnsupportedOptions = (
   kind: string,
   cluster: string | undefined,
-  { from, dial, since }: Options,
+  { from, probe, since }: Options,
 ): void => {
   if (since !== undefined && kind !== 'audit')
     throw new CliError(2, `--since is only for audit: drover get audit --since ${since}`)
@@ -175,43 +169,68 @@ const rejectUnsupportedOptions = (
     throw new CliError(2, `unexpected argument ${JSON.stringify(cluster)}; use: drover get ${kind}`)
   if (from !== undefined && kind !== 'ports')
     throw new CliError(2, `--from is only for ports: drover get ports CLUSTER --from ${from}`)
-  if (dial === true && kind !== 'ports')
-    throw new CliError(2, '--dial is only for ports: drover get ports CLUSTER --from ADDRESS --dial')
+  if (probe === true && kind !== 'ports')
+    throw new CliError(2, '--probe is only for ports: drover get ports CLUSTER --from ADDRESS --probe')
 }
+
+/** The names under which these lists were first released. */
+const LIST_ALIASES: Readonly<Record<string, string>> = { firings: 'jobs', receivers: 'channels' }
+
+const listArgument = (): Argument => {
+  const names = Object.keys(LISTS)
+  return new Argument('<what>', 'what to list').choices(names).argParser((text) => {
+    if (names.includes(text)) return text
+    const name = Object.hasOwn(LIST_ALIASES, text) ? LIST_ALIASES[text] : undefined
+    if (name === undefined) throw new InvalidArgumentError(`Allowed choices are ${names.join(', ')}.`)
+    return name
+  })
+}
+
+const HELP = `
+Among the lists:
+  backups       snapshots that are backed up on the coordinator
+  members       a cluster's etcd members
+  ports         a cluster's open ports
+  topology      a cluster's hosts and networks
+  jobs          past and upcoming scheduled jobs (alias: firings)
+  certificates  when certificates expire
+  channels      notification channels (alias: receivers)
+  tasks         the coordinator's background tasks
+  audit         the audit log
+  versions      the versions of k3s and Drover
+
+Example: drover get hosts -o wide
+         drover get ports home --from 203.0.113.7`
 
 /** `drover get WHAT [CLUSTER] [-o …]` */
 export const get: CliCommand = (program: Command, io) => {
   program
     .command('get')
-    .description(
-      'list hosts, clusters, runs, tokens, artifacts, snapshots, etcd members of a cluster, its open ports, its topology (hosts and networks), firings (what schedules did and will do), certificates (until when they are valid), versions (of k3s and Drover), receivers (where word goes), tasks (what the coordinator does in the background), or audit (who did what)',
-    )
-    .addArgument(new Argument('<what>', 'what to list').choices(Object.keys(LISTS)))
-    .argument(
-      '[cluster]',
-      'only for this cluster (runs, snapshots, members, ports, topology, firings, certificates, versions and audit)',
-      nameArgument,
-    )
+    .description('list hosts, clusters, runs, snapshots and other resources')
+    .addArgument(listArgument())
+    .argument('[cluster]', `only for this cluster (${CLUSTER_SCOPED_LISTS.join(', ')})`, nameArgument)
     .addOption(
-      new Option('-o, --output <form>', 'output format; svg draws a topology')
+      new Option('-o, --output <format>', 'output format; svg draws a topology')
         .choices([...OUTPUT_FORMATS, 'svg'])
         .default('table'),
     )
     .option('--from <address>', 'only ports that can be reached from there (ports)')
     .option(
-      '--dial',
-      'connect to each TCP port from here, the address of --from; exit code 3 where one differs (ports)',
+      '--probe',
+      'connect to each TCP port from this machine, whose address is --from; exit code 3 if one differs from the rules (ports; alias: --dial)',
     )
+    .addOption(new Option('--dial').implies({ probe: true }).hideHelp())
     .option('--since <time>', 'how far back, such as 12h or 30d (audit; default: 7d)')
-    .addHelpText(
-      'after',
-      '\nExample: drover get hosts -o wide\n         drover get ports home --from 203.0.113.7',
-    )
+    .addHelpText('after', HELP)
+    .hook('preAction', (command) => {
+      const [kind, cluster] = command.processedArgs as [string, string | undefined]
+      rejectUnsupportedOptions(kind, cluster, command.opts())
+      if (['members', 'ports', 'topology'].includes(kind)) requireCluster(kind, cluster)
+    })
     .action(async (kind: string, cluster: string | undefined, options: Options) => {
       const { output, from, since } = options
-      rejectUnsupportedOptions(kind, cluster, options)
       if (output !== 'svg')
-        return options.dial === true
+        return options.probe === true
           ? printProbedPorts(io, output, { cluster, from })
           : io.out((await LISTS[kind]?.(io, output, { cluster, from, since })) ?? '')
       if (kind !== 'topology')

@@ -21,6 +21,8 @@ const CredentialsSchema = z.object({
   token: z.string(),
 })
 
+type InitOptions = { readonly advertise: readonly string[]; readonly listen?: string }
+
 const collect = (text: string, before: readonly string[]): readonly string[] => {
   const url = text.replace(/\/$/, '')
   const isGood =
@@ -53,12 +55,14 @@ export const init: CliCommand = (program, io) => {
       '--listen <address>',
       'address and port to listen on (default 0.0.0.0:8443; [::]:8443 where --advertise has an IPv6 address)',
     )
-    .action(async (options: { advertise: readonly string[]; listen?: string }) => {
-      if (options.advertise.length === 0)
+    .hook('preAction', (command) => {
+      if (command.opts<InitOptions>().advertise.length === 0)
         throw new CliError(
           2,
           'at which address can hosts reach this machine? Add --advertise https://ADDRESS:8443',
         )
+    })
+    .action(async (options: InitOptions) => {
       if (!existsSync(COORDINATOR_BINARY) || !existsSync(COORDINATOR_UNIT_FILE))
         throw new CliError(1, "the coordinator isn't installed on this machine", {
           remedy:
@@ -86,9 +90,7 @@ export const init: CliCommand = (program, io) => {
 export const login: CliCommand = (program, io) => {
   program
     .command('login')
-    .description(
-      'create your profile from what drover token create, or drover-coordinator init or recover, prints, read from standard input; on a terminal, show first who you are',
-    )
+    .description('log in with a token from standard input; on a terminal, first show who you are')
     .addHelpText('after', '\nExample: ssh root@coordinator drover-coordinator recover | drover login')
     .action(async () => {
       const isLoggedIn = io.isTerminal && (await printWhoAmI(io))
@@ -96,10 +98,10 @@ export const login: CliCommand = (program, io) => {
       if (isLoggedIn && input.trim() === '') return
       const credentials = CredentialsSchema.safeParse(extractJson(input))
       if (!credentials.success)
-        throw new CliError(
-          2,
-          "standard input isn't what drover token create, or drover-coordinator init or recover, prints",
-        )
+        throw new CliError(2, 'standard input has no login details', {
+          remedy:
+            'Ask an admin to run drover token create --role ROLE, or run: ssh root@coordinator drover-coordinator recover | drover login',
+        })
       await saveProfile(io, credentials.data)
     })
 }
@@ -143,8 +145,8 @@ const saveProfile = async (io: Io, credentials: z.infer<typeof CredentialsSchema
  */
 const nextStepHint = (access: ApiTokenResponse | null): string =>
   access === null || (hasPermission(access.role, 'operate') && access.cluster === null)
-    ? 'Next, create an install line and run it on each new machine:\n  drover install-line --count 2'
-    : 'Next, see how things are:\n  drover status'
+    ? 'Next, create a join command and run it on each new machine:\n  drover join-command --count 2'
+    : 'Next, check your clusters:\n  drover status'
 
 /** Waits until the coordinator responds, and returns its epoch. */
 const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {

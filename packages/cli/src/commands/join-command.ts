@@ -1,19 +1,11 @@
 import { Option } from 'commander'
 import { JoinTokenBodySchema } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
-
-/** Converts `30m`, `2h` or `1d` to minutes. Anything else is a usage error. */
-export const parseDurationMinutes = (text: string): number => {
-  const [, digits = '', unit = ''] = /^([1-9][0-9]{0,4})([mhd])$/.exec(text) ?? []
-  const factor = { m: 1, h: 60, d: 1440 }[unit]
-  if (factor === undefined)
-    throw new CliError(2, `${JSON.stringify(text)} isn't a duration: use 30m, 2h or 1d`)
-  return Number(digits) * factor
-}
 
 /** Parses an integer from 1 to 1000. Anything else is a usage error. */
 const parseCount = (text: string): number => {
@@ -30,7 +22,7 @@ const flagErrorText = (
 ): string => {
   const [flag = '', at] = issue?.path ?? []
   const messages: Readonly<Record<string, string>> = {
-    forMinutes: `--for ${options.for}: an install line works for one day at most`,
+    forMinutes: `--for ${options.for}: a join command works for one day at most`,
     cidr:
       typeof at === 'number'
         ? `--cidr ${JSON.stringify(options.cidr[at])} isn't a network such as 10.0.0.0/24`
@@ -59,11 +51,12 @@ type HostOptions = {
 }
 type Options = HostOptions & { count: string; for: string; quiet?: boolean }
 
-/** `drover install-line`: prints a join command, which enrols the host that it is run on. */
+/** `drover join-command`: prints a join command, which enrols the host that it is run on. */
 export const joinCommand: CliCommand = (program, io) => {
   program
-    .command('install-line')
-    .description('print an install line: run it on a new machine to add that machine as a host')
+    .command('join-command')
+    .alias('install-line')
+    .description('print a command to run on a new machine, which enrols it as a host')
     .option('--count <n>', 'how many machines can use it', '1')
     .option('--for <time>', 'how long it works: 30m, 2h, up to 1d', '30m')
     .addOption(
@@ -80,12 +73,12 @@ export const joinCommand: CliCommand = (program, io) => {
     .option('--label <key=value>', 'label to put on the hosts; can be repeated', collect, [])
     .option('--cluster <name>', 'only let the hosts join this cluster')
     .addOption(
-      new Option('--approve <how>', 'manual: each host waits for drover approve host')
+      new Option('--approve <how>', 'manual: each host waits for drover approve host NAME')
         .choices(['auto', 'manual'])
         .default('auto'),
     )
     .option('--replace <name>', 'name of a reinstalled host, for the new one to take over')
-    .option('-q, --quiet', 'print only the line')
+    .option('-q, --quiet', 'print only the command')
     .action(async (options: Options) => {
       const body = JoinTokenBodySchema.safeParse({
         count: parseCount(options.count),
@@ -102,7 +95,7 @@ export const joinCommand: CliCommand = (program, io) => {
       io.out(`${created.line}\n`)
       if (options.quiet !== true)
         io.err(
-          `\nWorks for ${String(created.uses)} ${created.uses === 1 ? 'host' : 'hosts'} for the next ${formatDuration(created.expiresAt - io.now())}. To see them afterwards: drover get hosts\n`,
+          `\nWorks for ${pluralize(created.uses, 'host')} for the next ${formatDuration(created.expiresAt - io.now())}. To see them afterwards: drover get hosts\n`,
         )
     })
 }

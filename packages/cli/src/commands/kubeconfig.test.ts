@@ -79,7 +79,7 @@ it('prints the kubeconfig and suggests another server when its server is offline
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({
     out: 'kind: Config\n',
-    err: 'this kubeconfig points to 10.0.0.11, but node-1 is silent; to go through node-2 instead, run drover kubeconfig home --server node-2\n',
+    err: 'this kubeconfig points to 10.0.0.11, but node-1 is unreachable; to go through node-2 instead, run drover kubeconfig home --server node-2\n',
   })
 })
 

@@ -7,7 +7,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { kubeconfigExpiresAt } from '../input/kubeconfig-expiry.ts'
 import { formatUtcDate } from '../render/resources/certificates.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 const POLL_INTERVAL_MS = 250
 const TIMEOUT_MS = 60_000
@@ -43,7 +43,7 @@ const warnIfServerOffline = async (io: Io, name: string): Promise<void> => {
   if (offline === undefined || other === undefined) return
   io.err(
     sanitizeText(
-      `this kubeconfig points to ${offline.ip}, but ${offline.host} is silent; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}\n`,
+      `this kubeconfig points to ${offline.ip}, but ${offline.host} is unreachable; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}\n`,
     ),
   )
 }
@@ -118,7 +118,7 @@ const decryptKubeconfig = async (
       : await openSealed(sealed, responseSealContextOf(cluster, options.id), options.secret)
   const text = opened?.ok === true ? fromUtf8(opened.secret) : null
   if (text === null)
-    throw new CliError(1, "the answer can't be decrypted with the key that this request used", {
+    throw new CliError(1, "the kubeconfig can't be decrypted with the key that this request used", {
       remedy:
         'Try again; if this keeps happening, the drover command and the Drover agent have different versions.',
     })

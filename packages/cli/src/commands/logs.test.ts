@@ -23,13 +23,18 @@ describe('logs', () => {
 
   it.each([
     ['a cluster', SAMPLE_CLUSTER, 'drover logs home --component k3s'],
-    ['nothing', new CliError(1, 'there is no cluster called home (resource.unknown)'), 'no host called home'],
+    [
+      'nothing',
+      new CliError(1, 'there is no cluster called home (resource.unknown)', { code: 'resource.unknown' }),
+      'no host called home',
+    ],
   ])('explains the error when the name refers to %s', async (_what, cluster, next) => {
     const { code, said: message } = await runCliCommand(['logs', 'home'], {
       answers: {
         'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(
           1,
           'there is no host called home (resource.unknown)',
+          { code: 'resource.unknown' },
         ),
         'GET /api/v1/clusters/home': cluster,
       },

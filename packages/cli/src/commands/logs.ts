@@ -1,16 +1,18 @@
 import { Option } from 'commander'
 import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { isNotFoundError, nullIfNotFound } from '../queries/component-logs.ts'
 import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
 
 const linesArgument = (text: string): string => {
   if (!/^[1-9][0-9]{0,3}$/.test(text))
-    throw new CliError(2, `${JSON.stringify(text)} isn't a number from 1 to 999`)
+    throw new CliError(
+      2,
+      `--lines ${JSON.stringify(text)} isn't a number from 1 to 999 (with --component, to 9999)`,
+    )
   return text
 }
 
@@ -25,11 +27,7 @@ export const logs: CliCommand = (program, io) => {
   program
     .command('logs')
     .description('show the last log lines of a service on a host, or of one component of k3s in a cluster')
-    .argument(
-      '<host>',
-      'name of the host; with --component also of a cluster, for all its hosts',
-      nameArgument,
-    )
+    .argument('<host>', 'name of the host, or with --component of a host or cluster', nameArgument)
     .addOption(
       new Option('--unit <unit>', 'which service')
         .choices(['drover-agent', 'k3s', 'k3s-agent'])
@@ -45,13 +43,9 @@ export const logs: CliCommand = (program, io) => {
       'how many lines, up to 999 (default: 200); with --component up to 9999 (default with --since: 9999)',
       linesArgument,
     )
-    .option('--since <time>', 'only what is newer: 30m, 2h, 1d; needs --component')
+    .option('--since <time>', 'only lines newer than this, such as 30m, 2h or 1d; needs --component')
     .option('--follow', 'keep showing new lines until you press Ctrl-C; needs --component')
-    .addOption(
-      new Option('-o, --output <form>', 'output format; json needs --component')
-        .choices(['text', 'json'])
-        .default('text'),
-    )
+    .addOption(outputOption('output format; json needs --component'))
     .addHelpText('after', '\nExample: drover logs home --component etcd --since 1h')
     .action(async (name: string, { component, ...options }: Options) =>
       component === undefined
@@ -66,7 +60,7 @@ export const logs: CliCommand = (program, io) => {
  */
 const withClusterHint = async (io: Io, name: string, error: unknown): Promise<unknown> => {
   if (!isNotFoundError(error)) return error
-  const cluster = await nullIfNotFound(() => io.client().call('cluster.read', { params: { name } }))
+  const cluster = await io.client().call('cluster.read', { params: { name } }).catch(nullIfNotFound)
   if (cluster === null) return error
   return new CliError(1, error.message, {
     remedy: `${name} is a cluster. For the log of k3s on all its hosts: drover logs ${name} --component k3s`,
@@ -79,7 +73,8 @@ const printUnitLogs = async (io: Io, name: string, options: Options): Promise<vo
     throw new CliError(2, '--since, --follow and -o json need --component', {
       remedy: `For example: drover logs ${name} --component k3s --since 1h`,
     })
-  if (lines.length > 3) throw new CliError(2, `${JSON.stringify(lines)} isn't a number from 1 to 999`)
+  if (lines.length > 3)
+    throw new CliError(2, `--lines ${lines} is too many: the limit is 999, or 9999 with --component`)
   const response = await io
     .client()
     .call('host.logs', { params: { name }, query: { unit, lines } })

@@ -8,14 +8,21 @@ import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
-type Options = Partial<Omit<NotificationChannelBody, 'name'>>
+type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
+  readonly format?: NotificationChannelBody['form']
+}
 
-const addChannel = async (io: Io, name: string, options: Options): Promise<void> => {
+const addChannel = async (io: Io, name: string, { format, ...options }: Options): Promise<void> => {
   if (options.to === undefined) throw new CliError(2, `where to? drover notify add ${name} --to URL`)
   const to = options.to === '-' ? (await io.readInput()).trim() : options.to
-  const { data: body, error } = NotificationChannelBodySchema.safeParse({ ...options, name, to })
+  const { data: body, error } = NotificationChannelBodySchema.safeParse({
+    ...options,
+    ...(format && { form: format }),
+    name,
+    to,
+  })
   if (body === undefined) {
     const [issue] = error.issues
     throw new CliError(
@@ -26,10 +33,10 @@ const addChannel = async (io: Io, name: string, options: Options): Promise<void>
   const { receiver, secret } = await io.client().call('receiver.add', { body })
   const secretNote =
     receiver.form === 'webhook'
-      ? `Messages are signed with this secret, which isn't shown again:\n${secret}\n`
+      ? `Alerts are signed with this secret, which isn't shown again:\n${secret}\n`
       : ''
   io.out(
-    `Drover now sends word to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${secretNote}`,
+    `Drover now sends alerts to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${secretNote}`,
   )
 }
 
@@ -37,7 +44,9 @@ const testChannels = async (io: Io, only: string | undefined): Promise<void> => 
   const names =
     only === undefined ? (await io.client().call('receiver.list')).map(({ name }) => name) : [only]
   if (names.length === 0)
-    throw new CliError(1, 'there is no receiver', { remedy: 'Add one with: drover notify add NAME --to URL' })
+    throw new CliError(1, 'there are no notification channels', {
+      remedy: 'Add one with: drover notify add NAME --to URL',
+    })
   const failed: string[] = []
   for (const name of names) {
     const { at, failure } = await io.client().call('receiver.test', { params: { name } })
@@ -55,28 +64,31 @@ export const notify: CliCommand = (program, io) => {
   program
     .command('notify')
     .description(
-      'have word sent when a cluster needs somebody, and when that is over; drover get receivers lists to whom',
+      'manage the notification channels that are alerted when a cluster needs attention and when it recovers; to list them: drover get channels',
     )
     .addArgument(new Argument('<what>', 'add, test or remove').choices(['add', 'test', 'remove']))
-    .argument('[name]', 'name of the receiver; test without one tries all', nameArgument)
+    .argument('[name]', 'name of the channel; without it, test tries all channels', nameArgument)
     .option('--to <address>', 'its URL or e-mail address; - reads it from standard input')
     .addOption(
-      new Option('--form <form>', 'what it understands (default: webhook)').choices(NOTIFICATION_FORMATS),
+      new Option('--format <format>', 'format of the alerts (default: webhook; alias: --form)').choices(
+        NOTIFICATION_FORMATS,
+      ),
     )
-    .option('--cluster <name>', 'only what concerns this cluster', nameArgument)
-    .option('--quiet <hours>', 'when only what is lost is told, such as 22:00-07:00')
-    .option('--time-zone <zone>', 'of those hours (default: UTC)')
+    .addOption(new Option('--form <format>').choices(NOTIFICATION_FORMATS).conflicts('format').hideHelp())
+    .option('--cluster <name>', 'only alerts about this cluster', nameArgument)
+    .option('--quiet <hours>', 'quiet hours, in which only critical alerts are sent, such as 22:00-07:00')
+    .option('--time-zone <zone>', 'time zone of the quiet hours (default: UTC)')
     .addHelpText(
       'after',
-      '\nExample: drover notify add phone --form ntfy --to https://ntfy.example.com/drover --quiet 22:00-07:00',
+      '\nExample: drover notify add phone --format ntfy --to https://ntfy.example.com/drover --quiet 22:00-07:00',
     )
     .action(async (what: string, name: string | undefined, options: Options) => {
       if (what !== 'add' && Object.keys(options).length > 0)
         throw new CliError(2, 'these options only work with drover notify add')
       if (what === 'test') return testChannels(io, name)
-      if (name === undefined) throw new CliError(2, `which receiver? drover notify ${what} NAME`)
+      if (name === undefined) throw new CliError(2, `which channel? drover notify ${what} NAME`)
       if (what === 'add') return addChannel(io, name, options)
       await io.client().call('receiver.remove', { params: { name } })
-      io.out(`Drover no longer sends word to ${name}.\n`)
+      io.out(`Drover no longer sends alerts to ${name}.\n`)
     })
 }

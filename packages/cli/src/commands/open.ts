@@ -1,14 +1,14 @@
-import { Option } from 'commander'
 import type { CliCommand } from '../command.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
+import { outputOption } from '../input/arguments.ts'
 
 /** `drover open [--wall]` */
 export const open: CliCommand = (program, io) => {
   program
     .command('open')
-    .description('print a link that signs a browser in to the web page, with the rights of your token')
-    .option('--wall', "for a wall display: read-only, and doesn't end for lack of input")
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .description('print a link that signs a browser in to the web page, with the permissions of your token')
+    .option('--wall', 'for a wall display: read-only, with no idle timeout')
+    .addOption(outputOption())
     .action(async ({ wall = false, output }: { readonly wall?: boolean; readonly output: string }) => {
       const link = await io.client().call('session.link', { body: { wall } })
       const url = `${io.profile().url}/sign-in${new URL(link.url).hash}`

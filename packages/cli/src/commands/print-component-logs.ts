@@ -1,11 +1,11 @@
 import { type ComponentLogs, MAX_LOG_LINES, type RouteInput } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { parseDurationMinutes } from './join-command.ts'
 import { followLogs, RECENT_LOGS_QUERY } from '../follow/follow-logs.ts'
 import type { Io } from '../io.ts'
 import { findLogSource } from '../queries/component-logs.ts'
 import { renderLogLines, renderMissingHosts } from '../render/resources/component-logs.ts'
 import { jsonLine, jsonText } from '../render/text/json-yaml.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 
 /** The flags of `drover logs` that control the amount and format of the output. */
 export type LogOptions = {

@@ -1,10 +1,11 @@
-import { Argument, Option } from 'commander'
+import { Argument } from 'commander'
 import type { Recovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
+import { outputOption } from '../input/arguments.ts'
 
 type Options = { readonly yes?: boolean; readonly output: string }
 
@@ -15,7 +16,7 @@ const confirm = async (io: Io, report: Recovery, { yes, output }: Options): Prom
   const answer = yes === true ? 'yes' : await io.ask('Turn them on? Paused runs stay paused. [y/N] ')
   if (!/^y(?:es)?$/i.test(answer?.trim() ?? ''))
     throw new CliError(3, "the restore isn't confirmed; nothing was changed", {
-      remedy: 'To confirm it without a question: drover recovery confirm --yes',
+      remedy: 'To confirm it without a prompt: drover recovery confirm --yes',
     })
   return io.client().call('recovery.confirm', { body: { digest: report.digest } })
 }
@@ -32,7 +33,7 @@ export const recovery: CliCommand = (program, io) => {
       ).choices(['confirm']),
     )
     .option('--yes', 'confirm without asking')
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(outputOption())
     .action(async (action: string | undefined, options: Options) => {
       if (action === undefined && options.yes === true)
         throw new CliError(2, '--yes only works with: drover recovery confirm --yes')

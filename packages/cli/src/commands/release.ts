@@ -2,14 +2,14 @@ import { Argument } from 'commander'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 /** `drover release cluster NAME` */
 export const release: CliCommand = (program, io) => {
   program
     .command('release')
     .description(
-      'give a cluster back: k3s keeps running on its hosts, with its settings in its own files, and Drover no longer manages it',
+      'stop managing a cluster: k3s keeps running on its hosts, with its settings in its own config files',
     )
     .addArgument(new Argument('<what>', 'cluster').choices(['cluster']))
     .argument('<name>', 'name of the cluster', nameArgument)

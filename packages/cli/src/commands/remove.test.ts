@@ -51,7 +51,7 @@ describe('remove token', () => {
     const { code, said: message, sent } = await runCliCommand(['remove', 'token', 'abcdefghij'], { answers })
     expect([code, message.out, sent.length]).toEqual([
       0,
-      'token abcdefghij has been revoked; hosts that an install line let in stay\n',
+      'token abcdefghij has been revoked; hosts that enrolled with it stay enrolled\n',
       1,
     ])
   })

@@ -1,13 +1,12 @@
 import { Argument } from 'commander'
-import { approvePlan } from '../actions/approve-plan.ts'
+import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument, parseTokenId } from '../input/arguments.ts'
 
 const WARNING = "This can't be undone."
 
@@ -15,9 +14,7 @@ const WARNING = "This can't be undone."
 export const remove: CliCommand = (program, io) => {
   program
     .command('remove')
-    .description(
-      "remove a host that isn't in a cluster, or revoke a token: the coordinator refuses it from then on; or remove a file from the cache",
-    )
+    .description("remove a host that isn't in a cluster, revoke a token, or remove a file from the cache")
     .addArgument(new Argument('<what>', 'host, token or artifact').choices(['host', 'token', 'artifact']))
     .argument(
       '<name>',
@@ -27,7 +24,7 @@ export const remove: CliCommand = (program, io) => {
     .action(async (what: 'host' | 'token' | 'artifact', argument: string, options: { confirm?: string }) => {
       if (what === 'artifact') return removeArtifact(io, argument)
       const name = nameArgument(argument)
-      if (what === 'token') return revokeToken(io, name)
+      if (what === 'token') return revokeToken(io, parseTokenId(name))
       await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
       await io.client().call('host.remove', { params: { name } })
       io.out(
@@ -38,15 +35,13 @@ export const remove: CliCommand = (program, io) => {
 
 /** Revokes a token. Hosts that already enrolled with it are unaffected. */
 const revokeToken = async (io: Io, id: string): Promise<void> => {
-  if (!/^[a-z2-7]{10}$/.test(id))
-    throw new CliError(2, `${id} isn't the ID of a token`, { remedy: 'List them with drover get tokens' })
   const { twins, related } = await io.client().call('token.revoke', { params: { id } })
-  io.out(`token ${id} has been revoked; hosts that an install line let in stay\n`)
+  io.out(`token ${id} has been revoked; hosts that enrolled with it stay enrolled\n`)
   if (twins !== undefined)
-    io.out(`Also revoked, as made from it by rotation: ${sanitizeLine(twins.join(', '))}\n`)
+    io.out(`Also revoked, because they were rotated from it: ${sanitizeLine(twins.join(', '))}\n`)
   if (related !== undefined)
     io.out(
-      `Still valid, and possibly in the same hands: ${sanitizeLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
+      `Still valid, and possibly held by the same person: ${sanitizeLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
     )
 }
 
@@ -82,8 +77,8 @@ export const deleteCluster: CliCommand = (program, io) => {
     .addArgument(new Argument('<what>', 'cluster').choices(['cluster']))
     .argument('<name>', 'name of the cluster', nameArgument)
     .option('--confirm <name>', 'the name again, instead of typing it when asked')
-    .option('--without <host...>', 'hosts that are gone for good: nothing is changed on them', [])
-    .option('--wait', 'follow the run until it ends (the default on a terminal)')
+    .option('--without <host...>', 'hosts that are permanently lost: nothing is changed on them', [])
+    .option(...WAIT_OPTION)
     .action(
       async (
         _what: string,
@@ -97,8 +92,7 @@ export const deleteCluster: CliCommand = (program, io) => {
           body: { confirm, without: options.without },
         })
         printPlan(io, plan)
-        const run = await approvePlan(io, plan)
-        if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
+        await approvePlan(io, plan, options.wait === true || io.isTerminal)
       },
     )
 }

@@ -1,60 +1,56 @@
-import { approvePlan } from '../actions/approve-plan.ts'
+import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow/follow-run.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
-import { snapshotArgument } from './snapshot.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+
+type Options = {
+  readonly snapshot?: string
+  readonly latest?: boolean
+  readonly without: string[]
+  readonly onto?: string
+  readonly withK3s?: boolean
+  readonly confirm?: string
+  readonly wait?: boolean
+}
 
 const WARNING =
-  'Everything written since that snapshot will be set aside, and the API will be unavailable during the restore.'
+  'Everything written since that snapshot will be kept only in a rollback copy, and the API will be unavailable during the restore.'
 
 /** `drover restore CLUSTER --snapshot NAME|--latest` */
 export const restore: CliCommand = (program, io) => {
   program
     .command('restore')
-    .description('restore a cluster from a snapshot; its current data is set aside on its servers')
+    .description('restore a cluster from a snapshot; its servers keep the current data as a rollback copy')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
-    .option('--latest', 'use the newest good one')
-    .option('--without <host...>', "servers that are gone for good: the restore won't wait for them", [])
-    .option('--onto <host>', 'a free host that becomes the only server: all servers are gone for good')
-    .option('--with-k3s', 'go back to the k3s that took the snapshot, too')
+    .option('--latest', 'use the newest snapshot that is graded good')
+    .option('--without <host...>', "servers that are permanently lost: the restore won't wait for them", [])
+    .option('--onto <host>', 'a free host that becomes the only server, if all servers are permanently lost')
+    .option('--with-k3s', 'also roll back k3s to the version that took the snapshot')
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
-    .option('--wait', 'follow the run until it ends (the default on a terminal)')
+    .option(...WAIT_OPTION)
     .addHelpText('after', '\nExample: drover restore home --latest')
-    .action(
-      async (
-        name: string,
-        options: {
-          snapshot?: string
-          latest?: boolean
-          without: string[]
-          onto?: string
-          withK3s?: boolean
-          confirm?: string
-          wait?: boolean
-        },
-      ) => {
-        const { snapshot = null, latest = false } = options
-        if ((snapshot === null) !== latest)
-          throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
-            remedy: `List them with drover get snapshots ${name}`,
-          })
-        const plan = await io.client().call('snapshot.restore', {
-          params: { name },
-          body: {
-            snapshot,
-            ...(options.without.length === 0 ? {} : { without: options.without }),
-            ...(options.onto === undefined ? {} : { onto: options.onto }),
-            ...(options.withK3s === true ? { withK3s: true } : {}),
-          },
+    .hook('preAction', (command) => {
+      const { snapshot, latest = false } = command.opts<Options>()
+      if ((snapshot === undefined) !== latest)
+        throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
+          remedy: `List them with drover get snapshots ${String(command.processedArgs[0])}`,
         })
-        printPlan(io, plan)
-        await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
-        const run = await approvePlan(io, plan)
-        if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
-      },
-    )
+    })
+    .action(async (name: string, options: Options) => {
+      const plan = await io.client().call('snapshot.restore', {
+        params: { name },
+        body: {
+          snapshot: options.snapshot ?? null,
+          ...(options.without.length === 0 ? {} : { without: options.without }),
+          ...(options.onto === undefined ? {} : { onto: options.onto }),
+          ...(options.withK3s === true ? { withK3s: true } : {}),
+        },
+      })
+      printPlan(io, plan)
+      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
+      await approvePlan(io, plan, options.wait === true || io.isTerminal)
+    })
 }

@@ -4,20 +4,18 @@ import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../a
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { rotateToken } from '../actions/rotate-token.ts'
+import { profilePath, writeProfile } from '../client/profile.ts'
+import { formatAccess } from '../queries/current-token.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */
 export const rotate: CliCommand = (program, io) => {
   program
     .command('rotate')
-    .description('give a running cluster new certificates, or replace your own API token by another one')
+    .description("rotate a cluster's certificates, CAs, tokens or encryption keys, or your own API token")
     .addArgument(
-      new Argument('<what>', `token, or of a cluster: ${ROTATIONS.join(', ')}`).choices([
-        'token',
-        ...ROTATIONS,
-      ]),
+      new Argument('<what>', 'what to rotate; token is your own API token').choices(['token', ...ROTATIONS]),
     )
     .argument('[cluster]', 'name of the cluster; not for token', nameArgument)
     .option(...STEPS_OPTION)
@@ -25,7 +23,7 @@ export const rotate: CliCommand = (program, io) => {
     .option(...WAIT_OPTION)
     .addHelpText(
       'after',
-      '\nExample: drover rotate certificates home\nYour new token allows the same as the old one, until the same day.',
+      '\nExample: drover rotate certificates home\nA rotated API token keeps its role and expiry date.',
     )
     .action((what: Rotation | 'token', cluster: string | undefined, options: ApprovalOptions) =>
       what === 'token'
@@ -34,10 +32,17 @@ export const rotate: CliCommand = (program, io) => {
     )
 }
 
+/** Replaces the profile's API token. The new token is saved before the old one is revoked. */
 const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void> => {
   if (cluster !== undefined)
     throw new CliError(2, 'drover rotate token takes no cluster: it replaces your own API token')
-  await rotateToken(io)
+  const oldClient = io.client()
+  const { token, access } = await oldClient.call('access.rotate')
+  writeProfile({ ...io.profile(), token })
+  await oldClient.call('access.end')
+  io.out(
+    `Your profile in ${profilePath()} has a new token (${formatAccess(access, io.now())}); the old one no longer works.\n`,
+  )
 }
 
 const rotateClusterCredentials = async (

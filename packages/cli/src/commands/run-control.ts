@@ -3,7 +3,7 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument } from '../input/arguments.ts'
 
 const runArgument = (text: string): string => {
   if (!/^run-[a-z2-7]{16}$/.test(text))
@@ -64,11 +64,11 @@ export const resume: CliCommand = (program, io) => {
 export const retry: CliCommand = (program, io) => {
   program
     .command('retry')
-    .description('continue a run that is asking you, has failed or was cancelled')
+    .description('continue a run that needs attention, has failed or was cancelled')
     .argument('<run>', 'ID of the run', runArgument)
     .option(
       '--force-drain <host>',
-      "delete the pods of a host that can't be drained, whatever their PodDisruptionBudgets say; the run names them",
+      "delete the pods of a host that can't be drained, ignoring their PodDisruptionBudgets; the run lists them",
       nameArgument,
     )
     .option(...WAIT_FLAG)

@@ -110,7 +110,7 @@ describe("snapshot delete when only the coordinator's backup exists", () => {
     const { code, said: message } = await run(['snapshot', 'delete', 'home', NAME, '--confirm', NAME], {
       answers,
     })
-    expect([code, message.out]).toEqual([0, `deleted the copy of snapshot ${NAME} of home\n`])
+    expect([code, message.out]).toEqual([0, `deleted the backup of snapshot ${NAME} of home\n`])
   })
 })
 
@@ -155,7 +155,7 @@ describe('snapshot download', () => {
 
   it('fails when the backup, the target folder or an argument is missing', async () => {
     const answers = { 'GET /api/v1/snapshots': [{ ...listed, copied: null }] }
-    expect((await download(join(folder(), 'x'), { answers })).said.err).toContain('has no copy')
+    expect((await download(join(folder(), 'x'), { answers })).said.err).toContain('has no backup')
     expect(
       await download(join(folder(), 'none', 'x'), { answers: { 'GET /api/v1/snapshots': [listed] } }),
     ).toMatchObject({ code: 2 })
@@ -206,7 +206,12 @@ describe('get snapshots', () => {
     expect(all).toContain('other token')
     expect((await run(['get', 'snapshots', 'home', '-o', 'name'], { answers })).said.out).toBe(`${NAME}\n`)
     expect((await run(['get', 'snapshots', 'nothing'], { answers })).said.out).toContain(
-      'drover snapshot now',
+      'drover snapshot create',
     )
+  })
+
+  it('get backups lists only the snapshots that the coordinator has a backup of', async () => {
+    const snapshots = { 'GET /api/v1/snapshots': [SNAPSHOT, { ...SNAPSHOT, name: 'x', copied: null }] }
+    expect((await run(['get', 'backups', '-o', 'name'], { answers: snapshots })).said.out).toBe(`${NAME}\n`)
   })
 })

@@ -1,34 +1,23 @@
 import { Argument } from 'commander'
-import { RequestIdSchema, SnapshotNameSchema, snapshotNameForRequest } from '@drover/protocol'
-import { approvePlan } from '../actions/approve-plan.ts'
+import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
+import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { formatSize } from '../render/resources/listings.ts'
+import { formatSize } from '../render/text/units.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument } from './describe.ts'
 import { downloadSnapshot } from '../actions/download-snapshot.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
 /** How long to wait for a host to report a snapshot that it has just taken. */
 const LISTING_TIMEOUT_MS = 20_000
 
-/** Validates a snapshot name argument. An invalid name is a usage error, raised before any request is sent. */
-export const snapshotArgument = (text: string): string => {
-  const parsed = SnapshotNameSchema.safeParse(text)
-  if (!parsed.success)
-    throw new CliError(
-      2,
-      `${JSON.stringify(text)} isn't a valid snapshot name: ${parsed.error.issues[0]?.message ?? ''}`,
-    )
-  return parsed.data
-}
-
 type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to?: string }
-type Subcommand = 'now' | 'delete' | 'download'
+type Subcommand = 'create' | 'now' | 'delete' | 'download'
 
 /**
  * `drover snapshot now CLUSTER`, `drover snapshot delete CLUSTER NAME` and `drover snapshot download CLUSTER
@@ -37,14 +26,21 @@ type Subcommand = 'now' | 'delete' | 'download'
 export const snapshot: CliCommand = (program, io) => {
   program
     .command('snapshot')
-    .description('take a snapshot of a cluster now, delete one, or download its copy')
-    .addArgument(new Argument('<what>', 'now, delete or download').choices(['now', 'delete', 'download']))
+    .description('take a snapshot of a cluster now, delete one, or download its backup')
+    .addArgument(
+      new Argument('<what>', 'create (or now), delete or download').choices([
+        'create',
+        'now',
+        'delete',
+        'download',
+      ]),
+    )
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted datastore, in SQLite format')
-    .option('--wait', 'follow the run until it ends (the default on a terminal)')
-    .addHelpText('after', '\nExample: drover snapshot now home && drover get snapshots home')
+    .option(...WAIT_OPTION)
+    .addHelpText('after', '\nExample: drover snapshot create home && drover get snapshots home')
     .action(
       async (
         ...[what, cluster, name, options]: [
@@ -54,7 +50,7 @@ export const snapshot: CliCommand = (program, io) => {
           options: Options,
         ]
       ) => {
-        if (what === 'now') return takeSnapshot(io, cluster, name)
+        if (what === 'create' || what === 'now') return takeSnapshot(io, cluster, name)
         if (name === undefined)
           throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
             remedy: `List them with drover get snapshots ${cluster}`,
@@ -94,7 +90,7 @@ const describeNewSnapshot = async (io: Io, cluster: string, name: string): Promi
     const all = await io.client().call('snapshot.list')
     const found = all.find((one) => one.name === name && one.cluster === cluster)
     if (found !== undefined)
-      return `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${String(found.objects)} objects, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`
+      return `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`
     if (io.now() - began > LISTING_TIMEOUT_MS)
       return `took snapshot ${name} of ${cluster}; its server hasn't listed it yet\n`
     await io.sleep(POLL_INTERVAL_MS)
@@ -109,12 +105,11 @@ const deleteSnapshot = async (
   await confirmByTypingName(io, { name, warning: "This can't be undone.", given: options.confirm })
   if (await existsOnlyAsBackup(io, cluster, name)) {
     await io.client().call('copy.delete', { params: { name: cluster, snapshot: name } })
-    return io.out(`deleted the copy of snapshot ${name} of ${cluster}\n`)
+    return io.out(`deleted the backup of snapshot ${name} of ${cluster}\n`)
   }
   const plan = await io.client().call('snapshot.delete', { params: { name: cluster, snapshot: name } })
   printPlan(io, plan)
-  const run = await approvePlan(io, plan)
-  if (options.wait === true || io.isTerminal) await followRun(io, run.id, plan)
+  await approvePlan(io, plan, options.wait === true || io.isTerminal)
 }
 
 /**

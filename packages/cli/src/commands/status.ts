@@ -1,7 +1,6 @@
-import { Option } from 'commander'
 import type { ClusterResponse, RouteResponse } from '@drover/protocol'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
@@ -10,11 +9,11 @@ import { fetchClusterRun } from '../queries/run.ts'
 import { alignColumns } from '../render/text/columns.ts'
 import { findingRows } from '../render/runs/findings.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
-import type { ClusterStatus } from '../render/resources/live-status.ts'
+import { type ClusterStatus, NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 import { watchStatus } from '../follow/watch-status.ts'
-import { nameArgument } from './describe.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
 
 const fetchClusters = async (io: Io, name: string | undefined): Promise<ClusterResponse[]> =>
   name === undefined
@@ -31,8 +30,7 @@ const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly
 
 const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
   const statuses = await fetchStatuses(io, name)
-  if (statuses.length === 0)
-    return 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml\n'
+  if (statuses.length === 0) return `${NO_CLUSTERS_TEXT}\n`
   const overview = await fetchOverview(io)
   return [
     ...(overview === null
@@ -60,13 +58,7 @@ type Findings = RouteResponse<'finding.list'>
  * scoped to one cluster.
  */
 const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
-  io
-    .client()
-    .call('finding.list')
-    .catch((error: unknown) => {
-      if (error instanceof CliError) return []
-      throw error
-    })
+  (await io.client().call('finding.list').catch(nullOnCliError)) ?? []
 
 const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
   findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
@@ -75,23 +67,16 @@ const renderCoordinatorFindings = (findings: Findings, columns: number): string 
 export const status: CliCommand = (program, io) => {
   program
     .command('status')
-    .description('show how clusters are, what is running, and what is waiting for what')
+    .description('show the health of clusters, their runs, and what they are waiting for')
     .argument('[cluster]', 'only this cluster', nameArgument)
     .option(
       '--watch',
       'keep watching until you press Ctrl-C: a live view on a terminal, a line for each change in a pipe',
     )
-    .addOption(
-      new Option(
-        '-o, --output <form>',
-        'output format; json with --watch prints one document for each change',
-      )
-        .choices(['text', 'json'])
-        .default('text'),
-    )
+    .addOption(outputOption('output format; json with --watch prints one document for each change'))
     .addHelpText(
       'after',
-      "\n--watch doesn't stop when the run ends; drover apply --wait does, with the result as its exit code.",
+      "\n--watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.",
     )
     .action(async (name: string | undefined, options: { watch?: boolean; output: string }) => {
       if (options.watch === true)

@@ -25,7 +25,7 @@ describe('drover token create', () => {
     ])
     const { access: _access, ...login } = LOGIN
     expect(message.out).toBe(`echo '${JSON.stringify(login)}' | drover login\n`)
-    expect(message.err).toContain('anna uses drover')
+    expect(message.err).toContain('on the machine of anna')
     expect(message.err).toContain('role viewer, only for cluster home, for the next 30 d')
     expect(message.err).toContain(`drover remove token ${ANNA.id}`)
   })
@@ -97,7 +97,7 @@ describe('drover status', () => {
     const { said: message } = await runCliCommand(['status', '-o', 'json'], options(NOW + 3 * DAY))
     expect([JSON.parse(message.out), message.err]).toEqual([
       [],
-      'Your token ends in 3 d. For a new one: ssh root@10.0.0.1 drover-coordinator recover --owner admin | drover login\n',
+      'Your token expires in 3 d. For a new one: ssh root@10.0.0.1 drover-coordinator recover --owner admin | drover login\n',
     ])
     const viewer = await runCliCommand(
       ['status'],
@@ -107,7 +107,9 @@ describe('drover status', () => {
   })
 
   it('prints no expiry warning when the coordinator is too old to report it', async () => {
-    const old = inSequence(new CliError(1, 'there is no such route (resource.unknown)'))
+    const old = inSequence(
+      new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' }),
+    )
     const { code, said: message } = await runCliCommand(['status'], {
       answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': old },
     })

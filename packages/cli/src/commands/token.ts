@@ -11,8 +11,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { formatAccess, fetchCurrentAccess, formatWhoAmI } from '../queries/current-token.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
-import { nameArgument } from './describe.ts'
-import { parseDurationMinutes } from './join-command.ts'
+import { nameArgument, parseDurationMinutes, outputOption } from '../input/arguments.ts'
 
 type TokenOptions = {
   readonly role?: ApiRole
@@ -26,16 +25,16 @@ type Options = TokenOptions & { readonly output: 'text' | 'json' }
 export const token: CliCommand = (program, io) => {
   program
     .command('token')
-    .description('create an API token for a person or a program, or show what your own allows')
+    .description("create an API token for a person or a program, or show your own token's permissions")
     .addArgument(new Argument('<what>', 'create or show').choices(['create', 'show']))
-    .addOption(new Option('--role <role>', 'what it allows').choices(API_ROLES))
-    .option('--name <name>', 'whose it is, for lists and events (default: yours)')
+    .addOption(new Option('--role <role>', 'its permissions').choices(API_ROLES))
+    .option('--name <name>', 'its owner, shown in lists and events (default: yours)')
     .option('--for <time>', 'how long it works: 12h, 30d, up to 365d (default: 30d, or as long as your own)')
     .option('--cluster <name>', 'only for this cluster and its hosts', nameArgument)
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(outputOption())
     .addHelpText(
       'after',
-      '\nExample: drover token create --role viewer --name anna --for 30d\nList tokens with drover get tokens, and end one with drover remove token ID.',
+      '\nExample: drover token create --role viewer --name anna --for 30d\nList tokens with drover get tokens, and revoke one with drover remove token ID.',
     )
     .action((what: 'create' | 'show', { output, ...requested }: Options) =>
       what === 'create' ? createToken(io, requested, output) : printOwnToken(io, requested, output),
@@ -47,7 +46,7 @@ const printOwnToken = async (io: Io, requested: TokenOptions, output: Options['o
   if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
   const access = await fetchCurrentAccess(io.client())
   if (access === null)
-    throw new CliError(1, 'the coordinator is too old to say whose token it is: upgrade it')
+    throw new CliError(1, "the coordinator is too old to report a token's owner: upgrade it")
   io.out(output === 'json' ? jsonText(access) : `${formatWhoAmI(access, io.now())}.\n`)
 }
 
@@ -57,7 +56,7 @@ const createToken = async (io: Io, requested: TokenOptions, output: Options['out
   const { id, name } = login.access
   io.out(`${loginLine(login)}\n`)
   io.err(
-    `\nRun this line wherever ${name} uses drover: it logs in with ${formatAccess(login.access, io.now())}.\nThe token in it isn't shown again. To end it: drover remove token ${id}\n`,
+    `\nRun this line on the machine of ${name}: it logs in with ${formatAccess(login.access, io.now())}.\nThe token in it isn't shown again. To revoke it: drover remove token ${id}\n`,
   )
 }
 

@@ -30,7 +30,7 @@ export const completeCommandLine = async (
       first,
       visible.map((command) => ({ word: command.name(), description: command.description() })),
     )
-  const command = visible.find((one) => one.name() === first)
+  const command = visible.find((one) => one.name() === first || one.aliases().includes(first))
   return command === undefined ? [] : completeInCommand(command, rest, names)
 }
 

@@ -12,8 +12,7 @@ import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/run.ts'
-import { isRunActive } from '../render/runs/is-run-active.ts'
-import { continueCommand, renderRun } from '../render/runs/run.ts'
+import { continueCommand, renderRun, isRunActive, runStateLabel } from '../render/runs/run.ts'
 import { mergeTexts, withoutNumbers } from '../render/text/merge-texts.ts'
 import { waitLines } from '../render/runs/waits.ts'
 
@@ -32,7 +31,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
     const run = await fetchRun(io.client(), id).catch((error: unknown) => {
       if (!(error instanceof CliError) || io.now() - lastResponseAt > MAX_OUTAGE_MS) throw error
       screen.showError(
-        `${sanitizeLine(error.message)}; the hosts carry on, and this command retries every second for 2 min\n`,
+        `${sanitizeLine(error.message)}; the hosts continue, and this command retries every second for 2 min\n`,
       )
       return null
     })
@@ -59,7 +58,7 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
   const exitCode = run.state === 'asking' ? 3 : 1
   throw new CliError(
     exitCode,
-    `run ${run.id} ${run.state === 'asking' ? 'asks you what to do' : `is ${run.state}`}${reason}`,
+    `run ${run.id} ${run.state === 'asking' ? 'needs attention' : `is ${run.state}`}${reason}`,
     {
       remedy: `See why with drover status ${run.cluster}, then continue with ${continueCommand(run)}${run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`}`,
     },
@@ -103,7 +102,7 @@ const createLineDisplay = (io: Io): RunDisplay => {
         informativeWaits(run.waits).filter(({ key }) => isNew(key)),
         { now: io.now(), listsAllHosts: true },
       ),
-      ...(isNew('run') ? [`run ${run.id} ${run.state}`] : []),
+      ...(isNew('run') ? [`run ${run.id} ${runStateLabel(run)}`] : []),
     ]
     shown = now
     for (const line of lines) io.out(`${sanitizeLine(line)}\n`)

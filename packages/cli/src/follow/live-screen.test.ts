@@ -82,3 +82,16 @@ describe('live screen', () => {
     expect(terminal.lines()).toEqual(['one of two…', 'three'])
   })
 })
+
+it.each([
+  ['a line', 6, 'a line'],
+  ['a longer line', 6, 'a lon…'],
+  ['漢字漢字', 5, '漢字…'],
+  ['漢字漢字', 4, '漢…'],
+  ['ab', 1, '…'],
+  ['ab', 0, ''],
+])('truncates %j at %i columns to %j', (line, room, cut) => {
+  const written: string[] = []
+  createLiveScreen({ out: (text) => void written.push(text), columns: room + 1, rows: 24 }).draw([line])
+  expect(written).toEqual([`\r${cut}\u001b[K\n`])
+})

@@ -1,5 +1,5 @@
+import cliTruncate from 'cli-truncate'
 import type { Io } from '../io.ts'
-import { truncateLine } from '../render/text/truncate-line.ts'
 
 const DEFAULT_SIZE = { columns: 80, rows: 24 } as const
 
@@ -23,7 +23,7 @@ const fitToTerminal = (rows: readonly string[], size: Size): readonly string[] =
           ...rows.slice(0, maxRows - 1),
           `… ${String(rows.length - maxRows + 1)} more lines: enlarge the window, or run drover status`,
         ]
-  return kept.map((row) => truncateLine(row, size.columns - 1))
+  return kept.map((row) => cliTruncate(row, size.columns - 1))
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   hostStatusLines,
   renderLiveStatus,
   type ClusterStatus,
+  NO_CLUSTERS_TEXT,
 } from '../render/resources/live-status.ts'
 import { summaryOf, subscribeToOverview } from '../queries/overview.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
@@ -22,8 +23,6 @@ type WatchDisplay = {
   readonly update: (statuses: readonly ClusterStatus[], summary: string | null) => void
   readonly showError: (why: string) => void
 }
-
-const NO_CLUSTERS_TEXT = 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
 
 const createTerminalDisplay = (io: Io): WatchDisplay => {
   const screen = createLiveScreen(io)
@@ -57,8 +56,8 @@ type OutputLine = { readonly key: string; readonly text: string; readonly finger
 const createChangePrinter = (print: (text: string) => void): ((lines: readonly OutputLine[]) => void) => {
   let shown: ReadonlyMap<string, string> = new Map()
   return (lines) => {
-    for (const { key, text, fingerprint: mark } of lines) if (shown.get(key) !== mark) print(text)
-    shown = new Map(lines.map(({ key, fingerprint: mark }) => [key, mark]))
+    for (const { key, text, fingerprint } of lines) if (shown.get(key) !== fingerprint) print(text)
+    shown = new Map(lines.map(({ key, fingerprint }) => [key, fingerprint]))
   }
 }
 
@@ -158,14 +157,14 @@ export type WatchOptions = {
  */
 export const watchStatus = async (
   io: Io,
-  { cluster, fetchStatuses: look, output }: WatchOptions,
+  { cluster, fetchStatuses, output }: WatchOptions,
 ): Promise<never> => {
   const display = createDisplay(io, output)
-  let read = { sights: await look(), at: io.now(), seq: -1 }
+  let read = { statuses: await fetchStatuses(), at: io.now(), seq: -1 }
   let subscription = await subscribeToOverview(io)
   const redraw = (): void => {
     const seen = subscription.now()
-    display.update(read.sights, seen && summaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence)
+    display.update(read.statuses, seen && summaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence)
   }
   const refresh = async (): Promise<void> => {
     if (
@@ -177,7 +176,7 @@ export const watchStatus = async (
     }
     const seq = subscription.now()?.live.seq ?? NaN
     if (seq !== read.seq || io.now() - read.at >= MAX_STALENESS_MS)
-      read = { sights: await look(), at: io.now(), seq }
+      read = { statuses: await fetchStatuses(), at: io.now(), seq }
   }
   redraw()
   for (;;) {

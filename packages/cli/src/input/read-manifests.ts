@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isMap, isSeq, parseDocument } from 'yaml'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 
 const FILE_NAME = /^[^\n]{1,300}\.(?:ya?ml|json)$/i
 
@@ -32,7 +32,7 @@ const readManifest = (folder: string, name: string): string => {
     throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${MANIFEST_TOO_LONG}`)
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new CliError(2, `can't read ${subject}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)
+    throw new CliError(2, `can't read ${subject}: ${fileErrorText(error)}`)
   }
 }
 

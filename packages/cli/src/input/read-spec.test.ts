@@ -44,7 +44,7 @@ describe('readManifestFiles', () => {
     expect(readManifestFiles(spec, folder)).toEqual({ 'apps.yaml': 'kind: Pod\n' })
     expect(readManifestFiles('addons: none\n', folder)).toEqual({})
     expect(() => readManifestFiles(spec.replace('apps.yaml', 'b.yaml'), folder)).toThrow(
-      "can't read b.yaml, which the spec names as a manifest: ENOENT",
+      "can't read b.yaml, which the spec names as a manifest: no such file or directory",
     )
   })
 })

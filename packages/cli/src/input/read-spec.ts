@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isScalar, parseDocument } from 'yaml'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 const MAX_SPEC_CHARS = 262_144
@@ -55,6 +55,6 @@ const readFile = (file: string): string => {
     throw new CliError(2, `${file} has ${String(stats.size)} bytes; a spec can have 256 KiB at most`)
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new CliError(2, `can't read ${file}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)
+    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`)
   }
 }

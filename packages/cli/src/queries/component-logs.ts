@@ -1,5 +1,5 @@
 import type { ComponentLogs, RouteInput } from '@drover/protocol'
-import { CliError } from '../cli-error.ts'
+import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 type Component = ComponentLogs['component']
@@ -26,28 +26,17 @@ export const findLogSource = async (
   const readHost: LogSource['readHost'] = (host, logQuery) =>
     io.client().call('host.component', { params: { name: host, component }, query: logQuery })
   const readNamedHost: LogSource['read'] = (logQuery) => readHost(name, logQuery)
-  const cluster = await nullIfNotFound(() => readCluster(query))
+  const cluster = await readCluster(query).catch(nullIfNotFound)
   if (cluster !== null) return { response: cluster, source: { read: readCluster, readHost } }
-  const host = await nullIfNotFound(() => readNamedHost(query))
+  const host = await readNamedHost(query).catch(nullIfNotFound)
   if (host !== null) return { response: host, source: { read: readNamedHost, readHost } }
+  // If the name exists, it is the log routes that the coordinator lacks.
+  const existing =
+    (await io.client().call('cluster.read', { params: { name } }).catch(nullIfNotFound)) ??
+    (await io.client().call('host.read', { params: { name } }).catch(nullIfNotFound))
+  if (existing !== null)
+    throw new CliError(1, 'the coordinator is too old to show logs by component: upgrade it')
   throw new CliError(1, `there is no cluster or host called ${name}`, {
-    remedy: 'See what there is with drover get clusters and drover get hosts.',
+    remedy: 'List them with drover get clusters and drover get hosts.',
   })
-}
-
-/** Returns true if the coordinator has no resource with the requested name. */
-export const isNotFoundError = (error: unknown): error is CliError =>
-  error instanceof CliError && error.message.endsWith('(resource.unknown)')
-
-/** Returns the response, or null if the coordinator has no resource with the requested name. */
-export const nullIfNotFound = async <T>(request: () => Promise<T>): Promise<T | null> => {
-  try {
-    return await request()
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error
-    if (error.message.startsWith('there is no such route'))
-      throw new CliError(1, 'the coordinator is too old to show logs by component: upgrade it')
-    if (isNotFoundError(error)) return null
-    throw error
-  }
 }

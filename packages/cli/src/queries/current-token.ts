@@ -1,6 +1,6 @@
 import type { ApiTokenResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { nullOnCliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 const WEEK_MS = 604_800_000
@@ -9,16 +9,8 @@ const WEEK_MS = 604_800_000
  * Fetches the permissions of the profile's token. Returns null if the coordinator is too old to have that
  * route.
  */
-export const fetchCurrentAccess = async (
-  client: ReturnType<Io['client']>,
-): Promise<ApiTokenResponse | null> => {
-  try {
-    return await client.call('access.own')
-  } catch (error) {
-    if (error instanceof CliError && error.message.endsWith('(resource.unknown)')) return null
-    throw error
-  }
-}
+export const fetchCurrentAccess = (client: ReturnType<Io['client']>): Promise<ApiTokenResponse | null> =>
+  client.call('access.own').catch(nullIfNotFound)
 
 /** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
 export const formatAccess = ({ role, cluster, expiresAt }: ApiTokenResponse, now: number): string =>
@@ -37,13 +29,10 @@ export const formatWhoAmI = (access: ApiTokenResponse, now: number): string =>
  * nothing if the token's id was already reported.
  */
 export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unknown[] = []): Promise<void> => {
-  const access = await fetchCurrentAccess(io.client()).catch((error: unknown) => {
-    if (error instanceof CliError) return null
-    throw error
-  })
+  const access = await fetchCurrentAccess(io.client()).catch(nullOnCliError)
   if (access === null || access.expiresAt - io.now() > WEEK_MS || reportedIds.includes(access.id)) return
   io.err(
-    `Your token ends in ${formatDuration(access.expiresAt - io.now())}. ${renewalHint(access, io.profile().url)}\n`,
+    `Your token expires in ${formatDuration(access.expiresAt - io.now())}. ${renewalHint(access, io.profile().url)}\n`,
   )
 }
 

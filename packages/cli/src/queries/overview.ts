@@ -6,18 +6,12 @@ import {
   parseOverviewChanges,
   utcTimeFormatter,
 } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 /** Fetches the live overview. Returns null if the coordinator is unreachable or too old to have one. */
 export const fetchOverview = (io: Io): Promise<Overview | null> =>
-  io
-    .client()
-    .call('live.read')
-    .catch((error: unknown) => {
-      if (error instanceof CliError) return null
-      throw error
-    })
+  io.client().call('live.read').catch(nullOnCliError)
 
 /** Returns the health summary of one cluster, or of all, as of `ageMs` after the overview was built. */
 export const summaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>

@@ -5,9 +5,7 @@ import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { CommandTarget } from './init.ts'
 
 /** `backup FILE`: writes a verified database backup and returns the text to print. */
-export const runBackupCommand = async (file: string | undefined, target: CommandTarget): Promise<string> => {
-  if (file === undefined || file === '')
-    throw new DroverError('request.invalid', 'which file? drover-coordinator backup FILE')
+export const runBackupCommand = async (file: string, target: CommandTarget): Promise<string> => {
   const { backup, close } = await openDatabase(target.dataDir, target)
   try {
     await backup(file)

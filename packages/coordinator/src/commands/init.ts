@@ -1,6 +1,6 @@
 import { chownSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { API_ROLES, type ApiRole, DroverError } from '@drover/protocol'
+import type { ApiRole } from '@drover/protocol'
 import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../api/middleware/authenticate.ts'
 import {
@@ -14,7 +14,7 @@ import {
 import { openDatabase } from '../startup/open-database.ts'
 import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
-import { parseCommandArguments } from './arguments.ts'
+import { ADVERTISE_HINT, ARGUMENT_PARSERS, refuse } from './arguments.ts'
 
 const DAY_MS = 86_400_000
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
@@ -37,16 +37,11 @@ export type CommandTarget = {
 
 /** Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. */
 export const runInitCommand = async (argv: readonly string[], target: CommandTarget): Promise<InitOutput> => {
-  const { values } = parseCommandArguments(argv, {
-    advertise: { type: 'string', multiple: true },
-    listen: { type: 'string' },
-    owner: { type: 'string', default: 'admin' },
-  })
-  const settings = settingsFrom(values.advertise ?? [], values.listen)
-  const { dataDir: home } = target
-  await initDataDir(home, settings)
-  const output = await newApiToken(target, { owner: values.owner, role: 'admin' })
-  chownToDataDirOwner(home.root)
+  const { advertise, listen, owner } = ARGUMENT_PARSERS.init(argv)
+  const settings = settingsFrom(advertise, listen)
+  await initDataDir(target.dataDir, settings)
+  const output = await newApiToken(target, { owner, role: 'admin' })
+  chownToDataDirOwner(target.dataDir.root)
   return output
 }
 
@@ -63,10 +58,7 @@ const settingsFrom = (advertise: readonly string[], listen = defaultListenAddres
     advertise: advertise.map((url) => url.replace(/\/$/, '')),
   })
   if (parsed.success) return parsed.data
-  throw new DroverError(
-    'request.invalid',
-    `add at least one address at which hosts can reach this machine: --advertise https://ADDRESS:8443 (${parsed.error.issues[0]?.message ?? ''})`,
-  )
+  return refuse(`${ADVERTISE_HINT} (${parsed.error.issues[0]?.message ?? ''})`)
 }
 
 /**
@@ -77,14 +69,7 @@ export const runRecoverCommand = async (
   argv: readonly string[],
   target: CommandTarget,
 ): Promise<InitOutput> => {
-  const { values } = parseCommandArguments(argv, {
-    owner: { type: 'string', default: 'admin' },
-    role: { type: 'string', default: 'admin' },
-  })
-  const role = API_ROLES.find((one) => one === values.role)
-  if (role === undefined)
-    throw new DroverError('request.invalid', `--role must be one of ${API_ROLES.join(', ')}`)
-  const output = await newApiToken(target, { owner: values.owner, role })
+  const output = await newApiToken(target, ARGUMENT_PARSERS.recover(argv))
   chownToDataDirOwner(target.dataDir.root)
   return output
 }
@@ -96,10 +81,7 @@ const newApiToken = async (
 ): Promise<InitOutput> => {
   const settings = readSettings(target.dataDir)
   const keys = await readKeys(target.dataDir)
-  const { db, close } = await openDatabase(target.dataDir, {
-    now: target.now,
-    ...(target.nativeBinding === undefined ? {} : { nativeBinding: target.nativeBinding }),
-  })
+  const { db, close } = await openDatabase(target.dataDir, target)
   const token = generateToken('api')
   await insertApiToken(db, {
     id: token.id,

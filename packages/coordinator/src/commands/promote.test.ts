@@ -49,7 +49,8 @@ describe('a coordinator running on an older database', () => {
       1,
       1,
     ])
-    expect(await promoteHere()).toMatch(/from 1 to 8 .* restart/)
+    expect(await promoteHere()).toMatch(/hosts will accept orders .* restart/)
+    expect(await stored('epoch')).toBe(7)
     expect(fixture.coordinator.context.epoch).toBe(1)
     const { root, stop } = fixture.coordinator
     await stop()

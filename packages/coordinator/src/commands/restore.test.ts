@@ -90,7 +90,7 @@ const killWriter = async (database: string): Promise<void> => {
 describe('restore', () => {
   it('restores the backup, continues from the current epoch and keeps the previous database', async () => {
     expect(await run([fixture.copy], 'y')).toBe(0)
-    expect(fixture.said).toMatch(/complete copy[^]*has been restored[^]*Next, start the coordinator/)
+    expect(fixture.said).toMatch(/complete backup[^]*has been restored[^]*Next, start the coordinator/)
     expect(await marker()).toEqual(['older', 5])
     expect(await marker(join(fixture.dataDir.root, rollbackCopies()[0] ?? ''))).toEqual(['newer', 5])
     expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])

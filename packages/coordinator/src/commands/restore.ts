@@ -8,7 +8,7 @@ import {
   swapInDatabaseBackup,
   inspectDatabaseBackup,
 } from '../store/sqlite/restore-database.ts'
-import { parseCommandArguments } from './arguments.ts'
+import { ARGUMENT_PARSERS, refuse } from './arguments.ts'
 import { runAsOwnerOf } from './as-owner.ts'
 import type { CommandTarget } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
@@ -20,10 +20,6 @@ export type Terminal = {
   readonly ask: (question: string) => Promise<string | null>
 }
 
-const refuse = (text: string): never => {
-  throw new DroverError('request.invalid', text)
-}
-
 /**
  * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
  * database. Nothing changes until the backup is validated and the user confirms. Returns the exit code.
@@ -33,8 +29,7 @@ export const runRestoreCommand = async (
   target: CommandTarget,
   terminal: Terminal,
 ): Promise<number> => {
-  const { values, positionals } = parseCommandArguments(argv, { yes: { type: 'boolean', default: false } }, 1)
-  const file = positionals[0] ?? refuse('which file? drover-coordinator restore FILE')
+  const { file, yes } = ARGUMENT_PARSERS.restore(argv)
   const { root, database, kek } = target.dataDir
   if (!existsSync(kek))
     refuse(`${kek} is missing: restore the keys folder first, because the database can't be read without it`)
@@ -47,7 +42,7 @@ export const runRestoreCommand = async (
     await copyTo(staged, file, root)
     const contents = await validateBackup(staged, file, target)
     terminal.out(summary(file, contents))
-    if (!values.yes && !(await confirmRestore(terminal))) return 1
+    if (!yes && !(await confirmRestore(terminal))) return 1
     replaceDatabase(staged, target, { terminal, service })
     return 0
   } finally {
@@ -104,16 +99,18 @@ const copyAll = (from: number, path: string): void => {
 const validateBackup = async (
   staged: string,
   file: string,
-  { dataDir: home, nativeBinding }: CommandTarget,
+  { dataDir, nativeBinding }: CommandTarget,
 ): Promise<DatabaseBackupSummary> => {
-  const contents = runAsOwnerOf(home.root, () => inspectDatabaseBackup(staged, { name: file, nativeBinding }))
+  const contents = runAsOwnerOf(dataDir.root, () =>
+    inspectDatabaseBackup(staged, { name: file, nativeBinding }),
+  )
   const { secret } = contents
   if (
     secret !== null &&
-    (await decryptAtRest(new Uint8Array(secret.boxed), secret.id, readKek(home))) === null
+    (await decryptAtRest(new Uint8Array(secret.boxed), secret.id, readKek(dataDir))) === null
   )
     refuse(
-      `${file} belongs to another coordinator: ${home.kek} can't decrypt its secrets. Nothing was changed. If the keys folder was lost, restore it first.`,
+      `${file} belongs to another coordinator: ${dataDir.kek} can't decrypt its secrets. Nothing was changed. If the keys folder was lost, restore it first.`,
     )
   return contents
 }
@@ -122,19 +119,19 @@ const timeText = (at: number): string => new Date(at).toISOString().slice(0, 16)
 
 const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBackupSummary): string =>
   [
-    `${file} is a complete copy of this coordinator's database.`,
+    `${file} is a complete backup of this coordinator's database.`,
     `  last event  ${newest === null ? 'none' : `${timeText(newest)} UTC`}`,
     `  hosts       ${String(hosts)}`,
     `  clusters    ${clusters.length === 0 ? 'none' : clusters.join(', ')}`,
     ...openRuns.map(
-      ({ id, cluster, by }) => `  open run    ${id} on ${cluster}, approved by ${by}: comes back paused`,
+      ({ id, cluster, by }) => `  open run    ${id} on ${cluster}, approved by ${by}: will be paused`,
     ),
     '',
   ].join('\n')
 
 const confirmRestore = async ({ ask, out }: Terminal): Promise<boolean> => {
-  const answer = await ask('Replace the present database with it? The present one is kept. [y/N] ')
-  if (answer === null) refuse('nobody is here to confirm this: add --yes. Nothing was changed.')
+  const answer = await ask('Replace the current database with it? The current one is kept. [y/N] ')
+  if (answer === null) refuse('there is no terminal to confirm this on: add --yes. Nothing was changed.')
   const isYes = /^y(es)?$/i.test(answer?.trim() ?? '')
   if (!isYes) out('Nothing was changed.\n')
   return isYes
@@ -149,8 +146,8 @@ const replaceDatabase = (
   target: CommandTarget,
   { terminal, service }: { readonly terminal: Terminal; readonly service: ReturnType<typeof serviceState> },
 ): void => {
-  const { dataDir: home, now, nativeBinding } = target
-  const { root, database } = home
+  const { dataDir, now, nativeBinding } = target
+  const { root, database } = dataDir
   const rollbackCopy = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
   const wasThere = existsSync(database)
   if (service === 'running') controlService('stop')
@@ -162,9 +159,9 @@ const replaceDatabase = (
       swapInDatabaseBackup(staged, { database, kept: rollbackCopy, nativeBinding }),
     )
     terminal.out(
-      `The database has been restored.\n${wasThere ? `The one from before is now ${rollbackCopy}\n` : ''}`,
+      `The database has been restored.\n${wasThere ? `The previous one is now ${rollbackCopy}\n` : ''}`,
     )
-    if (!hasEpoch) terminal.out('If hosts refuse orders (order.epoch), run: drover-coordinator promote\n')
+    if (!hasEpoch) terminal.out('If hosts refuse orders, run: drover-coordinator promote\n')
   } finally {
     unlock()
     if (service === 'running') controlService('start')

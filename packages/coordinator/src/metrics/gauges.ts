@@ -156,7 +156,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     waitsBy((since, now) => (now - Math.min(...since)) / 1000),
   ],
   drover_restore_point_timestamp_seconds: [
-    'When the snapshot was taken that drover restore --latest would choose; 0: there is none. Absent without a schedule.',
+    'When the snapshot was taken that drover restore CLUSTER --latest would choose; 0: there is none. Absent without a schedule.',
     perCluster(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_restore_point_size_bytes: ['The size of that snapshot.', restorePointBytes],

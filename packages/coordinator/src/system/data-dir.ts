@@ -258,7 +258,7 @@ const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {
     throw dataFileError(
       tlsKey,
       "isn't a private key",
-      `${RESTORE_KEYS_HINT} Without one, delete it and ${tlsCertificate}, run drover-coordinator init again, and install every host again.`,
+      `${RESTORE_KEYS_HINT} Without one, delete it and ${tlsCertificate}, run drover-coordinator init --advertise https://ADDRESS:8443 again, and install every host again.`,
     )
   }
 }

@@ -9,7 +9,7 @@ export const CertificatesResponseSchema = z
     use: z
       .enum(['k3s', 'api', 'ca', 'coordinator'])
       .describe(
-        'k3s: what k3s on the host works with, renewed when it starts; api: what port 6443 of a server shows; ca: the CAs of the cluster; coordinator: what hosts and drover connect to',
+        'k3s: what k3s on the host works with, renewed when it starts; api: what port 6443 of a server shows; ca: the CAs of the cluster; coordinator: what hosts and the CLI connect to',
       ),
     endsAt: TimeSchema.nullable().describe('when the first of them ends; null: not known'),
     unknown: z

@@ -29,12 +29,12 @@ export const downEndpointServer = (cluster: ClusterResponse): Member | null =>
 /** Remedies for a virtual IP that no server or several servers hold, per VIP provider. */
 const VIP_REMEDIES = {
   'kube-vip': {
-    none: 'kubectl logs -n kube-system daemonset/kube-vip says why',
-    several: 'kubectl rollout restart -n kube-system daemonset/kube-vip has them settle it anew',
+    none: 'kubectl logs -n kube-system daemonset/kube-vip shows why',
+    several: 'kubectl rollout restart -n kube-system daemonset/kube-vip starts a new leader election',
   },
   keepalived: {
-    none: 'journalctl -u drover-vip on a server says why',
-    several: "they don't hear each other: let IP protocol 112 pass between the servers",
+    none: 'journalctl -u drover-vip on a server shows why',
+    several: "they can't reach each other: allow VRRP (IP protocol 112) between the servers",
   },
 } as const
 
@@ -61,7 +61,7 @@ const vipProblem = (cluster: ClusterResponse): string | null => {
 
 /**
  * Renders the API's state and a working address. If the address in kubeconfigs doesn't work, a second line
- * says why and how to get a new kubeconfig.
+ * shows why and how to get a new kubeconfig.
  */
 export const apiEndpointLines = (cluster: ClusterResponse): readonly [string, ...string[]] => {
   const downServer = downEndpointServer(cluster)

@@ -10,7 +10,7 @@ const outcomeOf = ({ outcome, why }: AuditEntry): string => {
 /** Columns of `get audit`. */
 export const AUDIT_LISTING: Listing<AuditEntry> = {
   name: ({ seq }) => String(seq),
-  none: 'Nobody has done anything in that time; --since 30d looks further back.',
+  none: 'No audit entries in that period. To look further back: drover get audit --since 30d',
   columns: [
     ['WHEN', ({ at }) => `${new Date(at).toISOString().slice(0, 19)}Z`],
     ['WHO', ({ who }) => who],
@@ -21,6 +21,6 @@ export const AUDIT_LISTING: Listing<AuditEntry> = {
   wide: [
     ['CLUSTER', ({ cluster }) => cluster ?? '-'],
     ['TOKEN', ({ token }) => token],
-    ['HASH OF THE PLAN', ({ hash }) => hash ?? '-'],
+    ['PLAN HASH', ({ hash }) => hash ?? '-'],
   ],
 }

@@ -28,8 +28,8 @@ const output = async (...words: readonly string[]): Promise<string> =>
 
 it('lists the earliest certificate expiry of each host', async () => {
   expect(await output()).toMatchInlineSnapshot(`
-    "CLUSTER  HOST    CERTIFICATES OF  ENDS                                               LEFT
-    home     node-3  k3s              2026-05-25                                         ended 3 d ago
+    "CLUSTER  HOST    CERTIFICATES OF  EXPIRES                                            LEFT
+    home     node-3  k3s              2026-05-25                                         expired 3 d ago
     home     node-1  k3s              2026-07-27                                         60 d
     home     node-1  API, port 6443   2026-09-05                                         100 d
     -        -       coordinator      2034-08-14                                         3000 d
@@ -40,7 +40,7 @@ it('lists the earliest certificate expiry of each host', async () => {
 
 it('lists each certificate file with -o wide, and filters by cluster', async () => {
   expect(await output('home', '-o', 'wide')).toMatchInlineSnapshot(`
-    "CLUSTER  HOST    CERTIFICATES OF  ENDS        LEFT   FILE
+    "CLUSTER  HOST    CERTIFICATES OF  EXPIRES     LEFT   FILE
     home     node-3  k3s              2026-07-27  60 d   agent/client-kubelet.crt
     home     node-3  k3s              2026-08-26  90 d   server/tls/client-admin.crt
     home     node-1  k3s              2026-07-27  60 d   agent/client-kubelet.crt

@@ -23,7 +23,7 @@ const expiryText = ({ endsAt, unknown }: CertificatesResponse): string =>
 
 const remainingText = ({ endsAt }: CertificatesResponse, now: number): string => {
   if (endsAt === null) return '-'
-  return endsAt > now ? formatDuration(endsAt - now) : `ended ${formatDuration(now - endsAt)} ago`
+  return endsAt > now ? formatDuration(endsAt - now) : `expired ${formatDuration(now - endsAt)} ago`
 }
 
 /** Returns the table rows. Wide output has one row per certificate file. */
@@ -47,7 +47,7 @@ export const certificateListing = (now: number): Listing<CertificatesResponse> =
     ['CLUSTER', ({ cluster }) => cluster ?? '-'],
     ['HOST', ({ host }) => host ?? '-'],
     ['CERTIFICATES OF', ({ use }) => USE_LABELS[use]],
-    ['ENDS', expiryText],
+    ['EXPIRES', expiryText],
     ['LEFT', (one) => remainingText(one, now)],
   ],
   wide: [['FILE', ({ certificates: [first] }) => first?.file ?? '-']],

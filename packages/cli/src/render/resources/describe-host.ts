@@ -1,9 +1,10 @@
 import { type HostResponse, type HostChecks, type Inventory, formatMessage } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { failedCheckRows } from './host-checks.ts'
 import { etcdMemberLabel } from './listings.ts'
+import { formatLatency } from '../text/units.ts'
 
 /** Renders `describe host`: everything known about a host, with the age of each section. */
 export const describeHost = (
@@ -47,7 +48,7 @@ const heading = (host: HostResponse, now: number): string => {
   const labels = Object.entries(host.labels).map(([key, value]) => `${key}=${value}`)
   const clock = host.clockOffsetMs === null ? '-' : `${String(host.clockOffsetMs)} ms`
   return [
-    `Host ${host.name}   ${host.state}   ${host.online ? 'connected' : 'silent'}   from ${orDash(host.address)}\n`,
+    `Host ${host.name}   ${host.state}   ${host.online ? 'connected' : 'unreachable'}   from ${orDash(host.address)}\n`,
     `  id ${host.id}   key ${host.fingerprint}   Drover agent ${orDash(host.agentVersion)}   enrolled ${formatDuration(now - host.enrolledAt)} ago\n`,
     `  cluster ${orDash(host.cluster)}   role ${orDash(host.role)}   node ${orDash(host.node)}   clock ${clock}\n`,
     `  labels ${labels.join(', ') || '-'}\n`,
@@ -63,8 +64,7 @@ const unit = ({ k3s, etcd }: HostResponse): string => {
 const firewall = ({ firewall: seen }: HostResponse): string => {
   if (seen === null) return '  no report yet\n'
   const rules = seen.rules === null ? '' : `, rules ${seen.rules.slice(0, 12)}`
-  const repairs =
-    seen.repairs === 0 ? '' : `, restored ${String(seen.repairs)} ${seen.repairs === 1 ? 'time' : 'times'}`
+  const repairs = seen.repairs === 0 ? '' : `, restored ${pluralize(seen.repairs, 'time')}`
   return `  ${seen.state}${rules}${repairs}\n${seen.unread === null ? '' : `  couldn't be read: ${seen.unread}\n`}${seen.inCharge === null ? '' : `  another firewall is in charge: ${seen.inCharge}\n`}`
 }
 
@@ -76,7 +76,7 @@ const hardware = ({ hardware: seen }: Inventory): string =>
     : [
         `  ${joinNonEmpty(seen.system.manufacturer, seen.system.model, seen.system.virtual ? '(virtual)' : '') || 'unknown model'}   BIOS ${joinNonEmpty(seen.bios.vendor, seen.bios.version) || 'unknown'}\n`,
         `  ${seen.os.distro} ${seen.os.release}, kernel ${seen.os.kernel}, ${seen.os.arch}\n`,
-        `  ${String(seen.cpu.cores)} CPUs ${seen.cpu.brand}, ${String(seen.memoryMb)} MB of memory\n`,
+        `  ${pluralize(seen.cpu.cores, 'CPU')} ${seen.cpu.brand}, ${String(seen.memoryMb)} MB of memory\n`,
         ...seen.disks.map(
           (disk) =>
             `  disk ${joinNonEmpty(disk.device, disk.type, `${String(disk.sizeMb)} MB`, disk.model)}\n`,
@@ -107,7 +107,7 @@ const state = ({ state: seen }: Inventory): string =>
     ? '  -\n'
     : [
         `  cgroup ${seen.cgroup}   ports in use: ${seen.usedPorts.join(', ') || 'none that k3s needs'}\n`,
-        `  data disk ${seen.data.path} ${seen.data.filesystem}, ${String(seen.data.freeMb)} MB free, fsync p99 ${seen.data.fsyncP99Us === null ? 'not measured' : `${String(seen.data.fsyncP99Us)} us`}\n`,
+        `  data disk ${seen.data.path} ${seen.data.filesystem}, ${String(seen.data.freeMb)} MB free, fsync p99 ${seen.data.fsyncP99Us === null ? 'not measured' : formatLatency(seen.data.fsyncP99Us)}\n`,
         `  modules ${Object.entries(seen.modules)
           .map(([name, is]) => `${name} ${is}`)
           .join(', ')}\n`,

@@ -28,10 +28,10 @@ describe('drover get members', () => {
         .split('\n')
         .at(-1)
     expect(await last({ voters: 3, healthy: 3, quorum: 2, tolerates: 1 })).toBe(
-      '3 of 3 voters are healthy, and 2 must agree: the cluster can lose 1.',
+      '3 of 3 voters are healthy, and 2 must agree: the cluster tolerates 1 server failure.',
     )
     expect(await last({ voters: 2, healthy: 2, quorum: 2, tolerates: 0 })).toBe(
-      "2 of 2 voters are healthy, and 2 must agree: the cluster can't lose any.",
+      '2 of 2 voters are healthy, and 2 must agree: the cluster tolerates 0 server failures.',
     )
   })
 

@@ -1,8 +1,9 @@
 import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderList, type Listing, type OutputFormat } from '../text/list-output.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
+import { formatAge } from '../text/units.ts'
 
 type Member = EtcdResponse['members'][number]
 
@@ -24,7 +25,7 @@ const memberListing = (now: number): Listing<Member> => ({
     ['HEALTHY', healthOf],
     ['CONNECTED', connectedText],
     ['PEER', (member) => member.peer ?? '-'],
-    ['SEEN', (member) => (member.seenAt === null ? 'never' : `${formatDuration(now - member.seenAt)} ago`)],
+    ['SEEN', (member) => formatAge(now, member.seenAt)],
   ],
   wide: [
     ['ETCDISVOTER', (member) => (member.etcdIsVoter === null ? '-' : member.etcdIsVoter ? 'True' : 'False')],
@@ -34,9 +35,9 @@ const memberListing = (now: number): Listing<Member> => ({
 
 /** Explains how many servers etcd can lose, with the voter and quorum counts. */
 export const renderFaultTolerance = ({ voters, healthy, quorum, tolerates }: EtcdResponse): string => {
-  const has = `${String(healthy)} of ${String(voters)} voters are healthy, and ${String(quorum)} must agree`
+  const has = `${String(healthy)} of ${pluralize(voters, 'voter')} ${voters === 1 ? 'is' : 'are'} healthy, and ${String(quorum)} must agree`
   if (voters === 0 || healthy < quorum) return `${has}: the cluster can't accept writes.\n`
-  return `${has}: the cluster ${tolerates === 0 ? "can't lose any" : `can lose ${String(tolerates)}`}.\n`
+  return `${has}: the cluster tolerates ${pluralize(tolerates, 'server failure')}.\n`
 }
 
 /**

@@ -2,9 +2,7 @@ import type { CheckResponse, HostChecks } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns, wrapWords } from '../text/columns.ts'
-
-const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
-const RANK = { note: 0, asks: 1, fatal: 2 } as const
+import { LEVELS, RANK } from '../runs/findings.ts'
 
 type FailedCheck = CheckResponse & { readonly result: keyof typeof LEVELS }
 
@@ -28,7 +26,8 @@ export const hasFatalCheck = ({ checks }: HostChecks): boolean =>
   checks.some(({ result }) => result === 'fatal')
 
 const verdict = (hostChecks: HostChecks): string => {
-  if (hostChecks.started) return `k3s has been started on ${hostChecks.host}, so these checks hold no plan up`
+  if (hostChecks.started)
+    return `k3s has been started on ${hostChecks.host}, so these checks don't block plans`
   return hasFatalCheck(hostChecks)
     ? `${hostChecks.host} isn't ready for k3s`
     : `${hostChecks.host} is ready for k3s`
@@ -40,7 +39,7 @@ export const renderHostChecks = (
   { now, columns }: { now: number; columns: number },
 ): string => {
   const baseline = hostChecks.cluster === null ? "k3s's defaults" : `the spec of ${hostChecks.cluster}`
-  const head = `${verdict(hostChecks)}   role ${hostChecks.role}, by ${baseline}, measured ${formatDuration(now - (hostChecks.seenAt ?? now))} ago`
+  const head = `${verdict(hostChecks)}   role ${hostChecks.role}, checked against ${baseline}, measured ${formatDuration(now - (hostChecks.seenAt ?? now))} ago`
   const passed = checkNamesWith(hostChecks, 'ok')
   const unreported = checkNamesWith(hostChecks, 'unknown')
   const rows = [

@@ -10,15 +10,18 @@ import {
 import { formatDuration, countDoneSteps, countTotalSteps } from '@drover/protocol/summary'
 import { downEndpointServer } from './api-endpoint.ts'
 import type { Listing } from '../text/list-output.ts'
+import { formatAge, formatLatency, formatSize } from '../text/units.ts'
+import { runStateLabel } from '../runs/run.ts'
+import { NO_CLUSTERS_TEXT } from './live-status.ts'
 
-const ago = (now: number, at: number | null): string =>
-  at === null ? 'never' : `${formatDuration(now - at)} ago`
 const labels = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)
     .map(([key, value]) => `${key}=${value}`)
     .join(',') || '-'
-const unit = (value: number | null, name: string): string =>
-  value === null ? '-' : `${String(value)} ${name}`
+const fsyncText = ({ inventory }: HostResponse): string => {
+  const us = inventory.state?.data.fsyncP99Us ?? null
+  return us === null ? '-' : formatLatency(us)
+}
 const routeOf = (route: { readonly via: string | null; readonly iface: string } | null): string =>
   route === null ? 'none' : `${route.via ?? '-'} on ${route.iface}`
 const address = (host: HostResponse): string => {
@@ -37,11 +40,14 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
 /** Columns of `get hosts`. Ages are measured from `now` (ms). */
 export const hostListing = (now: number): Listing<HostResponse> => ({
   name: (host) => host.name,
-  none: 'No hosts yet. Create an install line and run it on each machine: drover install-line --count 3',
+  none: 'No hosts yet. Create a join command and run it on each machine: drover join-command --count 3',
   columns: [
     ['NAME', (host) => host.name],
     ['STATE', (host) => host.state],
-    ['DROVER AGENT', (host) => (host.online ? 'connected' : `silent, last seen: ${ago(now, host.lastSeen)}`)],
+    [
+      'DROVER AGENT',
+      (host) => (host.online ? 'connected' : `unreachable, last seen: ${formatAge(now, host.lastSeen)}`),
+    ],
     ['CLUSTER', (host) => host.cluster ?? '-'],
     ['ROLE', (host) => host.role ?? '-'],
     ['NODE', (host) => host.node ?? '-'],
@@ -55,8 +61,8 @@ export const hostListing = (now: number): Listing<HostResponse> => ({
   ],
   wide: [
     ['DEFAULT ROUTE', (host) => routeOf(host.inventory.network?.defaultRoute ?? null)],
-    ['FSYNC P99', (host) => unit(host.inventory.state?.data.fsyncP99Us ?? null, 'us')],
-    ['CLOCK', (host) => unit(host.clockOffsetMs, 'ms')],
+    ['FSYNC P99', fsyncText],
+    ['CLOCK', ({ clockOffsetMs }) => (clockOffsetMs === null ? '-' : `${String(clockOffsetMs)} ms`)],
     [
       'OS',
       (host) =>
@@ -75,7 +81,7 @@ export const hostListing = (now: number): Listing<HostResponse> => ({
 /** Columns of `get clusters`. */
 export const clusterListing = (now: number): Listing<ClusterResponse> => ({
   name: (cluster) => cluster.name,
-  none: 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml',
+  none: NO_CLUSTERS_TEXT,
   columns: [
     ['NAME', (cluster) => cluster.name],
     ['API', (cluster) => cluster.api],
@@ -97,7 +103,6 @@ export const clusterListing = (now: number): Listing<ClusterResponse> => ({
         `${cluster.apiEndpoint ?? '-'}${downEndpointServer(cluster) === null ? '' : ' (not responding)'}`,
     ],
     ['REVISION', (cluster) => String(cluster.revision)],
-    ['INCARNATION', (cluster) => String(cluster.incarnation)],
     [
       'WAITS',
       (cluster) =>
@@ -113,9 +118,9 @@ export const runListing = (now: number): Listing<RunResponse> => ({
   columns: [
     ['ID', (run) => run.id],
     ['CLUSTER', (run) => run.cluster],
-    ['STATE', (run) => run.state],
+    ['STATE', runStateLabel],
     ['STEPS', (run) => `${String(countDoneSteps(run))}/${String(countTotalSteps(run))}`],
-    ['STARTED', (run) => ago(now, run.startedAt)],
+    ['STARTED', (run) => formatAge(now, run.startedAt)],
     ['TOOK', (run) => formatDuration((run.endedAt ?? now) - run.startedAt)],
   ],
   wide: [
@@ -170,14 +175,6 @@ export const artifactListing = (now: number): Listing<Artifact> => ({
   wide: [['SHA-256', (artifact) => artifact.sha256]],
 })
 
-/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
-export const formatSize = (bytes: number): string => {
-  if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
-  return bytes < 1_000_000_000
-    ? `${(bytes / 1_000_000).toFixed(1)} MB`
-    : `${(bytes / 1_000_000_000).toFixed(1)} GB`
-}
-
 const locationOf = ({ host, copied }: SnapshotResponse): string =>
   host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
 
@@ -190,7 +187,7 @@ const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotResponse): st
 /** Columns of `get snapshots`. */
 export const snapshotListing = (now: number): Listing<SnapshotResponse> => ({
   name: (snapshot) => snapshot.name,
-  none: 'No snapshots yet. Take one: drover snapshot now CLUSTER',
+  none: 'No snapshots yet. Take one: drover snapshot create CLUSTER',
   columns: [
     ['NAME', (snapshot) => snapshot.name],
     ['CLUSTER', (snapshot) => snapshot.cluster],
@@ -202,7 +199,6 @@ export const snapshotListing = (now: number): Listing<SnapshotResponse> => ({
     ['GRADE', gradeOf],
   ],
   wide: [
-    ['INCARNATION', (snapshot) => String(snapshot.incarnation)],
     ['TOKEN', (snapshot) => snapshot.token],
     ['SHA-256', (snapshot) => snapshot.sha256],
   ],

@@ -18,9 +18,11 @@ import { apiEndpointLines } from './api-endpoint.ts'
 import { renderFaultTolerance } from './etcd.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderHostTable, MAX_UNGROUPED_HOSTS } from '../text/host-table.ts'
-import { isRunActive } from '../runs/is-run-active.ts'
-import { continueCommand } from '../runs/run.ts'
+import { continueCommand, isRunActive, runStateLabel } from '../runs/run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
+
+export const NO_CLUSTERS_TEXT =
+  'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
 
 /** The data that `status --watch` displays: a cluster and its open or most recent run. */
 export type ClusterStatus = { readonly cluster: ClusterResponse; readonly run: RunResponse | null }
@@ -66,7 +68,9 @@ const waitText = (wait: WaitResponse, age: AgeFormatter): string => {
 
 const idleText = (member: Member, age: AgeFormatter): string => {
   if (!member.online)
-    return member.seenAt === null ? 'silent, never seen' : `silent, last seen ${age(member.seenAt)} ago`
+    return member.seenAt === null
+      ? 'unreachable, never seen'
+      : `unreachable, last seen ${age(member.seenAt)} ago`
   return member.k3s === 'active' ? 'idle' : `k3s ${member.k3s}`
 }
 
@@ -127,7 +131,7 @@ export const hostStatusLines = (status: ClusterStatus, age: AgeFormatter): reado
 const runLine = (run: RunResponse | null, age: AgeFormatter): string => {
   if (run === null) return 'No run yet.'
   const ended = run.endedAt === null ? `for ${age(run.startedAt)}` : `${age(run.endedAt)} ago`
-  return `Run ${run.id}   ${run.state} ${ended}   ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps`
+  return `Run ${run.id}   ${runStateLabel(run)} ${ended}   ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps`
 }
 
 const runMessageLines = (run: RunResponse | null): readonly string[] =>

@@ -39,7 +39,7 @@ one        -          ok 0.4 ms
 two        ok 0.4 ms  -
 
 2 of 2 paths between 2 hosts are fine.
-The pod network was tried with full-size packets on 2 paths, up to a pod on 1.
+The pod network was tested with full-size packets on 2 paths, 1 of them all the way to a pod.
 `,
   })
 })
@@ -69,5 +69,5 @@ it("shows a path's first fault in its cell, all faults with -o wide, and exits w
 it('lists only the faulty paths when there are too many hosts for a matrix', async () => {
   const hosts = Array.from({ length: 13 }, (_, at) => `h${String(at)}`)
   const { out } = await checked({ hosts, paths: [path('h0', 'h1'), path('h0', 'h2', { pod: false })] })
-  expect(out).toMatch(/^FROM +TO .*\nh0 +h2 .*pod unreached.*\n\n1 of 2 paths.*\nTime ran out/)
+  expect(out).toMatch(/^FROM +TO .*\nh0 +h2 .*pod unreachable.*\n\n1 of 2 paths.*\nTime ran out/)
 })

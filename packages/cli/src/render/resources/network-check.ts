@@ -1,4 +1,5 @@
 import type { NetworkCheck, NetworkPath } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderTable } from '../text/table.ts'
@@ -23,7 +24,7 @@ const faultsOf = ({ ports, underlay, overlay, pod }: NetworkPath): readonly stri
   ),
   ...flowFaults(underlay, ''),
   ...flowFaults(overlay, 'pods '),
-  ...(pod === false ? ['pods UNREACHED'] : []),
+  ...(pod === false ? ['pods UNREACHABLE'] : []),
 ]
 
 const cellOf = (path: NetworkPath | undefined): string => {
@@ -53,7 +54,7 @@ const listOf = (paths: readonly NetworkPath[]): string =>
       path.to,
       timeOf(path),
       flowText(path.underlay),
-      flowText(path.overlay) + (path.pod === false ? ', pod unreached' : ''),
+      flowText(path.overlay) + (path.pod === false ? ', pod unreachable' : ''),
       path.ports.map(({ proto, port, state }) => `${String(port)}/${proto} ${state}`).join(', '),
     ]),
   )
@@ -65,7 +66,7 @@ const overviewOf = (check: NetworkCheck, faulty: readonly NetworkPath[]): string
 }
 
 const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): readonly string[] => {
-  if (paths.length === 0) return ['No path was probed: that takes two hosts that answer.']
+  if (paths.length === 0) return ['No path was probed: that needs at least two reachable hosts.']
   const inPods = paths.filter(({ overlay }) => overlay !== null)
   const toPods = inPods.filter(({ pod }) => pod !== null).length
   const isCutShort = !sampled && paths.length < hosts.length * (hosts.length - 1)
@@ -74,8 +75,8 @@ const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): rea
     ...(sampled ? ['Each agent probed the servers and some other agents.'] : []),
     ...(isCutShort ? ['Time ran out before the other paths were probed.'] : []),
     inPods.length === 0
-      ? "The pod network wasn't tried: no two hosts have an address in it."
-      : `The pod network was tried with full-size packets on ${String(inPods.length)} paths, up to a pod on ${String(toPods)}.`,
+      ? "The pod network wasn't tested: no two hosts have an address in it."
+      : `The pod network was tested with full-size packets on ${pluralize(inPods.length, 'path')}, ${String(toPods)} of them all the way to a pod.`,
   ]
 }
 

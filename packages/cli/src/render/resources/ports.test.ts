@@ -40,9 +40,9 @@ describe('renderPorts', () => {
   it('says whether the --from address counts as an admin or node', () => {
     const asked = (is: ('anyone' | 'admins' | 'nodes')[]) =>
       renderPorts({ ...ports, outside: true, asked: { address: '203.0.113.7', is } }, 'table')
-    expect(asked(['anyone'])).toContain('203.0.113.7 is no admin and no node.\n')
+    expect(asked(['anyone'])).toContain('203.0.113.7 is neither an admin address nor a node.\n')
     expect(asked(['anyone', 'admins', 'nodes'])).toContain('203.0.113.7 is one of the admins and nodes.\n')
-    expect(asked([])).toContain('the interface of the node address alone')
+    expect(asked([])).toContain("only on the node network's interface")
   })
 
   it('says when the spec has no firewall', () =>

@@ -1,4 +1,5 @@
 import type { PortsResponse } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { type ProbedPort, contradictsFirewallRules } from '../../queries/probe-ports.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
@@ -12,11 +13,13 @@ const inForce = ({ inForce: some, hosts }: Opening): string =>
   some === null ? '-' : `on ${String(some)} of ${String(hosts)}`
 
 const measuredText = ({ measured }: Opening): string =>
-  measured === undefined ? '-' : `reached on ${String(measured.reached)} of ${String(measured.tried)} paths`
+  measured === undefined
+    ? '-'
+    : `reached on ${String(measured.reached)} of ${pluralize(measured.tried, 'path')}`
 
 const LISTING: Listing<Opening> = {
   name: portsOf,
-  none: 'No port.',
+  none: 'No ports.',
   columns: [
     ['ON', ({ on, host }) => host ?? on],
     ['PORTS', portsOf],
@@ -32,16 +35,14 @@ const sourceAddressText = ({ asked }: PortsResponse): string => {
   if (asked === null) return ''
   const known = asked.is.filter((who) => who !== 'anyone')
   return known.length === 0
-    ? `${asked.address} is no admin and no node.\n`
+    ? `${asked.address} is neither an admin address nor a node.\n`
     : `${asked.address} is one of the ${known.join(' and ')}.\n`
 }
 
 const otherPortsText = ({ cluster, closed, admins, outside }: PortsResponse): string => {
   if (!closed)
     return `${cluster} has no firewall in its spec: its nodes need these ports, and all others are open as well, unless something else closes them.\n`
-  const inside = outside
-    ? 'What only nodes and servers can reach is open on the interface of the node address alone.\n'
-    : ''
+  const inside = outside ? "Ports for nodes and servers are open only on the node network's interface.\n" : ''
   return `Admins come from ${admins.join(', ')}.\n${inside}All other ports are closed.\n`
 }
 
@@ -58,10 +59,10 @@ export const renderPorts = (response: PortsResponse, output: OutputFormat): stri
     : sanitizeText(`${list}\n${sourceAddressText(response)}${otherPortsText(response)}`)
 }
 
-/** Columns of `get ports --dial`: each port's declared state and its probe result. */
+/** Columns of `get ports --probe`: each port's declared state and its probe result. */
 export const PROBED_PORT_LISTING: Listing<ProbedPort> = {
   name: ({ ip, port }) => `${ip}:${String(port)}`,
-  none: 'No port.',
+  none: 'No ports.',
   columns: [
     ['HOST', ({ host }) => host],
     ['ADDRESS', ({ ip }) => ip],

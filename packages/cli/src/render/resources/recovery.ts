@@ -34,7 +34,7 @@ const warnings = ({
     : [`Not compared, because they haven't reported yet: ${unreported.join(', ')}`]),
   ...unknownClusters.map(
     (name) =>
-      `Cluster ${name} isn't in the backup. Apply its spec with drover apply: it keeps its data and tokens.`,
+      `Cluster ${name} isn't in the backup. It keeps its data and tokens when you apply its spec: drover apply -f SPEC`,
   ),
   ...(differences.some(({ what }) => what === 'snapshot restores')
     ? [
@@ -49,7 +49,7 @@ const warnings = ({
 ]
 
 const pausedRun = ({ id, cluster }: Recovery['pausedRuns'][number]): string =>
-  `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  drop it:   drover cancel ${id}`
+  `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  cancel it: drover cancel ${id}`
 
 /** The report that an admin reads before confirming a restore of the coordinator. */
 export const renderRecoveryReport = (report: Recovery): string =>

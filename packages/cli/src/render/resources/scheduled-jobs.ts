@@ -9,10 +9,10 @@ const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: nu
   return endedAt === null ? '-' : `${formatDuration(now - endedAt)} ago`
 }
 
-/** Columns of `get firings`, the list of scheduled jobs. Ages are measured from `now` (ms). */
+/** Columns of `get jobs`, the list of scheduled jobs. Ages are measured from `now` (ms). */
 export const scheduledJobListing = (now: number): Listing<ScheduledJobResponse> => ({
   name: (job) => `${job.host}/${job.snapshot}`,
-  none: 'No firings yet: no server has a schedule.',
+  none: 'No scheduled jobs yet: no server has a schedule.',
   columns: [
     ['PLANNED (UTC)', ({ planned }) => timeOf(planned)],
     ['CLUSTER', ({ cluster }) => cluster],

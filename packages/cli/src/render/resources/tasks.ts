@@ -1,6 +1,7 @@
 import type { TaskResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Listing } from '../text/list-output.ts'
+import { formatInterval } from '../text/units.ts'
 
 const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
   if (error === null) return '-'
@@ -13,10 +14,10 @@ export const taskListing = (now: number): Listing<TaskResponse> => ({
   none: 'No background tasks are running.',
   columns: [
     ['NAME', ({ name }) => name],
-    ['EVERY', ({ everyMs }) => formatDuration(everyMs)],
+    ['EVERY', ({ everyMs }) => formatInterval(everyMs)],
     ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
     ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${formatDuration(now - lastRun.at)} ago`)],
     ['LAST ERROR', (task) => lastError(task, now)],
   ],
-  wide: [['DOES', ({ summary }) => summary]],
+  wide: [['DESCRIPTION', ({ summary }) => summary]],
 })

@@ -192,7 +192,7 @@ const notesOf = (topology: Topology): readonly string[] => {
     ...(closed
       ? [
           ...wrapItems([`admins come from ${first}`, ...more], width),
-          `all other ports are closed${outside ? '; nodes and servers come by the node network alone' : ''}`,
+          `all other ports are closed${outside ? '; nodes and servers connect only over the node network' : ''}`,
         ]
       : ['no firewall in the spec: nodes need these ports, and all others are open as well']),
   ]

@@ -9,7 +9,7 @@ import { renderTable } from '../text/table.ts'
  * ranges.
  */
 export const clusterAddressRanges = ({ vip, pools, pods, services }: Topology): readonly string[] => [
-  ...(vip === null ? [] : [`shared address ${vip}`]),
+  ...(vip === null ? [] : [`virtual IP ${vip}`]),
   ...pools.map((pool) => `pool ${pool}`),
   `pods ${pods}`,
   `Services ${services}`,
@@ -47,6 +47,6 @@ export const renderTopology = (topology: Topology, output: OutputFormat): string
   )
   const list = renderTable(['HOST', 'ROLE', 'USE', 'INTERFACE', 'ADDRESS', 'NETWORK', 'MTU', 'GATEWAY'], rows)
   return sanitizeText(
-    `${list}\n${output === 'wide' ? addressReasons(topology) : ''}Also: ${clusterAddressRanges(topology).join(', ')}.\nAs a picture, with who reaches what: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
+    `${list}\n${output === 'wide' ? addressReasons(topology) : ''}Also: ${clusterAddressRanges(topology).join(', ')}.\nAs a diagram, with the open ports: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
   )
 }

@@ -15,8 +15,8 @@ const noteOf = ({ program, version, wanted, newest, later = [] }: VersionRespons
   if (version === null) return '-'
   if (wanted !== null && wanted !== version)
     return program === 'k3s'
-      ? `the spec has ${wanted}${later.length === 0 ? '' : ` (when they are back: ${formatNameList(later)})`}`
-      : `the coordinator has ${wanted} (to upgrade, run a new install line there)`
+      ? `the spec has ${wanted}${later.length === 0 ? '' : ` (upgraded when they reconnect: ${formatNameList(later)})`}`
+      : `the coordinator has ${wanted} (to upgrade, run a new join command there)`
   if (program !== 'k3s') return '-'
   if (newest === null) return 'newer release: not known'
   return compareVersions(newest, version) > 0

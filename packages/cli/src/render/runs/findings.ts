@@ -2,8 +2,9 @@ import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '
 
 type Finding = PlanResponse['findings'][number]
 
-const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
-const RANK = { note: 0, asks: 1, fatal: 2 } as const
+/** The label of each severity, and its position in the output. */
+export const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
+export const RANK = { note: 0, asks: 1, fatal: 2 } as const
 
 /**
  * Raises the SQLite-to-etcd migration to a warning even though the spec requests it, because it interrupts

@@ -1,5 +1,5 @@
 import { type PlanResponse, formatMessage, type WaitResponse } from '@drover/protocol'
-import { formatWaitLimit } from '@drover/protocol/summary'
+import { formatWaitLimit, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { findingLines } from './findings.ts'
 import { noStepsReason, failurePolicyLines } from './plan-notes.ts'
@@ -48,7 +48,7 @@ const stepLinesOf = ({ phases }: PlanResponse): readonly string[] => {
         `${String(number).padStart(2)}  ${line.host}  ${formatMessage(line.does)}   why: ${formatMessage(line.why)}`,
         ...line.touches.map((touch) => `      ${CHANGE_VERBS[touch.how]} ${touch.what} ${touch.name}`),
         ...line.waits.map(waitLine),
-        `      after this: ${String(line.members)} ${line.members === 1 ? 'server' : 'servers'}, ${line.tolerates === 0 ? "can't lose any" : `can lose ${String(line.tolerates)}`}`,
+        `      after this: ${pluralize(line.members, 'server')}, tolerates ${pluralize(line.tolerates, 'failure')}`,
       ]
     }),
     ...phase.waits.map(waitLine),

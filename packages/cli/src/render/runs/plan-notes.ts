@@ -1,4 +1,5 @@
 import type { PlanResponse } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
 
 /** Returns true if the plan has an error that approval can't override. */
 export const hasFatalFinding = ({ findings }: PlanResponse): boolean =>
@@ -19,7 +20,7 @@ export const noStepsReason = (plan: PlanResponse): string => {
 export const failurePolicyLines = (plan: PlanResponse): readonly string[] => {
   if (hasFatalFinding(plan)) return []
   return [
-    `A failed step is undone and retried up to ${String(plan.retries)} times, then the run asks you.`,
+    `A failed step is undone and retried up to ${pluralize(plan.retries, 'time')}, then needs attention.`,
     ...(plan.removesLearner
       ? ["A server lost before it's a voter is removed from etcd, so the next can join."]
       : []),

@@ -17,7 +17,7 @@ describe('plan summary', () => {
   it('groups hosts that run the same step on one line and prints findings last', () => {
     const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers })), 80)
     expect(text).toMatchInlineSnapshot(`
-      "Plan for cluster home (steps: 36, hosts: 10)
+      "Plan for cluster home (36 steps on 10 hosts, in 11 groups)
       server  node-1, node-2, node-3  10.0.0.11 to 10.0.0.13 on eth0  named in spec
       agent   node-4 to node-10       10.0.0.14 to 10.0.0.20 on eth0  role=worker
 
@@ -30,10 +30,10 @@ describe('plan summary', () => {
        7  node-4 to node-10       start the k3s agent of cluster home
        8  node-1                  let it rejoin through another server
        9  node-3                  start the k3s server of cluster home
-      10  node-1                  promote node-3 to etcd voter; then home can lose 1
+      10  node-1                  promote node-3 to etcd voter (tolerates 1 failure)
       11  node-1, node-2, node-3  set its schedules: snapshot (0 */6 * * *, UTC)
 
-      A failed step is undone and retried up to 3 times, then the run asks you.
+      A failed step is undone and retried up to 3 times, then needs attention.
       A server lost before it's a voter is removed from etcd, so the next can join.
       Details: drover describe plan fc-aaaaaaaaaaaaaaaa --steps
 

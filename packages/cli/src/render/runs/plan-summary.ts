@@ -9,6 +9,7 @@ import {
   stepRisks,
   type WaitResponse,
 } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { findingRows } from './findings.ts'
@@ -60,19 +61,19 @@ const roleRows = (plan: PlanResponse): readonly Row[] => {
  * Builds a step's suffix: whether hosts run it one after the other, and the new fault tolerance if it
  * changes.
  */
-const stepSuffix = (cluster: string, { rounds, steps, kind, after }: StepLine): string => {
+const stepSuffix = ({ rounds, steps, kind, after }: StepLine): string => {
   const sequential =
     rounds > 1 && rounds === steps && DISRUPTIVE_STEP_KINDS.includes(kind) ? ', one after the other' : ''
   if (after === null || after.members === 0 || after.tolerates === after.toleratedBefore) return sequential
-  return `${sequential}; then ${cluster} ${after.tolerates === 0 ? "can't lose any" : `can lose ${String(after.tolerates)}`}`
+  return `${sequential} (tolerates ${pluralize(after.tolerates, 'failure')})`
 }
 
 /** Builds one numbered row per step, with the hosts that run it. */
-const stepRows = (cluster: string, lines: readonly StepLine[]): readonly Row[] =>
+const stepRows = (lines: readonly StepLine[]): readonly Row[] =>
   lines.map((line, at) => [
     String(at + 1).padStart(2),
     formatNameList(line.hosts),
-    `${formatMessage(line.does)}${stepSuffix(cluster, line)}`,
+    `${formatMessage(line.does)}${stepSuffix(line)}`,
   ])
 
 /** Waits that end automatically as part of the steps. All other waits depend on something external. */
@@ -110,14 +111,15 @@ export const renderPlanSummary = (plan: PlanResponse, columns: number): string =
   const lines = buildStepLines(plan, null)
   const steps = lines.reduce((sum, line) => sum + line.steps, 0)
   const hosts = new Set(lines.flatMap((line) => line.hosts)).size
-  const count = steps === 0 ? '' : ` (steps: ${String(steps)}, hosts: ${String(hosts)})`
+  const groups = lines.length === steps ? '' : `, in ${pluralize(lines.length, 'group')}`
+  const count = steps === 0 ? '' : ` (${pluralize(steps, 'step')} on ${pluralize(hosts, 'host')}${groups})`
   const text = (rows: readonly Row[]): string =>
     alignColumns(rows, columns)
       .map((line) => `${line}\n`)
       .join('')
   const parts = [
     `Plan for cluster ${plan.cluster}${count}\n${text(roleRows(plan))}`,
-    text(steps === 0 ? [[noStepsReason(plan)]] : stepRows(plan.cluster, lines)),
+    text(steps === 0 ? [[noStepsReason(plan)]] : stepRows(lines)),
     text(
       steps === 0
         ? []

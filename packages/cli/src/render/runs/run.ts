@@ -11,7 +11,6 @@ import {
 import { formatDuration, countDoneSteps, countTotalSteps, informativeWaits } from '@drover/protocol/summary'
 import { alignColumns } from '../text/columns.ts'
 import { mergeTexts, withoutNumbers } from '../text/merge-texts.ts'
-import { isRunActive } from './is-run-active.ts'
 import { waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
@@ -26,6 +25,12 @@ export type RunRenderOptions = {
   readonly columns: number
   readonly forecast?: PlanResponse
 }
+
+/** Returns true while a run is running or waiting. */
+export const isRunActive = ({ state }: RunResponse): boolean => state === 'running' || state === 'waiting'
+
+export const runStateLabel = ({ state }: RunResponse): string =>
+  state === 'asking' ? 'needs attention' : state
 
 const progressSuffix = (order: OrderResponse): string => {
   const again = order.attempt > 1 ? `, attempt ${String(order.attempt)}` : ''
@@ -79,10 +84,10 @@ export const continueCommand = ({ id, state }: Pick<RunResponse, 'id' | 'state'>
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {
   const took = formatDuration((run.endedAt ?? now) - run.startedAt)
-  const head = `Run ${run.id}   ${run.state}   ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps   ${took}`
+  const head = `Run ${run.id}   ${runStateLabel(run)}   ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps   ${took}`
   const left = run.left ?? []
   if (left.length > 0)
-    return [head, `  silent, and get what they missed when they are back: ${formatNameList(left)}`]
+    return [head, `  unreachable, and will catch up when they reconnect: ${formatNameList(left)}`]
   if (run.said === null) return [head]
   const next = remedyFor(run.said)
   return [

@@ -1,4 +1,5 @@
 import stringWidth from 'string-width'
+import wrapAnsi from 'wrap-ansi'
 import { sanitizeLine } from '../../sanitize-text.ts'
 
 type Rows = readonly (readonly string[])[]
@@ -12,27 +13,14 @@ const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S
 
 const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
 
-/** Splits a word into chunks of at most `width` columns. */
-const splitWord = (word: string, width: number): readonly string[] => {
-  const all = ['']
-  for (const char of word) {
-    const last = all.at(-1) ?? ''
-    if (last === '' || stringWidth(last + char) <= width) all[all.length - 1] = last + char
-    else all.push(char)
-  }
-  return all
-}
+/** Stands in for the spaces inside one of `WORDS`, so that the line doesn't break there. */
+const GLUE = '\ue000'
 
 /** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
 export const wrapWords = (text: string, width: number): readonly string[] => {
   if (stringWidth(text) <= width) return [text]
-  const lines: string[] = []
-  for (const word of wordsOf(text).flatMap((word) => splitWord(word, width))) {
-    const longer = `${lines.at(-1) ?? ''} ${word}`
-    if (lines.length > 0 && stringWidth(longer) <= width) lines[lines.length - 1] = longer
-    else lines.push(word)
-  }
-  return lines
+  const glued = text.replaceAll(WORDS, (word) => word.replaceAll(' ', GLUE))
+  return wrapAnsi(glued, width, { hard: true }).replaceAll(GLUE, ' ').split('\n')
 }
 
 /** Returns the maximum of `widthOf` over the cells of each column. */

@@ -19,22 +19,19 @@ export type HostTable = {
   readonly isNeverGrouped: (row: Row) => boolean
 }
 
-const groupSimilarRows = ({
-  rows,
-  hosts,
-  identityColumns: names,
-  isNeverGrouped: isOwn,
-}: HostTable): readonly Row[] => {
+const groupSimilarRows = ({ rows, hosts, identityColumns, isNeverGrouped }: HostTable): readonly Row[] => {
   if (hosts <= MAX_UNGROUPED_HOSTS) return rows
   const groups = Map.groupBy(rows, (row) =>
     JSON.stringify(
-      isOwn(row) ? row : row.map((cell, at) => (names.includes(at) ? '' : withoutNumbers(cell))),
+      isNeverGrouped(row)
+        ? row
+        : row.map((cell, at) => (identityColumns.includes(at) ? '' : withoutNumbers(cell))),
     ),
   )
   return [...groups.values()].map((all) =>
     (all[0] ?? []).map((cell, at) => {
       const others = all.slice(1).map((row) => row[at] ?? '')
-      return names.includes(at) ? formatNameList([cell, ...others]) : mergeTexts([cell, ...others])
+      return identityColumns.includes(at) ? formatNameList([cell, ...others]) : mergeTexts([cell, ...others])
     }),
   )
 }

@@ -44,10 +44,10 @@ const cancelledDeletion = async () => {
 }
 
 describe('a run that was open in the restored database backup', () => {
-  it('is listed by restore, comes back paused without its orders, and continues only when resumed', async () => {
+  it('is listed by restore, will be paused without its orders, and continues only when resumed', async () => {
     const { id, file, before } = await cancelledDeletion()
     expect(await restoreDatabaseBackup(fixture, file)).toContain(
-      `${id} on home, approved by admin-person: comes back paused`,
+      `${id} on home, approved by admin-person: will be paused`,
     )
     await connectSite(fixture.coordinator, fixture.site)
     await advanceSeconds(3)

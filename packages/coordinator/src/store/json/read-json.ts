@@ -12,7 +12,7 @@ export type RowRef = { readonly table: string; readonly id: string | number; rea
 export const invalidRowError = ({ table, id }: RowRef, problem: string): DroverError =>
   new DroverError(
     'internal',
-    `row ${String(id)} of table ${table} in the coordinator's database ${problem}. Restore a backup of the database with drover-coordinator restore, or correct the row.`,
+    `row ${String(id)} of table ${table} in the coordinator's database ${problem}. Restore a backup of the database with drover-coordinator restore FILE, or correct the row.`,
   )
 
 const parse = (name: string, text: string, row: RowRef): unknown => {

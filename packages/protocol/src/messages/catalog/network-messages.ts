@@ -71,5 +71,5 @@ export const NETWORK_FIXES = {
   'finding.front-end.firewalld':
     'add what has to stay open under firewall.expose (firewall-cmd --list-all on {host} lists it), and keep runtime rules with firewall-cmd --runtime-to-permanent',
   'finding.front-end.left':
-    'first open in {frontEnd} what drover get ports lists for nodes, or keep firewall in the spec',
+    'first open in {frontEnd} what drover get ports CLUSTER lists for nodes, or keep firewall in the spec',
 } as const

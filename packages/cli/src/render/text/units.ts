@@ -1,0 +1,28 @@
+import { formatDuration } from '@drover/protocol/summary'
+
+/** Formats the time since `at`, e.g. `3 min ago`, or `never` for null. */
+export const formatAge = (now: number, at: number | null): string =>
+  at === null ? 'never' : `${formatDuration(now - at)} ago`
+
+/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
+export const formatSize = (bytes: number): string => {
+  if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
+  return bytes < 1_000_000_000
+    ? `${(bytes / 1_000_000).toFixed(1)} MB`
+    : `${(bytes / 1_000_000_000).toFixed(1)} GB`
+}
+
+/** Formats microseconds as milliseconds, e.g. 0.4 ms or 24 ms. */
+export const formatLatency = (us: number): string => `${(us / 1000).toFixed(us < 10_000 ? 1 : 0)} ms`
+
+/** Formats an interval in the largest unit that divides it, e.g. 90 s, 1 min or 1 h. */
+export const formatInterval = (ms: number): string => {
+  const units = [
+    [86_400_000, 'd'],
+    [3_600_000, 'h'],
+    [60_000, 'min'],
+    [1000, 's'],
+  ] as const
+  const [size, unit] = units.find(([one]) => ms >= one && ms % one === 0) ?? [1, 'ms']
+  return `${String(ms / size)} ${unit}`
+}

@@ -1,0 +1,127 @@
+import { globSync, readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { describe, expect, it } from 'vitest'
+import { buildProgram } from '../../packages/cli/src/program.ts'
+import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/commands/arguments.ts'
+import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url))
+const read = (path: string): string => readFileSync(`${ROOT}${path}`, 'utf8')
+
+/** A value that the user or the program fills in, such as NAME or https://ADDRESS:8443. */
+const isPlaceholder = (word: string): boolean => /[A-Z]{2}/.test(word)
+
+/** Runs the CLI's parser and its preAction checks, but no action. Placeholders pass as any value. */
+const parseCli = async (args: readonly string[]): Promise<void> => {
+  const program = buildProgram(createFakeIo())
+  for (const command of program.commands) {
+    command.action(() => undefined)
+    for (const input of [...command.options, ...command.registeredArguments]) {
+      const { parseArg } = input
+      if (parseArg !== undefined)
+        input.argParser((word: string, previous: unknown) =>
+          isPlaceholder(word) ? word : parseArg(word, previous),
+        )
+    }
+  }
+  // Only some lists take a cluster, so `get VALUE CLUSTER` is checked as one of those.
+  const words =
+    args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
+  await program.parseAsync([...words], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
+    // --help and --version end the parser with exit code 0.
+    if (error.exitCode !== 0) throw error
+  })
+}
+
+/** `install` passes its arguments on to the installer, whose options are the arms of a `case`. */
+const parseInstall = (args: readonly string[]): void => {
+  const unknown = args.find((arg) => !read('deploy/install-coordinator.sh').includes(` ${arg}) `))
+  if (unknown !== undefined) throw new Error(`unknown option ${unknown}`)
+}
+
+const COORDINATOR_PARSERS: Readonly<Record<string, (args: readonly string[]) => unknown>> = {
+  ...ARGUMENT_PARSERS,
+  install: parseInstall,
+  '--help': () => undefined,
+  '--version': () => undefined,
+}
+
+const parseCoordinator = ([name = '', ...args]: readonly string[]): void => {
+  const parse = COORDINATOR_PARSERS[name]
+  if (parse === undefined) throw new Error(`unknown command ${name}`)
+  parse(args)
+}
+
+const parseErrorOf = async ([program, ...args]: readonly string[]): Promise<string | null> => {
+  try {
+    await (program === 'drover' ? parseCli(args) : parseCoordinator(args))
+    return null
+  } catch (error) {
+    return (error as Error).message
+  }
+}
+
+const commandsIn = (pattern: string, textsOf: (path: string, source: string) => readonly string[]) =>
+  globSync(pattern, { cwd: ROOT, exclude: ['**/*.test.*'] }).flatMap((path) => {
+    const source = read(path)
+    const found = /drover(?:-coordinator)?\s/.test(source) ? textsOf(path, source).flatMap(findCommands) : []
+    return found.map((words) => ({ path, line: words.join(' ') }))
+  })
+
+describe('commands that Drover suggests', () => {
+  const found = [
+    ...commandsIn('packages/*/src/**/*.{ts,tsx}', textsInSource),
+    ...commandsIn('deploy/**/*.{sh,yaml}', (_path, source) => textsInScript(source)),
+  ]
+
+  it('are all accepted by the parser of their program', async () => {
+    const failures: string[] = []
+    for (const [line, places] of Map.groupBy(found, (one) => one.line)) {
+      const error = await parseErrorOf(line.split(' '))
+      if (error !== null)
+        failures.push(`${line}: ${error} (${[...new Set(places.map(({ path }) => path))].join(', ')})`)
+    }
+    expect(failures).toEqual([])
+  })
+
+  it.each([
+    'packages/protocol/src/messages/catalog/',
+    'packages/protocol/src/messages/remedies.ts',
+    'packages/protocol/src/errors/',
+    'packages/agent/',
+    'packages/cli/',
+    'packages/coordinator/',
+    'packages/dashboard/',
+    'deploy/install.sh',
+    'deploy/install-coordinator.sh',
+    'deploy/prometheus/',
+  ])('are found in %s', (place) => {
+    expect(found.some(({ path }) => path.startsWith(place))).toBe(true)
+  })
+
+  it.each([
+    ['Run `drover get` to list what exists.', 'missing required argument'],
+    ['Run drover get pods, then try again.', 'invalid'],
+    ['See drover get members.', 'which cluster'],
+    ['Fix it with drover aply -f SPEC', 'unknown command'],
+    ['Fix it with drover apply', 'required option'],
+    ['drover restore NAME', 'which snapshot'],
+    ['drover logs HOST --unit etcd shows why', 'invalid'],
+    ['drover status --all', 'unknown option'],
+    ['sudo drover-coordinator init', '--advertise'],
+    ['drover-coordinator rotate ca', 'which key'],
+    ['drover-coordinator install --force', 'unknown option'],
+    ['drover-coordinator upgrade', 'unknown command'],
+  ])('are rejected when wrong: %s', async (text, error) => {
+    expect(await Promise.all(findCommands(text).map(parseErrorOf))).toEqual([expect.stringContaining(error)])
+  })
+
+  it('include both branches of a conditional, and no comments', () => {
+    const source = "// drover nothing\nconst next = `drover ${isPaused ? 'resume' : 'retry'} ${id}`"
+    expect(textsInSource('a.ts', source).flatMap(findCommands)).toEqual([
+      ['drover', 'resume', 'VALUE'],
+      ['drover', 'retry', 'VALUE'],
+    ])
+  })
+})
