@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { codeBlocksOf, findFiles, readPage } from './pages.ts'
 
-const adding = findFiles('docs/guides/add-a-*.md')
+const adding = findFiles('docs/contributing/add-a-*.md')
 const decisions = findFiles('docs/adr/*.md')
 
 describe('contributor guides', () => {
   it('every extension point has a guide', () => {
-    expect(adding.map((path) => path.slice('docs/guides/add-a-'.length))).toEqual([
+    expect(adding.map((path) => path.slice('docs/contributing/add-a-'.length))).toEqual([
       'check.md',
       'fact.md',
       'route.md',

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { codeBlocksOf, inlineCodeOf, findFiles, readPages, ROOT } from './pages.ts'
 
-const REPO_PATH_PATTERN = /^(?:\.changes|\.ci|bench|deploy|docs|openapi|packages|scripts|test|toolchain)\//
+const REPO_PATH_PATTERN = /^(?:\.ci|bench|deploy|docs|openapi|packages|scripts|test|toolchain)\//
 const SOURCE = /^[a-z][a-z0-9.-]*\.(?:ts|mjs)$/
 /** File names that the docs use as placeholders. */
 const PLACEHOLDER_NAMES = new Set(['x.test.ts'])

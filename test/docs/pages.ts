@@ -26,8 +26,7 @@ export const findFiles = (pattern: string): readonly string[] =>
 export const readPage = (path: string): DocPage => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })
 
 /** Reads every Markdown page in the repository. */
-export const readPages = (): readonly DocPage[] =>
-  [...findFiles('**/*.md'), ...findFiles('.changes/*.md')].map(readPage)
+export const readPages = (): readonly DocPage[] => findFiles('**/*.md').map(readPage)
 
 export const codeBlocksOf = ({ path, text }: DocPage): readonly CodeBlock[] => {
   const lines = text.split('\n')
