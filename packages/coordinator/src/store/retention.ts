@@ -138,19 +138,19 @@ const countOf = ({ numDeletedRows }: { readonly numDeletedRows: bigint }): numbe
 /** How long each kind of history is kept. Must match docs/reference/retention.md. */
 export const RETENTION_RULES: readonly RetentionRule[] = [
   {
-    what: 'runs with the plans that were approved for them',
+    what: 'runs and their approved plans',
     days: 365,
     stays: 'the last run of each cluster, and runs that are open',
     forget: pruneRuns,
   },
   {
-    what: 'steps of runs: what each host was told to do, and how it ended',
+    what: 'steps of runs, with their results',
     days: 30,
     stays: 'the steps of the last run of each cluster',
     forget: pruneRunOrders,
   },
   {
-    what: 'steps outside runs: snapshots that you asked for, their copies, kubeconfigs',
+    what: 'steps outside runs: manual snapshots, backups, kubeconfigs',
     days: 14,
     stays: 'steps that have not ended',
     forget: pruneStandaloneOrders,
@@ -162,7 +162,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
     forget: prunePlans,
   },
   {
-    what: 'requests: who asked for a kubeconfig, a snapshot, a restore or a deletion',
+    what: 'requests for a kubeconfig, snapshot, restore or deletion',
     days: 365,
     stays: 'requests that are open, and those for snapshots of clusters that exist',
     forget: pruneRequests,
@@ -171,10 +171,10 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
   {
     what: 'the audit log',
     days: AUDIT_RETENTION_DAYS,
-    stays: 'the newest line from before',
+    stays: 'the newest expired entry',
     forget: pruneAuditLog,
   },
-  { what: 'answers to an Idempotency-Key', days: 1, stays: '–', forget: pruneIdempotentResponses },
+  { what: 'responses to an Idempotency-Key', days: 1, stays: '–', forget: pruneIdempotentResponses },
 ]
 
 /** Returns the time before which a rule's rows are deleted. */
