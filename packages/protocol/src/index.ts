@@ -379,20 +379,18 @@ export {
   type TokenRevoked,
 } from './resources/token.ts'
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
-export { type RateClass, type Route } from './routes/route.ts'
-export { ROUTE_NAMES, type RouteName, ROUTES } from './routes/table.ts'
-export { type RouteParamNames } from './routes/path-params.ts'
-export { type RouteSubject } from './routes/subject.ts'
+export { type RateClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {
   type FileRoute,
   type JsonRoute,
-  type RouteResponse,
-  type RouteInput,
   type ParsedRouteInput,
-  ROUTE_SCHEMAS,
-} from './routes/schemas.ts'
-export { ROUTE_RESPONSES, routeErrorCodes } from './routes/responses.ts'
-export { routeUrl } from './routes/url-of.ts'
+  ROUTE_NAMES,
+  type RouteInput,
+  type RouteName,
+  type RouteResponse,
+  ROUTES,
+  routeUrl,
+} from './routes/table.ts'
 export {
   type StrictJsonLimits,
   type StrictJsonReason,

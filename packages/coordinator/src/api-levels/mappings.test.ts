@@ -1,4 +1,4 @@
-import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES, ROUTE_SCHEMAS } from '@drover/protocol'
+import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
 import { CLOSED_LEVELS } from './index.ts'
@@ -83,12 +83,9 @@ const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Location,
 describe.each(CLOSED_LEVELS)('API level $level', (level) => {
   it('has an older form for every state, code and required field of every response', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
-      const { method, path }: Route = ROUTES[name]
-      const { answer = name === 'event.follow' ? EventSchema : null } = ROUTE_SCHEMAS[name] as {
-        answer?: z.ZodType
-      }
+      const { method, path, response = name === 'event.follow' ? EventSchema : null }: Route = ROUTES[name]
       const shape = level.routes[routeKey(method, path)]
-      return answer === null || shape === undefined ? [] : gapsOf(answer, shape, { level, path: name })
+      return response === null || shape === undefined ? [] : gapsOf(response, shape, { level, path: name })
     })
     const ofErrors = gapsOf(ProblemSchema, { kind: 'ref', name: 'Problem' }, { level, path: 'Problem' })
     expect([...found, ...ofErrors]).toEqual([])

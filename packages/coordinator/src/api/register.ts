@@ -1,13 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
-import {
-  routeErrorCodes,
-  type Route,
-  ROUTE_NAMES,
-  type RouteName,
-  ROUTES,
-  ROUTE_SCHEMAS,
-} from '@drover/protocol'
+import { routeErrorCodes, type Route, ROUTE_NAMES, type RouteName, ROUTES } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
@@ -44,33 +37,26 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     method,
     url,
     ...(bodyLimit === undefined ? {} : { bodyLimit }),
-    config: { route, name, errors: routeErrorCodes(name) },
-    schema: schemaOf(name),
-    preValidation: createQueryCheck(name),
+    config: { route, name, errors: routeErrorCodes(route) },
+    schema: schemaOf(route),
+    preValidation: createQueryCheck(route),
     handler: async (request, reply) => {
       const result = await filterToClusterScope(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
-      const body = route.isPacked === true ? result : adaptRemedies(request, applyListLimit(request, result))
+      const body =
+        route.isCompressed === true ? result : adaptRemedies(request, applyListLimit(request, result))
       return send(reply.status(status), body)
     },
   })
 }
 
-type AnyShape = {
-  readonly params?: z.ZodRawShape
-  readonly query?: z.ZodType
-  readonly body?: z.ZodType
-  readonly answer?: z.ZodType
-}
-
 /** Builds the route's Fastify schema, which drives both validation and the OpenAPI document. */
-const schemaOf = (name: RouteName): Readonly<Record<string, unknown>> => {
-  const { params, query, body, answer: result }: AnyShape = ROUTE_SCHEMAS[name]
-  const { status = 200 } = routeOf(name)
+const schemaOf = (route: Route): Readonly<Record<string, unknown>> => {
+  const { params, query, body, response, status = 200 } = route
   return {
     ...(params === undefined ? {} : { params: z.strictObject(params) }),
     ...(query === undefined ? {} : { querystring: query }),
     ...(body === undefined ? {} : { body }),
-    ...(result === undefined ? {} : { response: { [status]: result } }),
+    ...(response === undefined ? {} : { response: { [status]: response } }),
   }
 }

@@ -1,4 +1,4 @@
-import { formatMessage, ROUTE_SCHEMAS } from '@drover/protocol'
+import { formatMessage, ROUTES } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { enrolLargeSite, LARGE_SPEC, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -9,7 +9,7 @@ const FIRST = `# why\n${SMALL_SPEC.replace('{ select: { role: server } }', '{ na
 const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
   callApi(fixture.coordinator, line, { token: fixture.admin, body })
 const listed = async (): Promise<readonly string[]> =>
-  ROUTE_SCHEMAS['forecast.list'].answer
+  ROUTES['forecast.list'].response
     .parse((await request('GET /api/v1/forecasts')).json)
     .map(({ state, does }) => `${state}: ${does.map(formatMessage).join(', ')}`)
 const later = async (spec: string) => (fixture.coordinator.clock.advance(1), fixture.forecast(spec))

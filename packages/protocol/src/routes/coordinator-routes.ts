@@ -1,39 +1,86 @@
-import { API_LEVEL_ROUTES } from './level-routes.ts'
-import type { Route } from './route.ts'
+import * as z from 'zod'
+import {
+  ApiLevelBodySchema,
+  ApiLevelsSchema,
+  TokenApiLevelBodySchema,
+  TokenApiLevelSchema,
+} from '../resources/api-level.ts'
+import { HealthSchema } from '../resources/event.ts'
+import { ListQuerySchema } from '../resources/list-query.ts'
+import { RecoveryConfirmationSchema, RecoverySchema } from '../resources/recovery.ts'
+import { TaskResponseSchema } from '../resources/task.ts'
+import { TokenIdSchema } from '../resources/token.ts'
+import { SuccessionSchema } from '../wire/handshake.ts'
+import type { Routes } from './route.ts'
 
-/** The part of the route table for the coordinator's own keys, tokens and status. */
 export const COORDINATOR_ROUTES = {
-  ...API_LEVEL_ROUTES,
-  'access.own': {
+  'api.start': {
     method: 'GET',
-    path: '/api/v1/access/own',
-    right: 'read',
-    about: 'caller',
-    summary: 'Get what your own token allows, and until when',
+    path: '/',
+    right: 'public',
+    summary: "List the API's entry points",
+    gives: 'file',
+    returns: 'The entry points, or the web page for a browser',
+    media: 'application/json',
   },
-  'access.rotate': {
-    method: 'POST',
-    path: '/api/v1/access/own/rotation',
-    right: 'read',
-    about: 'caller',
-    summary: 'Create another token like your own, with the same end; your own stays until you end it',
-    status: 201,
-    answersSecret: true,
-  },
-  'access.end': {
-    method: 'DELETE',
-    path: '/api/v1/access/own',
-    right: 'read',
-    about: 'caller',
-    summary: 'End your own token',
-  },
-  'finding.list': {
+  'api.description': {
     method: 'GET',
-    path: '/api/v1/findings',
+    path: '/openapi.json',
+    right: 'public',
+    summary: 'Get the OpenAPI document',
+    gives: 'file',
+    returns: 'The document, in OpenAPI 3.1',
+    media: 'application/json',
+  },
+  'api.page': {
+    method: 'GET',
+    path: '/page/:file',
+    right: 'public',
+    summary: 'Get an asset of the web page',
+    gives: 'file',
+    rate: 'download',
+    params: { file: z.string().max(64) },
+    returns: 'The file',
+    media: 'application/octet-stream',
+    errors: ['resource.unknown'],
+  },
+  'health.read': {
+    method: 'GET',
+    path: '/api/v1/health',
+    right: 'public',
+    summary: 'Check whether the coordinator is healthy',
+    response: HealthSchema,
+    returns: "The coordinator's health",
+  },
+  'level.read': {
+    method: 'GET',
+    path: '/api/v1/api-level',
     right: 'read',
     about: 'site',
-    summary:
-      'List what the coordinator itself needs before long: API tokens and its certificate, if they end',
+    summary: 'Get the default API level',
+    response: ApiLevelsSchema,
+    returns: 'The default API levels',
+  },
+  'level.set': {
+    method: 'PUT',
+    path: '/api/v1/api-level',
+    right: 'admin',
+    about: 'site',
+    summary: 'Set the default API level',
+    body: ApiLevelBodySchema,
+    response: ApiLevelsSchema,
+    returns: 'The default API levels',
+  },
+  'level.token': {
+    method: 'PUT',
+    path: '/api/v1/access/:id/api-level',
+    right: 'admin',
+    about: 'access',
+    summary: "Set a token's default API level",
+    params: { id: TokenIdSchema },
+    body: TokenApiLevelBodySchema,
+    response: TokenApiLevelSchema,
+    returns: "The token's default API level",
   },
   'task.list': {
     method: 'GET',
@@ -41,13 +88,18 @@ export const COORDINATOR_ROUTES = {
     right: 'read',
     about: 'site',
     summary: "List the coordinator's background tasks, with their last run and last error",
+    query: ListQuerySchema,
+    response: z.array(TaskResponseSchema),
+    returns: 'The background tasks',
   },
   'recovery.read': {
     method: 'GET',
     path: '/api/v1/recovery',
     right: 'read',
     about: 'site',
-    summary: "After a restore of the coordinator's database: get how the hosts differ from the backup",
+    summary: "After a restore of the coordinator's database, list how the hosts differ from the backup",
+    response: RecoverySchema,
+    returns: 'The report',
   },
   'recovery.confirm': {
     method: 'POST',
@@ -55,12 +107,17 @@ export const COORDINATOR_ROUTES = {
     right: 'admin',
     about: 'site',
     summary: 'Confirm the restore, which turns repair, catch-up, certificate renewal and pruning back on',
+    body: RecoveryConfirmationSchema,
+    response: RecoverySchema,
+    returns: 'The report, confirmed',
+    errors: ['resource.conflict'],
   },
   'succession.read': {
     method: 'GET',
     path: '/succession',
     right: 'public',
-    summary:
-      "Get the pin of the coordinator's certificate, signed with its own key: for hosts and programs that know an older one",
+    summary: "Get the signed pin of the coordinator's certificate, for clients that trust an older one",
+    response: SuccessionSchema,
+    returns: 'The signed records in base64url, oldest first',
   },
-} as const satisfies Readonly<Record<string, Route>>
+} as const satisfies Routes

@@ -1,11 +1,7 @@
-// The `@drover/protocol/routes` entry point for browsers: the route table and URL helpers, without zod.
+// The `@drover/protocol/routes` entry point for the web page, which can't afford zod. It exports only the
+// types of the route table; the page's bundler injects the methods and paths that the page needs.
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from '../roles.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from '../api-level.ts'
-export { type RateClass, type Route } from './route.ts'
-export { ROUTE_NAMES, type RouteName, ROUTES } from './table.ts'
-export { type RouteParamNames } from './path-params.ts'
-export { type RouteSubject } from './subject.ts'
-export type { FileRoute, JsonRoute, RouteResponse, RouteInput, ParsedRouteInput } from './schemas.ts'
-export { routeUrl } from './url-of.ts'
-export { isAllowedForPage, type PageRoute } from './page-allowlist.ts'
+export type { Route } from './route.ts'
+export type { JsonRoute, PageRoute, RouteInput, RouteResponse } from './table.ts'
 export { fillPath, type UrlParts } from './fill-path.ts'

@@ -1,5 +1,26 @@
+import type * as z from 'zod'
+import type { ErrorCode } from '../errors.ts'
 import type { Permission } from '../roles.ts'
-import type { RouteSubject } from './subject.ts'
+
+/**
+ * The kind of resource that a route acts on. A token scoped to one cluster sees only that cluster's
+ * resources. `caller` means the caller itself, and `site` means resources that belong to no cluster.
+ */
+export type RouteSubject =
+  | 'cluster'
+  | 'host'
+  | 'run'
+  | 'forecast'
+  | 'request'
+  | 'snapshot'
+  | 'firing'
+  | 'certificate'
+  | 'version'
+  | 'event'
+  | 'token'
+  | 'access'
+  | 'caller'
+  | 'site'
 
 /** A route's rate-limit class. Each class has its own budget. */
 export type RateClass =
@@ -20,7 +41,7 @@ type AccessRule =
   | { readonly right: 'public' | 'ticket'; readonly about?: never }
   | { readonly right: Exclude<Permission, 'public' | 'ticket'>; readonly about: RouteSubject }
 
-/** A route's metadata. Its request and response schemas are in `schemas.ts`. */
+/** Defines a route. Validation, authorisation, OpenAPI and the typed clients are all derived from it. */
 export type Route = AccessRule & {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
   /** The path template, with `:name` parameters. */
@@ -43,7 +64,59 @@ export type Route = AccessRule & {
    */
   readonly gives?: 'file' | 'events'
   /** Many clients get the same response, so it is compressed once for all that accept gzip. */
-  readonly isPacked?: true
+  readonly isCompressed?: true
   /** The response contains a secret, so it is never stored for idempotent replay. */
-  readonly answersSecret?: true
+  readonly returnsSecret?: true
+  /** A web session may call the route, subject to its role. Of all secrets, it may get only a join command. */
+  readonly allowsWebSession?: true
+  /** One schema for each path parameter. */
+  readonly params?: Readonly<Record<string, z.ZodType<string, string>>>
+  readonly query?: z.ZodObject
+  readonly body?: z.ZodType
+  readonly response?: z.ZodType
+  /** Describes a successful response for OpenAPI. */
+  readonly returns: string
+  /** The media type, if the response is not JSON. */
+  readonly media?: string
+  /** The errors that are specific to this route. `routeErrorCodes` adds the common ones. */
+  readonly errors?: readonly ErrorCode[]
+}
+
+export type Routes = Readonly<Record<string, Route>>
+
+/** The `returns` text of the routes that create a plan. */
+export const NEW_PLAN = 'The plan; nothing changes until you approve it'
+
+/** The errors that any route can return. */
+const COMMON_ERRORS = [
+  'request.invalid',
+  'auth.forbidden',
+  'request.host',
+  'request.level',
+  'request.rate',
+  'storage.full',
+  'internal',
+] as const satisfies readonly ErrorCode[]
+
+/** The errors implied by a route's access rule: an invalid token, or a token for another cluster. */
+const authErrorCodes = ({ right, about, path }: Route): readonly ErrorCode[] => {
+  if (right === 'public') return []
+  if (right === 'ticket') return ['copy.ticket']
+  return about !== 'site' && path.includes(':') ? ['auth.missing', 'resource.unknown'] : ['auth.missing']
+}
+
+/**
+ * Returns every error that a route can respond with. Any other error is a bug: the coordinator logs it, and a
+ * test that sees it fails.
+ */
+export const routeErrorCodes = (route: Route): readonly ErrorCode[] => {
+  const { method, returnsSecret, errors = [] } = route
+  const groups: readonly (readonly ErrorCode[])[] = [
+    COMMON_ERRORS,
+    authErrorCodes(route),
+    method === 'GET' ? [] : ['request.json', 'request.media', 'request.too-large'],
+    method === 'POST' && returnsSecret !== true ? ['idempotency.conflict'] : [],
+    errors,
+  ]
+  return [...new Set(groups.flat())]
 }

@@ -1,106 +1,20 @@
 import { expect, it } from 'vitest'
-import type { Route } from './route.ts'
-import { ROUTES } from './table.ts'
+import { routeUrl } from './table.ts'
 
-it("keeps each route's path, permission, status and rate class stable for old clients", () => {
-  const routes: readonly Route[] = Object.values(ROUTES)
-  expect(
-    routes.map(({ method, path, right, status = 200, rate = 'general' }) =>
-      [method, path, right, status, rate].join(' '),
-    ),
-  ).toMatchInlineSnapshot(`
-    [
-      "GET / public 200 general",
-      "GET /openapi.json public 200 general",
-      "GET /api/v1/health public 200 general",
-      "GET /api/v1/hosts read 200 general",
-      "GET /api/v1/hosts/:name read 200 general",
-      "POST /api/v1/hosts/:name/approve operate 200 general",
-      "DELETE /api/v1/hosts/:name operate 200 general",
-      "POST /api/v1/hosts/:name/replacement operate 201 plan",
-      "GET /api/v1/hosts/:name/checks read 200 general",
-      "GET /api/v1/hosts/:name/logs read 200 general",
-      "GET /api/v1/hosts/:name/logs/:component read 200 general",
-      "GET /api/v1/clusters read 200 general",
-      "GET /api/v1/clusters/:name read 200 general",
-      "GET /api/v1/clusters/:name/members read 200 general",
-      "GET /api/v1/clusters/:name/ports read 200 general",
-      "GET /api/v1/clusters/:name/topology read 200 general",
-      "POST /api/v1/clusters/:name/network-check operate 200 plan",
-      "GET /api/v1/clusters/:name/logs/:component read 200 general",
-      "POST /api/v1/clusters/:name/forecast operate 201 plan",
-      "POST /api/v1/clusters/:name/adoption operate 200 plan",
-      "POST /api/v1/clusters/:name/deletion admin 201 plan",
-      "POST /api/v1/clusters/:name/rotation operate 201 plan",
-      "POST /api/v1/clusters/:name/kubeconfig secret 202 kubeconfig",
-      "GET /api/v1/requests/:id read 200 general",
-      "GET /api/v1/forecasts/:id read 200 general",
-      "POST /api/v1/forecasts/:id/approve operate 201 apply",
-      "GET /api/v1/runs read 200 general",
-      "GET /api/v1/runs/:id read 200 general",
-      "POST /api/v1/runs/:id/cancel operate 200 general",
-      "POST /api/v1/runs/:id/pause operate 200 general",
-      "POST /api/v1/runs/:id/resume operate 200 apply",
-      "POST /api/v1/runs/:id/dialled operate 200 general",
-      "POST /api/v1/runs/:id/retry operate 200 apply",
-      "GET /api/v1/tokens read 200 general",
-      "POST /api/v1/tokens operate 201 join-token",
-      "DELETE /api/v1/tokens/:id operate 200 general",
-      "GET /api/v1/access read 200 general",
-      "POST /api/v1/access operate 201 general",
-      "GET /api/v1/artifacts read 200 general",
-      "PUT /api/v1/artifacts/:sha256 operate 201 general",
-      "DELETE /api/v1/artifacts/:sha256 operate 200 general",
-      "GET /artifacts/sha256/:sha256 public 200 download",
-      "GET /api/v1/snapshots read 200 general",
-      "POST /api/v1/clusters/:name/snapshots operate 202 apply",
-      "POST /api/v1/clusters/:name/snapshots/:snapshot/deletion admin 201 plan",
-      "POST /api/v1/clusters/:name/restoration admin 201 plan",
-      "GET /snapshots/copies/:cluster/:snapshot/file ticket 200 copy",
-      "GET /snapshots/copies/:cluster/:snapshot ticket 200 copy",
-      "PUT /snapshots/copies/:cluster/:snapshot ticket 200 copy",
-      "GET /api/v1/clusters/:name/snapshots/:snapshot/copy secret 200 download",
-      "DELETE /api/v1/clusters/:name/snapshots/:snapshot/copy admin 200 general",
-      "GET /api/v1/firings read 200 general",
-      "GET /api/v1/certificates read 200 general",
-      "GET /api/v1/versions read 200 general",
-      "GET /api/v1/events read 200 general",
-      "GET /install.sh public 200 download",
-      "GET /api/v1/api-level read 200 general",
-      "PUT /api/v1/api-level admin 200 general",
-      "PUT /api/v1/access/:id/api-level admin 200 general",
-      "GET /api/v1/access/own read 200 general",
-      "POST /api/v1/access/own/rotation read 201 general",
-      "DELETE /api/v1/access/own read 200 general",
-      "GET /api/v1/findings read 200 general",
-      "GET /api/v1/tasks read 200 general",
-      "GET /api/v1/recovery read 200 general",
-      "POST /api/v1/recovery/confirmation admin 200 general",
-      "GET /succession public 200 general",
-      "GET /api/v1/live read 200 general",
-      "GET /api/v1/live/changes read 200 general",
-      "GET /api/v1/forecasts read 200 general",
-      "GET /api/v1/forecasts/:id/outline read 200 general",
-      "GET /api/v1/forecasts/:id/spec read 200 general",
-      "DELETE /api/v1/forecasts/:id operate 200 general",
-      "GET /api/v1/clusters/:name/spec read 200 general",
-      "GET /api/v1/clusters/:name/restore-points read 200 general",
-      "GET /api/v1/hosts/:name/rules read 200 general",
-      "GET /api/v1/remedies read 200 general",
-      "GET /api/v1/log read 200 general",
-      "GET /api/v1/audit read 200 general",
-      "GET /api/v1/audit/witnesses read 200 general",
-      "GET /metrics read 200 general",
-      "GET /api/v1/receivers read 200 general",
-      "POST /api/v1/receivers admin 201 general",
-      "POST /api/v1/receivers/:name/test admin 200 plan",
-      "DELETE /api/v1/receivers/:name admin 200 general",
-      "GET /page/:file public 200 download",
-      "POST /api/v1/session-links read 201 general",
-      "POST /api/v1/session public 201 sign-in",
-      "GET /api/v1/session read 200 general",
-      "POST /api/v1/session/input read 200 general",
-      "DELETE /api/v1/session read 200 general",
-    ]
-  `)
+it('fills in every path parameter', () => {
+  expect(routeUrl('copy.download', { params: { name: 'home', snapshot: 'nightly-1' } })).toBe(
+    '/api/v1/clusters/home/snapshots/nightly-1/copy',
+  )
+})
+
+it("percent-encodes path parameters so that they can't alter the path", () => {
+  expect(routeUrl('host.read', { params: { name: '../runs?x=1' } })).toBe('/api/v1/hosts/..%2Fruns%3Fx%3D1')
+})
+
+it('omits undefined query parameters', () => {
+  expect(routeUrl('event.follow', { query: {} })).toBe('/api/v1/events')
+  expect(routeUrl('event.follow', { query: { after: undefined } })).toBe('/api/v1/events')
+  expect(routeUrl('host.logs', { params: { name: 'one' }, query: { unit: 'k3s', lines: '5' } })).toBe(
+    '/api/v1/hosts/one/logs?unit=k3s&lines=5',
+  )
 })

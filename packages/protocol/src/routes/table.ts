@@ -1,449 +1,81 @@
+import type * as z from 'zod'
+import { ACCESS_ROUTES } from './access-routes.ts'
+import { ARTIFACT_ROUTES } from './artifact-routes.ts'
+import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
-import { OVERVIEW_ROUTES } from './overview-routes.ts'
-import { PAGE_ROUTES } from './page-routes.ts'
-import type { Route } from './route.ts'
+import { fillPath, type UrlParts } from './fill-path.ts'
+import { HOST_ROUTES } from './host-routes.ts'
+import { MONITORING_ROUTES } from './monitoring-routes.ts'
+import { PLAN_ROUTES } from './plan-routes.ts'
+import { RUN_ROUTES } from './run-routes.ts'
+import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 
-/** The routes of the API by name. This file needs no zod, so that a web page can have it. */
-export const ROUTES = {
-  'api.start': {
-    method: 'GET',
-    path: '/',
-    right: 'public',
-    summary: 'Find out where to go from here',
-    gives: 'file',
-  },
-  'api.description': {
-    method: 'GET',
-    path: '/openapi.json',
-    right: 'public',
-    summary: 'Get this description of the API',
-    gives: 'file',
-  },
-  'health.read': {
-    method: 'GET',
-    path: '/api/v1/health',
-    right: 'public',
-    summary: 'Check whether the coordinator is healthy',
-  },
-  'host.list': {
-    method: 'GET',
-    path: '/api/v1/hosts',
-    right: 'read',
-    about: 'host',
-    summary: 'List all hosts',
-  },
-  'host.read': {
-    method: 'GET',
-    path: '/api/v1/hosts/:name',
-    right: 'read',
-    about: 'host',
-    summary: 'Get one host',
-  },
-  'host.approve': {
-    method: 'POST',
-    path: '/api/v1/hosts/:name/approve',
-    right: 'operate',
-    about: 'host',
-    summary: 'Let a pending host in, or clear a host that had a copy or was rolled back',
-  },
-  'host.remove': {
-    method: 'DELETE',
-    path: '/api/v1/hosts/:name',
-    right: 'operate',
-    about: 'host',
-    summary: "Remove a host that isn't in a cluster",
-  },
-  'host.replace': {
-    method: 'POST',
-    path: '/api/v1/hosts/:name/replacement',
-    right: 'operate',
-    about: 'host',
-    summary: 'Plan to take a host that is gone for good out of its cluster, and to put another in its place',
-    status: 201,
-    rate: 'plan',
-  },
-  'host.checks': {
-    method: 'GET',
-    path: '/api/v1/hosts/:name/checks',
-    right: 'read',
-    about: 'host',
-    summary: 'Check what one host has, and lacks, for k3s',
-  },
-  'host.logs': {
-    method: 'GET',
-    path: '/api/v1/hosts/:name/logs',
-    right: 'read',
-    about: 'host',
-    summary: 'Get the last log lines of a service on a host',
-  },
-  'host.component': {
-    method: 'GET',
-    path: '/api/v1/hosts/:name/logs/:component',
-    right: 'read',
-    about: 'host',
-    summary: 'Get the log lines of one component of k3s on a host',
-  },
-  'cluster.list': {
-    method: 'GET',
-    path: '/api/v1/clusters',
-    right: 'read',
-    about: 'cluster',
-    summary: 'List all clusters',
-  },
-  'cluster.read': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name',
-    right: 'read',
-    about: 'cluster',
-    summary: 'Get one cluster',
-  },
-  'cluster.members': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/members',
-    right: 'read',
-    about: 'cluster',
-    summary: 'Get the members of its etcd',
-  },
-  'cluster.ports': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/ports',
-    right: 'read',
-    about: 'cluster',
-    summary: 'List which ports of its hosts are open, to whom, and what for',
-  },
-  'cluster.topology': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/topology',
-    right: 'read',
-    about: 'cluster',
-    summary: 'Get its hosts in their networks, and who can reach what',
-  },
-  'cluster.check-network': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/network-check',
-    right: 'operate',
-    about: 'cluster',
-    summary: 'Have its hosts probe the ports and paths between them; changes nothing',
-    rate: 'plan',
-  },
-  'cluster.component': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/logs/:component',
-    right: 'read',
-    about: 'cluster',
-    summary: 'Get the log lines of one component of k3s from all hosts of a cluster',
-  },
-  'cluster.forecast': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/forecast',
-    right: 'operate',
-    about: 'cluster',
-    summary: 'Plan a spec: show what it would change',
-    status: 201,
-    rate: 'plan',
-    bodyLimit: 1_048_576,
-    takesSpec: true,
-  },
-  'cluster.adopt': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/adoption',
-    right: 'operate',
-    about: 'site',
-    summary: 'Write a spec from a k3s that runs already; changes nothing',
-    rate: 'plan',
-  },
-  'cluster.delete': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/deletion',
-    right: 'admin',
-    about: 'cluster',
-    summary: 'Plan the deletion of a cluster; the plan must be approved',
-    status: 201,
-    rate: 'plan',
-  },
-  'cluster.rotate': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/rotation',
-    right: 'operate',
-    about: 'cluster',
-    summary: 'Plan new certificates, tokens or keys for a cluster; the plan must be approved',
-    status: 201,
-    rate: 'plan',
-  },
-  'cluster.kubeconfig': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/kubeconfig',
-    right: 'secret',
-    about: 'cluster',
-    summary: 'Request the admin kubeconfig, encrypted to your key',
-    status: 202,
-    rate: 'kubeconfig',
-  },
-  'request.read': {
-    method: 'GET',
-    path: '/api/v1/requests/:id',
-    right: 'read',
-    about: 'request',
-    summary: 'Get the result of a request',
-  },
-  'forecast.read': {
-    method: 'GET',
-    path: '/api/v1/forecasts/:id',
-    right: 'read',
-    about: 'forecast',
-    summary: 'Get one plan',
-  },
-  'forecast.approve': {
-    method: 'POST',
-    path: '/api/v1/forecasts/:id/approve',
-    right: 'operate',
-    about: 'forecast',
-    summary: 'Approve a plan by the hash of its bytes',
-    status: 201,
-    rate: 'apply',
-  },
-  'run.list': {
-    method: 'GET',
-    path: '/api/v1/runs',
-    right: 'read',
-    about: 'run',
-    summary: 'List runs, newest first',
-  },
-  'run.read': {
-    method: 'GET',
-    path: '/api/v1/runs/:id',
-    right: 'read',
-    about: 'run',
-    summary: 'Get one run',
-  },
-  'run.cancel': {
-    method: 'POST',
-    path: '/api/v1/runs/:id/cancel',
-    right: 'operate',
-    about: 'run',
-    summary: 'Stop a run after its current steps',
-  },
-  'run.pause': {
-    method: 'POST',
-    path: '/api/v1/runs/:id/pause',
-    right: 'operate',
-    about: 'run',
-    summary: 'Pause a run after its current steps',
-  },
-  'run.resume': {
-    method: 'POST',
-    path: '/api/v1/runs/:id/resume',
-    right: 'operate',
-    about: 'run',
-    summary: 'Continue a paused run; needs the role that its approval needed',
-    rate: 'apply',
-  },
-  'run.dialled': {
-    method: 'POST',
-    path: '/api/v1/runs/:id/dialled',
-    right: 'operate',
-    about: 'run',
-    summary: 'Report which of the requested ports the drover command could reach',
-  },
-  'run.retry': {
-    method: 'POST',
-    path: '/api/v1/runs/:id/retry',
-    right: 'operate',
-    about: 'run',
-    summary:
-      'Continue a run that is asking, has failed or was cancelled; needs the role that its approval needed',
-    rate: 'apply',
-  },
-  'token.list': {
-    method: 'GET',
-    path: '/api/v1/tokens',
-    right: 'read',
-    about: 'token',
-    summary: 'List join and API tokens, without their secrets',
-  },
-  'token.make': {
-    method: 'POST',
-    path: '/api/v1/tokens',
-    right: 'operate',
-    about: 'site',
-    summary: 'Create a join token',
-    status: 201,
-    rate: 'join-token',
-    answersSecret: true,
-  },
-  'token.revoke': {
-    method: 'DELETE',
-    path: '/api/v1/tokens/:id',
-    right: 'operate',
-    about: 'token',
-    summary: 'Revoke a token',
-  },
-  'access.list': {
-    method: 'GET',
-    path: '/api/v1/access',
-    right: 'read',
-    about: 'access',
-    summary: 'List API tokens: whose they are, what they allow, and until when',
-  },
-  'access.make': {
-    method: 'POST',
-    path: '/api/v1/access',
-    right: 'operate',
-    about: 'caller',
-    summary: 'Create an API token, with no more rights than your own',
-    status: 201,
-    answersSecret: true,
-  },
-  'artifact.list': {
-    method: 'GET',
-    path: '/api/v1/artifacts',
-    right: 'read',
-    about: 'site',
-    summary: 'List the files in the cache',
-  },
-  'artifact.import': {
-    method: 'PUT',
-    path: '/api/v1/artifacts/:sha256',
-    right: 'operate',
-    about: 'site',
-    summary: 'Import a file; the body is the file itself',
-    status: 201,
-    takes: 'file',
-    bodyLimit: 4_294_967_296,
-  },
-  'artifact.remove': {
-    method: 'DELETE',
-    path: '/api/v1/artifacts/:sha256',
-    right: 'operate',
-    about: 'site',
-    summary: 'Remove a file from the cache, unless an open run needs it',
-  },
-  'artifact.download': {
-    method: 'GET',
-    path: '/artifacts/sha256/:sha256',
-    right: 'public',
-    summary: 'Get a file by its hash',
-    rate: 'download',
-    gives: 'file',
-  },
-  'snapshot.list': {
-    method: 'GET',
-    path: '/api/v1/snapshots',
-    right: 'read',
-    about: 'snapshot',
-    summary: 'List all snapshots that hosts report, newest first',
-  },
-  'snapshot.take': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/snapshots',
-    right: 'operate',
-    about: 'cluster',
-    summary: 'Take a snapshot now',
-    status: 202,
-    rate: 'apply',
-  },
-  'snapshot.delete': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/snapshots/:snapshot/deletion',
-    right: 'admin',
-    about: 'cluster',
-    summary: 'Plan the deletion of a snapshot; the plan must be approved',
-    status: 201,
-    rate: 'plan',
-  },
-  'snapshot.restore': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/restoration',
-    right: 'admin',
-    about: 'cluster',
-    summary: 'Plan a restore from a snapshot; the plan must be approved',
-    status: 201,
-    rate: 'plan',
-  },
-  'copy.fetch': {
-    method: 'GET',
-    path: '/snapshots/copies/:cluster/:snapshot/file',
-    right: 'ticket',
-    summary: 'Get a copy, opened; for the host that restores it',
-    rate: 'copy',
-    gives: 'file',
-  },
-  'copy.standing': {
-    method: 'GET',
-    path: '/snapshots/copies/:cluster/:snapshot',
-    right: 'ticket',
-    summary: 'Get how much of a copy has arrived; for the host that uploads it',
-    rate: 'copy',
-  },
-  'copy.bring': {
-    method: 'PUT',
-    path: '/snapshots/copies/:cluster/:snapshot',
-    right: 'ticket',
-    summary: 'Continue an upload; the body is everything that is missing',
-    rate: 'copy',
-    takes: 'file',
-    bodyLimit: 1_099_511_627_776,
-  },
-  'copy.download': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/snapshots/:snapshot/copy',
-    right: 'secret',
-    about: 'cluster',
-    summary: 'Download the datastore in a copy: an SQLite file with all secrets of the cluster',
-    rate: 'download',
-    gives: 'file',
-  },
-  'copy.delete': {
-    method: 'DELETE',
-    path: '/api/v1/clusters/:name/snapshots/:snapshot/copy',
-    right: 'admin',
-    about: 'cluster',
-    summary: 'Delete the copy of a snapshot that is no longer on any host',
-  },
-  'firing.list': {
-    method: 'GET',
-    path: '/api/v1/firings',
-    right: 'read',
-    about: 'firing',
-    summary: 'List when schedules ran and what came of it, and when they run next',
-  },
-  'certificate.list': {
-    method: 'GET',
-    path: '/api/v1/certificates',
-    right: 'read',
-    about: 'certificate',
-    summary: 'List until when certificates are valid, the first to end first',
-  },
-  'version.list': {
-    method: 'GET',
-    path: '/api/v1/versions',
-    right: 'read',
-    about: 'version',
-    summary: 'List which versions of k3s and Drover run where, and whether there is a newer k3s',
-  },
-  'event.follow': {
-    method: 'GET',
-    path: '/api/v1/events',
-    right: 'read',
-    about: 'event',
-    summary: 'Follow what happens, as server-sent events',
-    gives: 'events',
-  },
-  'installer.download': {
-    method: 'GET',
-    path: '/install.sh',
-    right: 'public',
-    summary: 'Get the install script',
-    rate: 'download',
-    gives: 'file',
-  },
+const TABLE = {
   ...COORDINATOR_ROUTES,
-  ...OVERVIEW_ROUTES,
-  ...PAGE_ROUTES,
-} as const satisfies Readonly<Record<string, Route>>
+  ...HOST_ROUTES,
+  ...CLUSTER_ROUTES,
+  ...PLAN_ROUTES,
+  ...RUN_ROUTES,
+  ...SNAPSHOT_ROUTES,
+  ...ACCESS_ROUTES,
+  ...ARTIFACT_ROUTES,
+  ...MONITORING_ROUTES,
+}
 
 /** The name of a route, such as `host.approve`. */
-export type RouteName = keyof typeof ROUTES
+export type RouteName = keyof typeof TABLE
 
-/** The names of all routes, in the order of the table. */
+type RouteOf<K extends RouteName> = (typeof TABLE)[K]
+
+type ParamNames<P extends string> = P extends `${string}:${infer Name}/${infer Rest}`
+  ? Name | ParamNames<`/${Rest}`>
+  : P extends `${string}:${infer Name}`
+    ? Name
+    : never
+
+type RouteParamNames<K extends RouteName> = ParamNames<RouteOf<K>['path']>
+
+/** A route needs a schema for each path parameter, and one for its response unless that isn't JSON. */
+type RequiredSchemas<K extends RouteName> = { readonly path: string } & ([RouteParamNames<K>] extends [never]
+  ? { readonly params?: never }
+  : { readonly params: { readonly [Name in RouteParamNames<K>]: z.ZodType } }) &
+  (RouteOf<K> extends { readonly gives: string }
+    ? { readonly response?: never }
+    : { readonly response: z.ZodType })
+
+/** Every route of the API, by name. */
+export const ROUTES: typeof TABLE = TABLE satisfies { readonly [K in RouteName]: RequiredSchemas<K> }
+
 export const ROUTE_NAMES = Object.keys(ROUTES) as readonly RouteName[]
+
+type RouteWith<Fields> = { [K in RouteName]: RouteOf<K> extends Fields ? K : never }[RouteName]
+
+/** The routes that respond with JSON. */
+export type JsonRoute = RouteWith<{ readonly response: unknown }>
+
+/** The routes whose body is a file. */
+export type FileRoute = RouteWith<{ readonly takes: 'file' }> & JsonRoute
+
+/** The routes that a web session may call. */
+export type PageRoute = RouteWith<{ readonly allowsWebSession: true }>
+
+type InputPart<K extends RouteName> = Extract<keyof RouteOf<K>, 'params' | 'query' | 'body'>
+type Parsed<S> = S extends z.ZodType ? z.output<S> : { readonly [Name in keyof S]: Parsed<S[Name]> }
+
+/** The path parameters, query and body that a caller passes to a route. */
+export type RouteInput<K extends RouteName> = {
+  readonly [Part in InputPart<K>]: RouteOf<K>[Part] extends z.ZodType
+    ? z.input<RouteOf<K>[Part]>
+    : { readonly [Name in RouteParamNames<K>]: string }
+}
+
+/** A route's input as its handler receives it: validated, with defaults applied. */
+export type ParsedRouteInput<K extends RouteName> = {
+  readonly [Part in InputPart<K>]: Parsed<RouteOf<K>[Part]>
+}
+
+export type RouteResponse<K extends JsonRoute> = z.output<RouteOf<K>['response']>
+
+/** Builds the percent-encoded path and query for an API call. The caller sends the body separately. */
+export const routeUrl = <K extends RouteName>(name: K, input: RouteInput<K>): string =>
+  fillPath(ROUTES[name].path, input as UrlParts)

@@ -1,4 +1,4 @@
-import { AuditEntrySchema, findAuditChainBreak, ROUTE_SCHEMAS } from '@drover/protocol'
+import { AuditEntrySchema, findAuditChainBreak, ROUTES } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { signIn } from '@drover/test/kit/coordinator/sign-in.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -64,7 +64,7 @@ it('pages through audit entries and events without duplicates, filtered for a cl
   for (let time = 0; time < 110; time += 1)
     await callApi(fixture.coordinator, 'DELETE /api/v1/hosts/nobody', { token: fixture.admin })
   const read = async (query: string, token?: string) =>
-    ROUTE_SCHEMAS['audit.log'].answer.parse(await get(`log${query}`, token))
+    ROUTES['audit.log'].response.parse(await get(`log${query}`, token))
   const first = await read('')
   const second = await read(`?before=${String(first.earlier)}`)
   const all = [...first.entries, ...second.entries]

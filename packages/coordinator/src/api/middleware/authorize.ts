@@ -38,8 +38,7 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
     if (right === 'ticket')
       return authenticate(addressKey(ip), async () => principalFromTicket(context, headers.authorization))
     // An expired web session isn't a guessed token, so it must not get the CLI at the same address blocked.
-    if (isWebPageRequest(headers))
-      return authenticateSession(context, headers, routeOptions.config.name ?? '')
+    if (isWebPageRequest(headers)) return authenticateSession(context, headers, routeOptions.config.route)
     return authenticate(addressKey(ip), () =>
       authenticateBearer(context.db, headers.authorization, context.wallTime()),
     )

@@ -60,7 +60,7 @@ export const useIdempotency = (app: FastifyInstance, context: Pick<Context, 'db'
 
 /** Returns true for an authenticated POST to a route whose response contains no secret. */
 const isReplayable = ({ method, is404, routeOptions: { config } }: FastifyRequest): boolean =>
-  method === 'POST' && !is404 && config.route?.right !== 'public' && config.route?.answersSecret !== true
+  method === 'POST' && !is404 && config.route?.right !== 'public' && config.route?.returnsSecret !== true
 
 const digestOf = (url: string, body: unknown): string =>
   createHash('sha256')

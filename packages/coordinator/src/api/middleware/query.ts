@@ -1,17 +1,13 @@
 import type { FastifyRequest } from 'fastify'
-import type * as z from 'zod'
-import { DroverError, type RouteName, ROUTE_SCHEMAS } from '@drover/protocol'
+import { DroverError, type Route } from '@drover/protocol'
 
 const MAX_ECHOED_CHARS = 64
-
-type AnyShape = { readonly query?: z.ZodObject; readonly params?: unknown; readonly answer?: unknown }
 
 /**
  * Rejects unknown or repeated query parameters and lists the valid ones, so that a typo causes an error
  * instead of a misleading response.
  */
-export const createQueryCheck = (name: RouteName): ((request: FastifyRequest) => Promise<void>) => {
-  const { query }: AnyShape = ROUTE_SCHEMAS[name]
+export const createQueryCheck = ({ query }: Route): ((request: FastifyRequest) => Promise<void>) => {
   const known = Object.keys(query?.shape ?? {})
   const hint = known.length === 0 ? 'this route has none' : `this route has ${known.join(', ')}`
   return async (request) => {

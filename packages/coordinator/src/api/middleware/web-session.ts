@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { DroverError, type Time } from '@drover/protocol'
-import { isAllowedForPage } from '@drover/protocol/routes'
+import { DroverError, type Route, type Time } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { type Principal, readApiToken } from '../../store/api-tokens.ts'
 import { readSession, type WebSessionRow } from '../../store/web-sessions.ts'
@@ -58,7 +57,7 @@ export const isWebPageRequest = (headers: IncomingHttpHeaders): boolean =>
 export const authenticateSession = async (
   context: Deps,
   headers: IncomingHttpHeaders,
-  route: string,
+  route: Route | undefined,
 ): Promise<Principal> => {
   if (headers['sec-fetch-site'] !== 'same-origin')
     throw new DroverError('auth.forbidden', "a session only works from the coordinator's own page")
@@ -69,7 +68,7 @@ export const authenticateSession = async (
     session?.key === sessionSecretDigest(String(headers['x-drover-key'])) ? session : null,
   )
   if (principal === null) throw new DroverError('auth.missing', 'your session has ended: run drover open')
-  if (!isAllowedForPage(route))
+  if (route?.allowsWebSession !== true)
     throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
   return principal
 }

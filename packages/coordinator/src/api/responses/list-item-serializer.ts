@@ -1,10 +1,9 @@
 import { serializerCompiler } from 'fastify-type-provider-zod'
 import * as z from 'zod'
-import { type RouteName, ROUTES, ROUTE_SCHEMAS } from '@drover/protocol'
+import { type Route, type RouteName, ROUTES } from '@drover/protocol'
 import type { ResponseFormat } from '../../api-levels/index.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 
-type RouteShape = { readonly answer?: z.ZodType; readonly params?: unknown; readonly query?: unknown }
 type Serialize = (value: unknown) => string
 
 /**
@@ -27,10 +26,9 @@ export const createListItemSerializer = (
   name: RouteName,
   { isCurrent, convertItem }: ResponseFormat,
 ): Serialize | null => {
-  const { answer }: RouteShape = ROUTE_SCHEMAS[name]
-  const { method, path: url } = ROUTES[name]
-  if (!(answer instanceof z.ZodArray)) return null
-  const [{ element }, parts] = [answer, CACHED_ITEM_FIELDS[name]]
+  const { method, path: url, response }: Route = ROUTES[name]
+  if (!(response instanceof z.ZodArray)) return null
+  const [{ element }, parts] = [response, CACHED_ITEM_FIELDS[name]]
   if (!isCurrent) {
     const write: Serialize = (item) => JSON.stringify(convertItem(item))
     return parts === undefined ? write : (memoizeByIdentity<object, string>(write) as Serialize)

@@ -17,8 +17,8 @@ const JSON_TYPE = 'application/json; charset=utf-8'
 const MAX_VALIDATED_CHARS = 262_144
 
 const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
-  const { isPacked }: Route = ROUTES[name]
-  if (isPacked === true) {
+  const { isCompressed }: Route = ROUTES[name]
+  if (isCompressed === true) {
     const convert = memoizeByIdentity<object, unknown>(form.convert)
     return (reply, response) => sendCompressedJson(reply, convert(response as object) as object)
   }

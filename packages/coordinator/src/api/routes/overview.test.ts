@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { get } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { type Overview, createMessage, ROUTE_SCHEMAS } from '@drover/protocol'
+import { type Overview, createMessage, ROUTES } from '@drover/protocol'
 import { applyOverviewChange, parseOverviewChanges } from '@drover/protocol/summary'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { enrolLargeSite, LARGE_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
@@ -12,9 +12,7 @@ import { patchState } from '../../state/patch-state.ts'
 
 const fixture = useSite(enrolLargeSite)
 const read = async (token = fixture.admin): Promise<Overview> =>
-  ROUTE_SCHEMAS['live.read'].answer.parse(
-    (await callApi(fixture.coordinator, 'GET /api/v1/live', { token })).json,
-  )
+  ROUTES['live.read'].response.parse((await callApi(fixture.coordinator, 'GET /api/v1/live', { token })).json)
 const bringUp = async (): Promise<void> => {
   await fixture.approve(await fixture.forecast(LARGE_SPEC))
   await fixture.until('done')

@@ -1,5 +1,4 @@
 import { type Route, ROUTES } from '@drover/protocol'
-import { isAllowedForPage } from '@drover/protocol/routes'
 import { callApi, type TestRequest } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { createSignInLink, signIn } from '@drover/test/kit/coordinator/sign-in.ts'
@@ -48,9 +47,9 @@ it('a session needs both cookie and key, from the same origin, and no bearer tok
 it("a web session, even an admin's, gets no secret except the join command", async () => {
   const page = await signIn(fixture.coordinator, fixture.admin)
   const secret = Object.entries<Route>(ROUTES).filter(
-    ([, { right, answersSecret }]) => right === 'secret' || (answersSecret && right !== 'public'),
+    ([, { right, returnsSecret }]) => right === 'secret' || (returnsSecret && right !== 'public'),
   )
-  expect(secret.map(([name]) => name).filter(isAllowedForPage)).toEqual(['token.make'])
+  expect(secret.filter(([, route]) => route.allowsWebSession).map(([name]) => name)).toEqual(['token.make'])
   for (const line of [
     'POST /api/v1/clusters/home/kubeconfig',
     'POST /api/v1/access',

@@ -1,5 +1,4 @@
 import {
-  ROUTE_RESPONSES,
   API_LEVEL,
   API_ROLES,
   type ErrorCode,
@@ -13,7 +12,7 @@ import {
 } from '@drover/protocol'
 import { OPENAPI_TAGS } from './tags.ts'
 
-// Builds each route's OpenAPI description from the same tables that the handlers are checked against.
+// Builds each route's OpenAPI description from the same definition that the handlers are checked against.
 
 type Json = Readonly<Record<string, unknown>>
 
@@ -49,20 +48,18 @@ const byStatus = (codes: readonly ErrorCode[]): Readonly<Record<string, readonly
     [...Map.groupBy(codes, (code) => String(ERRORS[code].status))].toSorted(([a], [b]) => (a < b ? -1 : 1)),
   )
 
-const errorResponsesOf = (name: RouteName): Json =>
+const errorResponsesOf = (route: Route): Json =>
   Object.fromEntries(
-    Object.entries(byStatus(routeErrorCodes(name))).map(([status, codes]) => [
+    Object.entries(byStatus(routeErrorCodes(route))).map(([status, codes]) => [
       status,
       errorResponseOf(status, codes),
     ]),
   )
 
-const successResponseOf = (name: RouteName, responses: Operation['responses']): Json => {
-  const route: Route = ROUTES[name]
-  const { status = 200 } = route
-  const { good, media } = ROUTE_RESPONSES[name]
+const successResponseOf = (route: Route, responses: Operation['responses']): Json => {
+  const { status = 200, returns, media } = route
   const body = media === undefined ? responses[String(status)]?.content : { [media]: MEDIA[media] ?? BINARY }
-  return { [status]: { description: good, ...(body === undefined ? {} : { content: body }) } }
+  return { [status]: { description: returns, ...(body === undefined ? {} : { content: body }) } }
 }
 
 /** Describes who may call a route, as text and as an OpenAPI security requirement. */
@@ -103,9 +100,9 @@ const LEVEL_HEADER = header(
   `${String(API_LEVEL)} for the answers described here; without it, the default of your token or the installation`,
 )
 
-const headersOf = ({ method, about: options, answersSecret, right, gives }: Route): readonly Json[] => [
+const headersOf = ({ method, about, returnsSecret, right, gives }: Route): readonly Json[] => [
   ...(right === 'ticket' || gives === 'file' ? [] : [LEVEL_HEADER]),
-  ...(method === 'POST' && answersSecret !== true
+  ...(method === 'POST' && returnsSecret !== true
     ? [
         header(
           'Idempotency-Key',
@@ -113,7 +110,7 @@ const headersOf = ({ method, about: options, answersSecret, right, gives }: Rout
         ),
       ]
     : []),
-  ...(options === 'event' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
+  ...(about === 'event' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
 ]
 
 const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | undefined => {
@@ -128,18 +125,18 @@ const operationId = (name: RouteName): string =>
 
 const describeRoute = (name: RouteName, operation: Operation): Json => {
   const route: Route = ROUTES[name]
-  const { description: says, security } = accessOf(route)
+  const { description, security } = accessOf(route)
   const parameters = [...(operation.parameters ?? []).map(queryOf), ...headersOf(route)]
   const requestBody = bodyOf(route, operation.requestBody)
   return {
     operationId: operationId(name),
     tags: [OPENAPI_TAGS[name.slice(0, name.indexOf('.')) as keyof typeof OPENAPI_TAGS].name],
     summary: route.summary,
-    description: says,
+    description,
     security,
     ...(parameters.length === 0 ? {} : { parameters }),
     ...(requestBody === undefined ? {} : { requestBody }),
-    responses: { ...successResponseOf(name, operation.responses), ...errorResponsesOf(name) },
+    responses: { ...successResponseOf(route, operation.responses), ...errorResponsesOf(route) },
   }
 }
 

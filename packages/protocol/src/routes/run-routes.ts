@@ -1,0 +1,93 @@
+import * as z from 'zod'
+import { RunIdSchema } from '../ids.ts'
+import { RunsQuerySchema } from '../resources/list-query.ts'
+import { RetryQuerySchema, RunResponseSchema } from '../resources/run.ts'
+import { ProbeReportSchema } from '../wire-messages/probe.ts'
+import type { Routes } from './route.ts'
+
+export const RUN_ROUTES = {
+  'run.list': {
+    method: 'GET',
+    path: '/api/v1/runs',
+    right: 'read',
+    about: 'run',
+    summary: 'List runs, newest first',
+    query: RunsQuerySchema,
+    response: z.array(RunResponseSchema),
+    returns: 'The runs',
+  },
+  'run.read': {
+    method: 'GET',
+    path: '/api/v1/runs/:id',
+    right: 'read',
+    about: 'run',
+    summary: 'Get one run',
+    allowsWebSession: true,
+    params: { id: RunIdSchema },
+    response: RunResponseSchema,
+    returns: 'The run',
+  },
+  'run.cancel': {
+    method: 'POST',
+    path: '/api/v1/runs/:id/cancel',
+    right: 'operate',
+    about: 'run',
+    summary: 'Cancel a run after its current steps',
+    allowsWebSession: true,
+    params: { id: RunIdSchema },
+    response: RunResponseSchema,
+    returns: 'The updated run',
+    errors: ['run.not-open'],
+  },
+  'run.pause': {
+    method: 'POST',
+    path: '/api/v1/runs/:id/pause',
+    right: 'operate',
+    about: 'run',
+    summary: 'Pause a run after its current steps',
+    allowsWebSession: true,
+    params: { id: RunIdSchema },
+    response: RunResponseSchema,
+    returns: 'The updated run',
+    errors: ['run.not-open'],
+  },
+  'run.resume': {
+    method: 'POST',
+    path: '/api/v1/runs/:id/resume',
+    right: 'operate',
+    about: 'run',
+    summary: 'Resume a paused run; needs the same role as its approval',
+    rate: 'apply',
+    allowsWebSession: true,
+    params: { id: RunIdSchema },
+    response: RunResponseSchema,
+    returns: 'The updated run',
+    errors: ['run.not-open'],
+  },
+  'run.dialled': {
+    method: 'POST',
+    path: '/api/v1/runs/:id/dialled',
+    right: 'operate',
+    about: 'run',
+    summary: 'Report which of the requested ports the drover command could reach',
+    params: { id: RunIdSchema },
+    body: ProbeReportSchema,
+    response: RunResponseSchema,
+    returns: 'The updated run',
+  },
+  'run.retry': {
+    method: 'POST',
+    path: '/api/v1/runs/:id/retry',
+    right: 'operate',
+    about: 'run',
+    summary:
+      'Retry a run that needs attention, has failed or was cancelled; needs the same role as its approval',
+    rate: 'apply',
+    allowsWebSession: true,
+    params: { id: RunIdSchema },
+    query: RetryQuerySchema,
+    response: RunResponseSchema,
+    returns: 'The updated run',
+    errors: ['run.not-open'],
+  },
+} as const satisfies Routes
