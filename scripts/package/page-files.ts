@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { MESSAGES } from '@drover/protocol'
-import { isAllowedForPage, ROUTES } from '@drover/protocol/routes'
+import { MESSAGES, type Route, ROUTES } from '@drover/protocol'
 import { build, type Plugin } from 'esbuild'
 import { ADOPTION_MESSAGES } from '../../packages/protocol/src/messages/catalog/adoption-messages.ts'
 import { BACKUP_MESSAGES } from '../../packages/protocol/src/messages/catalog/backup-messages.ts'
@@ -13,8 +12,8 @@ import { LOG_MESSAGES } from '../../packages/protocol/src/messages/catalog/log-m
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
-const CALLS = Object.entries(ROUTES)
-  .filter(([name]) => isAllowedForPage(name) || name === 'session.begin')
+const CALLS = Object.entries<Route>(ROUTES)
+  .filter(([name, route]) => route.allowsWebSession === true || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**

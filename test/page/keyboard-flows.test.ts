@@ -1,5 +1,5 @@
 import { buildSummaries } from '@drover/protocol/summary'
-import { ROUTE_SCHEMAS } from '@drover/protocol'
+import { ROUTES } from '@drover/protocol'
 import type { Browser, BrowserContext, Page } from 'puppeteer-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { reportFacts } from '../kit/coordinator/scripted-host.ts'
@@ -27,7 +27,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     waitForText(page, pattern, 'main')
   )
   const runs = async (): Promise<number> =>
-    ROUTE_SCHEMAS['run.list'].answer.parse((await site.request('GET /api/v1/runs')).json).length
+    ROUTES['run.list'].response.parse((await site.request('GET /api/v1/runs')).json).length
 
   beforeAll(async () => void (browser = await openBrowser()))
   afterAll(() => browser.close())
@@ -73,7 +73,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^All is well: home can lose 1 of its 3 servers/)
     await site.pullPlug('node-2')
     await waitForText(page, /^node-2 has been down since [\d:]+. home can't lose another server/)
-    const live = ROUTE_SCHEMAS['live.read'].answer.parse((await site.request('GET /api/v1/live')).json)
+    const live = ROUTES['live.read'].response.parse((await site.request('GET /api/v1/live')).json)
     expect((await pageTextOf(page)).replace(/\d\d:\d\d/, 'T')).toBe(
       buildSummaries(live, { clock: () => 'T' }, live.at)[0].sentence,
     )

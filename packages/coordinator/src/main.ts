@@ -27,7 +27,7 @@ const serve = async ({ dataDir: home, nativeBinding }: CommandTarget, unlock: ()
       ...(nativeBinding === undefined ? {} : { nativeBinding }),
     })
   const failed = (error: unknown): void => {
-    log.error({ error }, 'starting again failed')
+    log.error({ error }, 'restart failed')
     process.exit(1)
   }
   const running = await runWithClockChangeRestart({ begin, failed })

@@ -38,7 +38,7 @@ export const start = async ({
   if (removePartialUploads(context.dataDir.artifacts) > 0)
     log.warn({}, 'removed incomplete imports: the coordinator was stopped while they were running')
   if ((await context.backups.removeStaleUploads(context.now())) > 0)
-    log.warn({}, 'removed incomplete snapshot copies: nothing had arrived for them in a week')
+    log.warn({}, 'removed incomplete backup uploads: nothing had arrived for them in a week')
   const hub = buildHub(context, policy)
   setHub(hub)
   const app = await buildApp(context, limits)

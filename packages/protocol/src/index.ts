@@ -4,16 +4,12 @@ export {
   type HostId,
   ClusterNameSchema,
   type ClusterName,
-  RunIdSchema,
-  type RunId,
   OrderIdSchema,
   type OrderId,
   RequestIdSchema,
   type RequestId,
-  PlanIdSchema,
   type PlanId,
   Sha256Schema,
-  type Hash,
   TimeSchema,
   type Time,
   type Ms,
@@ -30,25 +26,19 @@ export { type MessageCode, MessageSchema, type Message } from './message.ts'
 export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'
 export { FINDING_REMEDIES, remedyFor } from './messages/remedies.ts'
 export { HOST_CHECKS, type CheckCode, type CheckText } from './messages/catalog/check-messages.ts'
-export { type CheckExplanation, explainCheck } from './messages/explain-check.ts'
+export { explainCheck } from './messages/explain-check.ts'
 export { compareNames, formatNameList } from './messages/host-names.ts'
-export {
-  type HostsMessage,
-  type MessageGroup,
-  groupSimilar,
-  formatMessageGroup,
-} from './messages/group-similar.ts'
+export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
 export { type StepLine, buildStepLines } from './summary/step-lines.ts'
 export { lastAttempts } from './summary/step-states.ts'
 export { stepRisks } from './summary/step-risks.ts'
 export { MESSAGES } from './messages/catalog/all-messages.ts'
-export { type StepClass, type StepConsent, type HostChange, type StepDefinition, defineStep } from './step.ts'
+export { type StepClass, type StepDefinition } from './step.ts'
 export {
   type Fact,
   type Role,
   type ExternalFacts,
   type HostFacts,
-  type ClusterFacts,
   type HostView,
   type View,
   type ViewPatch,
@@ -95,20 +85,15 @@ export {
   type RunState,
   type Run,
 } from './plan.ts'
-export { Key32Schema, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
-export { DatastoreSchema, type Datastore } from './datastore.ts'
+export { OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
+export { type Datastore } from './datastore.ts'
 export {
-  EtcdSnapshotInfoSchema,
-  type EtcdSnapshotInfo,
   SnapshotNameSchema,
   SnapshotSchema,
   type Snapshot,
   isRestorableSnapshot,
-  SnapshotFactSchema,
   type SnapshotFact,
   MAX_REPORTED_SNAPSHOTS,
-  type SnapshotsByName,
-  indexSnapshotsByName,
 } from './snapshot.ts'
 export {
   BACKUP_FRAME_BYTES,
@@ -117,8 +102,6 @@ export {
   backupFrameAt,
   backupLayout,
   formatContentRange,
-  type BackupFrame,
-  type BackupLayout,
   type BackupUploadStatus,
   BackupUploadStatusSchema,
   frameIndexAtOffset,
@@ -136,23 +119,19 @@ export {
 export { suggestNetworkRanges } from './net/default-ranges.ts'
 export { canonicalAddress, cidrsBetween, mergeCidrs, renderAddress } from './net/merge-cidrs.ts'
 export {
-  type ProxyTarget,
   type ProxySettings,
-  type ProxyServer,
   parseProxy,
   proxySettingsFromEnv,
   proxyFor,
   formatProxyUrl,
 } from './net/proxy.ts'
-export { type ProtocolPorts, resolvePortEntry, NAMED_PORTS, type PortName } from './firewall/port-names.ts'
+export { resolvePortEntry, NAMED_PORTS } from './firewall/port-names.ts'
 export { type PortOrRange, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
 export {
   FIREWALL_SOURCES,
   type FirewallSource,
   type AllowRule,
-  FirewallMembersSchema,
   type FirewallMembers,
-  RulesetSchema,
   type Ruleset,
   type FirewallRules,
   type RulesetDigests,
@@ -171,7 +150,7 @@ export {
   verifiedMemberList,
 } from './firewall/members-ref.ts'
 export { EXAMPLE_RULESET } from './firewall/example.ts'
-export { type InboundConnection, rulesetAllows } from './firewall/admits.ts'
+export { rulesetAllows } from './firewall/admits.ts'
 export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
 export { type EtcdFact, type EtcdMember, reportsVoting, isVotingMember } from './facts/etcd.ts'
 export {
@@ -184,12 +163,6 @@ export {
 export { FRONT_END_NAMES, type FrontEndName } from './firewall/front-ends.ts'
 export { FIREWALL_LAYOUT } from './firewall/paths.ts'
 export {
-  type ProbeRequest,
-  ProbeRequestSchema,
-  type ProbeReport,
-  ProbeReportSchema,
-} from './wire-messages/probe.ts'
-export {
   sqliteRollbackPath,
   K3S_LAYOUT,
   DROVER_LAYOUT,
@@ -201,7 +174,6 @@ export { FALLBACK_ROUTE } from './k3s/route.ts'
 export { VIP_SETTINGS, type VipConfig, VipConfigSchema, serializeVipConfig } from './k3s/vip.ts'
 export {
   ETCD_PORTS,
-  ETCD_QUOTA_MB,
   type EtcdTiming,
   etcdArgs,
   K3S_ETCD_TIMING,
@@ -255,8 +227,6 @@ export { DRAINED_LABEL } from './k3s/drained-label.ts'
 export {
   MANAGED_LABELS_KEY,
   MAX_LABELS_AND_TAINTS,
-  type LabelOrTaint,
-  LabelOrTaintSchema,
   LabelsAndTaintsSchema,
   parseLabelOrTaint,
 } from './k3s/labels-and-taints.ts'
@@ -265,18 +235,13 @@ export { K3sVersionSchema, versionParts, compareVersions } from './k3s/version.t
 export { endOfLifeOf } from './k3s/end-of-life.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export { INVENTORY_SECTIONS, type SectionName, InventorySchema, type Inventory } from './inventory/index.ts'
-export { HardwareSectionSchema, type HardwareSection } from './inventory/hardware.ts'
-export { HostStateSectionSchema, type HostStateSection } from './inventory/host-state.ts'
+export { type HardwareSection } from './inventory/hardware.ts'
+export { type HostStateSection } from './inventory/host-state.ts'
 export { type HostMeasurements } from './inventory/measured.ts'
 export { type HostTraits } from './inventory/traits.ts'
 export { type ExistingK3s, ExistingK3sSchema } from './inventory/existing-k3s.ts'
 export { type HostCertificates } from './inventory/certificates.ts'
-export {
-  AddressSchema,
-  type Address,
-  NetworkSectionSchema,
-  type NetworkSection,
-} from './inventory/network.ts'
+export { type Address, NetworkSectionSchema, type NetworkSection } from './inventory/network.ts'
 export {
   LOG_COMPONENTS,
   type LogStart,
@@ -295,14 +260,11 @@ export {
   type ReportedFacts,
   type OwnFactName,
 } from './facts/index.ts'
-export { type FactDefinition } from './facts/define-fact.ts'
-export { type Frozen } from './frozen.ts'
 export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/facts.ts'
 export {
   NODES_LIMITS,
   ObservedNodeSchema,
   type ObservedNode,
-  NodesMessageSchema,
   type NodesMessage,
 } from './wire-messages/nodes.ts'
 export { OrderReportSchema, type OrderReport } from './wire-messages/order-report.ts'
@@ -316,15 +278,10 @@ export {
   type ApiTokenResponse,
   type ApiTokenBody,
   ApiTokenBodySchema,
-  ApiTokenResponseSchema,
   type LoginResponse,
-  LoginResponseSchema,
-  UserNameSchema,
 } from './resources/access.ts'
-export { ArtifactSchema, type Artifact, ArtifactQuerySchema } from './resources/artifact.ts'
+export { type Artifact } from './resources/artifact.ts'
 export {
-  LabelsSchema,
-  TaintSchema,
   ClusterSpecSchema,
   type ClusterSpec,
   datastoreOf,
@@ -332,26 +289,10 @@ export {
   desiredServerCount,
 } from './resources/cluster-spec.ts'
 export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
-export { FirewallSpecSchema, type FirewallSpec } from './resources/firewall-spec.ts'
-export {
-  ClusterResponseSchema,
-  type ClusterResponse,
-  PlanBodySchema,
-  DeletionBodySchema,
-  KubeconfigBodySchema,
-  ApproveBodySchema,
-  RequestResponseSchema,
-  type RequestResponse,
-} from './resources/cluster.ts'
+export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
-export { EventSchema, type Event, EventSeqSchema, HealthSchema } from './resources/event.ts'
-export {
-  WaitResponseSchema,
-  type WaitResponse,
-  FindingResponseSchema,
-  PlanSchema,
-  type PlanResponse,
-} from './resources/plan.ts'
+export { EventSchema, type Event, EventSeqSchema } from './resources/event.ts'
+export { type WaitResponse, FindingResponseSchema, PlanSchema, type PlanResponse } from './resources/plan.ts'
 export { type CertificatesResponse } from './resources/certificates.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
 export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'
@@ -361,20 +302,17 @@ export { type VersionResponse } from './resources/versions.ts'
 export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/scheduled-job.ts'
 export { HostResponseSchema, type HostResponse } from './resources/host.ts'
 export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
-export { FieldErrorSchema, type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
+export { type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
 export {
   SnapshotResponseSchema,
   type SnapshotResponse,
-  RestoreBodySchema,
   snapshotNameForRequest,
 } from './resources/snapshot.ts'
 export { type DialRequest, type OrderResponse, RunResponseSchema, type RunResponse } from './resources/run.ts'
 export {
   JoinTokenBodySchema,
   type JoinTokenBody,
-  TokenResponseSchema,
   type TokenResponse,
-  JoinCommandResponseSchema,
   type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
@@ -391,17 +329,10 @@ export {
   ROUTES,
   routeUrl,
 } from './routes/table.ts'
-export {
-  type StrictJsonLimits,
-  type StrictJsonReason,
-  type StrictJsonResult,
-  STRICT_JSON_LIMITS,
-  parseStrictJson,
-} from './strict-json.ts'
+export { STRICT_JSON_LIMITS, parseStrictJson } from './strict-json.ts'
 export { type Cron, parseCron } from './schedule/cron.ts'
 export {
   type ScheduledJob,
-  type ScheduledJobKind,
   scheduledJobId,
   parseScheduledJobId,
   formatCompactTime,
@@ -413,10 +344,9 @@ export {
   ScheduleNameSchema,
   ScheduleSchema,
   serializeSchedules,
-  TimeZoneSchema,
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
-export { nextWindowOpening, WindowSchema } from './schedule/window.ts'
+export { nextWindowOpening } from './schedule/window.ts'
 export { responseSealContextOf, sealContextOf, tokensSealContextOf } from './seal-context.ts'
 export { MAX_REPORTED_LATE_PODS } from './facts/late-pods.ts'
 export {

@@ -7,7 +7,6 @@ import {
   type RouteInput,
   type RouteName,
   ROUTES,
-  ROUTE_SCHEMAS,
   routeUrl,
 } from '@drover/protocol'
 import type { Client } from '../../../packages/cli/src/client/client.ts'
@@ -93,7 +92,7 @@ export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
     const answer: unknown =
       typeof configured === 'function' ? await (configured as () => unknown)() : configured
     if (answer instanceof Error) throw answer
-    return ROUTE_SCHEMAS[name].answer.parse(answer) as RouteResponse<K>
+    return ROUTES[name].response.parse(answer) as RouteResponse<K>
   }
   const client: Client = {
     call: async (name, ...given) => respond(name, given),

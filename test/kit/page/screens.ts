@@ -1,4 +1,4 @@
-import { ROUTE_SCHEMAS } from '@drover/protocol'
+import { ROUTES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { tabToAndPress, waitForText } from './browser.ts'
 import { type PageSite, pageSiteSpec } from './page-site.ts'
@@ -19,7 +19,7 @@ export const visitScreens = async (
   await waitForText(page, /Create an install line/)
   await tabToAndPress(page, /Create line/)
   await waitForText(page, /Run this install line/)
-  const [line] = ROUTE_SCHEMAS['token.list'].answer.parse((await site.request('GET /api/v1/tokens')).json)
+  const [line] = ROUTES['token.list'].response.parse((await site.request('GET /api/v1/tokens')).json)
   await site.enrol(1) // This host used a different join command.
   await site.enrol(3, line?.id)
   await visit('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)

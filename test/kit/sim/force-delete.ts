@@ -1,7 +1,7 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
 import { canRetryRun, isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
 import { planClusterDeletion } from '../../../packages/coordinator/src/operations/requests/requests.ts'
-import { cancelRun } from '../../../packages/coordinator/src/operations/runs/control-run.ts'
+import { cancelRun } from '../../../packages/coordinator/src/operations/control-run.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import { OPERATOR_POLL_MS, type SimOperator, latestRunState } from './operator.ts'

@@ -1,7 +1,7 @@
 import { type Plan, formatMessage, type RunState } from '@drover/protocol'
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
-import { retryRun } from '../../../packages/coordinator/src/operations/runs/control-run.ts'
+import { retryRun } from '../../../packages/coordinator/src/operations/control-run.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { snapshotAndRestore, isRestoreStored } from './restore.ts'
 import { tryApprove } from './try-approve.ts'

@@ -1,5 +1,7 @@
-import { throwIfHostAlive } from '../../../packages/coordinator/src/api/routes/helpers/reject-live-host.ts'
-import { planHostReplacement } from '../../../packages/coordinator/src/operations/replace-host/replace-host.ts'
+import {
+  throwIfHostAlive,
+  planHostReplacement,
+} from '../../../packages/coordinator/src/operations/replace-host.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
 import type { HostRow } from '../../../packages/coordinator/src/store/hosts.ts'
 import type { FleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'

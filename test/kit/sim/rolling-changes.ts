@@ -1,6 +1,6 @@
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
-import { planRotation } from '../../../packages/coordinator/src/operations/rotation/plan-rotation.ts'
+import { planRotation } from '../../../packages/coordinator/src/operations/plan-rotation.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
 import type { FleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'

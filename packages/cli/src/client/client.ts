@@ -15,7 +15,6 @@ import {
   type RouteInput,
   type RouteName,
   ROUTES,
-  ROUTE_SCHEMAS,
   routeUrl,
 } from '@drover/protocol'
 import { tunnelIfProxied } from '@drover/protocol/node'
@@ -262,7 +261,7 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
 
 const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): RouteResponse<K> => {
   if (response.status < 200 || response.status > 299) throw toCliError(response)
-  const parsed = toLenientSchema<unknown>(ROUTE_SCHEMAS[name].answer).safeParse(tryParseJson(response.text))
+  const parsed = toLenientSchema<unknown>(ROUTES[name].response).safeParse(tryParseJson(response.text))
   if (!parsed.success)
     throw new CliError(
       1,

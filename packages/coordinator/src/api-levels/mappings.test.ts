@@ -83,9 +83,12 @@ const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Location,
 describe.each(CLOSED_LEVELS)('API level $level', (level) => {
   it('has an older form for every state, code and required field of every response', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
-      const { method, path, response = name === 'event.follow' ? EventSchema : null }: Route = ROUTES[name]
+      const route: Route = ROUTES[name]
+      const { method, path, response = name === 'event.follow' ? EventSchema : undefined } = route
       const shape = level.routes[routeKey(method, path)]
-      return response === null || shape === undefined ? [] : gapsOf(response, shape, { level, path: name })
+      return response === undefined || shape === undefined
+        ? []
+        : gapsOf(response, shape, { level, path: name })
     })
     const ofErrors = gapsOf(ProblemSchema, { kind: 'ref', name: 'Problem' }, { level, path: 'Problem' })
     expect([...found, ...ofErrors]).toEqual([])

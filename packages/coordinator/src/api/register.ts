@@ -1,6 +1,14 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
-import { routeErrorCodes, type Route, ROUTE_NAMES, type RouteName, ROUTES } from '@drover/protocol'
+import {
+  type PlanResponse,
+  PlanSchema,
+  routeErrorCodes,
+  type Route,
+  ROUTE_NAMES,
+  type RouteName,
+  ROUTES,
+} from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
@@ -43,6 +51,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     handler: async (request, reply) => {
       const result = await filterToClusterScope(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
+      if (route.response === PlanSchema) request.plan = result as PlanResponse
       const body =
         route.isCompressed === true ? result : adaptRemedies(request, applyListLimit(request, result))
       return send(reply.status(status), body)

@@ -6,6 +6,7 @@ import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import type {
   ErrorCode,
   JsonRoute,
+  PlanResponse,
   RateClass,
   Route,
   RouteResponse,
@@ -24,6 +25,8 @@ declare module 'fastify' {
     apiLevel: number
     /** Set if the response must be stored under an Idempotency-Key. */
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
+    /** Set if the response is a plan, so that the audit log can name it. */
+    plan: Pick<PlanResponse, 'id' | 'hash'> | null
     /** The specific rate limit class that the request was charged to, so that it can be refunded. */
     spent: { readonly rate: RateClass; readonly who: string } | null
   }

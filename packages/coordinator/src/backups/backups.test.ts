@@ -214,7 +214,7 @@ describe('a damaged backup', () => {
     await check()
     expect(await live()).toMatchObject({ restorePoint: first })
     expect(JSON.parse((await api('GET /api/v1/snapshots')).text)).toMatchObject([
-      { name: 'b', copied: null, damage: "the copy's file is missing" },
+      { name: 'b', copied: null, damage: 'the backup file is missing' },
       { name: 'a' },
     ])
     expect(planFindingsOf(await restoreLatest())).toContainEqual(
@@ -267,7 +267,7 @@ it('logs each backup download', async () => {
   })
   expect(answer.rawPayload.equals(SNAPSHOT_BYTES)).toBe(true)
   expect(fixture.coordinator.lines.map(({ sentence }) => sentence)).toContain(
-    'the copy of snapshot a is being downloaded',
+    'the backup of snapshot a is being downloaded',
   )
 })
 

@@ -103,7 +103,7 @@ export const chooseSnapshot = async (
   const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
   if (point !== null) return point
   const all = listRestoreCandidates(context, cluster, restoreHosts)
-  const what = onto === undefined ? 'snapshot' : 'copy of a snapshot'
+  const what = onto === undefined ? 'snapshot' : 'backup of a snapshot'
   if (name === null) {
     const why = all
       .slice(0, 1)

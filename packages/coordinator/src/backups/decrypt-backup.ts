@@ -11,7 +11,7 @@ import { type BackupDecryptor, createBackupDecryptor } from '@drover/protocol/no
 import type { EncryptedBackup } from './backup-store.ts'
 
 const damagedError = (reason: string): DroverError =>
-  new DroverError('copy.damaged', `the copy can't be opened: ${reason}`)
+  new DroverError('copy.damaged', `the backup can't be decrypted: ${reason}`)
 
 /**
  * Yields a backup's decrypted frames in order, using the first key that works. Throws `copy.damaged` at the

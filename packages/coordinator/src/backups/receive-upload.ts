@@ -43,7 +43,7 @@ const resumeOffsetOf = (
   { bytes, total, whole }: BackupUploadStatus,
   headers: IncomingHttpHeaders,
 ): number => {
-  if (whole) throw new DroverError('copy.ticket', 'the ticket has been used: the copy is complete')
+  if (whole) throw new DroverError('copy.ticket', 'the ticket has been used: the backup is complete')
   const range = parseContentRange(headers['content-range'] ?? '')
   const length = Number(headers['content-length'] ?? Number.NaN)
   if (range === null || range.total !== total || range.from > bytes || length !== total - range.from) {
@@ -85,7 +85,7 @@ async function* limitLength(body: AsyncIterable<Uint8Array>, missing: number): A
   let left = missing
   for await (const chunk of mapConnectionErrors(body)) {
     left -= chunk.length
-    if (left < 0) throw new DroverError('request.too-large', 'the upload is longer than the copy')
+    if (left < 0) throw new DroverError('request.too-large', 'the upload is longer than the backup')
     yield chunk
   }
 }

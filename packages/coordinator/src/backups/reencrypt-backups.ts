@@ -67,7 +67,7 @@ export const reencryptLegacyBackups = async (context: Deps, signal: AbortSignal)
       const { cluster, name } = backup.snapshot
       context.log.warn(
         { cluster, error },
-        `the copy of snapshot ${name} keeps the key that its cluster shared`,
+        `the backup of snapshot ${name} still uses its cluster's shared key`,
       )
       count.failed += 1
     }

@@ -130,7 +130,7 @@ export const candidatesFromBackup = (
   if (seed === undefined && seeds.length > 0) return []
   const opens = holder === undefined || sameNameOn(holder)?.opens === true
   const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.settled.seed }
-  const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact copy: ${damage}`)
+  const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact backup: ${damage}`)
   return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, source) }]
 }
 

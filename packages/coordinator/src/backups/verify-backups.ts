@@ -23,8 +23,8 @@ const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
 export const damageReasonOf = (error: unknown): string | null => {
   if (error instanceof DroverError) return error.code === 'copy.damaged' ? error.message : null
   const code = error instanceof Error && 'code' in error ? error.code : null
-  if (code === 'ENOENT') return "the copy's file is missing"
-  return code === 'EIO' ? "the disk can't read the copy's file" : null
+  if (code === 'ENOENT') return 'the backup file is missing'
+  return code === 'EIO' ? "the backup file can't be read from disk" : null
 }
 
 /**

@@ -1,7 +1,5 @@
-import { EPOCH_SEEN_SETTING } from '../enrolment/record-newer-epoch.ts'
-import { readSetting, writeSetting } from '../store/settings.ts'
+import { raiseEpochToSeen } from '../store/settings.ts'
 import { openDatabase } from '../startup/open-database.ts'
-import { transact } from '../store/transact.ts'
 import type { CommandTarget } from './init.ts'
 
 /**
@@ -11,14 +9,10 @@ import type { CommandTarget } from './init.ts'
 export const runPromoteCommand = async (target: CommandTarget): Promise<string> => {
   const { db, close } = await openDatabase(target.dataDir, target)
   try {
-    return await transact(db, async (trx) => {
-      const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0
-      const seen = (await readSetting<number>(trx, EPOCH_SEEN_SETTING)) ?? 0
-      if (seen <= epoch)
-        return 'nothing to do: no connected host has seen a newer coordinator. If hosts still refuse orders, restart the service: systemctl restart drover-coordinator'
-      await writeSetting(trx, { key: 'epoch', value: seen })
-      return 'hosts will accept orders from this coordinator after its next start; restart the service now: systemctl restart drover-coordinator'
-    })
+    const { epoch, seen } = await raiseEpochToSeen(db)
+    if (seen <= epoch)
+      return 'nothing to do: no connected host has seen a newer coordinator. If hosts still refuse orders, restart the service: systemctl restart drover-coordinator'
+    return 'hosts will accept orders from this coordinator after its next start; restart the service now: systemctl restart drover-coordinator'
   } finally {
     await close()
   }

@@ -1,7 +1,6 @@
 import type { Context } from './context.ts'
 import { revokedIdsOf } from './revocations.ts'
 import { type Changes, writeChanges } from '../store/changes.ts'
-import { transact } from '../store/transact.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { patchState } from '../state/patch-state.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -29,15 +28,15 @@ export const trackDiskFull = async <T>(
  * Empty changes start no transaction.
  */
 export const commit = async (
-  { db, state, removals, publishEvent: announce }: CommitContext,
+  { db, state, removals, publishEvent }: CommitContext,
   changes: Changes,
 ): Promise<void> => {
   if (Object.values(changes).every((rows) => rows.length === 0)) return
-  const events = await trackDiskFull(state, () => transact(db, (trx) => writeChanges(trx, changes)))
+  const events = await trackDiskFull(state, () => writeChanges(db, changes))
   removals.add(revokedIdsOf(changes))
   patchState(state, changes)
   for (const { id } of changes.hosts ?? []) state.unflushedHosts.delete(id)
-  for (const event of events) announce(event)
+  for (const event of events) publishEvent(event)
 }
 
 /**

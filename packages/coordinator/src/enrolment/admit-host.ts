@@ -22,11 +22,11 @@ import type { Changes } from '../store/changes.ts'
 import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
 import { clusterOfHost, hostByName } from '../state/fleet-state.ts'
-import { isAddressInCidr } from './address-in-cidr.ts'
 import { detectOlderDatabase, firstFence } from './detect-older-database.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
-import { recordSerialOf, stateFromRecordSerial } from './record-serial.ts'
+import { BlockList, isIPv6 } from 'node:net'
+import { unmapIpv4 } from '../system/unmap-ipv4.ts'
 
 type Deps = Pick<
   Context,
@@ -234,3 +234,30 @@ const admitted = (host: HostRow): AdmissionDecision => ({
   serial: recordSerialOf(host),
   enrolledAt: host.enrolledAt,
 })
+
+/**
+ * The serial of an enrolment record encodes whether its host is unrestricted. The serial is used for this
+ * because all versions read the same record fields. Records from before it had a meaning have the serial 1.
+ */
+const SERIAL = { needsApproval: 1, unrestricted: 2 } as const
+
+/**
+ * Returns the record serial for a host. Only an active host with no role or cluster limit may be readmitted
+ * without approval.
+ */
+const recordSerialOf = ({ state, role, clusterLimit }: HostRow): number =>
+  state === 'active' && role === 'any' && clusterLimit === null ? SERIAL.unrestricted : SERIAL.needsApproval
+
+/** Returns the initial state of a host that is known only from its enrolment record. */
+const stateFromRecordSerial = (serial: number | undefined): 'active' | 'pending' =>
+  serial === SERIAL.unrestricted ? 'active' : 'pending'
+
+/** Returns true if an address is in a CIDR. IPv4-mapped addresses (::ffff:…) count as IPv4. */
+const isAddressInCidr = (address: string, cidr: string): boolean => {
+  const plain = unmapIpv4(address)
+  const [network = '', prefix = ''] = cidr.split('/')
+  const family = isIPv6(network) ? 'ipv6' : 'ipv4'
+  const list = new BlockList()
+  list.addSubnet(network, Number(prefix), family)
+  return isIPv6(plain) === (family === 'ipv6') && list.check(plain, family)
+}

@@ -1,7 +1,7 @@
 import type { HelloBody } from '@drover/protocol/wire'
 import { commitHostReport } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
-import { beginRestoreHold, saveRestoreRecord } from '../operations/database-restore/restore-hold.ts'
+import { beginRestoreHold, saveRestoreRecord } from '../operations/database-restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
 

@@ -1,12 +1,10 @@
 import { commit } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { readSetting } from '../store/settings.ts'
+import { readSetting, EPOCH_SEEN_SETTING } from '../store/settings.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent'>
 
-/** The setting that stores the highest epoch reported by a host, if above this coordinator's own. */
-export const EPOCH_SEEN_SETTING = 'epoch-seen'
 /** A malicious host could report any epoch, so a lead larger than this is ignored. */
 const MAX_EPOCH_LEAD = 1_000_000
 
@@ -20,14 +18,11 @@ export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: numbe
   if (host.state !== 'active' || seen <= epoch) return
   const logFields = { host: host.name, epoch, epochSeen: seen }
   if (seen - epoch > MAX_EPOCH_LEAD)
-    return log.error(
-      logFields,
-      "the host reports an epoch too far above this coordinator's to be true: ignored",
-    )
+    return log.error(logFields, "the host reports an epoch implausibly far above this coordinator's: ignored")
   if (seen > ((await readSetting<number>(context.db, EPOCH_SEEN_SETTING)) ?? 0))
     await commit(context, { settings: [{ key: EPOCH_SEEN_SETTING, value: seen }] })
   log.error(
     logFields,
-    'the host has seen a later epoch and refuses orders (order.epoch): stop any second coordinator; if this database was restored from an older copy, run `drover-coordinator promote`, then restart the service',
+    'the host has seen a later epoch and refuses orders (order.epoch): stop any second coordinator; if this database was restored from a backup, run `drover-coordinator promote`, then restart the service',
   )
 }

@@ -5,7 +5,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../state/backups.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
-import type { FleetState } from '../state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { nextSnapshotAfter } from './overdue-snapshot.ts'
 
 /** Long enough for an upload's first retries, and for a run that delays uploads. */
@@ -84,3 +84,12 @@ export const findBackupProblems = (state: FleetState, cluster: ClusterRow, now: 
   ...findDamagedBackups(state, cluster, now),
   ...findFutureSnapshots(state, cluster, now),
 ]
+
+/** Reports each server of a cluster that refuses to upload its snapshots to the coordinator. */
+export const findRefusedBackups = (state: FleetState, { settled: { roles } }: ClusterRow): Finding[] =>
+  memberHostsOf(state, roles).flatMap(({ id, name }) => {
+    const refusal = state.backupRefusals.get(id)
+    if (refusal === undefined || roles[id] !== 'server') return []
+    const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
+    return [{ level: 'note', said: message, on: [id] }]
+  })

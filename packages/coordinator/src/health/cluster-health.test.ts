@@ -81,6 +81,7 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
   } as unknown as ClusterRow
   const etcd = scenario.etcd === undefined ? null : (scenario.etcd as EtcdResponse)
   const findings = findClusterProblems(stateWith(cluster, scenario), cluster, {
+    addons: [],
     schedules: [],
     etcd,
     now: NOON,

@@ -1,13 +1,13 @@
 import type { ClusterResponse, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { FleetState } from '../state/fleet-state.ts'
-import { findAddonProblems } from '../views/addons.ts'
+import { findAddonProblems } from './addons.ts'
 import { findBackupProblems } from './backups.ts'
-import { findBlockedPaths } from './network-paths.ts'
-import { findBlockedRepairs } from './blocked-repairs.ts'
+import { findBlockedPaths, findMissingNodeAddresses } from './network.ts'
+import { findBlockedRepairs, findMissingServers } from './missing-servers.ts'
 import { findDeadNodes } from './dead-nodes.ts'
 import { findExpiringCertificates } from './expiring-certificates.ts'
-import { findFailedScheduledJobs } from '../views/scheduled-jobs.ts'
+import { findFailedScheduledJobs } from './failed-scheduled-jobs.ts'
 import { findK3sEndOfLife } from './k3s-end-of-life.ts'
 import { findFillingEtcd } from './etcd-space.ts'
 import { findFillingDisks } from './disk-space.ts'
@@ -15,21 +15,22 @@ import { findFlappingHosts } from './flapping-hosts.ts'
 import { findFullRunDirectories } from './run-directory-space.ts'
 import { findUnrecoveredPods } from './unrecovered-pods.ts'
 import { findOverdueSnapshot } from './overdue-snapshot.ts'
-import { findMissingNodeAddresses } from './missing-node-addresses.ts'
 import { findLostQuorum } from './lost-quorum.ts'
 import { findSkippedHosts } from './skipped-hosts.ts'
-import { findMissingServers } from './missing-servers.ts'
 import { findOldCaCertificates } from './old-ca-certificates.ts'
 import { findReturnedHostsWithVolumes } from './returned-hosts.ts'
 import { findStuckCharts } from './stuck-charts.ts'
 
-type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & { readonly now: number }
+type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
+  readonly addons: NonNullable<ClusterResponse['addons']>
+  readonly now: number
+}
 
 /** A failed snapshot job is only a note until the cluster's newest snapshot is overdue. */
 const findSnapshotProblems = (
   state: FleetState,
   cluster: ClusterRow,
-  { schedules, now }: Omit<HealthInputs, 'etcd'>,
+  { schedules, now }: Pick<HealthInputs, 'schedules' | 'now'>,
 ): Finding[] => {
   const missed = findFailedScheduledJobs(state, cluster, schedules)
   const late = findOverdueSnapshot(state, cluster, now)
@@ -45,7 +46,7 @@ const findSnapshotProblems = (
 export const findClusterProblems = (
   state: FleetState,
   cluster: ClusterRow,
-  { schedules, etcd, now }: HealthInputs,
+  { schedules, etcd, addons, now }: HealthInputs,
 ): Finding[] => {
   const blocked = findBlockedRepairs(state, cluster)
   return [
@@ -63,7 +64,7 @@ export const findClusterProblems = (
     ...findDeadNodes(state, cluster),
     ...findFillingEtcd(state, cluster, now),
     ...findStuckCharts(state, cluster),
-    ...findAddonProblems(state, cluster),
+    ...findAddonProblems(state, cluster, addons),
     ...findFillingDisks(state, cluster, now),
     ...findFullRunDirectories(state, cluster),
     ...findOldCaCertificates(state, cluster),

@@ -2,9 +2,10 @@ import { X509Certificate } from 'node:crypto'
 import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
-import { findFailingTasks } from '../views/tasks.ts'
 import { findRestoreHold } from '../state/recovery.ts'
 import { formatUtcDate } from '../system/format-date.ts'
+import { POLICY_TASKS } from '../state/tasks.ts'
+import type { FleetState } from '../state/fleet-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'wallTime'>
 
@@ -70,3 +71,21 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...(await findExpiringTokens(context)),
   ...findFailingTasks(context.state, context.now()),
 ]
+
+/** Failures shorter than this aren't reported in `drover status`. */
+const MIN_FAILURE_MS = 300_000
+
+/**
+ * Reports each background task that keeps failing. Policy tasks are skipped, because their clusters get their
+ * own findings.
+ */
+const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
+  [...state.tasks]
+    .filter(([name]) => !POLICY_TASKS.some((policy) => policy === name))
+    .flatMap(([name, { failures }]): Finding[] => {
+      const [cluster = null, failure] =
+        [...failures].find(([, { since }]) => now - since >= MIN_FAILURE_MS) ?? []
+      if (failure === undefined) return []
+      const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
+      return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]
+    })

@@ -2,7 +2,8 @@ import { type EtcdResponse, type Finding, createMessage, desiredServerCount } fr
 import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
-import type { FleetState } from '../state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
+import { policyFailure } from '../state/tasks.ts'
 
 /**
  * Reports fewer healthy voters than the spec requires, unless a run is in progress. An unreachable host isn't
@@ -26,4 +27,18 @@ export const findMissingServers = (
     tolerates: etcd.tolerates,
   })
   return [{ level: 'asks', said: message, on: [] }]
+}
+
+/** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
+export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const why = policyFailure(state, 'repair', cluster.name)
+  if (why === undefined) return []
+  const { roles } = cluster.settled
+  return memberHostsOf(state, roles)
+    .filter(({ id }) => roles[id] === 'server' && state.live.get(id)?.online !== true)
+    .map(({ id, name }) => ({
+      level: 'asks',
+      said: createMessage('finding.repair-blocked', { host: name, why }),
+      on: [id],
+    }))
 }

@@ -122,14 +122,14 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
         ),
       ),
   ],
-  drover_cluster_voters: ['Servers that have a vote; 1 on SQLite.', perCluster(({ votes }) => votes.of)],
-  drover_cluster_voters_up: ['How many of them vote.', perCluster(({ votes }) => votes.up)],
+  drover_cluster_voters: ['Servers that are etcd voters; 1 on SQLite.', perCluster(({ votes }) => votes.of)],
+  drover_cluster_voters_up: ['Healthy etcd voters.', perCluster(({ votes }) => votes.up)],
   drover_cluster_spare_servers: [
-    'How many more servers it can lose; below 0, it accepts no writes or nobody is heard from.',
+    'How many more servers the cluster can lose; below 0, it accepts no writes or all servers are unreachable.',
     perCluster(spareVoters),
   ],
   drover_cluster_findings: [
-    'What drover status names, by level: fatal, asks, note.',
+    'Findings in drover status, by level: fatal, asks, note.',
     perCluster(({ findings }) =>
       countByLabel(
         'level',
@@ -139,7 +139,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     ),
   ],
   drover_run_state: [
-    '1 for the state of its open run: running, waiting, asking, failed, paused.',
+    "1 for the state of the cluster's open run: running, waiting, asking, failed, paused.",
     perCluster(({ run }) =>
       countByLabel(
         'state',
@@ -148,24 +148,27 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
       ),
     ),
   ],
-  drover_run_steps_planned: ['Steps of its open run.', perCluster(({ run }) => run?.planned)],
-  drover_run_steps_done: ['How many of them are done.', perCluster(({ run }) => run?.done)],
+  drover_run_steps_planned: ["Total steps of the cluster's open run.", perCluster(({ run }) => run?.planned)],
+  drover_run_steps_done: ["Completed steps of the cluster's open run.", perCluster(({ run }) => run?.done)],
   drover_waits: ['What Drover is waiting for, by reason.', waitsBy((since) => since.length)],
   drover_wait_age_seconds: [
-    'How long the oldest of them has lasted.',
+    'Age of the oldest wait.',
     waitsBy((since, now) => (now - Math.min(...since)) / 1000),
   ],
   drover_restore_point_timestamp_seconds: [
     'When the snapshot was taken that drover restore CLUSTER --latest would choose; 0: there is none. Absent without a schedule.',
     perCluster(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
-  drover_restore_point_size_bytes: ['The size of that snapshot.', restorePointBytes],
+  drover_restore_point_size_bytes: [
+    'The size of the snapshot that drover restore --latest would choose.',
+    restorePointBytes,
+  ],
   drover_backup_timestamp_seconds: [
     'When the newest intact backup on the coordinator was taken; 0: there is none. Absent without a backup or a schedule.',
     perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_certificate_expiry_timestamp_seconds: [
-    'When the first certificate of each use ends: k3s, api, ca, coordinator.',
+    'When the first certificate of each use expires: k3s, api, ca, coordinator.',
     certificates,
   ],
   drover_etcd_file_size_bytes: [
@@ -173,15 +176,15 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.diskMb, MB)),
   ],
   drover_etcd_quota_bytes: [
-    'How large it may become.',
+    'The size quota of etcd on a server.',
     perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.quotaMb, MB)),
   ],
   drover_server_disk_free_bytes: [
-    "What is free where a server keeps k3s's data.",
+    "Free space on the disk of a server's k3s data.",
     perServer(({ inventory }) => scaled(inventory.sections.state?.data.freeMb, MB)),
   ],
   drover_server_fsync_p99_seconds: [
-    'How long a write to that disk takes, as its Drover agent last measured.',
+    "How long a write to a server's k3s data disk takes, as its Drover agent last measured.",
     perServer(({ inventory }) => scaled(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
   ],
   drover_server_round_trip_seconds: [
@@ -193,19 +196,19 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perTask(({ lastRun }) => scaled(lastRun?.at, 1e-3)),
   ],
   drover_task_last_run_duration_seconds: [
-    'How long that run took.',
+    "The duration of a background task's last run.",
     perTask(({ lastRun }) => scaled(lastRun?.durationMs, 1e-3)),
   ],
   drover_task_last_error_timestamp_seconds: [
-    "When it last failed; 0: not since the coordinator's start.",
+    "When a background task last failed; 0: not since the coordinator's start.",
     perTask(({ lastError }) => scaled(lastError?.at ?? 0, 1e-3)),
   ],
   drover_task_failing: [
-    "For how many clusters it is failing now; 1 or 0 for a task that doesn't run per cluster.",
+    "For how many clusters a background task is failing now; 1 or 0 for a task that doesn't run per cluster.",
     perTask(({ failures }) => failures.size),
   ],
   drover_receiver_failing: [
-    "1 where the last message to a receiver didn't arrive.",
+    "1 if the last alert to a notification channel wasn't delivered.",
     ({ channels: receivers }) =>
       receivers.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
   ],

@@ -1,6 +1,6 @@
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../context/context.ts'
-import { overviewFeedOf } from '../overview/feed.ts'
+import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../store/notification-channels.ts'
 import { GAUGES } from './gauges.ts'
 
@@ -8,7 +8,7 @@ import { GAUGES } from './gauges.ts'
  * Renders the current value of all gauges in the Prometheus text format. Nothing is cached, so removed
  * resources have no samples.
  */
-export const renderMetrics = async (context: Context): Promise<string> => {
+export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<string> => {
   const registry = new Registry()
   const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
   const source = { context, live: await overviewFeedOf(context).current(), channels, now: context.now() }

@@ -6,7 +6,10 @@ import { diffOverview, clustersLosingHosts } from './diff.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
 import { createEntryReader, type OverviewEntries } from './read-entries.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'epoch' | 'startedAt' | 'version' | 'log' | 'now' | 'listen'>
+export type OverviewDeps = Pick<
+  Context,
+  'db' | 'state' | 'epoch' | 'startedAt' | 'version' | 'log' | 'now' | 'listen'
+>
 
 /** Receives each change, together with the resulting overview. */
 export type OverviewSubscriber = (change: OverviewChange, overview: Overview) => void
@@ -32,7 +35,7 @@ const MAX_RETAINED_CHANGES = 64
 const SEQS_PER_EPOCH = 1e9
 
 const createOverview = (
-  context: Deps,
+  context: OverviewDeps,
   publish: (change: OverviewChange, overview: Overview, left: ReadonlySet<string>) => void,
 ) => {
   const [readEntries, withLock, { version, startedAt }] = [createEntryReader(context), createLock(), context]
@@ -66,7 +69,7 @@ const createOverview = (
 }
 
 /** Returns a coordinator's overview feed, creating it on first use. */
-export const overviewFeedOf = memoizeByIdentity((context: Deps): OverviewFeed => {
+export const overviewFeedOf = memoizeByIdentity((context: OverviewDeps): OverviewFeed => {
   const subscribers = new Set<OverviewSubscriber>()
   const changes: { readonly change: OverviewChange; readonly left: ReadonlySet<string> }[] = []
   const { renew: refresh, seq } = createOverview(context, (change, overview, left) => {

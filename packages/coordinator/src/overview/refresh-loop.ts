@@ -29,7 +29,7 @@ export const startRefreshLoop = (
     try {
       state.seq = (await refresh(isFull ? undefined : hosts)).seq
     } catch (error) {
-      log.error({ error }, "the live picture can't be made")
+      log.error({ error }, "the overview can't be built")
     }
     if (isFull) {
       clearTimeout(state.timer)

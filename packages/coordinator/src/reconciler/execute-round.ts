@@ -9,7 +9,7 @@ import type { RunRow } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { createOrders, sendNewOrders } from '../orders/dispatch.ts'
 import { revokeClusterApiTokens } from '../context/revoke-api-tokens.ts'
-import type { ClosedRequest } from '../operations/requests/requests.ts'
+import type { ClosedRequest } from '../store/requests.ts'
 import {
   backupDeletionsOf,
   followUpOnRequest,

@@ -8,8 +8,8 @@ import type { Changes } from '../store/changes.ts'
 import { wakeTask } from '../state/tasks.ts'
 import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import { openRequests } from '../state/fleet-state.ts'
-import { requestInventoryRefresh } from '../operations/plans/refresh-inventory.ts'
-import { closeRequest, type ClosedRequest } from '../operations/requests/requests.ts'
+import { requestInventoryRefresh } from '../orders/request-inventory.ts'
+import { closeRequest, type ClosedRequest } from '../store/requests.ts'
 
 type Deps = Pick<
   Context,

@@ -9,7 +9,7 @@ import { approvedRequests } from '../core/planner/requests.ts'
 import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
-import { readPlanRow } from '../store/plans.ts'
+import { readPlanRow, parsePlanRow } from '../store/plans.ts'
 import type { RunRow } from '../store/runs.ts'
 import { isRunStalled } from '../state/run-stalled.ts'
 import { recentAttemptsOf } from '../state/recent-attempts.ts'
@@ -17,9 +17,9 @@ import { openRequests } from '../state/fleet-state.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executeRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
-import { buildPlannerInput, parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { buildPlannerInput } from '../context/planner-input.ts'
 import { changesEtcdMembers, requestFastReporting } from '../orders/fast-reporting.ts'
-import { withdrawUnansweredRequests } from '../operations/requests/requests.ts'
+import { withdrawUnansweredRequests } from './withdraw-requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrictRoundAfterRestore } from './restrict-round.ts'
 
@@ -110,7 +110,7 @@ const approvedPlanOf = async ({ db, state: { cache: known } }: Deps, run: RunRow
   if (cached?.id === run.forecast) return cached.content
   const row = await readPlanRow(db, run.forecast)
   if (row === null) throw new Error(`plan ${run.forecast} is gone`)
-  const content = parseStoredPlan(row)
+  const content = parsePlanRow(row)
   known.approved.set(run.cluster, { id: run.forecast, content })
   return content
 }

@@ -103,7 +103,7 @@ it('rejects plain HTTP from a remote host, including after a redirect', async ()
   expect(await fixture.channels.read('stable')).toMatchObject({
     failure: 'it redirects to mirror.invalid without HTTPS',
   })
-  const failure = "it isn't believed over plain http"
+  const failure = "it isn't trusted over plain http"
   const remote = createReleaseChannels({ base: 'http://mirror.invalid/k3s', now: () => 0 })
   expect(await remote.read('stable')).toMatchObject({ failure })
 })

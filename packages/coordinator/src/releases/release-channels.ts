@@ -67,7 +67,7 @@ const fetchChannel = async (
   proxies: ProxySettings,
 ): Promise<UpstreamLookup> => {
   const failed = (failure: string): UpstreamLookup => ({ url, version: null, failure })
-  if (isInsecureUrl(url)) return failed("it isn't believed over plain http")
+  if (isInsecureUrl(url)) return failed("it isn't trusted over plain http")
   try {
     const endsAt = ({ href }: URL): boolean => tagIn(href) !== null
     const result = await httpGetWithTimeout(new URL(url), { limitMs, proxies, endsAt })

@@ -62,7 +62,7 @@ it('retries a failed checksum download only after 30 s', async () => {
 })
 
 it('rejects checksums over plain HTTP from a remote host, including after a redirect', async () => {
-  const plain = "checksums aren't believed over plain http"
+  const plain = "checksums aren't trusted over plain http"
   const sums = createReleaseChecksums({ base: 'http://mirror.invalid/k3s', now: () => 0 })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({ text: null, failure: plain })
   fixture.answer = 302

@@ -58,7 +58,7 @@ const fetchChecksums = async (
   limitMs: number,
   proxies: ProxySettings,
 ): Promise<ChecksumList> => {
-  if (isInsecureUrl(url)) return { url, text: null, failure: "checksums aren't believed over plain http" }
+  if (isInsecureUrl(url)) return { url, text: null, failure: "checksums aren't trusted over plain http" }
   try {
     const response = await httpGetWithTimeout(new URL(url), { limitMs, proxies })
     if (response.statusCode === 200) return { url, text: await readResponseText(response), failure: null }

@@ -92,7 +92,7 @@ it.each([
     expect([code, err]).toEqual([
       1,
       expect.stringContaining(
-        `drover.db is ${how}.\nGo back to a backup: sudo drover-coordinator restore ${backup}\n`,
+        `drover.db is ${how}.\nRestore a backup: sudo drover-coordinator restore ${backup}\n`,
       ),
     ])
   }

@@ -12,12 +12,12 @@ import { type OpenedDatabase, openSqlite, type OpenDatabaseOptions } from '../st
 export const openDatabase = async (home: DataDir, options: OpenDatabaseOptions): Promise<OpenedDatabase> => {
   const { database, backups } = home
   const newest = newestBackupIn(backups)
-  const restoreHint = `Go back to a backup: sudo drover-coordinator restore ${newest ?? `${backups}/FILE`}`
+  const restoreHint = `Restore a backup: sudo drover-coordinator restore ${newest ?? `${backups}/FILE`}`
   if (newest !== null && isMissingOrEmpty(database) && isMissingOrEmpty(`${database}-wal`))
     throw dataFileError(
       database,
       existsSync(database) ? 'is empty' : 'is missing',
-      `${restoreHint}\nTo begin without hosts and clusters instead, move ${backups} away.`,
+      `${restoreHint}\nTo start without hosts and clusters instead, move ${backups} away.`,
     )
   try {
     return await openSqlite(database, options)

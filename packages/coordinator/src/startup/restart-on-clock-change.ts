@@ -39,10 +39,7 @@ export const runWithClockChangeRestart = async <
     const { context } = running
     if (!shouldRestart(context)) return
     const seconds = Math.round((context.wallTime() - context.now()) / 1000)
-    context.log.info(
-      {},
-      `this machine's clock was set by ${String(seconds)} s: starting again with the new time`,
-    )
+    context.log.info({}, `this machine's clock was set by ${String(seconds)} s: restarting with the new time`)
     await running.stop()
     running = await begin()
   }

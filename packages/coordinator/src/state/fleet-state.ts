@@ -20,7 +20,7 @@ import type { PlanChange } from '../core/planner/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
 import type { HostRow, StoredInventory } from '../store/hosts.ts'
-import type { Firing } from '../store/scheduled-job.ts'
+import type { ScheduledJob } from '../store/scheduled-job.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
@@ -69,7 +69,7 @@ export type FleetState = {
   /** The start time of each wait, by cluster and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
-  readonly scheduledJobs: ReadonlyMap<HostId, readonly Firing[]>
+  readonly scheduledJobs: ReadonlyMap<HostId, readonly ScheduledJob[]>
   /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
   readonly backups: ReadonlyMap<string, CachedBackup>
   /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */

@@ -22,6 +22,7 @@ import { type RunRow, writeRun } from './runs.ts'
 import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
+import { transact } from './transact.ts'
 
 /** The row type for each kind of change. Each row is the complete new value. */
 export type ChangeRows = {
@@ -90,10 +91,11 @@ const write = async <N extends keyof ChangeRows>(
   for (const row of rows) await WRITERS[kind](trx, row)
 }
 
-/** Writes changes inside a transaction, and returns the events with their sequence numbers. */
-export const writeChanges = async (trx: Db, changes: Changes): Promise<readonly Event[]> => {
-  for (const kind of CHANGE_KINDS) await write(trx, kind, changes[kind] ?? [])
-  const events: Event[] = []
-  for (const event of changes.events ?? []) events.push(await appendEvent(trx, event))
-  return events
-}
+/** Writes changes in one transaction, and returns the events with their sequence numbers. */
+export const writeChanges = (db: Db, changes: Changes): Promise<readonly Event[]> =>
+  transact(db, async (trx) => {
+    for (const kind of CHANGE_KINDS) await write(trx, kind, changes[kind] ?? [])
+    const events: Event[] = []
+    for (const event of changes.events ?? []) events.push(await appendEvent(trx, event))
+    return events
+  })

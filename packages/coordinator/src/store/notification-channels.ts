@@ -75,7 +75,10 @@ export const insertNotificationChannel = async (
     .onConflict((on) => on.doNothing())
     .executeTakeFirst()
   if (numInsertedOrUpdatedRows !== 1n)
-    throw new DroverError('resource.conflict', `there is a receiver ${shown.name} already: remove it first`)
+    throw new DroverError(
+      'resource.conflict',
+      `there is already a notification channel called ${shown.name}: remove it first`,
+    )
 }
 
 /** Updates a channel's delivery status and alerts, unless it has been removed meanwhile. */

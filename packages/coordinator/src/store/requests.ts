@@ -108,3 +108,20 @@ const fromRow = (row: Schema['request']): RequestRow =>
     message: row.message,
     answer: row.answer,
   }) as RequestRow
+
+export type RequestOutcome = {
+  readonly state: Exclude<RequestRow['state'], 'open'>
+  readonly message: string | null
+  readonly answer: string | null
+}
+
+export type ClosedRequest = RequestRow & RequestOutcome
+
+export const closeRequest = (row: RequestRow, outcome: RequestOutcome): ClosedRequest => ({
+  ...row,
+  ...outcome,
+})
+
+/** Returns the request closed as withdrawn, with the reason. */
+export const withdrawRequest = (row: RequestRow, message: string): ClosedRequest =>
+  closeRequest(row, { state: 'withdrawn', message, answer: null })

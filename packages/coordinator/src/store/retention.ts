@@ -4,6 +4,7 @@ import { pruneAuditLog } from './audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
+import { transact } from './transact.ts'
 
 const DAY_MS = 86_400_000
 
@@ -179,3 +180,10 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
 
 /** Returns the time before which a rule's rows are deleted. */
 export const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS
+
+/** Deletes up to `max` of a rule's expired rows in one transaction, and returns their number. */
+export const pruneBatch = (
+  db: Db,
+  rule: RetentionRule,
+  { now, max }: { readonly now: number; readonly max: number },
+): Promise<number> => transact(db, (trx) => rule.forget(trx, retentionCutoffOf(rule, now), max))

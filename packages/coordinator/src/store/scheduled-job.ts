@@ -1,12 +1,13 @@
 import * as z from 'zod'
 import { type Time, TimeSchema } from '@drover/protocol'
 import type { OrderRow } from './orders.ts'
+import type { ClusterRow } from './clusters.ts'
 
 /**
  * The result of a job that a host ran on its own schedule. It holds only the displayed fields, because an
  * installation has tens of thousands.
  */
-export type Firing = Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt'> & {
+export type ScheduledJob = Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt'> & {
   readonly state: 'done' | 'failed' | 'refused'
   readonly message: string | null
   /** When the job's snapshot was taken, or else when its result was stored. */
@@ -23,7 +24,7 @@ export const scheduledJobOf = ({
   createdAt,
   endedAt,
   state,
-}: Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt' | 'endedAt' | 'state'>): Firing | null => {
+}: Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt' | 'endedAt' | 'state'>): ScheduledJob | null => {
   const base = { id, cluster, attempt, createdAt }
   if (state.kind === 'done') {
     const taken = TakenSchema.safeParse(state.result)
@@ -33,3 +34,9 @@ export const scheduledJobOf = ({
     ? { ...base, state: state.kind, message: state.message, endedAt }
     : null
 }
+
+/** Excludes the jobs of a deleted cluster with the same name. */
+export const isJobOfCluster = (cluster: ClusterRow, row: ScheduledJob): boolean =>
+  row.cluster === cluster.name && row.createdAt >= cluster.createdAt
+
+export const jobIdOf = ({ id }: ScheduledJob): string => id.split('/')[1] ?? ''

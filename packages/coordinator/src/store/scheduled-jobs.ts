@@ -1,6 +1,6 @@
 import type { HostId } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { type Firing, scheduledJobOf } from './scheduled-job.ts'
+import { type ScheduledJob, scheduledJobOf } from './scheduled-job.ts'
 import { fromOrderRow, type OrderRow, writeOrder } from './orders.ts'
 
 /** How many scheduled job results are stored per host. */
@@ -32,7 +32,7 @@ export const insertScheduledJob = async (db: Db, row: OrderRow): Promise<void> =
 }
 
 /** Reads a host's scheduled snapshot results, by scheduled time and then by attempt, newest first. */
-export const readScheduledJobs = async (db: Db, host: HostId): Promise<Firing[]> =>
+export const readScheduledJobs = async (db: Db, host: HostId): Promise<ScheduledJob[]> =>
   (
     await db
       .selectFrom('orders')

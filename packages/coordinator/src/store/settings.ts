@@ -49,3 +49,15 @@ export const writeFence = async (db: Db, { resource, value }: Fence): Promise<vo
     .onConflict((on) => on.column('resource').doUpdateSet({ value }))
     .execute()
 }
+
+/** The setting that stores the highest epoch reported by a host, if above this coordinator's own. */
+export const EPOCH_SEEN_SETTING = 'epoch-seen'
+
+/** Raises the stored epoch to the highest that a host has reported. Returns both as they were before. */
+export const raiseEpochToSeen = (db: Db): Promise<{ readonly epoch: number; readonly seen: number }> =>
+  transact(db, async (trx) => {
+    const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0
+    const seen = (await readSetting<number>(trx, EPOCH_SEEN_SETTING)) ?? 0
+    if (seen > epoch) await writeSetting(trx, { key: 'epoch', value: seen })
+    return { epoch, seen }
+  })

@@ -12,5 +12,5 @@ export const transact = <T>(db: Db, work: (trx: Db) => Promise<T>): Promise<T> =
 
 /** Throws if called from inside a transaction's work. The driver calls it before handing out its connection. */
 export const assertOutsideTransaction = (): void => {
-  if (inside.getStore() === true) throw new Error('a query beside the transaction that it runs in: use trx')
+  if (inside.getStore() === true) throw new Error('a query bypasses the transaction that it runs in: use trx')
 }

@@ -275,7 +275,7 @@ const readCertificate = async (
   const read = (): Pick<Keys, 'tlsCertificate' | 'pin'> => {
     const tlsCertificate = readFileSync(home.tlsCertificate, 'utf8')
     if (!new X509Certificate(tlsCertificate).checkPrivateKey(createPrivateKey(tlsKey)))
-      throw new Error('it is of another key')
+      throw new Error('it belongs to another key')
     return { tlsCertificate, pin: pinOf(tlsCertificate) }
   }
   try {

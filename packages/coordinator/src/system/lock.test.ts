@@ -30,7 +30,7 @@ describe('createLock', () => {
       await pause()
       return turn(() => Promise.resolve('never'))
     })
-    await expect(nested).rejects.toThrow('inside a turn')
+    await expect(nested).rejects.toThrow('while holding it')
     expect(await turn(() => Promise.resolve('later'))).toBe('later')
   })
 })

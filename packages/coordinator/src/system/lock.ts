@@ -21,7 +21,8 @@ export const createLock = (): Lock => {
     lastYieldAt = performance.now()
   }
   return async (work) => {
-    if (inside.getStore()?.isOver === false) throw new Error('a turn inside a turn would wait for itself')
+    if (inside.getStore()?.isOver === false)
+      throw new Error('taking the lock while holding it would deadlock')
     const turn = { isOver: false }
     const result = last
       .then(yieldIfDue)

@@ -10,6 +10,7 @@ import { findClusterProblems } from '../health/cluster-health.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
+import { addonsView } from '../views/addons.ts'
 
 type Deps = Pick<
   Context,
@@ -31,7 +32,12 @@ const clusterWarnings = (
   cluster: ClusterRow,
 ): readonly (readonly [string, NewEvent])[] => {
   const at = now()
-  const views = { schedules: schedulesView(state, cluster, at), etcd: etcdView(state, cluster, at), now: at }
+  const views = {
+    addons: addonsView(state, cluster),
+    schedules: schedulesView(state, cluster, at),
+    etcd: etcdView(state, cluster, at),
+    now: at,
+  }
   return findClusterProblems(state, cluster, views)
     .filter(needsEvent)
     .map(({ said: message }) => [

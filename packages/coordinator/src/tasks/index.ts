@@ -40,7 +40,7 @@ export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonl
   ...BACKUP_TASKS,
   {
     name: 'end-orders',
-    summary: 'Abandons steps whose host is gone or whose deadline has passed',
+    summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',
     everyMs: 5 * SECOND_MS,
     atStart: true,
     run: expireOrders,
@@ -99,7 +99,7 @@ export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonl
     run: async (_context, signal) => {
       const count = await reencryptLegacyBackups(context, signal)
       if (count > 0)
-        context.log.info({}, `encrypted ${String(count)} snapshot copies again, each with its own key`)
+        context.log.info({}, `re-encrypted ${String(count)} snapshot backups, each with its own key`)
     },
   },
 ]

@@ -9,7 +9,7 @@ const TEN_MINUTES_MS = 600_000
 export const BACKUP_TASKS: readonly Task[] = [
   {
     name: 'check-backups',
-    summary: 'Checks that each snapshot backup is there, and reads it to its end once a day',
+    summary: 'Checks that each snapshot backup is there, and verifies its contents once a day',
     everyMs: TEN_MINUTES_MS,
     atStart: true,
     run: verifyBackups,

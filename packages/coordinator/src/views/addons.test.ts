@@ -6,7 +6,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { RunRow } from '../store/runs.ts'
 import { emptyFleetState, type FleetState } from '../state/fleet-state.ts'
-import { findAddonProblems, addonsView } from './addons.ts'
+import { addonsView } from './addons.ts'
+import { findAddonProblems } from '../health/addons.ts'
 
 type Files = ReportedFacts['manifests']
 
@@ -38,7 +39,7 @@ const stateWith = (...reports: readonly Files[]): ReturnType<typeof emptyFleetSt
   return state
 }
 const findingTexts = (state: FleetState): readonly string[] =>
-  findAddonProblems(state, cluster).map((one) => formatMessage(one.said))
+  findAddonProblems(state, cluster, addonsView(state, cluster)).map((one) => formatMessage(one.said))
 
 it('an add-on is ready when at least one server reports each of its files as ready', () => {
   const late = all({ ready: false, said: 'metallb-system/speaker-x: ImagePullBackOff' })

@@ -6,7 +6,7 @@ import { observedClusterOf } from '../state/planner-view.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
-import { findRefusedBackups } from '../health/refused-backups.ts'
+import { findRefusedBackups } from '../health/backups.ts'
 import { schedulesView } from './schedules.ts'
 import { clusterMembersView } from './members.ts'
 import { vipView } from './vip.ts'
@@ -30,6 +30,7 @@ export const clusterView = (
   const { api } = observation
   const schedules = schedulesView(state, cluster, now)
   const etcd = etcdView(state, cluster, now)
+  const addons = addonsView(state, cluster)
   const fresh = api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host
   return {
     name: cluster.name as ClusterResponse['name'],
@@ -42,14 +43,14 @@ export const clusterView = (
     members: clusterMembersView({ state, cluster, observation, now }),
     etcd,
     schedules,
-    ...(cluster.spec.addons === undefined ? {} : { addons: [...addonsView(state, cluster)] }),
+    ...(cluster.spec.addons === undefined ? {} : { addons }),
     why: reasonsView(cluster.settled.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],
     waits: (round?.waits ?? []).map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
     findings: [
       ...(round?.findings ?? []),
-      ...findClusterProblems(state, cluster, { schedules, etcd, now }),
+      ...findClusterProblems(state, cluster, { schedules, etcd, addons, now }),
       ...findRefusedBackups(state, cluster),
     ].map((finding) => findingView(state, finding)),
     createdAt: cluster.createdAt,

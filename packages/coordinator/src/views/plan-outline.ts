@@ -1,9 +1,8 @@
 import type { Plan, PlanOutline } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { outlinePlan, type OutlineInput, type PlanChange } from '../core/planner/outline.ts'
-import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../store/plans.ts'
 import { readPlanNote } from '../store/plan-notes.ts'
-import { type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../store/plans.ts'
 import { readRequest, type RequestRow } from '../store/requests.ts'
 import { readRun } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -29,7 +28,7 @@ const clusterBeforePlan = async (
   const [id = ''] = await readPlanIds(context.db, { cluster, uid, isApproved: true, before, limit: 1 })
   const row = await readPlanRow(context.db, id)
   if (row === null) return null
-  const content = parseStoredPlan(row)
+  const content = parsePlanRow(row)
   const isDeleted = (await requestsOf(context, content)).some(
     ({ kind, state }) => kind === 'delete-cluster' && state === 'done',
   )
@@ -43,7 +42,7 @@ export const planChangeOf = async (context: Deps, row: PlanRow): Promise<PlanCha
   const key = `${row.id} ${String(row.approved_at ?? state.clusters.get(row.cluster)?.revision)}`
   const cached = changes.get(key)
   if (cached !== undefined) return cached
-  const plan = parseStoredPlan(row)
+  const plan = parsePlanRow(row)
   const [found, requests] = [await clusterBeforePlan(context, row), await requestsOf(context, plan)]
   const change = outlinePlan({ plan, found, requests, nameOf: (id) => hostNameOf(state, id) })
   if (changes.size >= MAX_CACHED_CHANGES) changes.clear()

@@ -1,9 +1,8 @@
 import type { DialRequest, RunResponse } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { mapYielding } from '../system/map-yielding.ts'
-import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { parsePlanRow, readPlanRow, countPlanSteps } from '../store/plans.ts'
 import { agentsSkippedBy } from '../core/run/run.ts'
-import { readPlanRow, countPlanSteps } from '../store/plans.ts'
 import type { RunRow } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -33,7 +32,7 @@ type RunWithStepCount = RunRow & { readonly planned: number }
 const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCount> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
   const row = await readPlanRow(db, run.forecast)
-  return { ...run, planned: row === null ? 0 : countPlanSteps(parseStoredPlan(row)) }
+  return { ...run, planned: row === null ? 0 : countPlanSteps(parsePlanRow(row)) }
 }
 
 /**

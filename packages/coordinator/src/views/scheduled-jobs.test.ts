@@ -3,10 +3,11 @@ import { describe, expect, it } from 'vitest'
 import { desiredSchedules } from '../core/planner/snapshots/desired-schedules.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { type Firing, scheduledJobOf } from '../store/scheduled-job.ts'
+import { type ScheduledJob, scheduledJobOf } from '../store/scheduled-job.ts'
 import type { OrderRow } from '../store/orders.ts'
 import { emptyFleetState, type FleetState } from '../state/fleet-state.ts'
-import { findFailedScheduledJobs, scheduledJobsView } from './scheduled-jobs.ts'
+import { scheduledJobsView } from './scheduled-jobs.ts'
+import { findFailedScheduledJobs } from '../health/failed-scheduled-jobs.ts'
 import { schedulesView } from './schedules.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
@@ -33,7 +34,7 @@ const FULL = {
 } as const
 
 /** Builds a finished attempt of the job scheduled `hours` before noon. */
-const row = (hours: number, change: Partial<OrderRow> = {}): Firing => {
+const row = (hours: number, change: Partial<OrderRow> = {}): ScheduledJob => {
   const at = NOON - hours * HOUR
   const time = new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()
   const job = scheduledJobOf({
@@ -48,7 +49,7 @@ const row = (hours: number, change: Partial<OrderRow> = {}): Firing => {
   if (job === null) throw new Error('this has not ended')
   return job
 }
-const stateWith = (rows: readonly Firing[], facts: object = {}): FleetState => {
+const stateWith = (rows: readonly ScheduledJob[], facts: object = {}): FleetState => {
   const state = emptyFleetState()
   state.clusters.set('home', cluster)
   state.scheduledJobs.set(ONE, rows)
@@ -100,7 +101,7 @@ const missedIn = (state: FleetState): Finding[] =>
 
 describe('findFailedScheduledJobs', () => {
   const SNAPSHOT = { cluster: 'home', opens: true, grade: 'consistent', at: NOON }
-  const countFindings = (rows: readonly Firing[], facts: object = {}): number =>
+  const countFindings = (rows: readonly ScheduledJob[], facts: object = {}): number =>
     missedIn(stateWith(rows, facts)).length
 
   it('reports a failed newest job until any good snapshot is taken', () => {

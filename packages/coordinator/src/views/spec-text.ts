@@ -2,10 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ClusterSpec, SpecText } from '@drover/protocol'
 import { stringify } from 'yaml'
 import type { Context } from '../context/context.ts'
-import { parseStoredPlan } from '../operations/plans/create-plan.ts'
+import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readPlanNote } from '../store/plan-notes.ts'
-import { type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
 
 type Deps = Pick<Context, 'db'>
 
@@ -24,7 +23,7 @@ const generateSpecText = (spec: ClusterSpec): SpecText => ({
 /** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
 export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecText> => {
   const { written } = await readPlanNote(db, row.id)
-  return written === null ? generateSpecText(parseStoredPlan(row).spec) : { ...written, isOriginal: true }
+  return written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
 }
 
 /** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
@@ -33,7 +32,7 @@ export const approvedSpecView = async ({ db }: Deps, { name, spec }: ClusterRow)
     const { written } = await readPlanNote(db, id)
     const row = written === null ? null : await readPlanRow(db, id)
     if (written === null || row === null) continue
-    if (isDeepStrictEqual(parseStoredPlan(row).spec, spec)) return { ...written, isOriginal: true }
+    if (isDeepStrictEqual(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true }
     break
   }
   return generateSpecText(spec)

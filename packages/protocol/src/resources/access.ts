@@ -22,14 +22,16 @@ const MAX_TOKEN_MINUTES = 525_600
 export const ApiTokenBodySchema = z
   .strictObject({
     role: RoleSchema,
-    name: UserNameSchema.optional().describe('whose it is; default: yours'),
+    name: UserNameSchema.optional().describe("the token's owner; default: you"),
     forMinutes: z
       .int()
       .min(1)
       .max(MAX_TOKEN_MINUTES)
       .optional()
       .describe('default: 30 days, or as long as your own token'),
-    cluster: NameSchema.optional().describe('the only cluster it is for; default: that of your own token'),
+    cluster: NameSchema.optional().describe(
+      'the cluster that it is scoped to; default: that of your own token',
+    ),
   })
   .meta({ id: 'AccessBody' })
 export type ApiTokenBody = z.infer<typeof ApiTokenBodySchema>
@@ -40,7 +42,7 @@ export const ApiTokenResponseSchema = z
     id: z.string(),
     name: z.string(),
     role: RoleSchema,
-    cluster: z.string().nullable().describe('the only cluster it is for; null: all'),
+    cluster: z.string().nullable().describe('the cluster that it is scoped to; null: all clusters'),
     createdBy: z.string().nullable().describe('null: root on the coordinator'),
     createdAt: TimeSchema,
     expiresAt: TimeSchema,

@@ -20,12 +20,12 @@ const ValueSchema = z
 
 /** An add-on in a cluster spec: software to run on the cluster, with its settings. */
 export const AddonSpecSchema = z.strictObject({
-  name: NameSchema.describe('one that Drover knows, such as metallb, or any other with a manifest'),
+  name: NameSchema.describe('a built-in add-on such as metallb, or any other name with a manifest'),
   version: z
     .string()
     .regex(/^v?\d+\.\d+\.\d+(?:[-+][\w.+-]{1,40})?$/, 'must be a complete version, such as 1.12.1')
     .optional()
-    .describe("of its Helm chart; default: the one that Drover's release was made for"),
+    .describe("the Helm chart's version; default: the one pinned in this Drover release"),
   chart: z
     .string()
     .regex(
@@ -33,11 +33,11 @@ export const AddonSpecSchema = z.strictObject({
       'must be an https:// or oci:// address, or sha256: and the hash of a chart in the cache',
     )
     .optional()
-    .describe('where its Helm chart is, if not in its own repository'),
+    .describe("the Helm repository, if not the chart's default one"),
   values: z
     .record(z.string(), ValueSchema)
     .optional()
-    .describe("values for its Helm chart, over Drover's own"),
+    .describe("Helm values, which override Drover's defaults"),
   pool: z
     .array(
       z.string().regex(/^[0-9A-Fa-f.:]+(?:-[0-9A-Fa-f.:]+|\/\d+)$/, 'must be such as 10.0.0.100-10.0.0.150'),
@@ -45,12 +45,12 @@ export const AddonSpecSchema = z.strictObject({
     .min(1)
     .max(16)
     .optional()
-    .describe('metallb: the addresses that it may give to Services'),
+    .describe('metallb: the addresses that it may assign to Services'),
   email: z
     .email()
     .max(200)
     .optional()
-    .describe("cert-manager: where Let's Encrypt writes to; it makes the issuers"),
+    .describe("cert-manager: the contact address for Let's Encrypt; setting it creates the issuers"),
   manifest: z
     .string()
     .min(1)

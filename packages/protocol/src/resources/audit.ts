@@ -10,18 +10,21 @@ export const AuditEntrySchema = z
     seq: z.int(),
     at: TimeSchema,
     who: z.string(),
-    token: z.string().describe('its id'),
+    token: z.string().describe("the token's ID"),
     via: z.enum(['api', 'page']),
     from: z.string(),
     what: z.string().describe('the name of the route, such as forecast.approve'),
-    on: z.string().describe('what its path names, or the name in its body'),
+    on: z.string().describe('the target: the path parameters, or the name in the body'),
     cluster: z.string().nullable(),
     plan: z.string().nullable(),
-    hash: z.string().nullable().describe('of that plan'),
+    hash: z.string().nullable().describe("the plan's hash"),
     outcome: z.enum(['asked', 'done', 'refused']),
-    of: z.int().nullable().describe('the line in which it was asked for; null: this one, or refused before'),
+    of: z
+      .int()
+      .nullable()
+      .describe('the entry that recorded the request; null: this entry, or refused before it was recorded'),
     why: z.string().nullable().describe('why it was refused'),
-    before: z.string().describe('the digest of the line before; empty for the first'),
+    before: z.string().describe('the digest of the previous entry; empty for the first'),
     digest: z.string().describe('SHA-256 of all other fields, as JSON with sorted keys and no spaces'),
   })
   .meta({ id: 'AuditEntry' })
@@ -29,7 +32,10 @@ export type AuditEntry = z.infer<typeof AuditEntrySchema>
 
 /** The audit log heads that a host has received since it enrolled. */
 export const HostAuditHeadsSchema = z
-  .strictObject({ host: z.string(), heads: AuditHeadsSchema.nullable().describe("null: it didn't answer") })
+  .strictObject({
+    host: z.string(),
+    heads: AuditHeadsSchema.nullable().describe("null: the host didn't respond"),
+  })
   .meta({ id: 'AuditWitness' })
 export type HostAuditHeads = z.infer<typeof HostAuditHeadsSchema>
 
@@ -49,7 +55,7 @@ export const ActivityLogQuerySchema = z.strictObject({
     .string()
     .regex(/^\d{1,15}-\d{1,15}$/)
     .optional()
-    .describe('`earlier` of the page before'),
+    .describe('the `earlier` value of the previous page'),
   by: z.enum(['people', 'drover']).optional(),
   cluster: ClusterNameSchema.optional(),
   host: NameSchema.optional(),

@@ -9,9 +9,9 @@ export const CertificatesResponseSchema = z
     use: z
       .enum(['k3s', 'api', 'ca', 'coordinator'])
       .describe(
-        'k3s: what k3s on the host works with, renewed when it starts; api: what port 6443 of a server shows; ca: the CAs of the cluster; coordinator: what hosts and the CLI connect to',
+        "k3s: the certificates of k3s on the host, renewed when it starts; api: the serving certificate on port 6443 of a server; ca: the cluster's CAs; coordinator: the coordinator's TLS certificate",
       ),
-    endsAt: TimeSchema.nullable().describe('when the first of them ends; null: not known'),
+    endsAt: TimeSchema.nullable().describe('the earliest expiry time; null: unknown'),
     unknown: z
       .enum(['old-agent', 'not-told'])
       .nullable()
@@ -20,7 +20,7 @@ export const CertificatesResponseSchema = z
       ),
     certificates: z
       .array(z.strictObject({ file: z.string(), endsAt: TimeSchema }))
-      .describe("each of them, by its file below k3s's data folder; empty where there is only one"),
+      .describe("each certificate, by its path in k3s's data directory; empty if there is only one"),
   })
   .meta({ id: 'Certificates' })
 export type CertificatesResponse = z.infer<typeof CertificatesResponseSchema>

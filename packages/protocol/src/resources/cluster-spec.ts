@@ -65,7 +65,7 @@ const SnapshotsSchema = z.strictObject({
     'when each server takes a snapshot: minute, hour, day of the month, month, weekday',
   ),
   timeZone: TimeZoneSchema.default('UTC'),
-  keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots stay on each server'),
+  keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
 })
 
 const UpgradeSchema = z.strictObject({
@@ -76,11 +76,11 @@ const UpgradeSchema = z.strictObject({
   drain: z
     .boolean()
     .default(false)
-    .describe('true: pods move to other hosts before k3s restarts; default: they keep running'),
+    .describe('true: drain each node before k3s restarts; default: pods keep running'),
   window: WindowSchema.optional().describe(
-    'when hosts may go over to another k3s, and get new certificates before theirs end; default: upgrades at any time, certificates only if you ask for them',
+    'when hosts may be upgraded and expiring certificates renewed; default: upgrades at any time, certificate renewal only on request',
   ),
-  timeZone: TimeZoneSchema.default('UTC').describe('of the window'),
+  timeZone: TimeZoneSchema.default('UTC').describe("the window's time zone"),
 })
 
 const reason = z
@@ -95,11 +95,11 @@ const AcceptedSchema = z.strictObject({
 
 /** A virtual IP for the Kubernetes API, which one of the servers always holds. */
 const VipSchema = z.strictObject({
-  address: z.ipv4().describe('a free address of the network that the servers are in'),
+  address: z.ipv4().describe("the virtual IP: a free address in the servers' network"),
   by: z
     .enum(['kube-vip', 'keepalived'])
     .default('kube-vip')
-    .describe('what keeps it on a server that works: a pod on each of them, or a service of each host'),
+    .describe('what keeps it on a healthy server: kube-vip (a pod) or keepalived (a service)'),
 })
 
 /** The desired state of one cluster. */
@@ -128,14 +128,14 @@ export const ClusterSpecSchema = z
           .int()
           .min(2)
           .max(8)
-          .describe('how large its data may become on each server; a change restarts the servers in turn'),
+          .describe('the size quota of etcd on each server; a change restarts the servers one at a time'),
       })
       .optional()
       .describe('default: 2 GB'),
     snapshots: z
       .union([z.literal(false), SnapshotsSchema])
       .prefault({})
-      .describe('false: only take snapshots that someone asks for'),
+      .describe('false: take snapshots only on request'),
     servers: hostGroup.extend({
       count: z.int().min(1).max(9).default(1),
       spread: labelKey
@@ -148,16 +148,18 @@ export const ClusterSpecSchema = z
         after: z
           .string()
           .regex(/^(?:(?:[5-9]|[1-9][0-9]{1,3})m|[1-9][0-9]?h)$/, 'must be 5m or more, such as 15m or 2h')
-          .describe('how long a server has to be gone before a free host takes its place'),
+          .describe('how long a server must be down before a free host replaces it'),
       })
       .optional()
-      .describe('default: nobody is replaced unless a person says so'),
-    upgrade: UpgradeSchema.optional().describe('how the hosts go over to another k3s'),
+      .describe('default: no host is replaced automatically'),
+    upgrade: UpgradeSchema.optional().describe('how the hosts are upgraded to another k3s version'),
     agents: hostGroup.optional(),
     nodes: z
       .record(NameSchema, z.strictObject(labelsAndTaints))
       .optional()
-      .describe('labels and taints for single hosts, by name; beside those for all servers or agents'),
+      .describe(
+        'labels and taints for single hosts, by name, in addition to those for all servers or agents',
+      ),
     network: z
       .strictObject({
         node: z
@@ -167,12 +169,14 @@ export const ClusterSpecSchema = z
         external: z
           .union([cidr, interfaceName])
           .describe(
-            'CIDR or interface by which others reach the hosts, where that is another one: what only nodes may use is closed there',
+            'CIDR or interface by which clients reach the hosts, if it differs from the node network; node-only ports are closed there',
           )
           .optional(),
         flannel: z
           .enum(['vxlan', 'wireguard-native', 'host-gw', 'none'])
-          .describe('how pods reach those of other hosts; wireguard-native encrypts that; default: vxlan')
+          .describe(
+            'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
+          )
           .optional(),
         pods: cidr.default(DEFAULT_NETWORK_RANGES[4].pods),
         services: cidr.default(DEFAULT_NETWORK_RANGES[4].services),
@@ -183,8 +187,8 @@ export const ClusterSpecSchema = z
       .array(AddonSpecSchema)
       .max(32)
       .optional()
-      .describe('what runs on the cluster; they are installed one after the other'),
-    vip: VipSchema.optional().describe('default: the API has no address of its own'),
+      .describe('add-ons to install on the cluster, one at a time'),
+    vip: VipSchema.optional().describe('a virtual IP for the Kubernetes API; default: none'),
     apiEndpoint: z
       .string()
       .regex(

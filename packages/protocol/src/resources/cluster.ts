@@ -20,10 +20,10 @@ export const ClusterResponseSchema = z
     vip: z
       .strictObject({
         address: z.string(),
-        hosts: z.array(z.string()).describe('who has it now: one server, unless something is wrong'),
+        hosts: z.array(z.string()).describe('the hosts that hold it now; normally exactly one server'),
       })
       .optional()
-      .describe('the address that the servers share; absent: none'),
+      .describe('the virtual IP; absent: none'),
     members: z.array(
       z.strictObject({
         host: z.string(),
@@ -58,22 +58,22 @@ export const ClusterResponseSchema = z
           ),
         }),
       )
-      .describe('what the servers do by themselves, as they last reported it'),
+      .describe("the servers' schedules, as last reported"),
     addons: z
       .array(
         z.strictObject({
           name: z.string(),
-          version: z.string().nullable().describe('of its Helm chart; null: it is a manifest'),
-          applied: z.boolean().describe('k3s has taken over what the spec says'),
+          version: z.string().nullable().describe("the Helm chart's version; null: it is a manifest"),
+          applied: z.boolean().describe('k3s has applied the version in the spec'),
           ready: z.boolean().describe('its pods are ready'),
-          said: z.string().nullable().describe('why not, as k3s or a pod says it'),
+          said: z.string().nullable().describe("why it isn't ready, as reported by k3s or a pod"),
           changedOn: z.array(z.string()).describe('servers on which someone has changed its manifests'),
         }),
       )
       .optional()
-      .describe('what runs on the cluster because the spec says so; absent: nothing'),
+      .describe('the add-ons in the spec; absent: none'),
     why: z.array(MessageSchema),
-    run: RunIdSchema.nullable().describe('the present or last run'),
+    run: RunIdSchema.nullable().describe('the current or last run'),
     pending: PlanIdSchema.nullable().describe('a plan that is waiting for approval'),
     waits: z.array(WaitResponseSchema),
     findings: z.array(FindingResponseSchema),
@@ -98,11 +98,11 @@ export const PlanQuerySchema = z.strictObject({
   upgrade: z
     .enum(['yes', 'no'])
     .default('no')
-    .describe('yes: where k3s.version is a word such as stable, take the release that it means now'),
+    .describe('yes: if k3s.version is a channel such as stable, resolve it to its current release'),
   adopt: z
     .enum(['yes', 'no'])
     .default('no')
-    .describe("yes: take over the k3s that runs on the spec's hosts and that Drover hasn't installed"),
+    .describe("yes: adopt the existing k3s on the spec's hosts, which Drover didn't install"),
 })
 /** Body of POST …/adoption: names of the hosts on which the cluster runs. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })
@@ -115,7 +115,7 @@ export const DeletionBodySchema = z.strictObject({
   release: z
     .boolean()
     .default(false)
-    .describe('true: k3s and its data stay as they are, and only Drover lets go of the cluster'),
+    .describe('true: Drover stops managing the cluster, and leaves k3s and its data unchanged'),
 })
 /**
  * Body of POST …/kubeconfig: the base64url X25519 key to encrypt the kubeconfig to, and optionally a server
@@ -124,7 +124,7 @@ export const DeletionBodySchema = z.strictObject({
 export const KubeconfigBodySchema = z.strictObject({ sealTo: Key32Schema, server: NameSchema.optional() })
 /** Body of POST …/rotation. */
 export const RotationBodySchema = z.strictObject({
-  what: z.enum(ROTATIONS).describe('certificates: those that k3s on each host works with; the CAs stay'),
+  what: z.enum(ROTATIONS).describe('certificates: the leaf certificates of k3s on each host, not the CAs'),
 })
 /** Body of POST …/approve. */
 export const ApproveBodySchema = z.strictObject({ hash: z.string().regex(/^[0-9a-f]{64}$/) })

@@ -12,13 +12,13 @@ export const ComponentLogsQuerySchema = z.strictObject({
     .string()
     .regex(/^[1-9][0-9]{0,7}$/)
     .meta({ type: 'integer', minimum: 1, maximum: 99_999_999 })
-    .describe('only lines of the last so many seconds; without it, lines of any age')
+    .describe('only lines at most this many seconds old; default: any age')
     .optional(),
   lines: z
     .string()
     .regex(/^[1-9][0-9]{0,3}$/)
     .meta({ type: 'integer', minimum: 1, maximum: MAX_LOG_LINES })
-    .describe('at most so many lines, the newest ones')
+    .describe('the maximum number of lines; the newest are returned')
     .default('200'),
 })
 
@@ -38,7 +38,7 @@ export const ComponentLogsSchema = z.strictObject({
     .describe('where lines are missing, and why'),
   missing: z
     .array(z.strictObject({ host: NameSchema, said: MessageSchema }))
-    .describe('hosts of which there are no lines here, and why'),
-  more: z.boolean().describe('there are more lines since then than were asked for'),
+    .describe('hosts whose lines are missing, and why'),
+  more: z.boolean().describe('more lines match than were requested'),
 })
 export type ComponentLogs = z.infer<typeof ComponentLogsSchema>

@@ -11,13 +11,13 @@ const member = z.strictObject({
     .boolean()
     .nullable()
     .describe(
-      'what its own host reports; while that is silent, true if a voter reaches it, null if none does',
+      'as reported by its host; while the host is unreachable, true if a voter reaches the member, otherwise null',
     ),
   etcdIsVoter: z
     .boolean()
     .nullable()
     .describe(
-      'the condition on its Node, which k3s updates every 15 s and so later than the vote; null: no Node has it',
+      'the condition on its Node, which lags because k3s updates it every 15 s; null: no Node has it',
     ),
   peer: z.string().nullable().describe('the URL at which the other members reach it'),
   apart: z

@@ -36,7 +36,5 @@ export const EventSeqSchema = z.string().regex(/^\d{1,15}$/)
 export const EventQuerySchema = z.strictObject({
   after: EventSeqSchema.meta({ type: 'integer', format: 'int64' })
     .optional()
-    .describe(
-      'go on after the event with this `seq`; 0 for all that are stored. Without it, only what happens from now on',
-    ),
+    .describe('resume after the event with this `seq`; 0: all stored events; default: only new events'),
 })

@@ -27,7 +27,10 @@ export const FirewallSpecSchema = z.strictObject({
           .min(1)
           .max(16)
           .describe('ports, ranges such as 8000-8100, and names such as ingress'),
-        proto: z.enum(['tcp', 'udp']).default('tcp').describe('of numbers; names have their own'),
+        proto: z
+          .enum(['tcp', 'udp'])
+          .default('tcp')
+          .describe('the protocol of numeric ports; named ports have their own'),
         to: z.enum(['anyone', 'admins', 'nodes', 'servers']),
         on: z.enum(['all', 'servers', 'agents']).default('all'),
       }),

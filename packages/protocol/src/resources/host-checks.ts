@@ -5,7 +5,7 @@ const RoleSchema = z.enum(['server', 'agent'])
 
 /** Query of GET …/checks. */
 export const HostChecksQuerySchema = z.strictObject({
-  role: RoleSchema.optional().describe('the role to check it for; default: the one it has, else server'),
+  role: RoleSchema.optional().describe("the role to check for; default: the host's current role, or server"),
   look: z
     .enum(['again', 'last'])
     .default('last')
@@ -17,11 +17,11 @@ const CheckResponseSchema = z.strictObject({
   about: z.string(),
   result: z
     .enum(['ok', 'note', 'asks', 'fatal', 'unknown'])
-    .describe("fatal: k3s can't run like that; unknown: the host hasn't told, so nothing speaks against it"),
-  is: z.string().nullable().describe('what is so; null where there is nothing to say'),
+    .describe("fatal: k3s can't run on the host; unknown: not reported, which blocks nothing"),
+  is: z.string().nullable().describe('what was found; null: nothing to report'),
   why: z.string().nullable().describe('what it means for k3s'),
   fix: z.string().nullable().describe('what to do, with the command'),
-  step: z.string().nullable().describe('the step by which Drover fixes it itself; null: people do'),
+  step: z.string().nullable().describe('the step with which Drover fixes it; null: it needs a manual fix'),
 })
 export type CheckResponse = z.infer<typeof CheckResponseSchema>
 
@@ -34,7 +34,7 @@ export const HostChecksSchema = z
       .string()
       .nullable()
       .describe("the cluster whose spec it was checked against; null: k3s's own defaults"),
-    started: z.boolean().describe('k3s has been started there, so no plan is held up by these checks'),
+    started: z.boolean().describe('k3s has been started there, so these checks block no plan'),
     seenAt: TimeSchema.nullable().describe(
       'when the host was measured; null: not yet, so there are no checks',
     ),

@@ -7,9 +7,9 @@ import { MessageSchema } from '../message.ts'
 const FirewallResponseSchema = z.strictObject({
   state: z
     .enum(['none', 'on trial', 'on', 'unknown'])
-    .describe('on trial: the host rolls the rules back by itself unless a test confirms them'),
+    .describe('on trial: the host rolls the rules back automatically unless a probe confirms them'),
   rules: z.string().nullable().describe('digest of the rules that are in force'),
-  inCharge: z.string().nullable().describe('another firewall that is in charge'),
+  inCharge: z.string().nullable().describe('another firewall that is active on the host'),
   unread: z
     .string()
     .nullable()

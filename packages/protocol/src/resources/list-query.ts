@@ -15,6 +15,6 @@ export const ListQuerySchema = z.strictObject({
 export const RunsQuerySchema = ListQuerySchema.extend({
   cluster: ClusterNameSchema.optional().describe('only runs of this cluster'),
   before: RunIdSchema.optional().describe(
-    'only runs older than this one: the next page, after the last run of the page before',
+    'only runs older than this one; pass the last run of the previous page',
   ),
 })

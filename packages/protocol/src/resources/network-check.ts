@@ -6,7 +6,7 @@ const FlowSchema = z.strictObject({
   sent: z.int(),
   lost: z.int(),
   mtu: z.int().describe('of the interface that the datagrams left by'),
-  pathMtu: z.int().describe('the largest packet that got through in one piece; 0: none did'),
+  pathMtu: z.int().describe('the largest packet that arrived unfragmented; 0: none did'),
 })
 
 const PathSchema = z.strictObject({
@@ -37,8 +37,8 @@ export const NetworkCheckSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
     at: TimeSchema,
-    hosts: z.array(z.string()).describe('those that took part, servers first'),
-    sampled: z.boolean().describe('there are too many for each to probe all others'),
+    hosts: z.array(z.string()).describe('the hosts that took part, servers first'),
+    sampled: z.boolean().describe('only some paths were probed, because there are too many hosts'),
     paths: z.array(PathSchema),
     findings: z.array(FindingResponseSchema),
   })

@@ -15,8 +15,10 @@ export const NotificationChannelBodySchema = z
     name: NameSchema,
     form: z.enum(NOTIFICATION_FORMATS).default('webhook'),
     to: z.string().max(2000).describe('a URL, or an e-mail address'),
-    cluster: ClusterNameSchema.optional().describe('only what concerns this cluster'),
-    quiet: WindowSchema.optional().describe('hours in which only what is lost is told, such as 22:00-07:00'),
+    cluster: ClusterNameSchema.optional().describe('only alerts about this cluster'),
+    quiet: WindowSchema.optional().describe(
+      'quiet hours, such as 22:00-07:00, in which only urgent alerts are sent',
+    ),
     timeZone: TimeZoneSchema.default('UTC'),
   })
   .refine(({ form, to }) => (form === 'email' ? z.email() : WebAddress).safeParse(to).success, {
@@ -34,8 +36,8 @@ export const NotificationChannelResponseSchema = z
     cluster: z.string().nullable(),
     quiet: z.string().nullable(),
     timeZone: z.string(),
-    sentAt: TimeSchema.nullable().describe('when a message last arrived'),
-    failure: z.string().nullable().describe("why the last one didn't"),
+    sentAt: TimeSchema.nullable().describe('when an alert was last delivered'),
+    failure: z.string().nullable().describe('why the last delivery failed'),
   })
   .meta({ id: 'Receiver' })
 export type NotificationChannelResponse = z.infer<typeof NotificationChannelResponseSchema>
@@ -43,5 +45,5 @@ export type NotificationChannelResponse = z.infer<typeof NotificationChannelResp
 /** Response of POST /receivers. The signing secret is shown only once. */
 export const NewNotificationChannelSchema = z.strictObject({
   receiver: NotificationChannelResponseSchema,
-  secret: z.string().describe('the key of the signatures'),
+  secret: z.string().describe('the key with which alerts are signed'),
 })

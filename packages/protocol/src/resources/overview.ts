@@ -34,7 +34,7 @@ const ClusterOverviewSchema = z
         startedAt: TimeSchema,
       })
       .nullable()
-      .describe('its last run, unless that is over and needs nobody'),
+      .describe('its last run, unless that has ended and needs no attention'),
     pending: z
       .strictObject({ forecast: z.string(), does: z.array(MessageSchema), since: TimeSchema })
       .nullable()
@@ -42,7 +42,7 @@ const ClusterOverviewSchema = z
     differs: z
       .array(z.string())
       .nullable()
-      .describe("hosts on which its approved spec asks for a step; null: Drover can't tell"),
+      .describe('hosts that need a step to match the approved spec; null: unknown'),
     waits: z.array(WaitResponseSchema),
     findings: z.array(FindingResponseSchema),
   })
@@ -58,11 +58,11 @@ const HostOverviewSchema = z
     member: z.enum(['voter', 'learner']).nullable(),
     leads: z.boolean(),
     enrolledAt: TimeSchema,
-    joinToken: z.string().nullable().describe('the id of the one in its install line'),
+    joinToken: z.string().nullable().describe('the ID of the join token that it enrolled with'),
     silentSince: TimeSchema.nullable().describe('null: its Drover agent is connected'),
     others: z
       .strictObject({ node: z.enum(['ready', 'notReady']).nullable(), reached: z.boolean().nullable() })
-      .describe('what servers that are heard from say of its Node, and of its etcd member'),
+      .describe('what online servers report about its Node and its etcd member'),
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
     does: MessageSchema.nullable().describe('the step that it is working on'),
@@ -70,14 +70,14 @@ const HostOverviewSchema = z
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),
     from: z.string().nullable().describe('the address that it connects from'),
-    site: z.string().nullable().describe('its label site'),
+    site: z.string().nullable().describe('the value of its label `site`'),
     cpus: z.int(),
     memoryMb: z.int(),
     freeMb: z.int(),
     os: z.string(),
     kernel: z.string(),
     arch: z.string(),
-    version: z.string().nullable().describe('of k3s'),
+    version: z.string().nullable().describe('the k3s version'),
     agent: z.string().describe('version of its Drover agent'),
     clockMs: z.int().nullable().describe('how far its clock is ahead; 0 below half a second'),
     fsyncUs: z.int().nullable(),
@@ -113,5 +113,7 @@ export type OverviewChange = {
 
 /** Query of GET …/live/changes. */
 export const OverviewChangesQuerySchema = z.strictObject({
-  after: EventSeqSchema.meta({ type: 'integer', format: 'int64' }).describe('the `seq` of your picture'),
+  after: EventSeqSchema.meta({ type: 'integer', format: 'int64' }).describe(
+    'the `seq` of the overview that you have',
+  ),
 })

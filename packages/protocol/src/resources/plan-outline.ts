@@ -26,13 +26,13 @@ export const PlanOutlineSchema = z
       .describe('overtaken: there is a newer plan'),
     does: z.array(MessageSchema),
     before: ClusterShapeSchema.nullable().describe(
-      "null: there was no cluster, or that isn't known any more",
+      "null: the cluster didn't exist, or this is no longer known",
     ),
-    after: ClusterShapeSchema.nullable().describe('null: there is no cluster then'),
+    after: ClusterShapeSchema.nullable().describe('null: the plan deletes the cluster'),
     steps: z.int(),
-    right: z.enum(['operate', 'admin']).describe('what it takes to approve it'),
+    right: z.enum(['operate', 'admin']).describe('what its approval requires'),
     isFinal: z.boolean().describe("it restores or deletes the cluster's data"),
-    hasSpec: z.boolean().describe('its spec is kept as it was written'),
+    hasSpec: z.boolean().describe('the original text of its spec is stored'),
     run: z
       .strictObject({
         id: z.string(),
@@ -57,7 +57,9 @@ export const SpecTextSchema = z
   .strictObject({
     text: z.string(),
     files: z.record(z.string(), z.string()),
-    isOriginal: z.boolean().describe('false: Drover wrote it from what it has stored, without comments'),
+    isOriginal: z
+      .boolean()
+      .describe('false: Drover generated the text from the stored spec, without comments'),
   })
   .meta({ id: 'SpecText' })
 export type SpecText = z.infer<typeof SpecTextSchema>

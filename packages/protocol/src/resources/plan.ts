@@ -28,7 +28,7 @@ export const FindingResponseSchema = z
 
 /** Query of GET …/remedies. */
 export const RemediesQuerySchema = z.strictObject({
-  codes: z.string().max(4_000).describe('with commas between them'),
+  codes: z.string().max(4_000).describe('comma-separated finding codes'),
 })
 
 const PlannedActionSchema = z.strictObject({

@@ -19,7 +19,9 @@ export const RecoverySchema = z
     detectedBy: z
       .string()
       .nullable()
-      .describe('the host that showed that the database is an older copy; null: it is a backup file'),
+      .describe(
+        'the host that revealed that the database is out of date; null: it was restored from a backup file',
+      ),
     confirmed: z.strictObject({ by: z.string(), at: TimeSchema }).nullable(),
     pausedRuns: z
       .array(z.strictObject({ id: z.string(), cluster: z.string() }))
@@ -32,12 +34,14 @@ export const RecoverySchema = z
     needsPromotion: z
       .boolean()
       .describe('hosts refuse orders until `drover-coordinator promote` and a restart'),
-    digest: Sha256Schema.describe('of the differences and the unreported hosts; a confirmation names it'),
+    digest: Sha256Schema.describe(
+      'a digest of the differences and the unreported hosts, which a confirmation must include',
+    ),
   })
   .meta({ id: 'Recovery' })
 export type Recovery = z.infer<typeof RecoverySchema>
 
 /** Body of POST …/recovery/confirmation. */
 export const RecoveryConfirmationSchema = z.strictObject({
-  digest: Sha256Schema.describe('of the report that you have read'),
+  digest: Sha256Schema.describe('the digest of the report that you have read'),
 })

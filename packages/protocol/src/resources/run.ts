@@ -52,12 +52,12 @@ export const RunResponseSchema = z
     state: z.enum(['running', 'waiting', 'asking', 'failed', 'paused', 'cancelled', 'superseded', 'done']),
     said: MessageSchema.nullable(),
     back: MessageSchema.optional().describe(
-      'if an upgrade has stopped halfway: how to go back to the k3s before',
+      'if an upgrade has stopped halfway: how to roll back to the previous k3s version',
     ),
     left: z
       .array(z.string())
       .optional()
-      .describe('hosts that were silent: they get what they missed when they are back'),
+      .describe('hosts that were unreachable; they catch up when they reconnect'),
     approvedBy: z.string(),
     startedAt: TimeSchema,
     endedAt: TimeSchema.nullable(),

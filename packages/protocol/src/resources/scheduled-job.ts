@@ -15,9 +15,9 @@ export const ScheduledJobResponseSchema = z
       .describe('due: the next planned time; failed: also if it will be retried'),
     attempts: z.int().min(0).describe('how many attempts there were'),
     endedAt: TimeSchema.nullable().describe(
-      "when the last attempt ended: for a snapshot by the host's clock, otherwise when the coordinator was told",
+      "when the last attempt ended: by the host's clock for a snapshot, otherwise when it was reported",
     ),
-    snapshot: SnapshotNameSchema.describe('the name of the result'),
+    snapshot: SnapshotNameSchema.describe('the name of the snapshot'),
     message: z.string().nullable().describe('why the last attempt took no snapshot'),
   })
   .meta({ id: 'Firing' })

@@ -4,7 +4,7 @@ import { API_ROLES } from '../roles.ts'
 
 /** Body of POST /session-links. */
 export const SessionLinkBodySchema = z.strictObject({
-  wall: z.boolean().default(false).describe("read-only, and doesn't end for lack of input"),
+  wall: z.boolean().default(false).describe('a wall display: read-only, with no idle timeout'),
 })
 
 /** A link that signs one browser in. */
@@ -24,10 +24,10 @@ export const SessionSchema = z
   .strictObject({
     who: z.string(),
     role: z.enum(API_ROLES),
-    cluster: z.string().nullable().describe('the only cluster it is for; null: all'),
+    cluster: z.string().nullable().describe('the cluster that it is scoped to; null: all clusters'),
     wall: z.boolean(),
     since: TimeSchema,
-    idleAt: TimeSchema.nullable().describe('when it ends without further input'),
+    idleAt: TimeSchema.nullable().describe('when it expires without further user input'),
     endsAt: TimeSchema,
   })
   .meta({ id: 'Session' })
@@ -36,5 +36,5 @@ export type Session = z.infer<typeof SessionSchema>
 /** Response of POST /session. */
 export const SignInResponseSchema = z.strictObject({
   session: SessionSchema,
-  key: z.string().describe('goes with every request as X-Drover-Key, beside the cookie'),
+  key: z.string().describe('send it with every request as X-Drover-Key, in addition to the cookie'),
 })

@@ -6,16 +6,19 @@ import { SnapshotFactSchema, SnapshotNameSchema } from '../snapshot.ts'
 export const SnapshotResponseSchema = z
   .strictObject({
     ...SnapshotFactSchema.shape,
-    opens: z.boolean().nullable().describe('whether the token on the host can open it; null: no host has it'),
-    host: z.string().nullable().describe('the host that has it; null: there is only the copy'),
+    opens: z
+      .boolean()
+      .nullable()
+      .describe('whether the token on the host can decrypt it; null: no host has it'),
+    host: z.string().nullable().describe('the host that has it; null: only the backup exists'),
     copied: TimeSchema.nullable().describe(
-      'since when the coordinator has had a copy; null: it has no intact one',
+      'when the coordinator stored its backup; null: there is no intact backup',
     ),
     earlierCluster: z
       .literal(true)
       .optional()
-      .describe('it is of a deleted cluster whose name another cluster has taken'),
-    damage: z.string().optional().describe("only a damaged copy is left of it: why that can't be read"),
+      .describe('it belongs to a deleted cluster whose name has been reused'),
+    damage: z.string().optional().describe("why its backup can't be read, if only a damaged backup is left"),
   })
   .meta({ id: 'Snapshot' })
 export type SnapshotResponse = z.infer<typeof SnapshotResponseSchema>
@@ -26,14 +29,14 @@ export type SnapshotResponse = z.infer<typeof SnapshotResponseSchema>
  */
 export const RestoreBodySchema = z.strictObject({
   snapshot: SnapshotNameSchema.nullable(),
-  without: z.array(NameSchema).max(16).default([]).describe('servers that are gone for good'),
+  without: z.array(NameSchema).max(16).default([]).describe('servers that are permanently lost'),
   onto: NameSchema.optional().describe(
-    'a free host that becomes the only server, where all servers are gone for good',
+    'a free host that becomes the only server, if all servers are permanently lost',
   ),
   withK3s: z
     .boolean()
     .default(false)
-    .describe('true: the cluster also goes back to the k3s that took the snapshot'),
+    .describe('true: also roll back to the k3s version that took the snapshot'),
 })
 
 /** Returns the name of the snapshot that a manual snapshot request creates. */
@@ -53,7 +56,7 @@ export const RestorePointSchema = z
     objects: z.int(),
     bytes: z.int(),
     version: z.string(),
-    degraded: z.boolean().describe('a restore only takes it by name'),
+    degraded: z.boolean().describe('it can be restored only by name'),
     refused: z.string().nullable().describe("why a restore wouldn't accept it"),
   })
   .meta({ id: 'RestorePoint' })

@@ -7,13 +7,13 @@ const cluster = z.string().nullable().describe("null for a task that doesn't run
 export const TaskResponseSchema = z.strictObject({
   name: z.string(),
   summary: z.string(),
-  everyMs: z.int().describe('Its period'),
+  everyMs: z.int().describe('the interval between runs'),
   state: z.enum(['idle', 'running', 'held']).describe('held: off until a restored coordinator is confirmed'),
   lastRun: z.strictObject({ at: TimeSchema, durationMs: z.number() }).nullable(),
   lastError: z
     .strictObject({ at: TimeSchema, cluster, message: z.string() })
     .nullable()
-    .describe('Stays after the task has recovered'),
+    .describe('retained after the task has recovered'),
   failures: z
     .array(
       z.strictObject({
@@ -24,6 +24,6 @@ export const TaskResponseSchema = z.strictObject({
         retryAt: TimeSchema,
       }),
     )
-    .describe('Where it is failing now, and when it is retried there'),
+    .describe('its current failures, and when each is retried'),
 })
 export type TaskResponse = z.infer<typeof TaskResponseSchema>

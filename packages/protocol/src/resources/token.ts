@@ -28,7 +28,7 @@ export const TokenResponseSchema = z
     role: z.string(),
     usesLeft: z.int().nullable(),
     labels: LabelsSchema,
-    createdBy: z.string(),
+    createdBy: z.string().describe('for an API token, its owner; /api/v1/access has its creator'),
     createdAt: TimeSchema,
     expiresAt: TimeSchema,
     revokedAt: TimeSchema.nullable(),
@@ -50,7 +50,7 @@ export const TokenRevokedSchema = z.strictObject({
   twins: z
     .array(z.string())
     .exactOptional()
-    .describe('tokens that were made from it by rotation, and ended with it'),
-  related: z.array(z.string()).exactOptional().describe('valid tokens that whoever had it may have too'),
+    .describe('tokens that were created from it by rotation, and revoked with it'),
+  related: z.array(z.string()).exactOptional().describe('valid tokens that its holder may also have'),
 })
 export type TokenRevoked = z.infer<typeof TokenRevokedSchema>

@@ -9,7 +9,7 @@ const LinkSchema = z.strictObject({
   network: z.string().nullable().describe("as a CIDR; null: the host doesn't report this address now"),
   mtu: z.int().nullable(),
   kind: z.string().nullable().describe('bond, vlan, bridge, vpn …; null: plain hardware, or not known'),
-  gateway: z.string().nullable().describe('of the default route by this interface; null: it has none'),
+  gateway: z.string().nullable().describe("the gateway of this interface's default route; null: it has none"),
   why: z.string().describe('the evidence for this address'),
   rejected: z
     .array(z.strictObject({ iface: z.string(), ip: z.string(), why: z.string() }))
@@ -25,8 +25,8 @@ export const TopologySchema = z
         z.strictObject({ name: z.string(), role: z.enum(['server', 'agent']), links: z.array(LinkSchema) }),
       )
       .describe('servers first'),
-    vip: z.string().nullable().describe('the address that the servers share'),
-    pools: z.array(z.string()).describe('addresses that MetalLB gives to Services'),
+    vip: z.string().nullable().describe('the virtual IP'),
+    pools: z.array(z.string()).describe('addresses that MetalLB assigns to Services'),
     pods: z.string().describe('the range of pods'),
     services: z.string().describe('the range of Services'),
     ports: PortsResponseSchema,

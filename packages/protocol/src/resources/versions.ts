@@ -11,19 +11,17 @@ export const VersionResponseSchema = z
     wanted: z
       .string()
       .nullable()
-      .describe("the version that it should be: of k3s the spec's, of a Drover agent the coordinator's"),
+      .describe("the desired version: the spec's for k3s, the coordinator's for a Drover agent"),
     later: z
       .array(z.string())
       .optional()
       .describe(
-        'of these hosts, those that were silent when their turn came: they get the wanted version when they are back',
+        'hosts that were unreachable during the upgrade; they get the desired version when they reconnect',
       ),
     newest: z
       .string()
       .nullable()
-      .describe(
-        'of k3s, the newest release of the same minor version, if the coordinator could find out; null: not known',
-      ),
+      .describe('for k3s, the newest release of the same minor version; null: unknown'),
   })
   .meta({ id: 'Version' })
 export type VersionResponse = z.infer<typeof VersionResponseSchema>

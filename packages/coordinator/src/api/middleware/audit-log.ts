@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import type { RouteName } from '@drover/protocol'
+import type { Problem, RouteName } from '@drover/protocol'
 import { auditActionOf } from '@drover/protocol/summary'
 import { trackDiskFull } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
@@ -11,6 +11,8 @@ import { readRun } from '../../store/runs.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { Api } from '../types.ts'
 import { targetClusterOf } from './cluster-scope.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'log' | 'wallTime'>
 
 /**
  * These routes free disk space or end a session, so they still run on a full disk and are only written to the
@@ -32,17 +34,14 @@ const targetOf = ({ params, body }: FastifyRequest): string =>
     (stringFieldOf(body, 'name') ?? '')
   ).slice(0, MAX_FIELD_CHARS)
 
-const planIdOf = async (
-  { db }: Context,
-  { routeOptions, params }: FastifyRequest,
-): Promise<string | null> => {
-  const [{ id = '' }, options] = [params as { readonly id?: string }, routeOptions.config.route?.about]
-  if (options === 'run') return (await readRun(db, id))?.forecast ?? null
-  return options === 'forecast' ? id : null
+const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
+  const [{ id = '' }, subject] = [params as { readonly id?: string }, routeOptions.config.route?.about]
+  if (subject === 'run') return (await readRun(db, id))?.forecast ?? null
+  return subject === 'forecast' ? id : null
 }
 
 /** Returns the action to audit, or null for read-only and unauthenticated requests. */
-const auditedActionOf = async (context: Context, request: FastifyRequest): Promise<AuditedAction | null> => {
+const auditedActionOf = async (context: Deps, request: FastifyRequest): Promise<AuditedAction | null> => {
   const what = request.routeOptions.config.name ?? ''
   const { name: who, token = null, session } = (request as Partial<FastifyRequest>).principal ?? {}
   if (who === undefined || token === null || auditActionOf(what) === null) return null
@@ -60,24 +59,25 @@ const auditedActionOf = async (context: Context, request: FastifyRequest): Promi
   }
 }
 
-/** Extracts audit fields from a response: the reason for a refusal, or the ID and hash of a new plan. */
-const outcomeOf = (status: number, payload: unknown): Partial<NewAuditEntry> => {
-  const text = typeof payload === 'string' ? payload : '{}'
-  if (status >= 400)
-    return {
-      outcome: 'refused',
-      why: ((JSON.parse(text) as { message?: string }).message ?? '').slice(0, MAX_FIELD_CHARS),
-    }
-  const [, plan, hash] = /^\{"id":"(fc-\w+)","hash":"(\w+)"/.exec(text) ?? []
-  return plan === undefined || hash === undefined ? {} : { plan, hash }
+/** Returns the reason in an error response, which may be a stored one that is being replayed. */
+const refusalOf = (payload: unknown): Partial<NewAuditEntry> => {
+  const { message = '' } = typeof payload === 'string' ? (JSON.parse(payload) as Partial<Problem>) : {}
+  return { outcome: 'refused', why: message.slice(0, MAX_FIELD_CHARS) }
 }
+
+const createdPlanOf = ({ plan }: FastifyRequest): Partial<NewAuditEntry> =>
+  plan === null ? {} : { plan: plan.id, hash: plan.hash }
 
 /**
  * Writes one audit entry before a request is handled, and one with its outcome before the response is sent.
  * If the first entry can't be written, the request isn't executed.
  */
-export const useAuditLog = (app: Api, context: Context): void => {
-  const started = new WeakMap<FastifyRequest, { readonly deed: AuditedAction; readonly of: number | null }>()
+export const useAuditLog = (app: Api, context: Deps): void => {
+  app.decorateRequest('plan', null)
+  const started = new WeakMap<
+    FastifyRequest,
+    { readonly action: AuditedAction; readonly of: number | null }
+  >()
   const append = (entry: NewAuditEntry) => trackDiskFull(context.state, () => appendAudit(context.db, entry))
   const logAuditFailure = ({ who, what, on }: AuditedAction, error: unknown): null => {
     context.log.error({ error }, `the audit log can't be written: ${who}, ${what} ${on}`)
@@ -92,19 +92,18 @@ export const useAuditLog = (app: Api, context: Context): void => {
         return logAuditFailure(action, error)
       throw error
     })
-    started.set(request, { deed: action, of })
+    started.set(request, { action, of })
   })
   app.addHook('onSend', async (request, { statusCode }, payload) => {
     // Skip idempotent replays, which are already logged, and rate-limited requests, which could fill the
     // disk.
     const shouldRecord = statusCode !== 429 && (request.replay === null || statusCode >= 400)
-    const { deed: action = shouldRecord ? await auditedActionOf(context, request) : null, of = null } =
+    const { action = shouldRecord ? await auditedActionOf(context, request) : null, of = null } =
       started.get(request) ?? {}
     if (action === null) return payload
     const line = { ...action, at: context.wallTime(), outcome: 'done', of, why: null } as const
-    await append({ ...line, ...outcomeOf(statusCode, payload) }).catch((error: unknown) =>
-      logAuditFailure(action, error),
-    )
+    const outcome = statusCode >= 400 ? refusalOf(payload) : createdPlanOf(request)
+    await append({ ...line, ...outcome }).catch((error: unknown) => logAuditFailure(action, error))
     return payload
   })
 }

@@ -109,7 +109,7 @@ describe('rights', () => {
   it("startup fails for a route that isn't in the route table", () => {
     const app = fastify() as unknown as Api
     useAuthorization(app, fixture.coordinator.context)
-    expect(() => app.get('/forgotten', () => 'hello')).toThrow('GET /forgotten is not in the table of routes')
+    expect(() => app.get('/forgotten', () => 'hello')).toThrow('GET /forgotten is not in the route table')
   })
 })
 

@@ -1,5 +1,12 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { DroverError, hasPermission, type Permission, type Route } from '@drover/protocol'
+import {
+  DroverError,
+  hasPermission,
+  type Permission,
+  type Route,
+  cidrContains,
+  parseCidr,
+} from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
 import { addressKey } from '../../hub/address-key.ts'
@@ -8,12 +15,12 @@ import { authenticateBearer } from './authenticate.ts'
 import { createTokenBinder } from './close-on-token-end.ts'
 import { createAuthFailureLimit } from './auth-failure-limit.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
-import { isTrustedMetricsRequest } from '../routes/metrics.ts'
 import { RateError } from './rate-error.ts'
 import { useRateLimits } from './rate-limits.ts'
 import { isWebPageRequest, authenticateSession } from './web-session.ts'
 import type { Api } from '../types.ts'
 import { enforceClusterScope } from './cluster-scope.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 
 const ANONYMOUS: Principal = { name: 'nobody', role: 'viewer', cluster: null, token: null }
 
@@ -26,7 +33,7 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
   app.decorateRequest('replay', null)
   app.addHook('onRoute', (route) => {
     if (route.config?.route === undefined)
-      throw new Error(`${String(route.method)} ${route.url} is not in the table of routes`)
+      throw new Error(`${String(route.method)} ${route.url} is not in the route table`)
   })
   const authenticate = createAuthenticator(context, limits)
   const charge = useRateLimits(app, context, limits)
@@ -68,7 +75,7 @@ const createAuthorizer = (
     if (!hasPermission(role, right))
       throw new DroverError(
         'auth.forbidden',
-        `this needs the right to ${right}, and your token has the role ${role}`,
+        `this needs the ${right} permission, and your token has the role ${role}`,
       )
     await enforceClusterScope(context, request)
     const { gives, takes }: Partial<Route> = request.routeOptions.config.route ?? {}
@@ -93,7 +100,8 @@ const createAuthenticator = (
   const failures = createAuthFailureLimit(now, limits.failedTokens)
   return async (address, verify) => {
     const wait = failures.blockedForMs(address)
-    if (wait > 0) throw new RateError('too many failed tokens from this address: use a valid one', wait)
+    if (wait > 0)
+      throw new RateError('too many failed authentications from this address: use a valid token', wait)
     try {
       return await verify()
     } catch (error) {
@@ -102,3 +110,10 @@ const createAuthenticator = (
     }
   }
 }
+
+/** Returns true for a metrics request from a network that is configured to need no token. */
+const isTrustedMetricsRequest = ({ settings }: Context, { routeOptions, ip }: FastifyRequest): boolean =>
+  routeOptions.config.name === 'metrics.read' &&
+  (settings.metricsFrom ?? [])
+    .map(parseCidr)
+    .some((cidr) => cidr !== null && cidrContains(cidr, unmapIpv4(ip)))

@@ -9,7 +9,7 @@ type ResourceIds = Readonly<Record<string, string>>
 const fixture = {} as {
   coordinator: TestCoordinator
   admin: string
-  dataDir: ResourceIds
+  home: ResourceIds
   other: ResourceIds
 }
 
@@ -45,7 +45,7 @@ beforeAll(async () => {
   fixture.coordinator = await startTestCoordinator()
   await enrolLargeSite(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
-  fixture.dataDir = await createCluster('home', 'node-1')
+  fixture.home = await createCluster('home', 'node-1')
   fixture.other = await createCluster('other', 'node-3')
 })
 afterAll(() => fixture.coordinator.remove())
@@ -63,9 +63,9 @@ const bodies: { readonly [K in RouteName]?: unknown } = {
   'cluster.forecast': { spec: 'cluster: x' },
 }
 
-const lineOf = ({ method, path, about: options }: Route, ids: ResourceIds): string =>
+const lineOf = ({ method, path, about }: Route, ids: ResourceIds): string =>
   `${method} ${path
-    .replace(/:(name|id)/, ids[options ?? ''] ?? 'unknown')
+    .replace(/:(name|id)/, ids[about ?? ''] ?? 'unknown')
     .replace(':snapshot', 'manual-1')
     .replace(':sha256', 'a'.repeat(64))
     .replace(/remedies$/, 'remedies?codes=finding.drain-held')}`
@@ -92,13 +92,13 @@ describe.each(API_ROLES)('%s token scoped to another cluster', (role: ApiRole) =
     const before = await stored()
     for (const [name, route] of guarded) {
       const body = route.method === 'POST' ? (bodies[name] ?? {}) : undefined
-      const { status, text } = await apiRequest(lineOf(route, fixture.dataDir), own.token, body)
+      const { status, text } = await apiRequest(lineOf(route, fixture.home), own.token, body)
       if (name === 'access.rotate') own.token = String((JSON.parse(text) as { token: unknown }).token)
       const isOne = /:(name|id)/.test(route.path)
       const good = route.status ?? 200
       const wanted = route.about === 'site' ? 403 : isOne ? 404 : good
       expect([name, status]).toEqual([name, hasPermission(role, route.right) ? wanted : 403])
-      const leaked = Object.values(fixture.dataDir).filter((thing) => text.includes(`"${thing}"`))
+      const leaked = Object.values(fixture.home).filter((thing) => text.includes(`"${thing}"`))
       expect([name, leaked, text.includes('node-4')]).toEqual([name, [], false])
     }
     expect(await stored()).toEqual(before)
@@ -109,11 +109,11 @@ describe('a cluster-scoped token', () => {
   it('can read every resource of its cluster', async () => {
     const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
     for (const [name, route] of guarded.filter(
-      ([, { method, right, about: options }]) => method === 'GET' && right === 'read' && options !== 'site',
+      ([, { method, right, about }]) => method === 'GET' && right === 'read' && about !== 'site',
     )) {
       // Skip the routes that query hosts or need further parameters.
       if (['host.logs', 'host.component', 'cluster.component', 'cluster.members'].includes(name)) continue
-      expect([name, (await apiRequest(lineOf(route, fixture.dataDir), token)).status]).toEqual([name, 200])
+      expect([name, (await apiRequest(lineOf(route, fixture.home), token)).status]).toEqual([name, 200])
     }
     const names = async (path: string): Promise<unknown> =>
       (JSON.parse((await apiRequest(`GET /api/v1/${path}`, token)).text) as Record<string, unknown>[]).map(
@@ -124,7 +124,7 @@ describe('a cluster-scoped token', () => {
       await names('clusters'),
       await names('runs'),
       await names('tokens'),
-    ]).toEqual([['node-1'], ['home'], ['home'], [fixture.dataDir['token'], expect.any(String)]])
+    ]).toEqual([['node-1'], ['home'], ['home'], [fixture.home['token'], expect.any(String)]])
   })
 
   it("plans only with its cluster's hosts, and can't approve a plan that adds others", async () => {

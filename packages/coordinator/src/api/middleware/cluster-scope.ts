@@ -6,10 +6,12 @@ import { readFirstEventSeq } from '../../store/events.ts'
 import { findEarlierClusterBackup } from '../../state/find-backup.ts'
 import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
 
+type Deps = Pick<Context, 'db' | 'state'>
+
 // Cluster-scoped tokens are enforced only in this file, based on each route's subject in the route table.
 
 type Owner = { readonly cluster: string | null } | null
-type OwnerLookup = (context: Context, name: string) => Owner | Promise<Owner>
+type OwnerLookup = (context: Deps, name: string) => Owner | Promise<Owner>
 
 const ownerOfHost: OwnerLookup = ({ state }, name) => {
   const host = hostByName(state, name)
@@ -49,7 +51,7 @@ type Item = {
 }
 
 const ownerOf = async (
-  context: Context,
+  context: Deps,
   subject: RouteSubject,
   { cluster = null, name, id, earlierCluster }: Item,
 ): Promise<Owner> => {
@@ -67,7 +69,7 @@ const subjectOf = ({ routeOptions }: FastifyRequest): RouteSubject =>
   routeOptions.config.route?.about ?? 'site'
 
 /** Returns the cluster that a request targets, or null if it targets none or the named resource doesn't exist. */
-export const targetClusterOf = async (context: Context, request: FastifyRequest): Promise<string | null> => {
+export const targetClusterOf = async (context: Deps, request: FastifyRequest): Promise<string | null> => {
   const [subject, resourceId] = [subjectOf(request), resourceIdOf(request)]
   if (subject === 'caller' || subject === 'site' || resourceId === undefined) return request.principal.cluster
   const { snapshot: name = null } = request.params as { readonly snapshot?: string }
@@ -80,7 +82,7 @@ export const targetClusterOf = async (context: Context, request: FastifyRequest)
  * Rejects a cluster-scoped token's request for anything outside its cluster. Resources of other clusters get
  * the same response as nonexistent ones.
  */
-export const enforceClusterScope = async (context: Context, request: FastifyRequest): Promise<void> => {
+export const enforceClusterScope = async (context: Deps, request: FastifyRequest): Promise<void> => {
   const { cluster } = request.principal
   const subject = subjectOf(request)
   if (cluster === null || subject === 'caller') return
@@ -109,7 +111,7 @@ export const rejectScopedRestoreOnto = (
 
 /** Removes the items of other clusters from a list response if the token is cluster-scoped. */
 export const filterToClusterScope = async (
-  context: Context,
+  context: Deps,
   request: FastifyRequest,
   response: unknown,
 ): Promise<unknown> => {
@@ -118,7 +120,8 @@ export const filterToClusterScope = async (
   const isStream = request.routeOptions.config.route?.gives !== undefined
   if (cluster === null || isStream || subject === 'caller' || resourceIdOf(request) !== undefined)
     return response
-  if (!Array.isArray(response)) throw new Error(`${request.url} answers with no list: whose is it?`)
+  if (!Array.isArray(response))
+    throw new Error(`${request.url} doesn't return a list, so it can't be filtered by cluster`)
   const items: readonly Item[] = response
   const owners = await Promise.all(items.map((item) => ownerOf(context, subject, item)))
   return items.filter((_, at) => owners[at]?.cluster === cluster)
@@ -128,7 +131,7 @@ export const filterToClusterScope = async (
  * Returns true if the caller may see an event. A cluster-scoped token sees the events of its cluster and of
  * that cluster's current hosts.
  */
-export const canSeeEvent = (context: Context, { principal }: FastifyRequest, event: Event): boolean => {
+export const canSeeEvent = (context: Deps, { principal }: FastifyRequest, event: Event): boolean => {
   if (principal.cluster === null) return true
   const host = event.host === null ? null : hostByName(context.state, event.host)
   const owner = event.cluster ?? (host === null ? null : clusterOfHost(context.state, host.id)?.name)
@@ -140,7 +143,7 @@ export const canSeeEvent = (context: Context, { principal }: FastifyRequest, eve
  * deleted clusters with the same name.
  */
 export const scopedResumeSeq = async (
-  { db }: Context,
+  { db }: Deps,
   { principal }: FastifyRequest,
   after: number,
 ): Promise<number> =>

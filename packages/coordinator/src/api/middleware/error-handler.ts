@@ -17,7 +17,7 @@ export class SpecFaultsError extends DroverError {
 }
 
 /** Logged when a route responds with an error code that it doesn't declare. */
-export const UNDECLARED_ERROR_MESSAGE = "a route answered with an error that it doesn't declare"
+export const UNDECLARED_ERROR_MESSAGE = "a route responded with an error that it doesn't declare"
 
 /**
  * Converts every error to a Problem response with a code, message and remedy. The response never contains a

@@ -26,14 +26,14 @@ export const API_LIMITS: ApiLimits = {
     copy: {
       perSecond: 1 / 2,
       burst: 60,
-      description: 'the limit is 30 requests about snapshot copies a minute',
+      description: 'the limit is 30 backup transfer requests a minute',
     },
     'sign-in': {
       perSecond: 5 / 60,
       burst: 5,
       description: 'the limit is 5 sign-ins a minute for one address',
     },
-    'join-token': { perSecond: 60 / 3600, burst: 60, description: 'the limit is 60 install lines an hour' },
+    'join-token': { perSecond: 60 / 3600, burst: 60, description: 'the limit is 60 join commands an hour' },
   },
   connections: { perAddress: 1_024, all: 4_096 },
   streams: 10,

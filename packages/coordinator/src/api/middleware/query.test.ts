@@ -35,7 +35,7 @@ it('rejects an unknown or repeated query parameter and lists the valid ones', as
     '400 there is no query parameter "limit": this route has none',
   )
   expect(await get('/api/v1/hosts?limit=1&limit=2')).toBe(
-    '400 the query parameter "limit" is there more than once',
+    '400 the query parameter "limit" is given more than once',
   )
 })
 
@@ -55,6 +55,6 @@ it('?before= continues the list of runs after the given run', async () => {
   const outside = await callApi(fixture.coordinator, `GET /api/v1/runs?before=${first}`, { token })
   expect(outside.status).toBe(400)
   expect(await ids('before=run-aaaaaaaaaaaaaaaa')).toBe(
-    '400 there is no run run-aaaaaaaaaaaaaaaa that a page could follow',
+    '400 there is no run run-aaaaaaaaaaaaaaaa to continue the list from',
   )
 })

@@ -16,7 +16,7 @@ export const createQueryCheck = ({ query }: Route): ((request: FastifyRequest) =
       if (!known.includes(key))
         throw new DroverError('request.invalid', `there is no query parameter "${shown}": ${hint}`)
       if (Array.isArray(value))
-        throw new DroverError('request.invalid', `the query parameter "${shown}" is there more than once`)
+        throw new DroverError('request.invalid', `the query parameter "${shown}" is given more than once`)
     }
   }
 }

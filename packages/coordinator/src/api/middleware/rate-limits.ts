@@ -57,7 +57,7 @@ const createStreamCounter = (
   return {
     open: (caller, { raw }) => {
       if ((counts.get(caller) ?? 0) >= max)
-        throw new RateError(`the limit is ${String(max)} open event streams for one person`, STREAM_WAIT_MS)
+        throw new RateError(`the limit is ${String(max)} open event streams per user`, STREAM_WAIT_MS)
       if (raw.destroyed) return
       add(caller, 1)
       raw.once('close', () => add(caller, -1))

@@ -66,7 +66,7 @@ describe('creating an API token', () => {
     expect((await postToken({ role: 'admin' }, operator)).status).toBe(403)
     expect((await postToken({ role: 'viewer', forMinutes: 1441 }, operator)).json).toMatchObject({
       code: 'auth.forbidden',
-      message: expect.stringContaining('your own token ends on') as string,
+      message: expect.stringContaining('your own token expires on') as string,
     })
     const { access } = await createToken({ role: 'operator' }, operator)
     expect(access.expiresAt).toBe(fixture.coordinator.clock.now() + DAY)

@@ -127,7 +127,7 @@ const validatedExpiry = (
   const until = new Date(last).toISOString().slice(0, 16).replace('T', ' ')
   throw new DroverError(
     'auth.forbidden',
-    `your own token ends on ${until} UTC, and a token that you create can't outlast it`,
+    `your own token expires on ${until} UTC, and a token that you create can't outlast it`,
   )
 }
 

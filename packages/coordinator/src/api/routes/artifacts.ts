@@ -19,6 +19,7 @@ import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifa
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../state/fleet-state.ts'
 import type { Handlers } from '../types.ts'
+import { renderInstaller } from '../../system/assets.ts'
 
 const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
 
@@ -26,7 +27,7 @@ const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
  * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
  * use.
  */
-export const artifactHandlers: Handlers<'artifact'> = {
+export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   'artifact.list': ({ db }) => readArtifacts(db),
 
   'artifact.import': async (
@@ -72,6 +73,19 @@ export const artifactHandlers: Handlers<'artifact'> = {
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     const { size } = await stat(path)
     return reply.header('content-length', size).type('application/octet-stream').send(createReadStream(path))
+  },
+
+  /**
+   * Serves the agent's install script, with this coordinator's pin and bundle hashes filled in. It contains
+   * no secret.
+   */
+  'installer.download': async ({ assets, keys, version }, _request, reply) => {
+    if (assets.bundles.length === 0)
+      throw new DroverError(
+        'artifact.unknown',
+        'this coordinator has no Drover agent to install: start it from its archive',
+      )
+    return reply.type('text/x-shellscript').send(renderInstaller(assets, keys.pin, version))
   },
 }
 

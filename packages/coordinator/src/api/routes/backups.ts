@@ -51,7 +51,10 @@ export const backupHandlers: Handlers<'copy'> = {
   'copy.download': async (context, { params, principal }, reply) => {
     const backup = requireBackupByName(context.state, principal, params)
     const { cluster, name } = backup.snapshot
-    context.log.info({ cluster, reason: principal.name }, `the copy of snapshot ${name} is being downloaded`)
+    context.log.info(
+      { cluster, reason: principal.name },
+      `the backup of snapshot ${name} is being downloaded`,
+    )
     return sendBackup(context, reply, backup)
   },
 

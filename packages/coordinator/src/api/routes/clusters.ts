@@ -3,7 +3,7 @@ import type { Context } from '../../context/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { checkNetwork, findBlockedJoins } from '../../sessions/check-network.ts'
 import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../sessions/search-logs.ts'
-import { generateAdoptionSpec } from '../../operations/adoption/generate-spec.ts'
+import { generateAdoptionSpec } from '../../operations/generate-adoption-spec.ts'
 import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
 import { refreshHostsForSpec } from '../../operations/plans/refresh-inventory.ts'
 import { measureRoundTrips } from '../../operations/plans/measure-round-trips.ts'
@@ -11,7 +11,7 @@ import { configWithReturnedHosts } from '../../operations/plans/returned-hosts.t
 import { findAddressConflicts } from '../../operations/plans/find-address-conflicts.ts'
 import { previewConfig, createPlan } from '../../operations/plans/create-plan.ts'
 import { parseAndPinSpec } from '../../specs/read-spec.ts'
-import { planRotation } from '../../operations/rotation/plan-rotation.ts'
+import { planRotation } from '../../operations/plan-rotation.ts'
 import {
   planClusterDeletion,
   requestKubeconfig,
@@ -30,6 +30,10 @@ import { readPendingPlans } from '../../store/plans.ts'
 import { SpecFaultsError } from '../middleware/error-handler.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
+import { fetchNewestReleases } from '../../releases/newest-releases.ts'
+import { versionsView } from '../../views/versions.ts'
+import { certificatesView } from '../../views/certificates.ts'
+import { readRequest } from '../../store/requests.ts'
 
 type Deps = Pick<
   Context,
@@ -52,8 +56,8 @@ type Deps = Pick<
   | 'publishEvent'
 >
 
-/** Handlers for clusters: list, read, members, plan a spec, adopt, delete, rotate and request a kubeconfig. */
-export const clusterHandlers: Handlers<'cluster'> = {
+/** Handlers for clusters, and for their versions, certificates and requests. */
+export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
   'cluster.list': async (context) => {
     const [pending, now] = [await readPendingPlans(context.db), context.now()]
     return mapYielding([...context.state.clusters.values()], (cluster) =>
@@ -161,6 +165,20 @@ export const clusterHandlers: Handlers<'cluster'> = {
   'cluster.kubeconfig': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
     return toRequestResponse(await requestKubeconfig(context, cluster, { ...body, by: principal.name }))
+  },
+
+  /** Lists the k3s and Drover versions that hosts run, and whether a newer k3s release exists. */
+  'version.list': async (context) =>
+    versionsView(context.state, { own: context.version, newest: await fetchNewestReleases(context) }),
+
+  /** Lists the expiry dates of all certificates, including the coordinator's own. */
+  'certificate.list': async ({ state, keys }) => certificatesView(state, keys.tlsCertificate),
+
+  /** Reads a one-off request, such as for a snapshot or kubeconfig, even after it has ended. */
+  'request.read': async ({ db }, { params }) => {
+    const row = await readRequest(db, params.id)
+    if (row === null) throw new DroverError('resource.unknown', `there is no request ${params.id}`)
+    return toRequestResponse(row)
   },
 }
 

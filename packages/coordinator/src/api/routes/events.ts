@@ -6,6 +6,8 @@ import { readEvents } from '../../store/events.ts'
 import type { Handlers } from '../types.ts'
 import { canSeeEvent, scopedResumeSeq } from '../middleware/cluster-scope.ts'
 
+type Deps = Pick<Context, 'db' | 'log' | 'listen'>
+
 const HEARTBEAT_INTERVAL_MS = 15_000
 const PAGE_SIZE = 1000
 const MAX_BUFFERED_BYTES = 1_048_576
@@ -39,11 +41,7 @@ type Subscriber = {
  * Subscribes before reading the history so that no event is missed, and writes each event once, in order.
  * Cleans up when the client disconnects or can't be served.
  */
-const streamEvents = async (
-  context: Context,
-  subscriber: Subscriber,
-  after: number | null,
-): Promise<void> => {
+const streamEvents = async (context: Deps, subscriber: Subscriber, after: number | null): Promise<void> => {
   const { raw, isVisible: sees, convert } = subscriber
   raw.writeHead(200, {
     'content-type': 'text/event-stream',
@@ -86,7 +84,7 @@ type ReplayState = { readonly after: number; readonly write: (event: Event) => v
  * Sends stored events page by page, as fast as the client reads them. Live events buffered before a page is
  * queried can be dropped, because that page or a later one contains them.
  */
-const replayHistory = async (context: Context, raw: ServerResponse, options: ReplayState): Promise<void> => {
+const replayHistory = async (context: Deps, raw: ServerResponse, options: ReplayState): Promise<void> => {
   let from = options.after
   for (;;) {
     options.early.length = 0

@@ -7,16 +7,16 @@ import { clearCloneFlag } from '../../sessions/detect-clone.ts'
 import { readUnitLogs } from '../../sessions/read-logs.ts'
 import { toLogsQuery, searchLogs } from '../../sessions/search-logs.ts'
 import { refreshInventories } from '../../operations/plans/refresh-inventory.ts'
-import { planHostReplacement } from '../../operations/replace-host/replace-host.ts'
+import { planHostReplacement, throwIfHostAlive } from '../../operations/replace-host.ts'
 import { hostView } from '../../views/host.ts'
 import { createCachedHostViewer } from '../../views/cached-hosts.ts'
 import { hostChecksView } from '../../views/host-checks.ts'
 import { firewallRulesView } from '../../views/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
-import { throwIfHostAlive } from './helpers/reject-live-host.ts'
 import type { Handlers } from '../types.ts'
+import { requireHost } from '../../context/require-host.ts'
 
 type Deps = Pick<
   Context,
@@ -48,54 +48,51 @@ export const hostHandlers: Handlers<'host'> = {
     ),
 
   'host.read': async (context, { params }) =>
-    hostView(context.state, requireHost(context, params.name), context.now()),
+    hostView(context.state, requireHost(context.state, params.name), context.now()),
 
   'host.rules': async (context, { params }) =>
-    firewallRulesView(context.state, requireHost(context, params.name)),
+    firewallRulesView(context.state, requireHost(context.state, params.name)),
 
   'host.approve': async (context, { params, principal }) => {
     const active = await context.withLock(() =>
-      approveHost(context, requireHost(context, params.name), principal.name),
+      approveHost(context, requireHost(context.state, params.name), principal.name),
     )
     return hostView(context.state, active, context.now())
   },
 
   'host.remove': async (context, { params }) => {
-    const removed = await context.withLock(() => removeHost(context, requireHost(context, params.name)))
+    const removed = await context.withLock(() => removeHost(context, requireHost(context.state, params.name)))
     return hostView(context.state, removed, context.now())
   },
 
   'host.replace': async (context, { params, body, principal, ip }) => {
     const among = principal.cluster === null ? 'all' : 'members'
     const options = { other: body.with, by: principal.name, from: ip, among } as const
-    const host = requireHost(context, params.name)
+    const host = requireHost(context.state, params.name)
     throwIfHostAlive(context, host)
     return newPlanResponse(context, await planHostReplacement(context, host, options))
   },
 
   'host.checks': async (context, { params, query: { role, look } }) => {
-    const { id } = requireHost(context, params.name)
+    const { id } = requireHost(context.state, params.name)
     if (look === 'again') await refreshInventories(context, [id])
-    return hostChecksView(context.state, requireHost(context, params.name), { now: context.now(), role })
+    return hostChecksView(context.state, requireHost(context.state, params.name), {
+      now: context.now(),
+      role,
+    })
   },
 
   'host.logs': async (context, { params, query: { unit, lines } }) => {
-    const host = requireHost(context, params.name)
+    const host = requireHost(context.state, params.name)
     return { host: host.name, unit, lines: await readUnitLogs(context, { host, unit, lines: Number(lines) }) }
   },
 
   'host.component': async (context, { params, query }) =>
     searchLogs(
       context,
-      [requireHost(context, params.name)],
+      [requireHost(context.state, params.name)],
       toLogsQuery(context, { component: params.component, ...query }),
     ),
-}
-
-const requireHost = (context: Deps, name: string): HostRow => {
-  const host = hostByName(context.state, name)
-  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
-  return host
 }
 
 /** Approves everything that is pending for a host: a detected clone, a rollback finding, and its enrolment. */

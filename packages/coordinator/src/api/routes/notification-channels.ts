@@ -17,7 +17,8 @@ type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'settings' | 'proxies' | 've
 
 const requireChannel = async ({ db }: Deps, name: string): Promise<NotificationChannelRow> => {
   const row = (await readNotificationChannels(db)).find(({ shown }) => shown.name === name)
-  if (row === undefined) throw new DroverError('resource.unknown', `there is no receiver called ${name}`)
+  if (row === undefined)
+    throw new DroverError('resource.unknown', `there is no notification channel called ${name}`)
   return row
 }
 
@@ -52,7 +53,7 @@ export const notificationChannelHandlers: Handlers<'receiver'> = {
       kind: 'well',
       mark: 'well',
       cluster: null,
-      sentence: `This is a test by ${principal.name}: word from Drover arrives here.`,
+      sentence: `This is a test alert from Drover, sent by ${principal.name}.`,
       lines: [],
       url: `${context.settings.advertise[0] ?? ''}/`,
     })

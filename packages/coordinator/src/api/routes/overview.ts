@@ -1,8 +1,7 @@
 import { DroverError, type Overview, type OverviewChange, ROUTES } from '@drover/protocol'
 import { type ResponseFormat, responseFormatsOf } from '../../api-levels/index.ts'
-import type { Context } from '../../context/context.ts'
 import { diffOverview, overviewForCluster } from '../../overview/diff.ts'
-import { overviewFeedOf, type OverviewSubscriber } from '../../overview/feed.ts'
+import { type OverviewDeps, overviewFeedOf, type OverviewSubscriber } from '../../overview/feed.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { isStillSignedIn } from '../middleware/web-session.ts'
@@ -36,13 +35,13 @@ const clusterScopedFollower = (
  * whole part again.
  */
 const missedChanges = (
-  context: Context,
+  context: OverviewDeps,
   { cluster }: Principal,
   after: number,
 ): readonly OverviewChange[] => {
   const missed = overviewFeedOf(context).since(after, cluster)
   if (missed === null)
-    throw new DroverError('live.gone', 'the changes since that picture are no longer known')
+    throw new DroverError('live.gone', 'the changes since that overview are no longer available')
   return cluster === null ? missed : []
 }
 

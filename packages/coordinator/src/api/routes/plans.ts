@@ -1,12 +1,12 @@
 import { DroverError, type Plan } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { approvePlan, discardPlan } from '../../operations/plans/approve-plan.ts'
-import { hostsInPlan, parseStoredPlan } from '../../operations/plans/create-plan.ts'
+import { hostsInPlan } from '../../operations/plans/create-plan.ts'
+import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
 import { planView } from '../../views/plan.ts'
 import { planOutlineView } from '../../views/plan-outline.ts'
 import { runView } from '../../views/run.ts'
 import { plannedSpecView } from '../../views/spec-text.ts'
-import { type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
@@ -34,7 +34,7 @@ export const planHandlers: Handlers<'forecast'> = {
   'forecast.read': async (context, { params }) => {
     const row = await requirePlan(context, params.id)
     const run = await readRunIdOfPlan(context.db, row.id)
-    return planView(context.state, row, { content: parseStoredPlan(row), run })
+    return planView(context.state, row, { content: parsePlanRow(row), run })
   },
 
   'forecast.list': async (context, { query, principal }) => {
@@ -62,7 +62,7 @@ export const planHandlers: Handlers<'forecast'> = {
 
   'forecast.approve': async (context, { params, body, principal }) => {
     const row = await requirePlan(context, params.id)
-    const content = parseStoredPlan(row)
+    const content = parsePlanRow(row)
     await requireApprovalRole(context, content, principal.role)
     if (principal.cluster !== null) rejectUnassignedHosts(context, content)
     return runView(context, await approvePlan(context, { row, hash: body.hash, by: principal.name }))

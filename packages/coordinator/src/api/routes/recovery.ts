@@ -1,5 +1,5 @@
 import { DroverError, createMessage } from '@drover/protocol'
-import { saveRestoreRecord } from '../../operations/database-restore/restore-hold.ts'
+import { saveRestoreRecord } from '../../operations/database-restore-hold.ts'
 import { recoveryView } from '../../views/recovery.ts'
 import type { Handlers } from '../types.ts'
 

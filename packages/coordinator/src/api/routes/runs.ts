@@ -1,10 +1,9 @@
 import { type ApiRole, DroverError } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { parseStoredPlan } from '../../operations/plans/create-plan.ts'
+import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../reconciler/firewall/handle-probe-result.ts'
-import { cancelRun, pauseRun, resumeRun, retryRun } from '../../operations/runs/control-run.ts'
+import { cancelRun, pauseRun, resumeRun, retryRun } from '../../operations/control-run.ts'
 import { runView, runsView } from '../../views/run.ts'
-import { readPlanRow } from '../../store/plans.ts'
 import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
@@ -35,7 +34,7 @@ export const runHandlers: Handlers<'run'> = {
     // To a cluster-scoped token, another cluster's run must look like one that doesn't exist.
     const isOutside = principal.cluster !== null && before?.cluster !== principal.cluster
     if (query.before !== undefined && (before === null || isOutside))
-      throw new DroverError('request.invalid', `there is no run ${query.before} that a page could follow`)
+      throw new DroverError('request.invalid', `there is no run ${query.before} to continue the list from`)
     const some = limit === undefined ? {} : { limit: Number(limit) }
     return runsView(context, await readRuns(context.db, { cluster, before, ...some }))
   },
@@ -77,6 +76,6 @@ const requireContinuableRun = async (context: Deps, id: string, role: ApiRole): 
   const run = await requireRun(context, id)
   const plan = await readPlanRow(context.db, run.forecast)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
-  await requireApprovalRole(context, parseStoredPlan(plan), role)
+  await requireApprovalRole(context, parsePlanRow(plan), role)
   return run
 }

@@ -10,9 +10,10 @@ import { findEarlierClusterBackup } from '../../state/find-backup.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { rejectScopedRestoreOnto } from '../middleware/cluster-scope.ts'
+import { scheduledJobsView } from '../../views/scheduled-jobs.ts'
 
-/** Handlers for snapshots: list, list restore points, take, delete and restore. */
-export const snapshotHandlers: Handlers<'snapshot'> = {
+/** Handlers for snapshots, and for the scheduled jobs that take them. */
+export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
   'snapshot.list': async ({ state }) => snapshotsView(state),
 
   'snapshot.points': async (context, { params }) =>
@@ -41,4 +42,7 @@ export const snapshotHandlers: Handlers<'snapshot'> = {
       await planSnapshotRestore(context, requireCluster(context, params.name), options),
     )
   },
+
+  /** Lists the hosts' past and upcoming scheduled jobs. */
+  'firing.list': async ({ state, wallTime }) => scheduledJobsView(state, wallTime()),
 }

@@ -3,10 +3,11 @@ import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/no
 import type { Context } from '../../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
 import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../../store/join-tokens.ts'
-import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
 import { buildJoinCommand } from './helpers/join-command.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
+import { requireHost } from '../../context/require-host.ts'
 
 type Deps = Pick<
   Context,
@@ -58,9 +59,8 @@ export const tokenHandlers: Handlers<'token'> = {
 const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody): void => {
   if (replace === undefined) return
   if (count !== 1)
-    throw new DroverError('request.invalid', 'an install line that replaces a host can only be used once')
-  const host = hostByName(state, replace)
-  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${replace}`)
+    throw new DroverError('request.invalid', 'a join command that replaces a host can only be used once')
+  const host = requireHost(state, replace)
   const cluster = clusterOfHost(state, host.id)
   if (cluster !== null)
     throw new DroverError('host.in-cluster', `${replace} belongs to cluster ${cluster.name}`)
@@ -86,6 +86,7 @@ const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
   role: row.role,
   usesLeft: null,
   labels: {},
+  // As released, this is the token's owner. `access.list` has both the owner and the creator.
   createdBy: row.owner,
   createdAt: row.created_at,
   expiresAt: row.expires_at,

@@ -1,6 +1,5 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { DroverError, type Session } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import {
@@ -16,6 +15,7 @@ import {
   principalOfSession,
 } from '../middleware/web-session.ts'
 import type { Handlers } from '../types.ts'
+import type { FleetState } from '../../state/fleet-state.ts'
 
 const LINK_LIFETIME_MS = 60_000
 const MAX_SESSION_MS = 12 * 3_600_000
@@ -23,8 +23,8 @@ const COOKIE_FLAGS = 'Path=/; Secure; HttpOnly; SameSite=Strict'
 
 type Link = Pick<WebSessionRow, 'token_id' | 'wall' | 'ends_at'> & { readonly until: number }
 
-/** Unused sign-in links, keyed by their digest. */
-const linksOf = memoizeByIdentity((_context: Context) => new Map<string, Link>())
+/** A coordinator's unused sign-in links, keyed by their digest. */
+const linksOf = memoizeByIdentity((_state: FleetState) => new Map<string, Link>())
 
 const newSecret = (): string => randomBytes(32).toString('base64url')
 
@@ -51,7 +51,7 @@ export const webSessionHandlers: Handlers<'session'> = {
   'session.link': async (context, { body: { wall }, principal: { token } }) => {
     if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
     const [links, secret, now, wallNow] = [
-      linksOf(context),
+      linksOf(context.state),
       `drvs1_${newSecret()}`,
       context.now(),
       context.wallTime(),
@@ -73,7 +73,7 @@ export const webSessionHandlers: Handlers<'session'> = {
 
   'session.begin': async (context, request, reply) => {
     const [links, digest, now] = [
-      linksOf(context),
+      linksOf(context.state),
       sessionSecretDigest(request.body.link),
       context.wallTime(),
     ]

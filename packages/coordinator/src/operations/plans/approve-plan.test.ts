@@ -2,7 +2,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { planRotation } from '../rotation/plan-rotation.ts'
+import { planRotation } from '../plan-rotation.ts'
 
 /** Changing `repair.after` changes the spec without needing a step on any host. */
 const withRepair = (after: string) => `${SMALL_SPEC}repair: { after: ${after} }\n`

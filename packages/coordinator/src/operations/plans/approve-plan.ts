@@ -10,18 +10,18 @@ import { newClusterUid, newId } from '../../system/ids.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readPlanNote } from '../../store/plan-notes.ts'
-import { type PlanRow, readRunIdOfPlan, countPlanSteps } from '../../store/plans.ts'
-import type { RequestRow } from '../../store/requests.ts'
+import { type PlanRow, readRunIdOfPlan, countPlanSteps, parsePlanRow } from '../../store/plans.ts'
+import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
 import { isPlanOutOfDate } from '../../state/plan-base.ts'
 import { clearFirewallTrials } from '../../state/firewall-trial.ts'
 import { clusterOfHost, openRequests } from '../../state/fleet-state.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
-import { hostsInPlan, buildPlannerInput, parseStoredPlan } from './create-plan.ts'
+import { hostsInPlan } from './create-plan.ts'
+import { buildPlannerInput } from '../../context/planner-input.ts'
 import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
 import { generateSecret } from '../../orders/secrets/order-secret.ts'
-import { withdrawRequest } from '../requests/requests.ts'
 
 type Deps = Pick<
   Context,
@@ -57,7 +57,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
     options.check?.()
     await assertUndecided(context, row.id)
-    const plan = parseStoredPlan(row)
+    const plan = parsePlanRow(row)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
     assertHostsAvailable(context, plan)
@@ -75,7 +75,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
 export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<void> =>
   context.withLock(async () => {
     await assertUndecided(context, row.id)
-    const { requests } = parseStoredPlan(row)
+    const { requests } = parsePlanRow(row)
     const planRequests = openRequests(context.state, row.cluster).filter(({ id }) => requests.includes(id))
     const isApproved = context.state.runs.get(row.cluster)?.endedAt === null
     await commit(context, {

@@ -16,7 +16,6 @@ import {
 import type { Context } from '../../context/context.ts'
 import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { finding } from '../../core/planner/preflight/finding.ts'
-import { awaitedOrders } from '../../core/planner/requests.ts'
 import { formatSelector } from '../../core/planner/resolve/roles/candidate.ts'
 import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
 import type { HostConnection } from '../../core/planner/resolve/resolve-input.ts'
@@ -24,12 +23,13 @@ import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../state/no-op-plan.ts'
 import { withHostIncarnation } from '../../state/host-incarnation.ts'
 import { planBaseOf, type ClusterRow } from '../../store/clusters.ts'
-import { type PlanRow, insertPlan, parsePlanRow } from '../../store/plans.ts'
+import { type PlanRow, insertPlan } from '../../store/plans.ts'
 import { openOrders } from '../../state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../state/planner-view.ts'
 import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
+import { buildPlannerInput } from '../../context/planner-input.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
 
@@ -220,29 +220,6 @@ const unresolvedInput = (
   artifacts,
 })
 
-/** Builds the planner's input for a resolved cluster from the current state. */
-export const buildPlannerInput = (
-  context: Deps,
-  cluster: string,
-  options: {
-    readonly spec: ClusterSpec
-    readonly settled: ResolvedConfig
-    readonly hosts: 'all' | 'members'
-    readonly requests: readonly Request[]
-  },
-): PlannerInput => {
-  const { state, now } = context
-  return {
-    now: now(),
-    spec: options.spec,
-    settled: options.settled,
-    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
-    requests: options.requests,
-    open: awaitedOrders(openOrders(state, cluster), options.requests),
-    waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
-  }
-}
-
 const storePlan = async (
   context: Deps,
   planned: Plan,
@@ -265,8 +242,6 @@ const storePlan = async (
   await insertPlan(context.db, row)
   return { row, forecast: plan }
 }
-
-export const parseStoredPlan = (row: PlanRow): Plan => parsePlanRow(row)
 
 /** Returns the hosts that have a role in a plan. */
 export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.settled.roles) as HostId[]

@@ -3,6 +3,7 @@ import type { Context } from '../../context/context.ts'
 import { type HostScope, previewConfig, previewNewMembers } from './create-plan.ts'
 import { refreshServerFacts } from './refresh-server-facts.ts'
 import { waitUntil } from '../../context/wait-until.ts'
+import { sendRefresh } from '../../orders/request-inventory.ts'
 
 type Deps = Pick<
   Context,
@@ -20,10 +21,6 @@ export const refreshInventories = async (context: Deps, ids: readonly HostId[]):
   const waiting = hosts.filter((_, index) => sent[index] === true)
   await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= requestedAt))
 }
-
-/** Requests a fresh inventory from those hosts that are connected, without waiting. */
-export const requestInventoryRefresh = async (context: Deps, ids: readonly HostId[]): Promise<void> =>
-  void (await Promise.all(ids.map((id) => sendRefresh(context, id))))
 
 /**
  * Refreshes the connected hosts that a spec would install k3s on, and the facts of its etcd servers. Ports,
@@ -59,12 +56,3 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
 }
 
 const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0
-
-const sendRefresh = async (context: Deps, id: HostId): Promise<boolean> => {
-  const session = context.hub().session(id)
-  if (session === undefined || session.state !== 'active') return false
-  return session.send('inventory.refresh', {}).then(
-    () => true,
-    () => false,
-  )
-}

@@ -6,7 +6,7 @@ import { flapTimesOf } from '../../state/flapping.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
 import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
-import { planHostReplacement } from '../replace-host/replace-host.ts'
+import { planHostReplacement } from '../replace-host.ts'
 
 type Deps = Pick<
   Context,

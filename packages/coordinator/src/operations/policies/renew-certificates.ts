@@ -7,7 +7,7 @@ import { readCompletedRequests } from '../../store/requests.ts'
 import { certificatesNearExpiry } from '../../state/expiring-certificates.ts'
 import { isHostOnline } from '../../state/fleet-state.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
-import { planRotation } from '../rotation/plan-rotation.ts'
+import { planRotation } from '../plan-rotation.ts'
 
 type Deps = Pick<
   Context,

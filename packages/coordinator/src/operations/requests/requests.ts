@@ -12,11 +12,10 @@ import {
 import { commit } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
 import { finding } from '../../core/planner/preflight/finding.ts'
-import { needsApproval } from '../../core/planner/requests.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { newId } from '../../system/ids.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { RequestRow } from '../../store/requests.ts'
+import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
 import { hostByName, openRequests } from '../../state/fleet-state.ts'
 import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
@@ -39,8 +38,6 @@ type Deps = Pick<
   | 'wake'
   | 'publishEvent'
 >
-
-const REQUEST_TIMEOUT_MS = 600_000
 
 /**
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
@@ -171,40 +168,6 @@ const requireOfflineMemberId = ({ state }: Deps, cluster: ClusterRow, name: stri
       `${name} is connected, so k3s is uninstalled there like on the others`,
     )
   return host.id
-}
-
-export type RequestOutcome = {
-  readonly state: Exclude<RequestRow['state'], 'open'>
-  readonly message: string | null
-  readonly answer: string | null
-}
-
-export type ClosedRequest = RequestRow & RequestOutcome
-
-export const closeRequest = (row: RequestRow, outcome: RequestOutcome): ClosedRequest => ({
-  ...row,
-  ...outcome,
-})
-
-/** Returns the request closed as withdrawn, with the reason. */
-export const withdrawRequest = (row: RequestRow, message: string): ClosedRequest =>
-  closeRequest(row, { state: 'withdrawn', message, answer: null })
-
-/**
- * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
- * requester has given up by then.
- */
-export const withdrawUnansweredRequests = async (context: Deps, cluster: string): Promise<void> => {
-  const before = context.now() - REQUEST_TIMEOUT_MS
-  const { state } = context
-  const inFlight = new Set(
-    [...state.orders.values()].filter((order) => order.endedAt === null).map((order) => order.request),
-  )
-  const unanswered = openRequests(state, cluster).filter(
-    (row) => !needsApproval(row) && row.askedAt <= before && !inFlight.has(row.id),
-  )
-  const message = 'no server has answered within 10 minutes'
-  await commit(context, { requests: unanswered.map((row) => withdrawRequest(row, message)) })
 }
 
 export const toRequestResponse = (row: RequestRow): RequestResponse => ({

@@ -25,7 +25,7 @@ const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }:
   if (holder !== undefined)
     throw new DroverError(
       'resource.conflict',
-      `snapshot ${copy.name} is also on ${hostNameOf(state, holder.host)}: delete it there, and its copy goes too`,
+      `snapshot ${copy.name} is also on ${hostNameOf(state, holder.host)}: delete it there, which also deletes its backup`,
     )
 }
 

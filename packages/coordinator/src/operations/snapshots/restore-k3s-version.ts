@@ -32,7 +32,7 @@ export const withSnapshotK3sVersion = async (
 ): Promise<K3sVersionChange> => {
   const { name, version } = snapshot
   if (!K3sVersionSchema.safeParse(version).success)
-    throw new DroverError('snapshot.version', `snapshot ${name} doesn't say which k3s took it`)
+    throw new DroverError('snapshot.version', `snapshot ${name} doesn't record which k3s version took it`)
   if (version === cluster.spec.k3s.version) return { ...cluster, findings: [] }
   const { origin } = cluster.spec.k3s
   const spec: ClusterSpec = { ...cluster.spec, k3s: { version, origin } }

@@ -119,7 +119,7 @@ describe.each([
     await loseServers()
     expect((await restore({ onto })).text).toContain(code)
     expect((await restore({ onto: 'node-9', snapshot: 'snapshot-2' })).text).toContain(
-      'no copy of a snapshot',
+      'no backup of a snapshot',
     )
   })
 })

@@ -11,11 +11,12 @@ import {
 import type { Context } from '../../context/context.ts'
 import { finding } from '../../core/planner/preflight/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
 import { chooseSnapshot, type ChosenSnapshot, type SnapshotSelector } from '../../backups/choose-snapshot.ts'
 import { withSnapshotToken } from '../../orders/secrets/cluster-tokens.ts'
 import { currentDatastoreOf } from '../../backups/restore-candidates.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
+import { requireHost } from '../../context/require-host.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
 
@@ -30,8 +31,7 @@ export type RestoreOntoResult = {
 
 /** Returns the target host's id. Throws unless it is connected and belongs to no cluster. */
 const requireFreeHost = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(state, name)
-  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
+  const host = requireHost(state, name)
   const owner = clusterOfHost(state, host.id)
   if (owner !== null)
     throw new DroverError(

@@ -75,7 +75,7 @@ const checkpointAndValidate = (raw: Database.Database): string | null => {
     raw.pragma('journal_mode = DELETE')
     return findProblem(raw)
   } catch (error) {
-    if (error instanceof Database.SqliteError) return `isn't a whole database: ${error.message}`
+    if (error instanceof Database.SqliteError) return `isn't a complete database: ${error.message}`
     throw error
   }
 }

@@ -27,7 +27,7 @@ export const requireApprovalRole = async (
   if (hasPermission(role, 'admin')) return
   for (const id of plan.requests) {
     const request = await readRequest(db, id)
-    const action = request === null ? 'carry out this plan' : ADMIN_ONLY[request.kind]
+    const action = request === null ? 'execute this plan' : ADMIN_ONLY[request.kind]
     if (action !== null) throw new DroverError('auth.forbidden', `only the role admin can ${action}`)
   }
 }

@@ -97,7 +97,7 @@ const header = (name: string, description: string): Json => ({
 
 const LEVEL_HEADER = header(
   'Drover-Api-Level',
-  `${String(API_LEVEL)} for the answers described here; without it, the default of your token or the installation`,
+  `${String(API_LEVEL)} for the responses described here; without it, the default of your token or the installation`,
 )
 
 const headersOf = ({ method, about, returnsSecret, right, gives }: Route): readonly Json[] => [
@@ -106,7 +106,7 @@ const headersOf = ({ method, about, returnsSecret, right, gives }: Route): reado
     ? [
         header(
           'Idempotency-Key',
-          '8 to 128 characters of your choice: the same request with the same key is done once',
+          '8 to 128 characters of your choice: a repeated request with the same key is executed only once',
         ),
       ]
     : []),

@@ -9,8 +9,8 @@ import type { Api } from '../../types.ts'
 
 const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters.
 
-Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every error has the form \`Problem\`: go by its \`code\`, show its \`message\`.
-This describes API level ${String(API_LEVEL)}: name it in the header \`Drover-Api-Level\`. Answers are open, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
+Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every error has the form \`Problem\`: branch on its \`code\`, show its \`message\`.
+This describes API level ${String(API_LEVEL)}: send it in the header \`Drover-Api-Level\`. Responses are extensible, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
 
 /**
  * Generates OpenAPI 3.1 from the same schemas and tables that the handlers are checked against, with this

@@ -6,20 +6,20 @@ type Tag = { readonly name: string; readonly description: string }
 const HOSTS = { name: 'Hosts', description: 'Machines with a Drover agent' }
 const CLUSTERS = {
   name: 'Clusters',
-  description: 'k3s clusters on these hosts, and what was requested of them',
+  description: 'k3s clusters and the requests made to them',
 }
 const PLANS = { name: 'Plans', description: 'What Drover would do; nothing happens before you approve it' }
-const RUNS = { name: 'Runs', description: 'Approved plans that are being carried out, or were' }
+const RUNS = { name: 'Runs', description: 'Executions of approved plans' }
 const SNAPSHOTS = {
   name: 'Snapshots',
-  description: 'Snapshots, their copies on the coordinator, and their schedules',
+  description: 'Snapshots, their backups on the coordinator, and their schedules',
 }
 const ACCESS = {
   name: 'Access',
-  description: 'Install lines for hosts, and API tokens for people and programs',
+  description: 'Join commands for hosts, and API tokens for people and programs',
 }
 const FILES = { name: 'Files', description: 'What hosts download' }
-const COORDINATOR = { name: 'Coordinator', description: 'The coordinator itself, and what happens' }
+const COORDINATOR = { name: 'Coordinator', description: "The coordinator's status, events and monitoring" }
 
 /** The OpenAPI tag for each route name prefix. */
 export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
@@ -41,7 +41,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   level: COORDINATOR,
   health: COORDINATOR,
   event: COORDINATOR,
-  task: { name: 'Background tasks', description: 'What the coordinator does periodically, and how it went.' },
+  task: { name: 'Background tasks', description: "The coordinator's periodic tasks and their results" },
   finding: COORDINATOR,
   recovery: COORDINATOR,
   succession: COORDINATOR,

@@ -1,12 +1,13 @@
 import { Capability, DroverError, type HostId } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
-import type { AdoptableHost } from '../../core/adoption/adoptable-host.ts'
-import { writeAdoptedSpec } from '../../core/adoption/write-spec.ts'
-import type { HostRow } from '../../store/hosts.ts'
-import { readArtifacts } from '../../store/artifacts.ts'
-import { clusterOfHost, hostByName, type FleetState } from '../../state/fleet-state.ts'
-import { binaryHashFromChecksums } from '../../releases/find-artifacts.ts'
-import { refreshInventories } from '../plans/refresh-inventory.ts'
+import type { Context } from '../context/context.ts'
+import type { AdoptableHost } from '../core/adoption/adoptable-host.ts'
+import { writeAdoptedSpec } from '../core/adoption/write-spec.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { readArtifacts } from '../store/artifacts.ts'
+import { clusterOfHost, hostByName, type FleetState } from '../state/fleet-state.ts'
+import { binaryHashFromChecksums } from '../releases/find-artifacts.ts'
+import { refreshInventories } from './plans/refresh-inventory.ts'
+import { requireHost } from '../context/require-host.ts'
 
 type Deps = Pick<
   Context,
@@ -14,14 +15,13 @@ type Deps = Pick<
 >
 
 const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
-  const host = hostByName(state, name)
-  if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
+  const host = requireHost(state, name)
   const cluster = clusterOfHost(state, host.id)?.name ?? host.facts?.value.facts.claim?.cluster
   if (cluster !== undefined)
     throw new DroverError(
       'k3s.adopt',
       state.clusters.has(cluster)
-        ? `${name} is in cluster ${cluster} already: if that was only half taken over, apply its spec to go on`
+        ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue`
         : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply, and it keeps its data and tokens`,
     )
   if (host.capability < Capability.exactAdoption)

@@ -13,9 +13,9 @@ import { connectHost, disconnectHost, reportFacts } from '@drover/test/kit/coord
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it, vi } from 'vitest'
-import { commit } from '../../context/commit.ts'
-import { openSqlite } from '../../store/sqlite/open.ts'
-import { runTask } from '../../tasks/runner.ts'
+import { commit } from '../context/commit.ts'
+import { openSqlite } from '../store/sqlite/open.ts'
+import { runTask } from '../tasks/runner.ts'
 
 const fixture = useSite()
 const api = (line: Parameters<typeof callApi>[1], body?: object, token = fixture.admin) =>

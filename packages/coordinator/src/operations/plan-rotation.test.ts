@@ -13,7 +13,7 @@ import {
 import { disconnectHost, type ScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readEvents } from '../../store/events.ts'
+import { readEvents } from '../store/events.ts'
 
 type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
 const fixture = {} as Fixture

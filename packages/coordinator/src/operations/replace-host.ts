@@ -1,16 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
-import { replaceHostInSpec } from '../../core/spec/replace-host-in-spec.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
-import type { HostRow } from '../../store/hosts.ts'
-import { clusterOfHost } from '../../state/fleet-state.ts'
-import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
-import { refreshHostsForSpec } from '../plans/refresh-inventory.ts'
-import { type PlanRequest, createPlan, type StoredPlan } from '../plans/create-plan.ts'
-import { measureRoundTrips } from '../plans/measure-round-trips.ts'
-import { assertNoActiveRun } from '../requests/requests.ts'
+import type { Context } from '../context/context.ts'
+import { finding } from '../core/planner/preflight/finding.ts'
+import { replaceHostInSpec } from '../core/spec/replace-host-in-spec.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { clusterOfHost } from '../state/fleet-state.ts'
+import { waitForLeftoverOrders } from '../orders/wait-for-orders.ts'
+import { refreshHostsForSpec } from './plans/refresh-inventory.ts'
+import { type PlanRequest, createPlan, type StoredPlan } from './plans/create-plan.ts'
+import { measureRoundTrips } from './plans/measure-round-trips.ts'
+import { assertNoActiveRun } from './requests/requests.ts'
+import { livenessSeenByCluster } from '../state/peer-liveness.ts'
 
 type Deps = Pick<
   Context,
@@ -52,7 +53,7 @@ export const planHostReplacement = async (
   if (cluster === null)
     throw new DroverError(
       'resource.conflict',
-      `${host.name} isn't in a cluster; if it's gone, run drover remove host ${host.name}`,
+      `${host.name} isn't in a cluster; if it's permanently lost, run drover remove host ${host.name}`,
     )
   assertNoActiveRun(context, cluster)
   const spec = replaceHostInSpec(cluster.spec, host.name, other)
@@ -80,3 +81,24 @@ const withLost = ({ settled: resolved }: ClusterRow, id: HostId, lost: LostHost)
   ...resolved,
   lost: { ...resolved.lost, [id]: lost },
 })
+
+/**
+ * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or
+ * etcd members reach it.
+ */
+export const throwIfHostAlive = ({ state, now }: Pick<Context, 'state' | 'now'>, host: HostRow): void => {
+  const { name } = host
+  const cluster = clusterOfHost(state, host.id)
+  if (cluster === null) return
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so it isn't lost: to take it out of ${cluster.name}, remove it from the spec and apply that`,
+    )
+  const evidence = livenessSeenByCluster(state, { cluster, host }, now())
+  if (evidence !== null)
+    throw new DroverError(
+      'resource.conflict',
+      `only the Drover agent on ${name} is unreachable: k3s still runs there, as ${evidence === 'node' ? 'its Node is Ready' : 'the other etcd members reach it'}. Shut it down first if you want to replace it`,
+    )
+}

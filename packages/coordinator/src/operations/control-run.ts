@@ -1,14 +1,14 @@
 import { DroverError, type HostId, type Message, createMessage, type Time } from '@drover/protocol'
-import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
-import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../../core/run/run.ts'
-import type { Changes } from '../../store/changes.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
-import type { RunRow } from '../../store/runs.ts'
-import { clearFirewallTrials } from '../../state/firewall-trial.ts'
-import { hostByName } from '../../state/fleet-state.ts'
-import { requestInventoryRefresh } from '../plans/refresh-inventory.ts'
-import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
+import { commit } from '../context/commit.ts'
+import type { Context } from '../context/context.ts'
+import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../core/run/run.ts'
+import type { Changes } from '../store/changes.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { RunRow } from '../store/runs.ts'
+import { clearFirewallTrials } from '../state/firewall-trial.ts'
+import { hostByName } from '../state/fleet-state.ts'
+import { requestInventoryRefresh } from '../orders/request-inventory.ts'
+import { supersedeQueuedOrders } from '../orders/supersede-orders.ts'
 
 type Deps = Pick<
   Context,
@@ -79,7 +79,7 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     if (!canRetryRun(run) || newest?.id !== run.id || cluster === undefined)
       throw new DroverError(
         'run.not-open',
-        `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run asks you' : ''}`,
+        `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
       )
     const resumed: RunRow = { ...run, ...transitionRun(run, { kind: 'retried' }), endedAt: null }
     const updated = await commitRun(context, resumed, {

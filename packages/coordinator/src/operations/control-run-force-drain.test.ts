@@ -38,7 +38,7 @@ it('a drain blocked by a PodDisruptionBudget needs attention, and the operator c
   const before = refreshCount()
   expect(await retry('')).toMatchObject({ status: 200 })
   expect(refreshCount(), 'what held it up may have been mended just now').toBe(before + 1)
-  expect((await retry('?forceDrain=node-2')).text).toContain('once the run asks you')
+  expect((await retry('?forceDrain=node-2')).text).toContain('once the run needs attention')
   await fixture.until('asking')
   expect(await retry('?forceDrain=node-2')).toMatchObject({ status: 200 })
   await fixture.until('done')

@@ -1,8 +1,19 @@
 import { type Finding, createMessage } from '@drover/protocol'
+import type { ClusterRow } from '../store/clusters.ts'
+import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { finding } from '../core/planner/preflight/finding.ts'
 import { formatAddresses } from '../core/planner/resolve/network/choose-address.ts'
-import type { ClusterRow } from '../store/clusters.ts'
-import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
+
+/** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
+export const findBlockedPaths = (
+  { networkChecks }: FleetState,
+  { name, createdAt }: ClusterRow,
+): readonly Finding[] => {
+  const { at = 0, findings = [] } = networkChecks.get(name) ?? {}
+  return at < createdAt
+    ? []
+    : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
+}
 
 /** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
 export const findMissingNodeAddresses = (

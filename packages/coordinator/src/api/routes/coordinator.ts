@@ -1,0 +1,68 @@
+import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
+import type { Handlers } from '../types.ts'
+import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
+import { signSuccession, toBase64Url } from '@drover/protocol/node'
+import type { Context } from '../../context/context.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import { tasksView } from '../../views/tasks.ts'
+
+/** Handlers for the coordinator itself: its entry points, health, key succession and background tasks. */
+export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'task'> = {
+  'api.start': async ({ version, assets }, request, reply) =>
+    isPageNavigation(request) && assets.page.size > 0
+      ? sendPageFile(assets, reply)
+      : reply.type('application/json').send(`${JSON.stringify({ ...API_INDEX, version }, null, 2)}\n`),
+
+  'api.page': async ({ assets }, { params }, reply) => sendPageFile(assets, reply, params.file),
+
+  'api.description': async (_context, { server }, reply) =>
+    reply.type('application/json').send(`${JSON.stringify(server.swagger(), null, 2)}\n`),
+
+  /**
+   * The health check: ok if the database works and no host has seen a newer epoch. It needs no token and
+   * reveals no names.
+   */
+  'health.read': async ({ db, epoch, version, state }) => {
+    const { database, isLatest } = await readSetting<number>(db, EPOCH_SEEN_SETTING).then(
+      (seen) => ({
+        database: state.disk.isFull ? ('failed' as const) : ('ok' as const),
+        isLatest: (seen ?? 0) <= epoch,
+      }),
+      () => ({ database: 'failed' as const, isLatest: true }),
+    )
+    const active = [...state.hosts.values()].filter((host) => host.state === 'active')
+    return {
+      status: database === 'ok' && isLatest ? ('ok' as const) : ('degraded' as const),
+      version,
+      epoch,
+      hosts: active.length,
+      online: active.filter((host) => state.live.get(host.id)?.online === true).length,
+      database,
+    }
+  },
+
+  /**
+   * Serves the signed chain of key changes, with which clients that know an older key verify that this is the
+   * same coordinator.
+   */
+  'succession.read': async (context) => ({
+    succession: [...context.keys.succession, recordOf(context)],
+  }),
+
+  /** Lists the coordinator's background tasks and their status. */
+  'task.list': async ({ state }) => tasksView(state),
+}
+
+const API_INDEX = {
+  name: 'Drover coordinator',
+  openapi: '/openapi.json',
+  health: '/api/v1/health',
+  token: 'Create one with `drover token create --role viewer`, and send it as `Authorization: Bearer TOKEN`',
+  example: 'GET /api/v1/hosts',
+} as const
+
+/** The keys and epoch don't change while the coordinator runs, so the record is signed once. */
+const recordOf = memoizeByIdentity(
+  ({ keys: { signing, pin }, epoch }: Pick<Context, 'keys' | 'epoch'>): string =>
+    signSuccession({ serial: epoch, key: toBase64Url(signing.publicKey), pin }, signing),
+)

@@ -1,0 +1,25 @@
+import type { ClusterSpec, PlannerInput, Request, ResolvedConfig } from '@drover/protocol'
+import { awaitedOrders } from '../core/planner/requests.ts'
+import { openOrders } from '../state/fleet-state.ts'
+import { buildPlannerView } from '../state/planner-view.ts'
+import type { Context } from './context.ts'
+
+/** Builds the planner's input for a resolved cluster from the current state. */
+export const buildPlannerInput = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: string,
+  options: {
+    readonly spec: ClusterSpec
+    readonly settled: ResolvedConfig
+    readonly hosts: 'all' | 'members'
+    readonly requests: readonly Request[]
+  },
+): PlannerInput => ({
+  now: now(),
+  spec: options.spec,
+  settled: options.settled,
+  view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
+  requests: options.requests,
+  open: awaitedOrders(openOrders(state, cluster), options.requests),
+  waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
+})

@@ -1,0 +1,18 @@
+import type { HostId } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+
+/** Returns false if the host isn't connected. */
+export const sendRefresh = async (context: Pick<Context, 'hub'>, id: HostId): Promise<boolean> => {
+  const session = context.hub().session(id)
+  if (session === undefined || session.state !== 'active') return false
+  return session.send('inventory.refresh', {}).then(
+    () => true,
+    () => false,
+  )
+}
+
+/** Requests a fresh inventory from those hosts that are connected, without waiting. */
+export const requestInventoryRefresh = async (
+  context: Pick<Context, 'hub'>,
+  ids: readonly HostId[],
+): Promise<void> => void (await Promise.all(ids.map((id) => sendRefresh(context, id))))
