@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { sealSecret, signOrder, toBase64Url, fromBase64Url, utf8 } from '@drover/protocol/node'
 import type { Context } from '../context/context.ts'
-import { stepDefinitionOf } from '../core/planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../core/planner/step-of.ts'
 import { withLostHosts } from '../core/planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../core/planner/cluster-state/without-removed-hosts.ts'
 import { orderLifetime } from '../core/run/order-deadline.ts'

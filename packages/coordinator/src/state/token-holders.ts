@@ -5,7 +5,10 @@ import {
   type ResolvedConfig,
   type ReportedFacts,
 } from '@drover/protocol'
-import { DATASTORE_CREDENTIAL_KINDS, DATASTORE_CREDENTIALS } from '../core/planner/rotation/credentials.ts'
+import {
+  DATASTORE_CREDENTIAL_KINDS,
+  DATASTORE_CREDENTIALS,
+} from '../core/planner/desired-state/rotated-credentials.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isCloned, memberHostsOf, type FleetState } from './fleet-state.ts'
 

@@ -7,7 +7,7 @@ import {
   createMessage,
   formatNameList,
 } from '@drover/protocol'
-import { finding } from '../planner/preflight/finding.ts'
+import { finding } from '../planner/finding.ts'
 import { podNetworkOf } from '../spec/pod-network.ts'
 import type { ProbeEndpoint } from './choose-paths.ts'
 

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import { hasDroverFirewall, hasClusterFiles } from './cluster-state/left-on-host.ts'
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
-import { hostsSkippedByRestore } from './restore/old-members.ts'
+import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
 
 /** Returns a type guard for requests of one kind. */
 export const isRequestOfKind =

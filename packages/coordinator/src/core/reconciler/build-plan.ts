@@ -10,11 +10,11 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
-import { finding } from '../planner/preflight/finding.ts'
+import { finding } from '../planner/finding.ts'
 import { checkOverwrittenManifests } from '../planner/preflight/overwritten-manifests.ts'
 import { MAX_STEP_RETRIES } from './check-approval.ts'
 import { decideRound } from './decide-round.ts'
-import { stepDefinitionOf } from '../planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../planner/step-of.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
 

@@ -1,5 +1,5 @@
 import { isStepKind, type Ms, type StepClass, type Time } from '@drover/protocol'
-import { stepDefinitionOf } from '../planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../planner/step-of.ts'
 
 const MINUTE_MS = 60_000
 /** Extra time for a step to undo its work and report the result. */

@@ -8,7 +8,7 @@ import {
   type StepKind,
   type StepParams,
 } from '@drover/protocol'
-import { stepDefinitionOf } from './step-of.ts'
+import { stepDefinitionOf } from '../step-of.ts'
 
 /** True for the step classes that may run on only one of a cluster's servers at a time. */
 export const isDisruptive = (kind: StepClass): boolean =>

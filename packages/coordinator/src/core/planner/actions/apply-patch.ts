@@ -9,7 +9,7 @@ import {
   type View,
   type ViewPatch,
 } from '@drover/protocol'
-import { stepDefinitionOf } from './step-of.ts'
+import { stepDefinitionOf } from '../step-of.ts'
 
 type Hosts = Record<HostId, HostView>
 

@@ -2,9 +2,9 @@ import { type Action, type PlannerInput, type Message, createMessage } from '@dr
 import { makeAction } from './action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { certificateRotation, desiredCertificateGeneration } from '../rotation/certificates.ts'
+import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotated-certificates.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
-import { joinUrl } from '../host-setup/host-config.ts'
+import { joinUrl } from '../desired-state/host-config.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {

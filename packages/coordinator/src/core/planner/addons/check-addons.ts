@@ -1,7 +1,7 @@
 import { type Finding, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
 import { isInPool, type AddressPool, parseAddressPool } from '../../spec/address-pool.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
 
 /** Returns the network of a member's node address, or null if the host hasn't reported it. */

@@ -5,10 +5,10 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
-import { isDeclaredLost } from '../resolve/roles/candidate.ts'
+import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type Groups = NonNullable<HostTraits['longhornVolumes']>

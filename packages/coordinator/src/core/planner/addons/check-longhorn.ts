@@ -1,6 +1,6 @@
 import { type Finding, type HostTraits, type Message, createMessage } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 type Tools = NonNullable<HostTraits['volumeTools']>
 

@@ -1,6 +1,6 @@
 import { type ClusterSpec, type Finding, formatMessage, createMessage } from '@drover/protocol'
 import { hostPortsIn } from '../../spec/manifests/host-ports.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /** More findings than this would only clutter a plan. */

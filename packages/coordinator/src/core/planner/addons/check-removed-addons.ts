@@ -1,6 +1,6 @@
 import { type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
 import { approvedManifest } from '../../spec/manifests/manifest-summary.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /** Maps each add-on object that holds data to its add-on's name. */

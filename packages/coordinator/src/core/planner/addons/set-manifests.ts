@@ -11,14 +11,14 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { hasDesiredConfig, isRunningCurrentConfig } from '../host-setup/start-prerequisites.ts'
+import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { type AddonManifest, desiredManifests } from './index.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitManifest } from './wait-manifest.ts'
-import { manifestsWithPackagesReady } from '../host-setup/install-packages.ts'
+import { manifestsWithPackagesReady } from './install-packages.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 

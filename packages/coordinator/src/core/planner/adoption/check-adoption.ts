@@ -6,10 +6,10 @@ import {
   type Message,
   createMessage,
 } from '@drover/protocol'
-import { existingK3sOn, isAdopted, membersToAdopt } from './adoption-state.ts'
+import { existingK3sOn, isAdopted, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { checkSettingChanges } from './check-setting-changes.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 type RunningHost = { readonly id: HostId; readonly name: string; readonly existing: ExistingK3s }
 

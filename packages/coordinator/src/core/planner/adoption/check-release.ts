@@ -1,5 +1,5 @@
 import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 /**
  * Warns that a released etcd cluster takes no snapshots until k3s restarts. k3s only snapshots etcd, and

@@ -10,7 +10,7 @@ import type { SettingChange } from '../../adoption/running-settings.ts'
 import { snapshotLosses } from '../../adoption/snapshot-settings.ts'
 import { settingsDiffOn } from './adopt-existing.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { overrideMessages } from '../host-setup/check-host-settings.ts'
 
 type Entry = readonly [level: Finding['level'], said: Message]

@@ -6,8 +6,8 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
-import { existingK3sOn } from './adoption-state.ts'
+import { finding } from '../finding.ts'
+import { existingK3sOn } from '../cluster-state/adoption-state.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }

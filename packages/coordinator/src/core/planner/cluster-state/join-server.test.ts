@@ -12,7 +12,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { joinUrl } from '../host-setup/host-config.ts'
+import { joinUrl } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
 
 const SERVERS = ['one', 'two', 'three']

@@ -9,7 +9,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
 import type { HostConnection, ResolveInput } from '../resolve/resolve-input.ts'
 

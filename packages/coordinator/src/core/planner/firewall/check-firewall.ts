@@ -1,5 +1,5 @@
 import { type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { blockedSshSessions } from './blocked-ssh-sessions.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { isFirewallConfirmed, desiredFirewallOf } from './firewall-state.ts'

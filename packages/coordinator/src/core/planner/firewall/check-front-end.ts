@@ -1,7 +1,7 @@
 import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 const MERGE_WARNINGS = { ufw: 'finding.front-end.ufw', firewalld: 'finding.front-end.firewalld' } as const
 

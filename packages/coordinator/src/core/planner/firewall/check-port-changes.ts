@@ -8,7 +8,7 @@ import {
   type FirewallSource,
   subtractPorts,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { portOpeningsOf } from './openings.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 

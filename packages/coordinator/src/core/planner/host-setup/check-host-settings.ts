@@ -1,7 +1,7 @@
 import { Capability, type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
-import { isAdopted } from '../adoption/adoption-state.ts'
+import { isAdopted } from '../cluster-state/adoption-state.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 /** Returns one message for each setting of the k3s service that overrides Drover's config file. */
 export const overrideMessages = (

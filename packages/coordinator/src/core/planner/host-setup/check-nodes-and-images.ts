@@ -1,6 +1,6 @@
 import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 /** Reports names under the spec's `nodes` that match no host in the cluster. */
 export const checkUnknownNodeNames = (input: PlannerInput): readonly Finding[] => {

@@ -1,7 +1,7 @@
 import { DROVER_LAYOUT, type Finding, type PlannerInput, createMessage, SYSCTL_NAMES } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { desiredSysctls } from './start-prerequisites.ts'
+import { desiredSysctls } from '../desired-state/host-status.ts'
 
 /** Kernel defaults that the kubelet's container manager also checks, and that Drover doesn't set. */
 const UNMANAGED_SYSCTLS: Readonly<Record<string, number>> = {

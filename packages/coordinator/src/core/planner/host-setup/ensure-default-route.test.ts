@@ -6,7 +6,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { chooseAddress } from '../resolve/network/choose-address.ts'
-import { hostConfig } from './host-config.ts'
+import { hostConfig } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
 
 const ONE = hostIdOf('one')

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
-import { hasDesiredBinary, hasDefaultRoute } from './start-prerequisites.ts'
+import { hasDesiredBinary, hasDefaultRoute } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const node = input.settled.node[member.id]

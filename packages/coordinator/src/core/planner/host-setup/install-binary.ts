@@ -2,7 +2,7 @@ import { type Action, type PlannerInput, formatMessage, type Rule, createMessage
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
-import { artifactsOf, hasDesiredBinary } from './start-prerequisites.ts'
+import { artifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
 
 /**
  * Returns the action that installs the resolved binary and images, or null if they are installed or no hashes

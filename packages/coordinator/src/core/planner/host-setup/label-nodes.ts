@@ -8,7 +8,7 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { desiredLabelsAndTaints } from './node-labels.ts'
+import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { startedServers } from '../cluster-state/join-order.ts'

@@ -1,7 +1,7 @@
 import { compareVersions, type PlannerInput } from '@drover/protocol'
-import { certificateRotation } from '../rotation/certificates.ts'
+import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { hasDesiredConfig } from './start-prerequisites.ts'
+import { hasDesiredConfig } from '../desired-state/host-status.ts'
 import { hasOutdatedSharedSettings, needsRestart } from '../actions/start-action.ts'
 
 /** True if the agent is about to run a newer k3s version than the server. */

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage, differingSysctls } from '@
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
-import { hasDesiredBinary, hasSysctls, desiredSysctls } from './start-prerequisites.ts'
+import { hasDesiredBinary, hasSysctls, desiredSysctls } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (!hasDesiredBinary(input, member) || hasSysctls(input, member)) return null

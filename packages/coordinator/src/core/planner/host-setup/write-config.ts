@@ -10,19 +10,19 @@ import {
   serverUrlFromConfig,
   withoutJoinSettings,
 } from '@drover/protocol'
-import { configAction } from './config-action.ts'
+import { configAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
-import { isOldMember, oldMembersOf } from '../restore/old-members.ts'
+import { isOldMember, oldMembersOf } from '../cluster-state/old-members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
 import {
   hasDesiredBinary,
   hasCurrentClaim,
   hasDesiredConfig,
   isTokenPinnedToCa,
-} from './start-prerequisites.ts'
+} from '../desired-state/host-status.ts'
 import { isSnapshotRestored } from '../requests.ts'
-import { hasCurrentCredentials } from '../rotation/credentials.ts'
+import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 
 /**
  * On etcd, a server with old data must not claim the new incarnation once the first server has restored the

@@ -1,5 +1,5 @@
 import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { checkEtcdInvariants } from './etcd-members.ts'
 import { checkFirewallInvariants } from './firewall-steps.ts'
 import { checkRemovalInvariants } from './removals.ts'

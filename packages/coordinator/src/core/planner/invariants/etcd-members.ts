@@ -7,7 +7,7 @@ import {
   quorumOf,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'

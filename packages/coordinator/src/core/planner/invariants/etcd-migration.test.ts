@@ -6,7 +6,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { makeAction } from '../actions/action.ts'
-import { configAfterEtcdMigration } from '../host-setup/host-config.ts'
+import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { checkInvariants } from './check-invariants.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]

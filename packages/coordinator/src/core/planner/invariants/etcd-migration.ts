@@ -1,5 +1,5 @@
 import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 
 const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined =>

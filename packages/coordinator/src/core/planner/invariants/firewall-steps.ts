@@ -6,7 +6,7 @@ import {
   type PlannerInput,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Firewall rules are committed only after a probe from outside has succeeded. */

@@ -6,7 +6,7 @@ import {
   type PlannerInput,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 
 const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0

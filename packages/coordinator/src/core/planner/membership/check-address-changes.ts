@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
   formatNameList,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /** Returns the servers that have run at one address and are getting another. */

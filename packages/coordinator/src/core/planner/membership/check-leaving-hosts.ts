@@ -1,11 +1,11 @@
 import { type Finding, type HostId, quorumOf, createMessage, type ResolvedConfig } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
-import { isDeclaredLost } from '../resolve/roles/candidate.ts'
-import { hasClusterRun } from '../resolve/has-cluster-run.ts'
+import { finding } from '../finding.ts'
+import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
+import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
-import { remainingServersOf } from '../resolve/remaining-servers.ts'
+import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Servers can leave only if the cluster keeps its data and its quorum. */

@@ -5,7 +5,7 @@ import {
   createMessage,
   uninstallScriptOf,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { hostsSkippedByDeletion } from '../requests.ts'
 

@@ -5,7 +5,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import {
   isSparedForVolumes,
@@ -14,7 +14,7 @@ import {
   formatVolumes,
 } from '../cluster-state/local-volumes.ts'
 import { checkLastLonghornReplicas } from '../addons/check-longhorn-replicas.ts'
-import { isDeclaredLost } from '../resolve/roles/candidate.ts'
+import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type Code = 'finding.volumes-go' | 'finding.volumes-lost'

@@ -20,7 +20,7 @@ import {
   otherNonVoters,
 } from '../cluster-state/join-order.ts'
 import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
-import { hostsSkippedByRestore } from '../restore/old-members.ts'
+import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { canDowngradeInPlace } from '../upgrade/rollback.ts'
 import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@d
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
-import { configAfterEtcdMigration } from '../host-setup/host-config.ts'
+import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
 import { perMember, type HostDecision } from '../actions/per-member.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'

@@ -3,11 +3,8 @@ import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf, firstServerOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
-import {
-  hasDesiredConfig,
-  isRunningCurrentConfig,
-  missingPrerequisites,
-} from '../host-setup/start-prerequisites.ts'
+import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
 import { serverToRestartFirst } from '../host-setup/restart-order.ts'

@@ -3,11 +3,8 @@ import { isApiUp } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
 import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
-import {
-  hasCurrentClaim,
-  isRunningCurrentConfig,
-  missingPrerequisites,
-} from '../host-setup/start-prerequisites.ts'
+import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
+import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { needsRestart, startAction } from '../actions/start-action.ts'
 import {

@@ -7,11 +7,11 @@ import {
   type PlannerInput,
   createMessage,
 } from '@drover/protocol'
-import { isAdopted } from '../adoption/adoption-state.ts'
+import { isAdopted } from '../cluster-state/adoption-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import type { HostCheckInput } from './checks/check.ts'
 import { HOST_CHECK_EVALUATORS } from './checks/index.ts'
-import { finding } from './finding.ts'
+import { finding } from '../finding.ts'
 
 /** The result of one host check. `faults` is null if the host hasn't reported the data. */
 export type HostCheckResult = {

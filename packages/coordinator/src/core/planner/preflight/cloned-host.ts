@@ -1,5 +1,5 @@
 import { type Finding, createMessage } from '@drover/protocol'
-import { finding } from './finding.ts'
+import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { type Finding, type PlannerInput, renderK3sConfig, createMessage } from '@drover/protocol'
-import { finding } from './finding.ts'
-import { hostConfig } from '../host-setup/host-config.ts'
+import { finding } from '../finding.ts'
+import { hostConfig } from '../desired-state/host-config.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
 
 /** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */

@@ -7,7 +7,7 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { hostNameOf } from '../cluster-state/name-of.ts'
-import { finding } from './finding.ts'
+import { finding } from '../finding.ts'
 
 /** Returns the servers on which a plan starts k3s. */
 const serversStartedIn = (phases: readonly PlanPhase[]): ReadonlySet<HostId> =>

@@ -1,5 +1,5 @@
 import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from './finding.ts'
+import { finding } from '../finding.ts'
 import { checkHostSettings } from '../host-setup/check-host-settings.ts'
 import type { Member } from '../cluster-state/members.ts'
 

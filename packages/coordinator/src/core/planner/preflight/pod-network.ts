@@ -1,5 +1,5 @@
 import { type Finding, type HostId, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from './finding.ts'
+import { finding } from '../finding.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 
 /** The controller gives each node a /24 of IPv4 pods, a /64 of IPv6 pods. */

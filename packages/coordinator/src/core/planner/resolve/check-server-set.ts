@@ -9,9 +9,9 @@ import {
   toleratedFailures,
 } from '@drover/protocol'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
-import { finding } from '../preflight/finding.ts'
-import { hasClusterRun } from './has-cluster-run.ts'
-import { keepsAssignment } from './roles/candidate.ts'
+import { finding } from '../finding.ts'
+import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
+import { keepsAssignment } from '../cluster-state/role-candidate.ts'
 import { type ServerPair, serverPairsOf, rttUsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'
 import type { ResolveInput } from './resolve-input.ts'

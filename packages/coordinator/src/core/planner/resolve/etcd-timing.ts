@@ -11,7 +11,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { adoptedEtcdTimingOf } from '../adoption/resolve-adoption.ts'
-import { hasClusterRun } from './has-cluster-run.ts'
+import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
 import { serverPairsOf, slowestFsyncUs, slowestRttUs } from './server-latency.ts'
 import type { ResolveInput } from './resolve-input.ts'
 

@@ -1,5 +1,5 @@
 import { type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
-import { hasAutoGpuLabel } from '../host-setup/node-labels.ts'
+import { hasAutoGpuLabel } from '../desired-state/node-labels.ts'
 import type { ResolveInput } from './resolve-input.ts'
 
 /**

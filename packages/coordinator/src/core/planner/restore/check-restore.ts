@@ -1,7 +1,7 @@
 import { type Finding, type PlannerInput, type RequestOf, createMessage } from '@drover/protocol'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { type UnreachableOldMembers, unreachableOldMembersOf } from './old-members.ts'
+import { type UnreachableOldMembers, unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 
 const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
 

@@ -8,14 +8,14 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { configAction } from '../host-setup/config-action.ts'
+import { configAction } from '../actions/config-action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
-import { unreachableOldMembersOf } from './old-members.ts'
+import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
 import { perMember } from '../actions/per-member.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import { credentialGenerationsFor, desiredGenerationOf } from '../rotation/credentials.ts'
+import { credentialGenerationsFor, desiredGenerationOf } from '../desired-state/rotated-credentials.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { waitOldMembers } from './wait-old-members.ts'
 

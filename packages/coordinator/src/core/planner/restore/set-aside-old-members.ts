@@ -1,7 +1,11 @@
 import { type Action, type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { unreachableOldMembersOf, hasRestoredClusterStarted, oldMembersOf } from './old-members.ts'
+import {
+  unreachableOldMembersOf,
+  hasRestoredClusterStarted,
+  oldMembersOf,
+} from '../cluster-state/old-members.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { waitOldMembers } from './wait-old-members.ts'

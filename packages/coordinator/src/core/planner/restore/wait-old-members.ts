@@ -1,5 +1,5 @@
 import { createMessage, type Wait } from '@drover/protocol'
-import type { UnreachableOldMembers } from './old-members.ts'
+import type { UnreachableOldMembers } from '../cluster-state/old-members.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 /** Waits for unreachable members of the previous incarnation if there are enough of them to form its quorum. */

@@ -13,8 +13,8 @@ import { needsRestart } from '../actions/start-action.ts'
 import { ROTATION_KINDS } from './index.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
-import { agentTooOldFinding } from '../preflight/agent-too-old.ts'
-import { finding } from '../preflight/finding.ts'
+import { agentTooOldFinding } from '../agent-too-old.ts'
+import { finding } from '../finding.ts'
 
 type Code = Extract<MessageCode, `finding.rotate-${string}`>
 

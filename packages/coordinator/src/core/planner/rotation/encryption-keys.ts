@@ -1,5 +1,5 @@
 import { k3sOptionsFor } from '../../spec/options/options.ts'
-import { credentialRotation } from './credentials.ts'
+import { credentialRotation } from '../desired-state/rotated-credentials.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
 /** Rotation of the keys that encrypt Secrets, for clusters created with secrets encryption. */

@@ -1,7 +1,7 @@
 import type { Rotation } from '@drover/protocol'
-import { certificateRotation } from './certificates.ts'
+import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { encryptionKeyRotation } from './encryption-keys.ts'
-import { credentialRotation } from './credentials.ts'
+import { credentialRotation } from '../desired-state/rotated-credentials.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
 export const ROTATION_KINDS: { readonly [K in Rotation]: RotationKind } = {

@@ -8,7 +8,7 @@ import {
   nextGenerationOf,
   currentGenerationOf,
   desiredGenerationOf,
-} from './credentials.ts'
+} from '../desired-state/rotated-credentials.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { otherNonVoters } from '../cluster-state/join-order.ts'

@@ -11,7 +11,7 @@ import { isApiUp } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
-import { isRunningCurrentConfig } from '../host-setup/start-prerequisites.ts'
+import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import {
   postRestoreSnapshotName,
   hasSnapshot,

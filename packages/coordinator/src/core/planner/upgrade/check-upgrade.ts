@@ -2,7 +2,7 @@ import { compareVersions, type Finding, type PlannerInput, createMessage } from 
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { canDowngradeInPlace, preUpgradeSnapshotName } from './rollback.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 
 /** Returns the k3s version that a host last started with, or undefined if k3s has never run there. */
 export const runningVersionOf = ({ own: { k3s, binary } }: Pick<Member, 'own'>): string | undefined =>

@@ -10,7 +10,7 @@ import { restoreRequestOf } from '../requests.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { canDowngradeInPlace, LAST_K3S_WITH_ETCD_3_5 } from './rollback.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
 /**

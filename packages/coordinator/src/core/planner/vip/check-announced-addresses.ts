@@ -13,7 +13,7 @@ import {
   parseAddressPool,
   poolsOverlap,
 } from '../../spec/address-pool.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 const checkCloud = (hosts: readonly HostView[], { what, text }: AnnouncedAddresses): readonly Finding[] =>

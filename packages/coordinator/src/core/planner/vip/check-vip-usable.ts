@@ -10,7 +10,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { usesKubeVip, serverInterfaces } from './kube-vip.ts'
-import { finding } from '../preflight/finding.ts'
+import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type VipHost = { readonly id: HostId; readonly host: HostView; readonly vip: string }

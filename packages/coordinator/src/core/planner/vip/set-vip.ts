@@ -6,7 +6,7 @@ import {
   serializeVipConfig,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { hasCurrentClaim } from '../host-setup/start-prerequisites.ts'
+import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'

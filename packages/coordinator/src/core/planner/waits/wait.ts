@@ -13,7 +13,7 @@ import {
 } from '@drover/protocol'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { stepDefinitionOf } from '../actions/step-of.ts'
+import { stepDefinitionOf } from '../step-of.ts'
 
 const minutes = (count: number): Ms => count * 60_000
 

@@ -9,7 +9,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../../preflight/finding.ts'
+import { finding } from '../../finding.ts'
 import { desiredFirewall } from '../../firewall/ruleset.ts'
 import { podNetworkOf } from '../../../spec/pod-network.ts'
 import type { ResolveInput } from '../resolve-input.ts'

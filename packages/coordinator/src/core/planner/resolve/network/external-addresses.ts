@@ -6,7 +6,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../../preflight/finding.ts'
+import { finding } from '../../finding.ts'
 import { chooseAddress } from './choose-address.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 

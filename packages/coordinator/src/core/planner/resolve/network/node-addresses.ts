@@ -8,12 +8,12 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../../preflight/finding.ts'
+import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import { chooseAddress, type AddressCriteria } from './choose-address.ts'
 import { adoptedNodeAddressOf, k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { noAddressMessage } from './no-address-message.ts'
-import { keepsAssignment } from '../roles/candidate.ts'
+import { keepsAssignment } from '../../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 
 type Addresses = {

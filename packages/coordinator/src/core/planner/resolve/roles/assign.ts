@@ -7,7 +7,7 @@ import {
   createMessage,
   isVotingMember,
 } from '@drover/protocol'
-import { finding } from '../../preflight/finding.ts'
+import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 import {
   type RoleCandidate,
@@ -19,7 +19,7 @@ import {
   mayTakeRole,
   owningClusterOf,
   formatSelector,
-} from './candidate.ts'
+} from '../../cluster-state/role-candidate.ts'
 import { tooFewServersFinding } from './too-few-servers.ts'
 import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
 

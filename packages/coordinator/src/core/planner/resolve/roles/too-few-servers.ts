@@ -6,10 +6,15 @@ import {
   type Message,
   createMessage,
 } from '@drover/protocol'
-import { finding } from '../../preflight/finding.ts'
+import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import type { ResolveInput } from '../resolve-input.ts'
-import { type RoleCandidate, mayTakeRole, owningClusterOf, formatSelector } from './candidate.ts'
+import {
+  type RoleCandidate,
+  mayTakeRole,
+  owningClusterOf,
+  formatSelector,
+} from '../../cluster-state/role-candidate.ts'
 
 const MAX_LISTED = 3
 

@@ -1,5 +1,5 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
-import type { ResolveInput } from './resolve-input.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /**
  * True once a server of an earlier approval may have written to its datastore. Choices that can only be made

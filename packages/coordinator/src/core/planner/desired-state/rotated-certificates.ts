@@ -1,6 +1,6 @@
 import type { PlannerInput } from '@drover/protocol'
-import { currentGenerationOf } from './credentials.ts'
-import type { RotationKind } from './rotation-kind.ts'
+import { currentGenerationOf } from './rotated-credentials.ts'
+import type { RotationKind } from '../rotation/rotation-kind.ts'
 
 /** Returns the certificate generation that k3s should use. It also advances with each new CA in the datastore. */
 export const desiredCertificateGeneration = (input: PlannerInput): number =>

@@ -1,7 +1,7 @@
 import { type HostId, type PlannerInput, quorumOf, type RequestOf } from '@drover/protocol'
-import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
-import { isReachable } from '../cluster-state/freshness.ts'
+import { isOnEtcd } from './datastore.ts'
+import { type Member, membersOf, firstServerOf } from './members.ts'
+import { isReachable } from './freshness.ts'
 
 /** True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation. */
 export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>

@@ -6,10 +6,10 @@ import type {
   PlannerInput,
   Message,
 } from '@drover/protocol'
-import { credentialGenerationsFor } from '../rotation/credentials.ts'
+import { credentialGenerationsFor } from '../desired-state/rotated-credentials.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { makeAction } from '../actions/action.ts'
-import { hostConfig } from './host-config.ts'
+import { makeAction } from './action.ts'
+import { hostConfig } from '../desired-state/host-config.ts'
 
 /**
  * `incarnation` and `seed` go into the host's claim, and `why` builds the reason from the config. `held`

@@ -1,5 +1,5 @@
 import type { ExistingK3s, HostId, HostView, PlannerInput } from '@drover/protocol'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, remainingMembersOf } from './members.ts'
 
 /** True for a host whose k3s Drover is adopting or has adopted. */
 export const isAdopted = ({ settled: resolved }: Pick<PlannerInput, 'settled'>, id: HostId): boolean =>

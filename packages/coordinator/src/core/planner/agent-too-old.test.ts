@@ -5,7 +5,7 @@ import { convergedInput, withCapability, withFacts } from '@drover/test/kit/buil
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { planRound } from '../plan-round.ts'
+import { planRound } from './plan-round.ts'
 import { checkAgentCapabilities } from './agent-too-old.ts'
 
 const ONE = hostIdOf('one')

@@ -1,0 +1,76 @@
+import {
+  type Artifacts,
+  KUBELET_SYSCTLS,
+  parseCidr,
+  type PlannerInput,
+  renderK3sConfig,
+  differingSysctls,
+  type SysctlValues,
+} from '@drover/protocol'
+import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { hasCurrentCredentials } from './rotated-credentials.ts'
+import { hostConfig, joinUrl } from './host-config.ts'
+import type { Member } from '../cluster-state/members.ts'
+
+/** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
+export const artifactsOf = (input: PlannerInput, member: Member): Artifacts | undefined =>
+  input.settled.artifacts[member.arch]
+
+/** True if the host has the binary and images of the resolved config. */
+export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
+  const wanted = artifactsOf(input, member)
+  const { binary, images } = member.own
+  return (
+    wanted !== undefined &&
+    binary?.sha256 === wanted.binary &&
+    wanted.images.every(({ name, sha256 }) => images[name] === sha256)
+  )
+}
+
+/**
+ * True if the host's claim names this cluster and incarnation and, on a server, the resolved first server.
+ * Agents never initialize a cluster, so the first server doesn't matter for them.
+ */
+export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: Member): boolean =>
+  claim !== null &&
+  claim.cluster === input.spec.cluster &&
+  claim.incarnation === input.settled.incarnation &&
+  (role === 'agent' || claim.seed === input.settled.seed)
+
+/** True if the host's config, tokens, keys and claim all match what the cluster should give it. */
+export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>
+  member.own.config !== null &&
+  hasCurrentClaim(input, member) &&
+  hasCurrentCredentials(input, member) &&
+  member.own.config.text === renderK3sConfig(hostConfig(input, member.id))
+
+/**
+ * False if k3s has joined but would send its token to a server with any CA at its next start. Joining pins
+ * the token, but older hosts and CA rotations leave it unpinned.
+ */
+export const isTokenPinnedToCa = (
+  input: PlannerInput,
+  { id, own: { k3s }, heard: { pinned } }: Member,
+): boolean => pinned !== false || k3s?.wasActive !== true || joinUrl(input, id) === null
+
+/**
+ * Returns the sysctls that the kubelet requires. Empty unless the spec enables protect-kernel-defaults for
+ * the role.
+ */
+export const desiredSysctls = (input: PlannerInput, { role }: Pick<Member, 'role'>): SysctlValues =>
+  k3sOptionsFor(input.spec, role)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
+
+/** True if the sysctls that the kubelet requires are set now and will persist across a reboot. */
+export const hasSysctls = (input: PlannerInput, member: Member): boolean => {
+  const wanted = desiredSysctls(input, member)
+  const { now, kept } = member.own.sysctls
+  return differingSysctls(wanted, now).length === 0 && differingSysctls(wanted, kept).length === 0
+}
+
+/** True if the host has an IPv4 default route (its own or Drover's), or the cluster has no IPv4 services. */
+export const hasDefaultRoute = (input: PlannerInput, { own }: Member): boolean =>
+  own.route !== 'none' || parseCidr(input.spec.network.services)?.family !== 4
+
+/** True if the k3s unit is running and was started with the files now on disk. */
+export const isRunningCurrentConfig = ({ own: { k3s } }: Member): boolean =>
+  k3s !== null && k3s.current && (k3s.state === 'active' || k3s.state === 'starting')
