@@ -14,6 +14,24 @@ import type { ClusterSpec } from './resources/cluster-spec.ts'
  */
 export type ActionKey = string
 
+/** Matches the steps of one kind whose params have the given values. */
+type StepPattern = { readonly kind: StepKind; readonly params?: Readonly<Record<string, string | number>> }
+
+/** What permits an action that the approved plan doesn't list. The approval gate checks each kind's limits. */
+type Authority =
+  /** It serves a user's request. Without a plan, this covers only steps that disrupt nothing. */
+  | { readonly kind: 'request' }
+  /** It removes the cluster from a host that was declared permanently lost. */
+  | { readonly kind: 'cleanup' }
+  /** It undoes a run's temporary change to a host, even long after the run. */
+  | { readonly kind: 'undo' }
+  /** It restores what the approved spec states, which a user or a restore may have changed since. */
+  | { readonly kind: 'spec' }
+  /** It removes a stuck etcd learner, if the plan's failure policy allows that. */
+  | { readonly kind: 'compensation' }
+  /** It completes an approved step that matches one of `after`. Its params weren't known in advance. */
+  | { readonly kind: 'follow-up'; readonly after: readonly StepPattern[] }
+
 /** A step of one kind for one host. */
 export type ActionOf<K extends StepKind> = {
   readonly key: ActionKey
@@ -24,12 +42,46 @@ export type ActionOf<K extends StepKind> = {
   readonly why: Message
   /** Groups the actions that form one change to the servers: they all name the same host here. */
   readonly change: HostId | null
+  /** Omitted if only the approved plan can permit the action, and in the lines of a plan. */
+  readonly authority?: Authority
 }
 /** A step that a rule wants to run next on one host. `kind` determines the type of `params`. */
 export type Action = { readonly [K in StepKind]: ActionOf<K> }[StepKind]
 
+/** What a wait is for. Code decides by this, never by a wait's key or message. */
+type WaitKind =
+  | 'api'
+  | 'ca'
+  | 'claim'
+  | 'clone'
+  | 'etcd-vote'
+  | 'finding'
+  | 'firewall-probe'
+  | 'firewall-probe-failed'
+  | 'firewall-unreadable'
+  | 'lost-quorum'
+  | 'manifest'
+  | 'node-ready'
+  | 'node-registered'
+  | 'offline'
+  | 'old-member'
+  | 'order'
+  | 'order-offline'
+  | 'pods'
+  | 'prerequisites'
+  | 'quorum'
+  | 'removal-offline'
+  | 'server-restart'
+  | 'skipped-agent'
+  | 'stale-facts'
+  | 'upgraded'
+  | 'vip'
+  | 'window'
+
 /** Explains why a rule can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
+  readonly kind: WaitKind
+  /** Identifies the wait across rounds. Its start time is stored under this key. */
   readonly key: string
   readonly reason: Message
   readonly on: readonly HostId[]
@@ -63,7 +115,12 @@ export type OpenOrder = {
   readonly class: StepClass
   readonly change: HostId | null
   readonly endedAt: Time | null
-}
+} & OrderedStep
+
+/** An order's step. A host's scheduled jobs are recorded without params. */
+type OrderedStep = {
+  readonly [K in StepKind]: { readonly kind: K; readonly params: Partial<StepParams<K>> }
+}[StepKind]
 
 /**
  * A permanently lost host's former role, and when it was declared lost. `unasked` means that the spec's
@@ -208,6 +265,9 @@ export type Rule = {
   readonly decide: (input: PlannerInput) => RuleResult
 }
 
+/** A wait in a plan, where it is only displayed. */
+type PlannedWait = Omit<Wait, 'kind'>
+
 /**
  * One action in a plan, with what it changes on the host and how many server failures the cluster tolerates
  * afterwards.
@@ -215,13 +275,13 @@ export type Rule = {
 export type PlannedAction = {
   readonly action: Action
   readonly touches: readonly HostChange[]
-  readonly waits: readonly Wait[]
+  readonly waits: readonly PlannedWait[]
   readonly members: number
   readonly voters: number
   readonly tolerates: number
 }
 /** The actions and waits of one planning round. Their order within the phase has no meaning. */
-export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly waits: readonly Wait[] }
+export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly waits: readonly PlannedWait[] }
 /**
  * A prediction of a complete run, built by repeatedly planning a round and applying its effects until nothing
  * is left to do.

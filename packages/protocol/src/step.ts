@@ -31,6 +31,11 @@ export type StepDefinition<K extends string, P, R> = {
   readonly result: z.ZodType<R>
   readonly class: (params: P) => StepClass
   readonly consent: StepConsent
+  /**
+   * Returns the values that must match the approved plan, for a step whose host or params may change during a
+   * run. By default the host and all params must match.
+   */
+  readonly approvalIdentity?: (params: P, host: HostId) => readonly unknown[]
   /** Describes the step for plans, logs and docs. */
   readonly describe: (params: P) => Message
   readonly touches: (params: P) => readonly HostChange[]

@@ -14,9 +14,9 @@ import {
   splitFacts,
   serializeVipConfig,
 } from '@drover/protocol'
-import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/host-setup/start-prerequisites.ts'
-import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/host-setup/node-labels.ts'
-import { hostConfig } from '../../../packages/coordinator/src/core/planner/host-setup/host-config.ts'
+import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/desired-state/host-status.ts'
+import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/desired-state/node-labels.ts'
+import { hostConfig } from '../../../packages/coordinator/src/core/planner/desired-state/host-config.ts'
 import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/snapshot-servers.ts'
 import { desiredSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/desired-schedules.ts'
 import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'

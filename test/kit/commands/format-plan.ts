@@ -1,11 +1,11 @@
 import { type Plan, type HostId, type PlannedAction, formatMessage, type Wait } from '@drover/protocol'
-import { stepDefinitionOf } from '../../../packages/coordinator/src/core/planner/actions/step-of.ts'
+import { stepDefinitionOf } from '../../../packages/coordinator/src/core/planner/step-of.ts'
 import type { PlannerHarness } from '../planner-harness/harness.ts'
 
 const nameOf = (harness: PlannerHarness, id: HostId): string =>
   [...harness.hosts.values()].find((host) => host.id === id)?.name ?? id
 
-const waitText = (wait: Wait): string =>
+const waitText = (wait: Omit<Wait, 'kind'>): string =>
   `     WAIT ${formatMessage(wait.reason)}; ends when ${formatMessage(wait.endsWhen)}; ${wait.limit / 60_000} min\n`
 
 const lineText = (harness: PlannerHarness, line: PlannedAction): string => {

@@ -27,6 +27,7 @@ import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
 import { BlockList, isIPv6 } from 'node:net'
 import { unmapIpv4 } from '../system/unmap-ipv4.ts'
+import { hasCondition } from '../state/host-conditions.ts'
 
 type Deps = Pick<
   Context,
@@ -193,7 +194,7 @@ const inMemoryReports = (context: Deps, known: HostRow): Partial<HostRow> => {
  */
 const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
   const isOlder = hello.bootCount < known.bootCount || hello.journalHead.count < known.journalCount
-  return isOlder && !known.findings.some((message) => message.code === 'host.rolled-back')
+  return isOlder && !hasCondition(known, 'rolled-back')
     ? [createMessage('host.rolled-back', { host: known.name })]
     : []
 }

@@ -1,7 +1,7 @@
 import { type Finding, createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
-import { finding } from '../core/planner/preflight/finding.ts'
+import { finding } from '../core/planner/finding.ts'
 import { formatAddresses } from '../core/planner/resolve/network/choose-address.ts'
 
 /** Returns the problems from the last network check as warnings, because none of them blocks Drover. */

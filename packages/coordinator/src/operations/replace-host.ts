@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
-import { finding } from '../core/planner/preflight/finding.ts'
+import { finding } from '../core/planner/finding.ts'
 import { replaceHostInSpec } from '../core/spec/replace-host-in-spec.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'

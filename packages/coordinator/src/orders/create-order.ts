@@ -18,11 +18,11 @@ import type { HostRow } from '../store/hosts.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { Fence } from '../store/settings.ts'
 import { caHashForHost, clusterCaOf } from '../state/cluster-ca.ts'
-import { buildPlannerInput } from '../context/planner-input.ts'
 import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
 import { buildOrderParams } from './order-params.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../system/string-field.ts'
+import { buildPlannerView } from '../state/planner-view.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'epoch' | 'releases' | 'specThread' | 'location' | 'now'>
 
@@ -109,7 +109,9 @@ const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
   if (cluster === undefined) return null
   const { spec, settled: resolved } = cluster
   if (resolved.leaving === undefined && resolved.lost === undefined) return resolved
-  const input = buildPlannerInput(context, name, { spec, settled: resolved, hosts: 'members', requests: [] })
+  const now = context.now()
+  const view = buildPlannerView(context.state, { cluster: name, hosts: 'members', now })
+  const input = { now, spec, settled: resolved, view, requests: [], open: [], waiting: {} }
   return resolvedWithoutRemovedHosts(withLostHosts(input))
 }
 

@@ -26,10 +26,9 @@ export const requireNoRunningOrders = async (context: Deps, cluster: string): Pr
   if (await waitForLeftoverOrders(context, cluster)) return
   const [order] = stillOpen(context, cluster).filter(({ endedAt }) => endedAt === null)
   if (order === undefined) return
-  const kind = order.key.slice(0, order.key.indexOf('@'))
   throw new DroverError(
     'resource.conflict',
-    `${hostNameOf(context.state, order.host)} is still running ${kind} from the last run: try again once that has ended (drover status ${cluster})`,
+    `${hostNameOf(context.state, order.host)} is still running ${order.kind} from the last run: try again once that has ended (drover status ${cluster})`,
   )
 }
 

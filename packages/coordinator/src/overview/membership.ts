@@ -5,6 +5,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 import type { HostMembership } from './host-entry.ts'
+import { stepParamsOf } from '../state/order-step-params.ts'
 
 type Member = ClusterResponse['members'][number]
 
@@ -30,10 +31,7 @@ export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, 
   new Map(
     [...orders.values()]
       .filter(({ endedAt, state }) => endedAt === null && state.kind !== 'abandoned')
-      .map(({ host, kind, actionKey }) => [
-        host,
-        describeStep(kind, JSON.parse(actionKey.slice(actionKey.indexOf('#') + 1))),
-      ]),
+      .map((order) => [order.host, describeStep(order.kind, stepParamsOf(order))]),
   )
 
 /**

@@ -73,7 +73,9 @@ const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecis
  */
 const restrictDuringHold = (round: RoundDecision): RoundDecision =>
   withFinding(
-    round.run === null ? { ...round, send: round.send.filter(({ params }) => 'request' in params) } : round,
+    round.run === null
+      ? { ...round, send: round.send.filter(({ authority }) => authority?.kind === 'request') }
+      : round,
     createMessage('finding.restore-unconfirmed'),
   )
 

@@ -11,7 +11,7 @@ import {
 import type { Context } from '../context/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
 import { evaluatePaths } from '../core/paths/evaluate-paths.ts'
-import { finding } from '../core/planner/preflight/finding.ts'
+import { finding } from '../core/planner/finding.ts'
 import { podNetworkOf } from '../core/spec/pod-network.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'

@@ -5,6 +5,7 @@ import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../state/fleet-state.ts'
+import { findingsWithout } from '../state/host-conditions.ts'
 
 type Deps = Pick<
   Context,
@@ -74,7 +75,7 @@ export const clearCloneFlag = async (context: Deps, host: HostRow, by: string): 
       'host.clone',
       `another machine with the key of ${host.name} was still connected ${String(Math.round(elapsedMs / 1000))} s ago`,
     )
-  const row: HostRow = { ...host, findings: host.findings.filter(({ code }) => code !== 'host.clone') }
+  const row: HostRow = { ...host, findings: findingsWithout(host, 'cloned') }
   const message = createMessage('host.clone.gone', { host: host.name, who: by })
   await commit(context, { hosts: [row], events: [{ at: context.now(), host: host.name, said: message }] })
   await resendOpenOrders(context, row.id)

@@ -29,6 +29,8 @@ import type { CacheEntry } from './cache-entry.ts'
 import type { RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
+import { stepParamsOf } from './order-step-params.ts'
+import { hasCondition } from './host-conditions.ts'
 
 /**
  * A host's unstored connection state: whether it is connected, since when that has been so, and its clock
@@ -221,7 +223,7 @@ export const memberHostsOf = (
 }
 
 /** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
-export const isCloned = (host: HostRow): boolean => host.findings.some(({ code }) => code === 'host.clone')
+export const isCloned = (host: HostRow): boolean => hasCondition(host, 'cloned')
 
 /**
  * Finds a host that isn't revoked by name, or returns null. Its id works too, because a host knows its own id
@@ -235,6 +237,20 @@ export const hostByName = (state: FleetState, name: string): HostRow | null => {
 
 /** Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them. */
 export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
+
+/** Params can be large and few rules read them, so they are parsed on use. */
+const toOpenOrder = (order: OrderRow): OpenOrder =>
+  ({
+    key: order.actionKey,
+    kind: order.kind,
+    get params() {
+      return stepParamsOf(order)
+    },
+    host: order.host,
+    class: order.class,
+    change: order.change,
+    endedAt: order.endedAt,
+  }) as OpenOrder
 
 /**
  * Returns a cluster's orders that the planner counts as open. An ended one counts until its host has reported
@@ -250,13 +266,7 @@ export const openOrders = (fleet: FleetState, cluster: string): OpenOrder[] =>
         endedAt === null ||
         (state.kind !== 'abandoned' && endedAt >= (fleet.hosts.get(host)?.facts?.seenAt ?? 0)),
     )
-    .map((order) => ({
-      key: order.actionKey,
-      host: order.host,
-      class: order.class,
-      change: order.change,
-      endedAt: order.endedAt,
-    }))
+    .map(toOpenOrder)
 
 export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>
   [...state.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')

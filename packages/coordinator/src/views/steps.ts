@@ -8,6 +8,7 @@ import type { RunRow } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { describeStep } from './plan.ts'
+import { stepParamsOf } from '../state/order-step-params.ts'
 
 type Steps = RunResponse['orders']
 
@@ -59,7 +60,7 @@ const orderView = (fleet: FleetState, order: OrderSummary): OrderResponse => {
     id: order.id,
     kind: order.kind,
     host: hostNameOf(fleet, order.host),
-    does: copyMessage(describeStep(order.kind, paramsOf(order))),
+    does: copyMessage(describeStep(order.kind, stepParamsOf(order))),
     attempt: order.attempt,
     state: state.kind,
     detail: detailOf(order),
@@ -75,10 +76,3 @@ const copyMessage = (message: ReturnType<typeof describeStep>): OrderResponse['d
   code: message.code,
   args: { ...message.args },
 })
-
-/**
- * Reads a step's params from its action key, because the order's bytes also contain secrets encrypted for the
- * host.
- */
-const paramsOf = ({ actionKey }: OrderSummary): unknown =>
-  JSON.parse(actionKey.slice(actionKey.indexOf('#') + 1))

@@ -5,7 +5,11 @@ import { hostNameOf } from '../state/host-name.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
 /** Converts a wait to its API response, replacing host IDs with names. */
-export const waitView = (state: FleetState, wait: Wait, since: number | null): WaitResponse => ({
+export const waitView = (
+  state: FleetState,
+  wait: Omit<Wait, 'kind'>,
+  since: number | null,
+): WaitResponse => ({
   key: wait.key,
   reason: { ...wait.reason, args: { ...wait.reason.args } },
   on: wait.on.map((id) => hostNameOf(state, id)),

@@ -43,6 +43,8 @@ export const k3sAdopt = defineStep({
     }),
   class: () => 'prepare',
   consent: 'allow',
+  // The join URL depends on which servers vote at the time.
+  approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
   describe: ({ role, claim }) => createMessage('step.k3s.adopt', { role, cluster: claim.cluster }),
   touches: ({ role, kept }) => [
     ...(role === 'server'

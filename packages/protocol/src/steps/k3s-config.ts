@@ -81,6 +81,8 @@ export const k3sConfig = defineStep({
   result: () => z.strictObject({ changed: z.array(z.string()) }),
   class: () => 'prepare',
   consent: 'allow',
+  // The join URL depends on which servers vote at the time.
+  approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
   describe: (params) =>
     createMessage('step.k3s.config', { role: params.role, cluster: params.claim.cluster }),
   touches: (params) => [

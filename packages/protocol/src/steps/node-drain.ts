@@ -31,6 +31,9 @@ export const nodeDrain = defineStep({
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: () => 'disrupt',
   consent: 'allow',
+  // Any server may drain a host for its upgrade, and the operator sets `force` after the approval.
+  approvalIdentity: ({ force: _force, ...params }, host) =>
+    params.returns === true ? [params] : [host, params],
   describe: ({ node, force }) =>
     createMessage(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],

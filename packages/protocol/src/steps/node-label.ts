@@ -28,6 +28,8 @@ export const nodeLabel = defineStep({
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',
+  // Any server may label the Node.
+  approvalIdentity: (params) => [params],
   describe: ({ node: host, given, gone = [] }) => {
     const words = { host, given: given.join(', '), gone: gone.join(', ') }
     if (gone.length === 0) return createMessage('step.node.label', words)

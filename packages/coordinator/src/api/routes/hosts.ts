@@ -17,6 +17,7 @@ import { clusterOfHost } from '../../state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../context/require-host.ts'
+import { findingsWithout } from '../../state/host-conditions.ts'
 
 type Deps = Pick<
   Context,
@@ -105,7 +106,7 @@ const approveHost = async (context: Deps, host: HostRow, by: string): Promise<Ho
 
 /** Clears the host's rolled-back finding, because the operator has now acknowledged it. */
 const acknowledgeRollback = async (context: Deps, host: HostRow): Promise<HostRow> => {
-  const findings = host.findings.filter(({ code }) => code !== 'host.rolled-back')
+  const findings = findingsWithout(host, 'rolled-back')
   if (findings.length === host.findings.length) return host
   const row: HostRow = { ...host, findings }
   await commit(context, { hosts: [row] })

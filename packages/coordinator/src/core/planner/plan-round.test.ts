@@ -230,18 +230,7 @@ describe('a spec change', () => {
 describe('orders in flight', () => {
   const [install] = planRound(bare).actions
   const open = (patch: Partial<OpenOrder>): readonly OpenOrder[] =>
-    install === undefined
-      ? []
-      : [
-          {
-            key: install.key,
-            host: install.host,
-            class: install.class,
-            change: null,
-            endedAt: null,
-            ...patch,
-          },
-        ]
+    install === undefined ? [] : [{ ...install, endedAt: null, ...patch } as OpenOrder]
 
   it('waits for an order instead of resending it, until facts newer than its end arrive', () => {
     for (const endedAt of [null, 5]) {
@@ -254,14 +243,20 @@ describe('orders in flight', () => {
   })
 
   it('also waits for an order of a kind that this coordinator no longer knows', () => {
-    const input = { ...ready, open: open({ key: 'old.step@h-x#{}', host: hostIdOf('gone') }) }
+    const input = {
+      ...ready,
+      open: open({ key: 'old.step@h-x#{}', kind: 'old.step' as never, params: {}, host: hostIdOf('gone') }),
+    }
     expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toEqual(['running old.step'])
   })
 
   it('makes no other server change while one is in flight', () => {
     const stopped = withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down')
     expect(
-      actionsOf({ ...stopped, open: open({ key: 'k3s.start@x#{}', class: 'disrupt', change: ONE }) }),
+      actionsOf({
+        ...stopped,
+        open: open({ key: 'k3s.start@x#{}', kind: 'k3s.start', params: {}, class: 'disrupt', change: ONE }),
+      }),
     ).toEqual([])
   })
 })

@@ -42,6 +42,7 @@ import { updateFirewallMembers } from './firewall/update-firewall-members.ts'
 import { writeConfig } from './host-setup/write-config.ts'
 import { isAwaitingAdoptedTokens, membersToAdopt } from './cluster-state/adoption-state.ts'
 import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
+import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
 
 /**
  * The rules that decide what a cluster does next, from top to bottom. A rule that isn't done blocks the rules
@@ -118,7 +119,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const { actions, waits } = applyRules(input, rulesFor(input))
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
-    actions,
+    actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
     waits,
     findings: [...before, ...checkAgentCapabilities(input, actions), ...checkInvariants(input, actions)],
   }

@@ -32,6 +32,8 @@ describe('requests', () => {
     (kind) => {
       const [here, gone] = ['one', 'two'].map((name): OpenOrder => ({
         key: actionKey('k3s.start', hostIdOf(name), {}),
+        kind: 'k3s.start',
+        params: {},
         host: hostIdOf(name),
         class: 'membership',
         change: hostIdOf(name),

@@ -60,13 +60,7 @@ describe('buildPlan', () => {
 
   it('ignores orders in flight, because a new approval supersedes them', () => {
     const { actions } = planRound(built.input)
-    const open = actions.map(({ key, host, class: stepClass, change }) => ({
-      key,
-      host,
-      class: stepClass,
-      change,
-      endedAt: null,
-    }))
+    const open = actions.map((action) => ({ ...action, endedAt: null }))
     expect(buildPlan({ ...built.input, open }, built)).toEqual(predicted)
   })
 

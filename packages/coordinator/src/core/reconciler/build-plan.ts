@@ -24,9 +24,10 @@ type Prediction = {
   readonly converges: boolean
 }
 
+/** A plan's bytes are hashed and stored, so they omit what only a round needs: authorities and wait kinds. */
 const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[] => {
   const tolerance = faultToleranceOf({ ...input, view: after })
-  return plan.actions.map((action) => ({
+  return plan.actions.map(({ authority: _authority, ...action }) => ({
     action,
     touches: stepDefinitionOf(action.kind).touches(action.params),
     waits: [],
@@ -34,7 +35,7 @@ const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[]
   }))
 }
 
-type DraftPhase = { readonly lines: PlannedAction[]; readonly waits: Wait[] }
+type DraftPhase = { readonly lines: PlannedAction[]; readonly waits: Omit<Wait, 'kind'>[] }
 
 /**
  * Attaches each wait to the last line of each host that it waits for, or to the last phase if those hosts
@@ -44,7 +45,7 @@ const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
   const lastLineByHost = new Map(
     phases.flatMap(({ lines }) => lines.map((line, index) => [line.action.host, { lines, index }] as const)),
   )
-  for (const wait of waits) {
+  for (const { kind: _kind, ...wait } of waits) {
     const places = wait.on.flatMap((host) => lastLineByHost.get(host) ?? [])
     for (const { lines, index } of places) {
       const line = lines[index]

@@ -17,6 +17,9 @@ import { type ApprovalContext, checkApprovals, plannedToleranceBefore } from './
 import { buildPlan } from './build-plan.ts'
 import { makeAction } from '../planner/actions/action.ts'
 import { planRound } from '../planner/plan-round.ts'
+import { AFTER_CA_CHANGE } from '../planner/host-setup/write-config.ts'
+import { withCleanupAuthority } from '../planner/membership/replace-host-lost-hosts.ts'
+import { buildRequest } from '@drover/test/kit/builders/request.ts'
 
 const built = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
 const predicted = buildPlan(built.input, built)
@@ -175,11 +178,12 @@ describe('a config write that pins tokens to another CA', () => {
   const config = actionsOf(predicted).find(({ kind }) => kind === 'k3s.config')
   if (config?.kind !== 'k3s.config') throw new Error('the forecast writes no settings')
   const { cluster, incarnation } = config.params.claim
-  const renamed = makeAction(
+  const other = makeAction(
     ['k3s.config', config.host],
     { ...config.params, held: { ca: 1 } },
     createMessage('why.config.ca', { host: 'one', cluster }),
   )
+  const renamed: Action = { ...other, authority: AFTER_CA_CHANGE }
   const rotate = (what: 'ca' | 'server-token'): Plan => {
     const action = makeAction(['k3s.rotate', config.host], { cluster, incarnation, what, to: 1 }, config.why)
     const [phase] = predicted.phases
@@ -192,7 +196,6 @@ describe('a config write that pins tokens to another CA', () => {
   it('allows the write only when the plan rotates the CA', () => {
     expect(verdictOf(renamed, buildContext({ forecast: rotate('ca') }))).toBe('yes')
     expect(verdictOf(renamed, buildContext({ forecast: rotate('server-token') }))).toBe('ask')
-    const other = { ...renamed, why: createMessage('why.config', { host: 'one' }) }
     expect(verdictOf(other, buildContext({ forecast: rotate('ca') }))).toBe('ask')
   })
 })
@@ -201,11 +204,18 @@ it('resets the retry count for cleaning up a lost host when the run is resumed',
   const gone = hostIdOf('gone')
   const params = { ...STEPS['node.delete'].example, member: gone }
   const made = makeAction(['node.delete', install.host], params, createMessage('why.leave', { host: 'gone' }))
-  const clean = { ...made, change: gone }
-  const exhausted = {
-    lost: { [gone]: { role: 'server', at: 1 } },
-    tried: { [clean.key]: { sent: 4, said: '' } },
-  } as const
+  const lost = { [gone]: { role: 'server', at: 1 } } as const
+  const clean = withCleanupAuthority({ ...built.settled, lost }, { ...made, change: gone })
+  const exhausted = { tried: { [clean.key]: { sent: 4, said: '' } } }
   expect(verdictOf(clean, buildContext(exhausted))).toBe('yes')
   expect(verdictOf(clean, buildContext({ ...exhausted, run: null }))).toBe('ask')
+})
+
+it("stores neither authorities nor wait kinds in a plan, so that its hash doesn't depend on them", () => {
+  const requests = [buildRequest('kubeconfig')]
+  const lines = buildPlan({ ...built.input, requests }, built).phases.flatMap((phase) => phase.lines)
+  const waits = lines.flatMap((line) => line.waits)
+  expect([lines.some(({ action }) => 'request' in action.params), waits.length > 0]).toEqual([true, true])
+  expect(lines.filter(({ action }) => 'authority' in action)).toEqual([])
+  expect(waits.filter((wait) => 'kind' in wait)).toEqual([])
 })

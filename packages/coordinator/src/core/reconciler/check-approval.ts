@@ -7,16 +7,14 @@ import {
   type PlannerInput,
   type Run,
 } from '@drover/protocol'
-import { actionKey, isDisruptive } from '../planner/actions/action.ts'
+import { isDisruptive } from '../planner/actions/action.ts'
 import { isRunActive } from '../run/run.ts'
+import { stepDefinitionOf } from '../planner/step-of.ts'
 
 /** How many times a failed step may be resent under one approval. */
 export const MAX_STEP_RETRIES = 3
 
-/**
- * The state that an action is checked against. Without a run, only non-disruptive actions for an open
- * request, uncordoning and cleanup of lost hosts are allowed.
- */
+/** The state that an action is checked against. `run` and `forecast` are null if nothing is approved. */
 export type ApprovalContext = {
   readonly run: Run | null
   readonly forecast: Plan | null
@@ -26,8 +24,6 @@ export type ApprovalContext = {
   readonly voteless?: ReadonlySet<HostId>
   /** How many times each action was sent for a request. */
   readonly tried: NonNullable<PlannerInput['tried']>
-  /** Hosts that the operator declared permanently lost. Omitted when empty. */
-  readonly lost?: NonNullable<PlannerInput['settled']['lost']>
 }
 
 /**
@@ -36,24 +32,10 @@ export type ApprovalContext = {
  */
 export type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
 
-/**
- * The key that matches an action to the approved plan. It ignores the join URL and which server takes a
- * snapshot, drains a host for an upgrade or labels a Node, because those depend on who votes at the time. It
- * also ignores a drain's `force`, which the operator sets later.
- */
+/** The key that matches an action to the approved plan: its own key, unless its step declares an identity. */
 export const approvalKeyOf = ({ key, kind, host, params }: Action): string => {
-  if (kind === 'snapshot.take') return `${kind}#${canonicalJson(params as Json)}`
-  if (kind === 'node.drain') {
-    const { force: _force, ...rest } = params
-    return actionKey(kind, params.returns === true ? params.member : host, rest as Json)
-  }
-  if (kind === 'node.label') return actionKey(kind, params.member, params as Json)
-  if (kind !== 'k3s.config' && kind !== 'k3s.adopt') return key
-  const { config, ...rest } = params
-  return actionKey(kind, host, {
-    ...rest,
-    config: Object.fromEntries(Object.entries(config).filter(([name]) => name !== 'server')),
-  } as Json)
+  const identity = stepDefinitionOf(kind).approvalIdentity?.(params, host)
+  return identity === undefined ? key : `${kind} ${canonicalJson(identity as Json)}`
 }
 
 /**
@@ -82,65 +64,13 @@ const readApproved = (plan: Plan | null): ApprovedActions => {
   return approved
 }
 
-/** Reading data or taking a snapshot for a user's request disrupts nothing, so it needs no further approval. */
-const servesRequest = (action: Action): boolean => !isDisruptive(action.class) && 'request' in action.params
-
-const CLEANUP_KINDS: readonly Action['kind'][] = [
-  'node.drain',
-  'k3s.uninstall',
-  'node.delete',
-  'etcd.remove',
-  'firewall.remove',
-]
-
-/** Declaring a host permanently lost also approves removing the cluster from it. */
-const cleansUpLostHost = ({ lost = {} }: ApprovalContext, { kind, host, change }: Action): boolean =>
-  CLEANUP_KINDS.includes(kind) && Object.hasOwn(lost, change ?? host)
-
-/** Undoing a run's temporary change to a host needs no approval, even long after the run. */
-const undoesTemporaryChange = ({ kind }: Action): boolean => kind === 'node.uncordon'
-
-/**
- * Approving a spec also approves its Node labels and taints, even if a restore or a user has changed them
- * since.
- */
-const appliesSpecLabels = ({ kind }: Action): boolean => kind === 'node.label'
-
 const verdictByAttempts = (sent: number, lines: number, retries: number): ApprovalVerdict => {
   if (sent < lines) return 'yes'
   return sent < lines + retries ? 'retry' : 'ask'
 }
 
-/** A stuck etcd learner that this run added may be removed again. */
-const isCompensation = ({ kind, params }: Action, plan: Plan): boolean =>
-  kind === 'etcd.remove' && params.only === 'learner' && plan.ifItFails.removesLearner === true
-
-/**
- * Approving a CA rotation, or a restore that may bring back an older CA, also approves updating the CA hash
- * in the tokens. The hash isn't known in advance, and the update restarts nothing.
- */
-const pinsTokensToNewCa = ({ phases }: Plan, { kind, why }: Action): boolean =>
-  kind === 'k3s.config' &&
-  why.code === 'why.config.ca' &&
-  phases.some(({ lines }) =>
-    lines.some(
-      ({ action }) =>
-        action.kind === 'k3s.restore' || (action.kind === 'k3s.rotate' && action.params.what === 'ca'),
-    ),
-  )
-
-/** Approving a restore also approves deleting the Nodes of former members. */
-const deletesStaleNode = ({ phases, settled: resolved }: Plan, { kind, params }: Action): boolean =>
-  kind === 'node.delete' &&
-  !Object.hasOwn(resolved.roles, params.member) &&
-  phases.some(({ lines }) =>
-    lines.some(
-      ({ action }) => action.kind === 'k3s.restore' && action.params.incarnation === params.incarnation,
-    ),
-  )
-
 /** An active run keeps its own attempt count, so resuming the run allows the full number of attempts again. */
-const verdictForRequest = ({ run, tried }: ApprovalContext, { key }: Action): ApprovalVerdict =>
+const verdictByOwnAttempts = ({ run, tried }: ApprovalContext, { key }: Action): ApprovalVerdict =>
   verdictByAttempts(
     (run !== null && isRunActive(run) ? run.attempts : tried)[key]?.sent ?? 0,
     1,
@@ -157,21 +87,45 @@ export const isBelowPlannedTolerance = (
   before: number,
 ): boolean => change !== null && tolerates + (voteless?.has(change) === true ? 1 : 0) < before
 
-type RunContext = Pick<ApprovalContext, 'tolerates' | 'voteless'> & {
-  readonly run: Run
-  readonly forecast: Plan
+type RunContext = ApprovalContext & { readonly run: Run; readonly forecast: Plan }
+
+/** True if the plan has a step that the action completes. A follow-up never changes a host that has a role. */
+const followsApprovedStep = ({ phases, settled: resolved }: Plan, { authority, change }: Action): boolean =>
+  authority?.kind === 'follow-up' &&
+  (change === null || !Object.hasOwn(resolved.roles, change)) &&
+  phases.some(({ lines }) =>
+    lines.some(({ action }) =>
+      authority.after.some(
+        ({ kind, params = {} }) => action.kind === kind && hasValues(action.params, params),
+      ),
+    ),
+  )
+
+const hasValues = (params: Readonly<Record<string, unknown>>, values: object): boolean =>
+  Object.entries(values).every(([name, value]) => params[name] === value)
+
+/** The plan's failure policy covers only removals that leave a voting member in place. */
+const mayCompensate = ({ ifItFails }: Plan, { kind, params }: Action): boolean =>
+  ifItFails.removesLearner === true && kind === 'etcd.remove' && params.only === 'learner'
+
+const verdictForUnplanned = (plan: Plan, action: Action, sent: number): ApprovalVerdict => {
+  if (action.authority?.kind === 'spec') return verdictByAttempts(sent, 1, MAX_STEP_RETRIES)
+  const isCompensation = action.authority?.kind === 'compensation' && mayCompensate(plan, action)
+  return isCompensation && sent < MAX_STEP_RETRIES ? 'compensation' : 'ask'
 }
 
 const verdictForRun = (context: RunContext, approved: ApprovedActions, action: Action): ApprovalVerdict => {
   const { run, forecast: plan } = context
+  if (followsApprovedStep(plan, action)) return verdictByOwnAttempts(context, action)
   const sent = run.attempts[action.key]?.sent ?? 0
   const found = approved.get(approvalKeyOf(action))
-  if (found === undefined && appliesSpecLabels(action)) return verdictByAttempts(sent, 1, MAX_STEP_RETRIES)
-  if (found === undefined)
-    return isCompensation(action, plan) && sent < MAX_STEP_RETRIES ? 'compensation' : 'ask'
+  if (found === undefined) return verdictForUnplanned(plan, action, sent)
   if (isBelowPlannedTolerance(context, action, found.before)) return 'ask'
   return verdictByAttempts(sent, found.lines, plan.ifItFails.retries)
 }
+
+const needsNoRun = ({ authority, class: stepClass }: Action): boolean =>
+  authority?.kind === 'cleanup' || (authority?.kind === 'request' && !isDisruptive(stepClass))
 
 const checkApproval = (
   action: Action,
@@ -179,17 +133,16 @@ const checkApproval = (
   approved: ApprovedActions,
 ): ApprovalVerdict => {
   const { run, forecast: plan } = context
-  if (undoesTemporaryChange(action)) return 'yes'
-  if (servesRequest(action) || cleansUpLostHost(context, action)) return verdictForRequest(context, action)
+  if (action.authority?.kind === 'undo') return 'yes'
+  if (needsNoRun(action)) return verdictByOwnAttempts(context, action)
   if (run === null || plan === null || !isRunActive(run)) return 'ask'
-  return pinsTokensToNewCa(plan, action) || deletesStaleNode(plan, action)
-    ? verdictForRequest(context, action)
-    : verdictForRun({ ...context, run, forecast: plan }, approved, action)
+  return verdictForRun({ ...context, run, forecast: plan }, approved, action)
 }
 
 /**
- * The only place that compares actions with the approved plan. The verdict is `ask` for an action that isn't
- * in the plan, has used up its retries, or changes a host while fault tolerance is lower than planned.
+ * The only place that compares actions with the approved plan. The verdict is `ask` for an action that
+ * neither the plan nor its own authority permits, that has used up its retries, or that changes a host while
+ * fault tolerance is lower than planned.
  */
 export const checkApprovals = (
   actions: readonly Action[],

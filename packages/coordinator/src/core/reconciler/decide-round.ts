@@ -69,13 +69,11 @@ const forgetCleanedHosts = (
 const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecision => {
   const input = withLostHosts(rawInput)
   const plan = planRound(input)
-  const lost = rawInput.settled.lost ?? {}
   const noApproval: ApprovalContext = {
     run: null,
     forecast: null,
     tolerates: 0,
     tried: input.tried ?? {},
-    lost,
   }
   const verdicts = checkApprovals(plan.actions, noApproval)
   const send = verdicts.flatMap(({ action, verdict }) => (verdict === 'yes' ? [action] : []))
@@ -125,7 +123,6 @@ export const decideRound = (
     tolerates,
     voteless,
     tried: input.tried ?? {},
-    lost: rawInput.settled.lost ?? {},
   })
   const isForbidden = plan.findings.some(({ level }) => level === 'fatal')
   const send = isForbidden

@@ -100,7 +100,7 @@ const startedIn = ({ settled: resolved }: PlannerInput, view: View): number =>
     ([id, { own }]) => resolved.roles[id as HostId] === 'server' && own.k3s?.wasActive === true,
   ).length
 
-const isForHost = ({ key }: Wait): boolean => /^(?:offline|lost-quorum)@/.test(key)
+const isForHost = ({ key }: Pick<Wait, 'key'>): boolean => /^(?:offline|lost-quorum)@/.test(key)
 
 /**
  * Brings all offline hosts back as they were last seen. A plan shows the wait for a host at its last line,

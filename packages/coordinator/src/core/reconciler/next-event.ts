@@ -11,7 +11,6 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { isBelowPlannedTolerance, plannedToleranceBefore } from './check-approval.ts'
-import { isFindingWait } from '../planner/waits/wait-findings.ts'
 import { isSkippedAgentWait, skippedAgentsOf } from '../planner/waits/wait-skipped-agent.ts'
 import { expiredWaits } from '../planner/waits/wait.ts'
 import { type RunEvent, approvalNeededMessage } from '../run/run.ts'
@@ -34,7 +33,7 @@ export type RoundOutcome = {
 
 /** A wait on a finding already states the problem. Any other wait is reported as having timed out. */
 const timeoutMessage = (input: PlannerInput, wait: Wait): Message => {
-  if (isFindingWait(wait)) return wait.reason
+  if (wait.kind === 'finding') return wait.reason
   const hosts = wait.on.map((id) => hostNameOf(input, id)).join(', ')
   return createMessage('run.asks.wait', {
     reason: `${hosts}: ${formatMessage(wait.reason)}`,

@@ -9,7 +9,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import {
   type AnnouncedAddresses,
   announcedAddressesOf,

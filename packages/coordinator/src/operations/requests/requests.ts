@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { newId } from '../../system/ids.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

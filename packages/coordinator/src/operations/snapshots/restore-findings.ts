@@ -1,7 +1,7 @@
 import { type Finding, createMessage, type Time } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import type { EarlierClusterBackup } from '../../store/backups.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/choose-snapshot.ts'

@@ -8,7 +8,7 @@ import {
   type Snapshot,
 } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 

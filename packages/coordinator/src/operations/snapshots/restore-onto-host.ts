@@ -9,7 +9,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import { chooseSnapshot, type ChosenSnapshot, type SnapshotSelector } from '../../backups/choose-snapshot.ts'

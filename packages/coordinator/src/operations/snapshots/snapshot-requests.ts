@@ -2,7 +2,7 @@ import { DroverError, type Finding, type HostId, createMessage, type Snapshot } 
 import { commit } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
-import { finding } from '../../core/planner/preflight/finding.ts'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
 import { intactBackupOf } from '../../state/backups.ts'

@@ -8,7 +8,6 @@ import {
   type PlanPhase,
   type RunState,
   type ResolvedConfig,
-  type Wait,
 } from '@drover/protocol'
 import type { OrderState } from '../../core/run/order.ts'
 import {
@@ -62,7 +61,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
 })
 
 const waits = z.array(
-  storedObjectSchema<Wait>({
+  storedObjectSchema<PlanPhase['waits'][number]>({
     key: text,
     reason: StoredMessageSchema,
     on: StringListSchema,

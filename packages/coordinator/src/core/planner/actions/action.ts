@@ -18,7 +18,10 @@ export const isDisruptive = (kind: StepClass): boolean =>
 export const actionKey = (kind: StepKind, host: HostId, params: Json): string =>
   `${kind}@${host}#${canonicalJson(params)}`
 
-/** Builds an action (one step for one host), deriving its step class from the params. */
+/**
+ * Builds an action (one step for one host). Its class, and its authority if it names a request, follow from
+ * the params.
+ */
 export const makeAction = <K extends StepKind>(
   step: readonly [kind: K, host: HostId],
   params: StepParams<K>,
@@ -34,5 +37,6 @@ export const makeAction = <K extends StepKind>(
     class: stepClass,
     why,
     change: isDisruptive(stepClass) ? host : null,
+    ...('request' in params ? { authority: { kind: 'request' } } : {}),
   }
 }

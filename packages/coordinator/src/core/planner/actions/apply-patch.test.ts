@@ -3,14 +3,14 @@ import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildView } from '@drover/test/kit/builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
-import { applyPatch, effectOf } from './apply-patch.ts'
+import { applyPatches, effectOf } from './apply-patch.ts'
 
 const ONE = hostIdOf('one')
 const view = deepFreeze(buildView('home', [buildHost({ name: 'one', online: false })]))
 
-describe('applyPatch', () => {
+describe('applyPatches', () => {
   it('replaces facts entirely, timestamps them and marks the host online', () => {
-    const next = applyPatch(view, { hosts: { [ONE]: { images: { a: 'b' } } }, cluster: { api: 'up' } }, 7)
+    const next = applyPatches(view, [{ hosts: { [ONE]: { images: { a: 'b' } } }, cluster: { api: 'up' } }], 7)
     expect(next.hosts[ONE]?.own).toMatchObject({ images: { a: 'b' }, binary: null })
     expect(next.hosts[ONE]?.seenAt).toBe(7)
     expect(next.hosts[ONE]?.online).toEqual({ value: true, seenAt: 7 })
@@ -18,8 +18,8 @@ describe('applyPatch', () => {
   })
 
   it('ignores unknown hosts, and changes nothing for an empty patch', () => {
-    expect(applyPatch(view, { hosts: { [hostIdOf('gone')]: { node: 'ready' } } }, 7)).toEqual(view)
-    expect(applyPatch(view, {}, 7)).toEqual(view)
+    expect(applyPatches(view, [{ hosts: { [hostIdOf('gone')]: { node: 'ready' } } }], 7)).toEqual(view)
+    expect(applyPatches(view, [{}], 7)).toEqual(view)
   })
 
   it('predicts no effect for an unknown step kind', () => {

@@ -53,8 +53,6 @@ export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Tim
   return next
 }
 
-export const applyPatch = (view: View, patch: ViewPatch, now: Time): View => applyPatches(view, [patch], now)
-
 /** Returns the effect that a step's definition predicts for an action. */
 export const effectOf = (view: View, action: Action): ViewPatch =>
   isStepKind(action.kind) ? stepDefinitionOf(action.kind).effect(view, action.host, action.params) : {}

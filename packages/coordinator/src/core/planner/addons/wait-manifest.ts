@@ -40,6 +40,7 @@ const reasonOf = ({ name, said: message, isLeaving }: PendingManifest): Message 
 export const waitManifest = (servers: readonly Member[], pending: PendingManifest): Wait => {
   const { name, isLeaving } = pending
   return {
+    kind: 'manifest',
     key: `manifest@${name}`,
     reason: reasonOf(pending),
     on: servers.slice(0, 1).map(({ id }) => id),

@@ -23,6 +23,8 @@ const input = (order: Partial<OpenOrder> | null): PlannerInput => {
   const built = buildPlannerInput({ hosts, spec }).input
   const open = {
     key: `k3s.adopt@${ONE}#{}`,
+    kind: 'k3s.adopt',
+    params: {},
     host: ONE,
     class: 'prepare',
     change: null,

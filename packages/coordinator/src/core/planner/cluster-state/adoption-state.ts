@@ -19,7 +19,7 @@ export const isAwaitingAdoptedTokens = ({
   open,
   settled: { seed },
 }: Pick<PlannerInput, 'open' | 'settled'>): boolean =>
-  open.some(({ host, key, endedAt }) => host === seed && endedAt === null && key.startsWith('k3s.adopt@'))
+  open.some(({ host, kind, endedAt }) => host === seed && endedAt === null && kind === 'k3s.adopt')
 
 /** Returns the host's report of a running k3s that Drover doesn't manage. */
 export const existingK3sOn = ({ measured }: Pick<HostView, 'measured'>): ExistingK3s | undefined =>

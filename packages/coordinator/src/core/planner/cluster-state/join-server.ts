@@ -31,7 +31,7 @@ const otherCandidates = (input: PlannerInput, id: HostId): readonly JoinCandidat
 const hasStarted = (input: PlannerInput, id: HostId): boolean => {
   if (input.settled.roles[id] === 'server') return membershipOf(input, id) !== 'none'
   const k3s = input.view.hosts[id]?.own.k3s ?? null
-  const isStarting = input.open.some((order) => order.host === id && order.key.startsWith('k3s.start@'))
+  const isStarting = input.open.some((order) => order.host === id && order.kind === 'k3s.start')
   return k3s !== null && k3s.incarnation === input.settled.incarnation && (k3s.wasActive || isStarting)
 }
 

@@ -26,6 +26,8 @@ const starting = { ...first, state: 'starting' } as const
 
 const order: OpenOrder = {
   key: `k3s.start@${TWO}#{}`,
+  kind: 'k3s.start',
+  params: {},
   host: TWO,
   class: 'membership',
   change: TWO,

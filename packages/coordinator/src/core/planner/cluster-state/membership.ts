@@ -78,7 +78,7 @@ const isStuckLearner = (observation: MembershipObservation, host: HostView): boo
 /** A server that the voters don't list isn't a member, unless it is just being started. */
 const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostView): boolean =>
   host.heard.listed === undefined ||
-  (host.online.value && open.some((order) => order.host === id && order.key.startsWith('k3s.start@')))
+  (host.online.value && open.some((order) => order.host === id && order.kind === 'k3s.start'))
 
 /** Returns the membership of a server whose k3s has never been up in this incarnation. */
 const newServerMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {

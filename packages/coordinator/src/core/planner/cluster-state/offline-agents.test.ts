@@ -39,6 +39,8 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
   expect(skippable({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
   const order: OpenOrder = {
     key: `k3s.start@${W1}#{}`,
+    kind: 'k3s.start',
+    params: {},
     host: W1,
     class: 'prepare',
     change: null,

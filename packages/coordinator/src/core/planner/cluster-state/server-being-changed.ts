@@ -7,20 +7,17 @@ export const changedServer = (
   { change }: Pick<Action, 'change'>,
 ): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
 
-/** Orders that remove a member. The member's vote doesn't show that they have finished. */
-const REMOVAL_KEYS = /^(?:etcd\.remove|node\.delete)@/
-
 /**
  * A join is over once the new member votes, even with open orders, or once its host has been offline for a
- * while without joining. A restarting server keeps voting until it stops, so only its order shows when it is
- * done.
+ * while without joining. A restarting server keeps voting until it stops, and a removed one until it is gone,
+ * so only their orders show when they are done.
  */
-const isJoinOver = (input: PlannerInput, { key, class: stepClass }: OpenOrder, server: HostId): boolean => {
+const isJoinOver = (input: PlannerInput, { kind, class: stepClass }: OpenOrder, server: HostId): boolean => {
   const host = input.view.hosts[server]
   if (stepClass !== 'membership' || host === undefined) return false
   const membership = membershipOf(input, server)
-  const isRestart = key.startsWith('k3s.start@') && host.own.k3s?.wasActive === true
-  if (membership === 'voter') return !isRestart && !REMOVAL_KEYS.test(key)
+  const isRestart = kind === 'k3s.start' && host.own.k3s?.wasActive === true
+  if (membership === 'voter') return !isRestart && kind !== 'etcd.remove' && kind !== 'node.delete'
   return membership === 'none' && host.heard.listed === 'none' && isOfflinePastGrace(input, host)
 }
 

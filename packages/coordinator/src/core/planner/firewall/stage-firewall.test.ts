@@ -60,9 +60,18 @@ const offline = (of: PlannerInput, ...names: readonly string[]): PlannerInput =>
   )
   return { ...of, view: { ...of.view, hosts: Object.fromEntries(cut) } }
 }
-const ordered = (of: PlannerInput, kind: string, name: string): PlannerInput => {
+const ordered = (
+  of: PlannerInput,
+  kind: 'firewall.stage' | 'firewall.commit' | 'k3s.start',
+  name: string,
+): PlannerInput => {
   const host = hostIdOf(name)
-  return { ...of, open: [{ key: `${kind}@${host}#{}`, host, class: 'prepare', change: null, endedAt: null }] }
+  return {
+    ...of,
+    open: [
+      { key: `${kind}@${host}#{}`, kind, params: {}, host, class: 'prepare', change: null, endedAt: null },
+    ],
+  }
 }
 const staged = (of: PlannerInput): readonly string[] =>
   planRound(of)
@@ -160,7 +169,7 @@ describe('firewall rollout order', () => {
         ...Object.fromEntries<FirewallStatus | undefined>([...agents, ...others]),
         [one]: statuses[(seed >> 2) % 4],
       })
-      for (const open of ['firewall.commit', 'firewall.stage', 'k3s.start']) {
+      for (const open of ['firewall.commit', 'firewall.stage', 'k3s.start'] as const) {
         const codes = planRound(ordered(of, open, one)).findings.map(({ said: message }) => message.code)
         expect(codes).not.toContain('finding.two-firewalls')
         expect(codes).not.toContain('finding.unwitnessed')

@@ -48,7 +48,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  */
 const hasTrialOrder = (input: PlannerInput, { id }: Member): boolean =>
   input.open.some(
-    ({ key }) => key.startsWith(`firewall.stage@${id}#`) || key.startsWith(`firewall.commit@${id}#`),
+    ({ kind, host }) => host === id && (kind === 'firewall.stage' || kind === 'firewall.commit'),
   )
 
 /** Groups one role's hosts by rollout status: confirmed, on trial, or still needing the rules. */

@@ -7,6 +7,7 @@ import { WAIT_LIMITS_MS } from '../waits/wait.ts'
  * includes every step that may be needed.
  */
 export const waitFirewallReadable = ({ id, name, own: { firewall } }: Member): Wait => ({
+  kind: 'firewall-unreadable',
   key: `unread@${id}`,
   reason: createMessage('wait.unread', { host: name, why: firewall.unread?.why ?? '' }),
   on: [id],

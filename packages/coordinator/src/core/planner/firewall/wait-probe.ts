@@ -12,6 +12,7 @@ const GRACE_MS = 30_000
  * automatically.
  */
 export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: DesiredFirewall): Wait => ({
+  kind: 'firewall-probe',
   key: `witness@${member.id}`,
   reason: createMessage('wait.witness', {
     witnesses: proberNames(input, member),
@@ -25,6 +26,7 @@ export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: D
 
 /** A prober was blocked on a required port, so nothing continues until the operator decides. */
 export const waitFailedProbe = (member: Member, doubt: Message): Wait => ({
+  kind: 'firewall-probe-failed',
   key: `doubt@${member.id}`,
   reason: doubt,
   on: [member.id],

@@ -63,7 +63,10 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
     given: [...changes.wanted],
     ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
   }
-  return makeAction(['node.label', by.id], params, createMessage('why.label'))
+  return {
+    ...makeAction(['node.label', by.id], params, createMessage('why.label')),
+    authority: { kind: 'spec' },
+  }
 }
 
 /** Picks the server that applies labels: the first server, or another one whose Drover agent supports it. */

@@ -1,8 +1,20 @@
-import { compareVersions, type PlannerInput } from '@drover/protocol'
+// Decides the order of all k3s restarts. The rules that start, join and restart hosts ask here.
+import { type Wait, compareVersions, type PlannerInput } from '@drover/protocol'
 import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
 import { hasOutdatedSharedSettings, needsRestart } from '../actions/start-action.ts'
+import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
+import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
+import { agentBatchOf } from '../upgrade/batch.ts'
+import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
+import { membersWaitingForWindow, waitWindow } from '../upgrade/maintenance-window.ts'
+import { canDowngradeInPlace } from '../upgrade/rollback.ts'
+import { waitSkippedAgent } from '../waits/wait-skipped-agent.ts'
+import { waitAgreedCa } from '../waits/wait.ts'
+import { missingPrerequisites } from './start-prerequisites.ts'
 
 /** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
@@ -34,4 +46,113 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
   return remainingMembersOf(input, 'server')
     .filter(({ own }) => own.k3s?.wasActive === true)
     .find((server) => isOlder(server, agent) || isLagging(input, server))
+}
+
+/**
+ * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
+ * can join it.
+ */
+const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
+  const { runs } = server.own.k3s ?? {}
+  const isCompatible =
+    runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
+  return isCompatible && membersWaitingForWindow(input, [server]).length > 0
+}
+
+/**
+ * Restarts go in batches so that most agents keep working, and a stuck host blocks the rest. An agent that is
+ * down has nothing to lose, so it waits only for its servers, unless it is being upgraded.
+ */
+const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
+  (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
+  !hasPendingVersionChange(agent) &&
+  !isSkippableOfflineAgent(input, agent) &&
+  waitAgreedCa(input) === null &&
+  remainingMembersOf(input, 'server').every(
+    (server) => hasDesiredConfig(input, server) && !needsRestart(input, server),
+  )
+
+/** A server restarts before any join if its settings keep it down, or if all members are voting. */
+const precedesJoins = (input: PlannerInput, server: Member): boolean =>
+  missingPrerequisites(input, server) === null &&
+  !acceptsNewerJoiner(input, server) &&
+  (server.membership !== 'voter' ||
+    remainingMembersOf(input, 'server').every(
+      ({ membership }) => membership === 'voter' || membership === 'none',
+    ))
+
+/**
+ * When a host with outdated settings restarts, or null if it needs no restart. `immediate`: the agent is
+ * started outside the batches. `before-joins`: no server joins until this one has restarted. `rolling`: it
+ * takes its turn in {@link nextRestarts}, after the joins.
+ */
+export const restartTurnOf = (
+  input: PlannerInput,
+  member: Member,
+): 'immediate' | 'before-joins' | 'rolling' | null => {
+  if (!needsRestart(input, member)) return null
+  if (member.role === 'agent') return hasNothingToLose(input, member) ? 'immediate' : 'rolling'
+  return precedesJoins(input, member) ? 'before-joins' : 'rolling'
+}
+
+/**
+ * A non-voting or already drained server restarts first. The etcd leader restarts last, so that there is only
+ * one election.
+ */
+const restartPriorityOf = (input: PlannerInput, { id, membership, heard }: Member): number => {
+  if ((isOnEtcd(input) && membership !== 'voter') || heard.drained === true) return 0
+  return id === input.view.facts.leader?.value ? 2 : 1
+}
+
+/** Picks the server to restart next. */
+const nextServer = (input: PlannerInput, due: readonly Member[]): readonly Member[] =>
+  due
+    .filter(({ role }) => role === 'server')
+    .toSorted((a, b) => restartPriorityOf(input, a) - restartPriorityOf(input, b))
+    .slice(0, 1)
+
+/** Picks the next batch of agents, plus one of those that are waiting for a server, so that the wait is shown. */
+const nextAgents = (input: PlannerInput, due: readonly Member[]): readonly Member[] => {
+  const agents = due.filter(({ role }) => role === 'agent')
+  const free = agents.filter((agent) => serverToRestartFirst(input, agent) === undefined)
+  const waiting = agents.find((agent) => serverToRestartFirst(input, agent) !== undefined)
+  return [...agentBatchOf(input, free), ...(waiting === undefined ? [] : [waiting])]
+}
+
+/** The members that may restart now, and the waits of the others. */
+type DueRestarts = { readonly due: readonly Member[]; readonly waits: readonly Wait[] }
+
+/**
+ * An upgrade proceeds only within its window, and while every upgraded host is healthy. Offline agents
+ * restart when they are back.
+ */
+const dueRestarts = (input: PlannerInput): DueRestarts => {
+  const all = remainingMembersOf(input).filter(
+    (member) => needsRestart(input, member) && missingPrerequisites(input, member) === null,
+  )
+  const offline = all.filter((member) => isSkippableOfflineAgent(input, member))
+  const changed = all.filter((member) => !offline.includes(member))
+  const upgradeWaits = upgradeHealthWaits(input, !changed.some(hasPendingVersionChange))
+  const waitingForWindow = membersWaitingForWindow(input, changed)
+  return {
+    due: changed.filter(
+      (member) =>
+        !waitingForWindow.includes(member) && (upgradeWaits.length === 0 || !hasPendingVersionChange(member)),
+    ),
+    waits: [
+      ...(waitingForWindow.length === 0 ? [] : [waitWindow(input, waitingForWindow)]),
+      ...upgradeWaits,
+      ...offline.map(waitSkippedAgent),
+    ],
+  }
+}
+
+/** Returns the hosts whose turn it is to restart: one server at a time, then the agents in batches. */
+export const nextRestarts = (input: PlannerInput): DueRestarts => {
+  const { due, waits } = dueRestarts(input)
+  const servers = nextServer(input, due)
+  // A server that is still getting its settings isn't due yet, but it restarts before the agents too.
+  const isServersTurn =
+    servers.length > 0 || remainingMembersOf(input, 'server').some(({ id }) => isBeingConfigured(input, id))
+  return { due: isServersTurn ? servers : nextAgents(input, due), waits }
 }

@@ -1,4 +1,5 @@
 import {
+  type Action,
   Capability,
   type K3sConfig,
   type PlannerInput,
@@ -38,6 +39,15 @@ const isTooEarly = (input: PlannerInput, member: Member): boolean => {
   )
 }
 
+/**
+ * A CA rotation, or a restore that may bring back an older CA, changes the CA hash in the tokens. The hash
+ * isn't known in advance, and updating it restarts nothing.
+ */
+export const AFTER_CA_CHANGE: NonNullable<Action['authority']> = {
+  kind: 'follow-up',
+  after: [{ kind: 'k3s.restore' }, { kind: 'k3s.rotate', params: { what: 'ca' } }],
+}
+
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (
     !hasDesiredBinary(input, member) ||
@@ -45,10 +55,12 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
     previousEtcdAddressOf(input, member) !== null
   )
     return null
-  if (hasDesiredConfig(input, member) && isTokenPinnedToCa(input, member)) return null
+  const isCurrent = hasDesiredConfig(input, member)
+  if (isCurrent && isTokenPinnedToCa(input, member)) return null
   const { incarnation, seed } = input.settled
   const why = (config: K3sConfig): Message => whyConfig(input, member, config)
-  return { action: configAction(input, member, { incarnation, seed, why }) }
+  const action = configAction(input, member, { incarnation, seed, why })
+  return { action: isCurrent ? { ...action, authority: AFTER_CA_CHANGE } : action }
 }
 
 const whyLabels = ({ name: host, capability }: Member): Message =>

@@ -50,14 +50,32 @@ describe('checkInvariants', () => {
     expect(violationsOf(input, [start(ONE, 'server'), start(SIX, 'server')])).toEqual([
       'fatal two servers would change at once: one and six',
     ])
-    const open = [{ key: 'k3s.start@x#{}', host: SIX, class: 'disrupt', change: SIX, endedAt: null }] as const
+    const open = [
+      {
+        key: 'k3s.start@x#{}',
+        kind: 'k3s.start',
+        params: {},
+        host: SIX,
+        class: 'disrupt',
+        change: SIX,
+        endedAt: null,
+      },
+    ] as const
     expect(violationsOf({ ...input, open }, [start(ONE, 'server')])).toEqual([
       'fatal two servers would change at once: six and one',
     ])
     expect(violationsOf({ ...input, open }, [start(SIX, 'server')])).toEqual([])
     const both = [
       ...open,
-      { key: 'k3s.start@y#{}', host: ONE, class: 'membership', change: ONE, endedAt: null },
+      {
+        key: 'k3s.start@y#{}',
+        kind: 'k3s.start',
+        params: {},
+        host: ONE,
+        class: 'membership',
+        change: ONE,
+        endedAt: null,
+      },
     ] as const
     expect(violationsOf({ ...input, open: both }, [])).toEqual([])
     expect(violationsOf({ ...input, open: both }, [start(ONE, 'server')])).toHaveLength(1)
@@ -167,7 +185,7 @@ describe('checkInvariants', () => {
     const two = ['fatal new firewall rules would be tested on two servers at once: one and six']
     expect(violationsOf(input, [stage(ONE), stage(SIX)])).toEqual(two)
     expect(violationsOf(withFacts(input, { [ONE]: { firewall: staged } }), [stage(SIX)])).toEqual(two)
-    const open = [{ key: stage(ONE).key, host: ONE, class: 'prepare', change: null, endedAt: null }] as const
+    const open = [{ ...stage(ONE), endedAt: null }] as const
     expect(violationsOf({ ...input, open }, [stage(SIX)])).toEqual(two)
     expect(violationsOf(input, [stage(ONE), stage(TWO)])).toEqual([])
   })

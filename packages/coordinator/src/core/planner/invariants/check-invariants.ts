@@ -5,34 +5,15 @@ import { checkFirewallInvariants } from './firewall-steps.ts'
 import { checkRemovalInvariants } from './removals.ts'
 import { checkEtcdMigrationInvariants } from './etcd-migration.ts'
 import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../requests.ts'
-import { isReachable } from '../cluster-state/freshness.ts'
-import { changedServer, serverBeingChanged } from '../cluster-state/server-being-changed.ts'
+import { hasFreshReport } from '../cluster-state/freshness.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
-
-/** At most one server changes at a time, counting orders in flight. A cluster deletion is exempt. */
-const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
-  if (deletionRequestOf(input) !== undefined) return []
-  const now = serverBeingChanged(input)
-  const inFlight = now === null ? [] : [now.server]
-  const begun = actions.flatMap((action) => changedServer(input, action) ?? [])
-  const [first, second] = new Set([...inFlight, ...begun])
-  // Orders already sent aren't checked again, so a member whose vote flickers during the next join causes no
-  // finding.
-  if (begun.length === 0 || first === undefined || second === undefined) return []
-  return [
-    finding(
-      'fatal',
-      createMessage('finding.two-changes', { a: hostNameOf(input, first), b: hostNameOf(input, second) }),
-      [first, second],
-    ),
-  ]
-}
+import { checkOneServerChange } from './one-server-change.ts'
 
 /** No action may go to a host that is offline, cloned or has stale facts. */
 const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap(({ kind, host: id }) => {
     const host = input.view.hosts[id]
-    return host !== undefined && isReachable(input, host)
+    return host?.online.value === true && host.clone !== true && hasFreshReport(host, input.now)
       ? []
       : [
           finding('fatal', createMessage('finding.not-reachable', { host: hostNameOf(input, id), kind }), [

@@ -119,9 +119,7 @@ describe('etcd membership invariants', () => {
   })
 
   it('treats a join as finished once the member votes, even with its orders still open', () => {
-    const open = [
-      { key: start(TWO).key, host: TWO, class: 'membership', change: TWO, endedAt: null },
-    ] as const
+    const open = [{ ...start(TWO), host: TWO, class: 'membership', change: TWO, endedAt: null }] as const
     const { k3s = null } = joining.view.hosts[TWO]?.own ?? {}
     const first = k3s === null ? {} : { k3s: { ...k3s, state: 'starting' as const, wasActive: false } }
     const twoChanges = 'fatal two servers would change at once: two and three'

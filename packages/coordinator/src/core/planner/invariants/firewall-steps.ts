@@ -33,7 +33,7 @@ const serversOnTrial = (input: PlannerInput, actions: readonly Action[]): Readon
     mayBeOnTrial(host) ? [id as HostId] : [],
   )
   const ordered = [...input.open, ...actions]
-    .filter(({ key }) => /^firewall\.(?:stage|commit)@/.test(key))
+    .filter(({ kind }) => kind === 'firewall.stage' || kind === 'firewall.commit')
     .map(({ host }) => host)
   return new Set([...staged, ...ordered].filter((id) => input.settled.roles[id] === 'server'))
 }

@@ -14,6 +14,7 @@ const lostQuorumWait = (input: PlannerInput): Wait | null => {
   if (unreachable.length === 0 || voting >= quorum) return null
   const { cluster } = input.spec
   return {
+    kind: 'lost-quorum',
     key: `lost-quorum@${cluster}`,
     reason: createMessage('wait.lost-quorum', { voting, voters, quorum }),
     on: unreachable.map(({ id }) => id),

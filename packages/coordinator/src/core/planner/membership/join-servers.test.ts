@@ -120,9 +120,7 @@ describe('joining servers', () => {
   it('joins the next server once the previous one votes, even if its start order is still open', () => {
     const [start, promote] = planRound(first).actions
     const open = [start, promote].flatMap((action): OpenOrder[] =>
-      action === undefined
-        ? []
-        : [{ key: action.key, host: action.host, class: action.class, change: action.change, endedAt: null }],
+      action === undefined ? [] : [{ ...action, endedAt: null }],
     )
     expect(
       plannedActions({ ...withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } }), open }),
@@ -136,18 +134,7 @@ describe('joining servers', () => {
 
   it('resends the start while the promotion is still open', () => {
     const promote = planRound(first).actions.find(({ kind }) => kind === 'etcd.promote')
-    const open =
-      promote === undefined
-        ? []
-        : [
-            {
-              key: promote.key,
-              host: promote.host,
-              class: promote.class,
-              change: promote.change,
-              endedAt: null,
-            },
-          ]
+    const open = promote === undefined ? [] : [{ ...promote, endedAt: null }]
     expect(plannedActions({ ...first, open })).toEqual(['k3s.start two'])
   })
 

@@ -22,12 +22,11 @@ import {
 import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { canDowngradeInPlace } from '../upgrade/rollback.ts'
-import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
 import { waitApi, waitAgreedCa, waitEtcdVote, waitNodeReady, waitPrepared } from '../waits/wait.ts'
 import { perMember, type HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
+import { restartTurnOf } from '../host-setup/restart-order.ts'
 
 const remainingServers = (input: PlannerInput): readonly Member[] =>
   serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
@@ -37,7 +36,8 @@ const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Acti
   const by = promoterOf(input, learner.id)
   if (by === undefined || !isReachable(input, by)) return []
   const why = createMessage('why.etcd.remove.learner', { host: learner.name })
-  return [removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)]
+  const removal = removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)
+  return [{ ...removal, authority: { kind: 'compensation' } }]
 }
 
 const start = (input: PlannerInput, server: Member): HostDecision => {
@@ -146,37 +146,9 @@ const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
   return result.kind === 'done' ? [] : result.waits
 }
 
-/**
- * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
- * can join it.
- */
-const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
-  const { runs } = server.own.k3s ?? {}
-  const isCompatible =
-    runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
-  return isCompatible && membersWaitingForWindow(input, [server]).length > 0
-}
-
-/**
- * True if a restart must come first: of a member that its settings keep down, or of voters before another
- * server joins. A separate rule does the restarts.
- */
-const restartsFirst = (input: PlannerInput): boolean => {
-  const changed = remainingServers(input).filter(
-    (server) =>
-      needsRestart(input, server) &&
-      missingPrerequisites(input, server) === null &&
-      !acceptsNewerJoiner(input, server),
-  )
-  if (changed.some(({ membership }) => membership !== 'voter')) return true
-  return (
-    changed.length > 0 &&
-    remainingServers(input).every(({ membership }) => membership === 'voter' || membership === 'none')
-  )
-}
-
 const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
-  if (restartsFirst(input)) return { kind: 'done' }
+  if (remainingServers(input).some((server) => restartTurnOf(input, server) === 'before-joins'))
+    return { kind: 'done' }
   const result = nextStep(input, firstServer)
   const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, firstServer)]
   return ruleResult(result.kind === 'act' ? result.actions : [], waits)

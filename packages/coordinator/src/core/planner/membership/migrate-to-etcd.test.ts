@@ -90,18 +90,7 @@ describe('migration from SQLite to etcd', () => {
 
   it('makes no other change while the migration runs', () => {
     const [migration] = planRound(withSnapshot).actions.filter(({ kind }) => kind === 'k3s.to-etcd')
-    const open =
-      migration === undefined
-        ? []
-        : ([
-            {
-              key: migration.key,
-              host: migration.host,
-              class: migration.class,
-              change: migration.change,
-              endedAt: null,
-            },
-          ] satisfies OpenOrder[])
+    const open = migration === undefined ? [] : ([{ ...migration, endedAt: null }] satisfies OpenOrder[])
     expect(disruptive({ ...withSnapshot, open })).toEqual([])
   })
 

@@ -73,10 +73,7 @@ describe('removing a server', () => {
     for (const id of [THREE, W1]) {
       const [drain] = planRound(leaving(id)).actions.filter(({ kind }) => kind === 'node.drain')
       const cordoned = withFacts(leaving(id), { [id]: { node: 'cordoned' } })
-      const open =
-        drain === undefined
-          ? []
-          : [{ key: drain.key, host: drain.host, class: drain.class, change: drain.change, endedAt: null }]
+      const open = drain === undefined ? [] : [{ ...drain, endedAt: null }]
       expect([removalSteps({ ...cordoned, open }), removalSteps(cordoned)]).toEqual([
         [],
         [id === THREE ? 'etcd.remove one for three' : 'k3s.uninstall w1'],

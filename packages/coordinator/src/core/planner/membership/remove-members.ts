@@ -46,7 +46,7 @@ const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean
 /** A Node is cordoned before its pods are evicted, and its kubelet must keep running until the drain ends. */
 const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): boolean =>
   node === 'ready' ||
-  open.some(({ key, change, endedAt }) => key.startsWith('node.drain@') && change === id && endedAt === null)
+  open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === id && endedAt === null)
 
 /**
  * Returns the non-voting servers that block this removal. A server that is no longer an etcd member isn't

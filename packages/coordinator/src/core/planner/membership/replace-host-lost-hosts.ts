@@ -1,4 +1,5 @@
 import {
+  type Action,
   DEFAULT_OWN_FACTS,
   type HostId,
   type HostView,
@@ -61,3 +62,17 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
     open: input.open.filter(({ host }) => !offline.has(host)),
   }
 }
+
+const CLEANUP_KINDS: ReadonlySet<Action['kind']> = new Set([
+  'node.drain',
+  'k3s.uninstall',
+  'node.delete',
+  'etcd.remove',
+  'firewall.remove',
+])
+
+/** Declaring a host permanently lost also approves removing the cluster from it, whichever rule does that. */
+export const withCleanupAuthority = ({ lost = {} }: ResolvedConfig, action: Action): Action =>
+  CLEANUP_KINDS.has(action.kind) && Object.hasOwn(lost, action.change ?? action.host)
+    ? { ...action, authority: { kind: 'cleanup' } }
+    : action

@@ -69,7 +69,17 @@ it('starts a stopped agent with outdated settings while another host is stuck, b
   const host = hostIdOf('w1')
   const stuck: PlannerInput = {
     ...converged,
-    open: [{ key: `k3s.start@${host}#{}`, host, class: 'disrupt', change: host, endedAt: null }],
+    open: [
+      {
+        key: `k3s.start@${host}#{}`,
+        kind: 'k3s.start',
+        params: {},
+        host,
+        class: 'disrupt',
+        change: host,
+        endedAt: null,
+      },
+    ],
   }
   const doesWith = (facts: Record<string, Partial<HostFacts>>): readonly string[] =>
     plannedActions(withFacts(stuck, facts))
@@ -87,6 +97,8 @@ it('an agent whose new settings were written first does not restart while its se
   const written = withFacts(converged, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})
   const order = {
     key: `k3s.config@${one}#{}`,
+    kind: 'k3s.config',
+    params: {},
     host: one,
     class: 'prepare',
     change: null,

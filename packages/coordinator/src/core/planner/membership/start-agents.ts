@@ -3,13 +3,12 @@ import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf, firstServerOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMember } from '../actions/per-member.ts'
-import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
+import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
-import { serverToRestartFirst } from '../host-setup/restart-order.ts'
-import { needsRestart, startAction } from '../actions/start-action.ts'
-import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
+import { restartTurnOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
+import { startAction } from '../actions/start-action.ts'
 import {
   waitApi,
   waitAgreedCa,
@@ -28,24 +27,8 @@ const isUp = (member: Member): boolean =>
 const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
   (agent.heard.node ?? 'absent') !== 'absent' && isSkippableOfflineAgent(input, agent)
 
-/**
- * Restarts go in batches so that most agents keep working, and a stuck host blocks the rest. An agent that is
- * down has nothing to lose, so it waits only for its servers, unless it is being upgraded.
- */
-const shouldStartNow = (input: PlannerInput, agent: Member): boolean =>
-  (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
-  !hasPendingVersionChange(agent) &&
-  !isSkippableOfflineAgent(input, agent) &&
-  waitAgreedCa(input) === null &&
-  remainingMembersOf(input, 'server').every(
-    (server) => hasDesiredConfig(input, server) && !needsRestart(input, server),
-  )
-
-const isSkipped = (input: PlannerInput, agent: Member): boolean =>
-  isUp(agent) || (needsRestart(input, agent) && !shouldStartNow(input, agent))
-
 const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
-  if (isSkipped(input, agent)) return null
+  if (isUp(agent) || restartTurnOf(input, agent) === 'rolling') return null
   if (isRunningCurrentConfig(agent))
     return isOnlyOffline(input, agent) ? null : { wait: waitNodeReady(agent) }
   const caWait = agent.own.k3s?.wasActive === true ? null : waitAgreedCa(input)

@@ -55,7 +55,15 @@ const offlineSince = (input: PlannerInput, id: HostId, since: number): PlannerIn
   }
 }
 const open: readonly OpenOrder[] = [
-  { key: `k3s.start@${TWO}#{}`, host: TWO, class: 'membership', change: TWO, endedAt: null },
+  {
+    key: `k3s.start@${TWO}#{}`,
+    kind: 'k3s.start',
+    params: {},
+    host: TWO,
+    class: 'membership',
+    change: TWO,
+    endedAt: null,
+  },
 ]
 
 describe('an etcd learner whose host is offline', () => {

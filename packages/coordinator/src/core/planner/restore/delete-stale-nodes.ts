@@ -1,4 +1,4 @@
-import { NameSchema, type Rule, createMessage } from '@drover/protocol'
+import { type Action, NameSchema, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
@@ -17,7 +17,7 @@ export const deleteStaleNodes: Rule = {
     const seed = firstServerOf(input)
     if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
     if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitApi(seed)])
-    const actions = staleNodes.map(({ host, node, role }) => {
+    const actions = staleNodes.map(({ host, node, role }): Action => {
       const params = {
         cluster: spec.cluster,
         incarnation: resolved.incarnation,
@@ -28,6 +28,10 @@ export const deleteStaleNodes: Rule = {
       return {
         ...makeAction(['node.delete', seed.id], params, createMessage('why.node.stale', { host: node })),
         change: host,
+        authority: {
+          kind: 'follow-up',
+          after: [{ kind: 'k3s.restore', params: { incarnation: resolved.incarnation } }],
+        },
       }
     })
     return ruleResult(actions, [])

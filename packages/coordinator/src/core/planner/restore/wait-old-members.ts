@@ -11,6 +11,7 @@ export const waitOldMembers = ({
 }: UnreachableOldMembers): readonly Wait[] =>
   mayGoOn
     ? away.map(({ id, name, own, heard }) => ({
+        kind: 'old-member',
         key: `absent@${id}`,
         reason: createMessage('wait.absent', { host: name, away: away.length, members, quorum }),
         on: [id],

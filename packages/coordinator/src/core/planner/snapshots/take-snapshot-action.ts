@@ -12,7 +12,7 @@ export type SnapshotOptions = { readonly name: string; readonly why: Message; re
  */
 export const serverTakingSnapshot = (input: PlannerInput, name: string): Member | undefined => {
   const hosts = input.open
-    .filter(({ key }) => key.startsWith('snapshot.take@') && key.includes(`"name":${JSON.stringify(name)}`))
+    .filter((order) => order.kind === 'snapshot.take' && order.params.name === name)
     .map(({ host }) => host)
   return membersOf(input, 'server').find(({ id, online }) => hosts.includes(id) && online.value)
 }

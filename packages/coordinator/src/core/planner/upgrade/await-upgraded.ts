@@ -21,6 +21,7 @@ export const isUpAndCurrent = (member: Member): boolean =>
   member.own.k3s?.state === 'active' && member.heard.node !== 'notReady' && nodeShowsVersion(member)
 
 const waitUpgraded = ({ spec: { k3s } }: PlannerInput, { id, own, heard }: Member): Wait => ({
+  kind: 'upgraded',
   key: `upgraded@${id}`,
   reason: createMessage('wait.upgraded', { version: k3s.version }),
   on: [id],
@@ -43,6 +44,7 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
     ? []
     : [
         {
+          kind: 'pods',
           key: `pods@${id}`,
           reason:
             latePods === null
@@ -70,7 +72,7 @@ const ignorableOfflineAgents = (input: PlannerInput, upgraded: readonly Member[]
 /** Waits for servers' start orders, because a starting server may vote long before it is up. */
 const awaitServers = (input: PlannerInput): readonly Wait[] =>
   input.open
-    .filter(({ host, key }) => key.startsWith('k3s.start@') && input.settled.roles[host] === 'server')
+    .filter(({ host, kind }) => kind === 'k3s.start' && input.settled.roles[host] === 'server')
     .map((order) => waitOrder(order, input.view.hosts[order.host]))
 
 /**

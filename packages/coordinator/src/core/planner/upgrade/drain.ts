@@ -66,5 +66,8 @@ export const uncordonAction = (input: PlannerInput, member: Member): Action | nu
   const by = kubectlServerFor(input, member)
   if (by === undefined) return null
   const why = createMessage('why.uncordon', { host: member.name })
-  return makeAction(['node.uncordon', by.id], nodeParamsOf(input, member), why)
+  return {
+    ...makeAction(['node.uncordon', by.id], nodeParamsOf(input, member), why),
+    authority: { kind: 'undo' },
+  }
 }

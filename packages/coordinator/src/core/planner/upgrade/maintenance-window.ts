@@ -16,7 +16,7 @@ const WINDOW_WAIT_KEY = 'window@upgrade'
 type Spec = Pick<PlannerInput['spec'], 'upgrade'>
 
 /** True for the wait for the maintenance window, which ends on its own. */
-export const isWindowWait = ({ key }: Pick<Wait, 'key'>): boolean => key === WINDOW_WAIT_KEY
+export const isWindowWait = ({ kind }: Wait): boolean => kind === 'window'
 
 /** True if the previous round was waiting for the maintenance window. */
 export const waitedForWindow = (waiting: PlannerInput['waiting']): boolean =>
@@ -77,6 +77,7 @@ export const waitWindow = (input: PlannerInput, waiting: readonly Member[]): Wai
   const { window = '', timeZone = 'UTC' } = input.spec.upgrade ?? {}
   const opens = opensAt(input) ?? input.now
   return {
+    kind: 'window',
     key: WINDOW_WAIT_KEY,
     reason: waiting.some(isNewer)
       ? createMessage('wait.window', { version: input.spec.k3s.version, window, timeZone })

@@ -1,6 +1,6 @@
 import { createMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { isFindingWait, withFindingWaits } from './wait-findings.ts'
+import { withFindingWaits } from './wait-findings.ts'
 
 const clock = (offset: number) =>
   ({ level: 'fatal', said: createMessage('finding.clock', { host: 'one', offset }), on: [] }) as const
@@ -9,7 +9,7 @@ const plan = { actions: [], waits: [], findings: [clock(400_000), { ...clock(1),
 it('waits on a fatal finding, with the same wait key when its numbers change', () => {
   const { waits } = withFindingWaits(plan)
   expect(waits.map(({ reason, limit }) => [reason.code, limit])).toEqual([['finding.clock', 120_000]])
-  expect(waits.every(isFindingWait)).toBe(true)
+  expect(waits.every(({ kind }) => kind === 'finding')).toBe(true)
   expect(withFindingWaits({ ...plan, findings: [clock(400_001)] }).waits[0]?.key).toBe(waits[0]?.key)
 })
 

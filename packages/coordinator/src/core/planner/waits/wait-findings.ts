@@ -1,9 +1,6 @@
 import { remedyFor, type Round, createMessage, type Wait } from '@drover/protocol'
 import { WAIT_LIMITS_MS } from './wait.ts'
 
-/** True for a wait that ends when a fatal finding clears. */
-export const isFindingWait = ({ key }: Wait): boolean => key.startsWith('finding@')
-
 /**
  * Adds a wait for each fatal finding during a run. It may clear on its own, e.g. when a port is freed or a
  * clock is set, so the operator isn't asked immediately. Plans have no such waits, because a fatal finding
@@ -14,6 +11,7 @@ export const withFindingWaits = (plan: Round): Round => {
     level === 'fatal'
       ? [
           {
+            kind: 'finding',
             key: `finding@${message.code}@${on.join()}`,
             reason: message,
             on,

@@ -22,6 +22,7 @@ export const waitQuorum = (input: PlannerInput, server: Member, { nonVoters, cod
     quorum: quorumOf(voters),
   }
   return {
+    kind: 'quorum',
     key: `quorum@${server.id}`,
     reason: createMessage(code, args),
     on: [server.id],

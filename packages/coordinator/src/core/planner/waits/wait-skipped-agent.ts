@@ -3,10 +3,11 @@ import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 
 /** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
-export const isSkippedAgentWait = ({ key }: Pick<Wait, 'key'>): boolean => key.startsWith('away@')
+export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped-agent'
 
 /** An offline agent gets its changes when it is back, and the operator isn't asked meanwhile. */
 export const waitSkippedAgent = ({ id, name, own, heard }: Member): Wait => ({
+  kind: 'skipped-agent',
   key: `away@${id}`,
   reason: createMessage('wait.away', { host: name }),
   on: [id],
@@ -15,12 +16,12 @@ export const waitSkippedAgent = ({ id, name, own, heard }: Member): Wait => ({
   assume: { hosts: { [id]: { ...own, ...heard } } },
 })
 
-/** The wait reasons that only mean that a host isn't responding. */
-const UNREACHABLE_CODES: readonly Wait['reason']['code'][] = ['wait.offline', 'wait.order.silent']
+/** True for the waits that only mean that a host isn't responding. */
+const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind === 'order-offline'
 
 /** Replaces the waits for skippable offline agents with non-blocking ones. */
 export const withSkippedAgents = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {
-  if (!waits.some(({ reason }) => UNREACHABLE_CODES.includes(reason.code))) return waits
+  if (!waits.some(isOfflineWait)) return waits
   const skipped = new Map(
     membersOf(input, 'agent').flatMap((agent) =>
       isSkippableOfflineAgent(input, agent) ? [[agent.id, agent]] : [],
@@ -28,8 +29,7 @@ export const withSkippedAgents = (input: PlannerInput, waits: readonly Wait[]): 
   )
   return waits.map((wait) => {
     const [id] = wait.on
-    const agent =
-      UNREACHABLE_CODES.includes(wait.reason.code) && id !== undefined ? skipped.get(id) : undefined
+    const agent = isOfflineWait(wait) && id !== undefined ? skipped.get(id) : undefined
     return agent === undefined ? wait : waitSkippedAgent(agent)
   })
 }

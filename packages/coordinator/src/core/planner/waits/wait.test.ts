@@ -46,7 +46,12 @@ describe('waits', () => {
 
   it('says whether an order is still running or its host became unreachable', () => {
     const host = buildHost({ name: 'one' })
-    const order = { key: `k3s.start@${hostIdOf('one')}`, host: hostIdOf('one') } as OpenOrder
+    const order = {
+      key: `k3s.start@${hostIdOf('one')}`,
+      kind: 'k3s.start',
+      params: {},
+      host: hostIdOf('one'),
+    } as OpenOrder
     const messagesFor = (online: boolean) => {
       const { reason, endsWhen } = waitOrder(order, { ...host, online: { value: online, seenAt: 0 } })
       return [formatMessage(reason), formatMessage(endsWhen)]

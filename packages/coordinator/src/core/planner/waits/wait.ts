@@ -43,6 +43,7 @@ const assumeHost = (id: HostId, facts: Partial<HostFacts>): ViewPatch => ({ host
 
 /** Waits for an offline Drover agent. Plan prediction continues with the host as it was last seen. */
 export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
+  kind: 'offline',
   key: `offline@${id}`,
   reason: createMessage('wait.offline', { host: name }),
   on: [id],
@@ -53,6 +54,7 @@ export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
 
 /** Waits until the operator has decided which of two machines with the same key is the real host. */
 export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
+  kind: 'clone',
   key: `clone@${id}`,
   reason: createMessage('wait.clone'),
   on: [id],
@@ -66,9 +68,10 @@ export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
  * bring the host back or keep the cluster.
  */
 export const asDeletionWait = (wait: Wait): Wait =>
-  wait.reason.code === 'wait.offline'
+  wait.kind === 'offline'
     ? {
         ...wait,
+        kind: 'removal-offline',
         reason: createMessage('wait.offline.deletion', wait.reason.args),
         limit: WAIT_LIMITS_MS.offlineDeletion,
       }
@@ -76,9 +79,10 @@ export const asDeletionWait = (wait: Wait): Wait =>
 
 /** A leaving host that is offline is waited for, because nothing else can stop its k3s. */
 export const asRemovalWait = (wait: Wait): Wait =>
-  wait.reason.code === 'wait.offline'
+  wait.kind === 'offline'
     ? {
         ...wait,
+        kind: 'removal-offline',
         reason: createMessage('wait.leave.offline', wait.reason.args),
         limit: WAIT_LIMITS_MS.offlineDeletion,
       }
@@ -86,6 +90,7 @@ export const asRemovalWait = (wait: Wait): Wait =>
 
 /** Waits for fresh facts from an online host. */
 export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
+  kind: 'stale-facts',
   key: `stale@${id}`,
   reason: createMessage('wait.stale', {
     host: name,
@@ -111,6 +116,7 @@ export const waitReachable = (input: PlannerInput, member: Member): Wait | null 
 export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
   const { incarnation, seed } = input.settled
   return {
+    kind: 'claim',
     key: `claim@${id}`,
     reason: createMessage('wait.claims', { host: name }),
     on: [id],
@@ -125,6 +131,7 @@ export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
  * provide them.
  */
 export const waitPrepared = (input: PlannerInput, { id, name }: Member, what: string): Wait => ({
+  kind: 'prerequisites',
   key: `prepared@${id}`,
   reason: createMessage('wait.prepared', { host: name, what }),
   on: [id],
@@ -142,6 +149,7 @@ const isStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'startin
 
 /** Waits until the API server responds. */
 export const waitApi = (member: Member): Wait => ({
+  kind: 'api',
   key: `api@${member.id}`,
   reason: createMessage('wait.api', { host: member.name }),
   on: [member.id],
@@ -154,6 +162,7 @@ export const waitApi = (member: Member): Wait => ({
 
 /** Waits until a host's Node is Ready. */
 export const waitNodeReady = (member: Member): Wait => ({
+  kind: 'node-ready',
   key: `node@${member.id}`,
   reason: createMessage('wait.node', { host: member.name }),
   on: [member.id],
@@ -164,6 +173,7 @@ export const waitNodeReady = (member: Member): Wait => ({
 
 /** Waits until a host whose k3s is up has registered its Node. */
 export const waitNodeRegistered = (member: Member): Wait => ({
+  kind: 'node-registered',
   key: `registered@${member.id}`,
   reason: createMessage('wait.registered', { host: member.name }),
   on: [member.id],
@@ -174,6 +184,7 @@ export const waitNodeRegistered = (member: Member): Wait => ({
 
 /** Waits until a server's etcd member votes. */
 export const waitEtcdVote = (member: Member): Wait => ({
+  kind: 'etcd-vote',
   key: `member@${member.id}`,
   reason: createMessage('wait.member', { host: member.name }),
   on: [member.id],
@@ -191,6 +202,7 @@ export const waitAgreedCa = ({ view: { facts } }: PlannerInput): Wait | null => 
   const id = other ?? awaited
   if (id === null) return null
   return {
+    kind: 'ca',
     key: `ca@${id}`,
     reason: createMessage(other === null ? 'wait.ca-awaited' : 'wait.ca'),
     on: [id],
@@ -202,6 +214,7 @@ export const waitAgreedCa = ({ view: { facts } }: PlannerInput): Wait | null => 
 
 /** Waits until a server holds the virtual IP, before the first agents join. */
 export const waitVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): Wait => ({
+  kind: 'vip',
   key: `vip@${id}`,
   reason: createMessage('wait.vip', { address: vip?.address ?? '' }),
   on: [id],
@@ -212,6 +225,7 @@ export const waitVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): W
 
 /** Makes an agent wait until a server has restarted. */
 export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
+  kind: 'server-restart',
   key: `after-servers@${agent.id}`,
   reason: createMessage('wait.server-first', { server: name }),
   on: [agent.id],
@@ -220,13 +234,12 @@ export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
   assume: {},
 })
 
-const kindOf = (order: OpenOrder): string => order.key.slice(0, order.key.indexOf('@'))
-
 /** Waits for an order in flight, and then for facts newer than its end. */
 export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait => {
-  const kind = kindOf(order)
+  const { kind } = order
   const isOffline = host?.online.value === false
   return {
+    kind: isOffline ? 'order-offline' : 'order',
     key: `order@${order.key}`,
     reason: createMessage(isOffline ? 'wait.order.silent' : 'wait.order', {
       host: host?.name ?? order.host,
