@@ -61,30 +61,40 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await type(THREE.replace('servers:', 'sevrers:'))
     await waitForText(page, /Line 3 .*servers/, '#faults')
     await type(THREE)
-    await waitForText(page, /^This plan adds 2 servers and moves the data to etcd, so home can lose 1/)
+    await waitForText(
+      page,
+      /^This plan adds 2 servers and moves the data to etcd, so home will have 3 servers \(tolerates 1 failure\)/,
+    )
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /0 of \d+ steps are done/)
     await site.until()
-    await waitForText(page, /^Done: home has 3 servers and can lose 1/)
+    await waitForText(
+      page,
+      /^Completed the plan that adds 2 servers.*home has 3 servers \(tolerates 1 failure\)/,
+      'main',
+    )
     await page.keyboard.down('Control')
     await page.keyboard.press('k')
     await page.keyboard.up('Control')
     await page.keyboard.type('hom\n')
-    await waitForText(page, /^All is well: home can lose 1 of its 3 servers/)
+    await waitForText(page, /^home is healthy: 5\/5 nodes Ready, 3 servers \(tolerates 1 failure\)/)
     await site.pullPlug('node-2')
-    await waitForText(page, /^node-2 has been down since [\d:]+. home can't lose another server/)
+    await waitForText(
+      page,
+      /^node-2 has been down since [\d:]+. If one more server fails, home stops accepting writes/,
+    )
     const live = ROUTES['live.read'].response.parse((await site.request('GET /api/v1/live')).json)
     expect((await pageTextOf(page)).replace(/\d\d:\d\d/, 'T')).toBe(
       buildSummaries(live, { clock: () => 'T' }, live.at)[0].sentence,
     )
     await tabTo(page, /^with /)
     await page.keyboard.type('node-6')
-    await tabToAndPress(page, /Plan a replacement/)
+    await tabToAndPress(page, /Replace host…/)
     await waitForText(page, /^This plan adds 1 server and removes 1 server/)
   })
 
   it('suggests an unused name for a new cluster, and refuses one that exists', async () => {
-    await visit('/new', /Take over/)
+    await visit('/new', /Adopt/)
     expect(await evaluateInPage(page, "document.querySelector('textarea').value")).toMatch(
       /^cluster: home-2\n/,
     )
@@ -114,7 +124,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(second, /^9 hosts/)
     await site.coordinator.stop()
     await waitForText(second, /^The coordinator hasn't responded since/)
-    expect(await pageTextOf(second, 'main')).toMatch(/At [\d:]+ ?9 hosts/)
+    expect(await pageTextOf(second, 'main')).toMatch(/As of [\d:]+ ?9 hosts/)
     await site.start()
     await site.enrol(10)
     await waitForText(second, /^10 hosts/)
@@ -154,8 +164,8 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabToAndPress(page, /Take a snapshot now/)
     await waitForText(page, /Taking it/, 'main')
     for (let round = 0; round < 3; round += 1) await site.advanceSeconds(1)
-    await waitForText(page, /Taken.*anna.*Plan a restore/, 'main')
-    await tabToAndPress(page, /Plan a restore/)
+    await waitForText(page, /Taken.*anna.*Restore…/, 'main')
+    await tabToAndPress(page, /Restore…/)
     await waitForText(page, /^This plan restores home from snapshot manual-/)
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /Type home first/, '[role=alert]')
@@ -213,20 +223,20 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
   })
 
   it('discards a plan, and follows a deletion until the cluster is gone', async () => {
-    await visit('/c/home/spec', /Other plans/)
-    await tabToAndPress(page, /^Plan to let go/)
-    await waitForText(page, /^This plan lets go of home/)
+    await visit('/c/home/spec', /Maintenance/)
+    await tabToAndPress(page, /^Release cluster/)
+    await waitForText(page, /^This plan releases home/)
     await tabToAndPress(page, /^Discard/)
     await waitForText(page, /^This plan has been discarded/)
-    await visit('/c/home/spec', /Other plans/)
-    await tabToAndPress(page, /^Plan to delete it/)
+    await visit('/c/home/spec', /Maintenance/)
+    await tabToAndPress(page, /^Delete cluster/)
     await waitForText(page, /^This plan deletes home with all its data/)
     await tabTo(page, /^Type home/)
     await page.keyboard.type('home')
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /^This run deletes home/)
     await site.until()
-    await waitForText(page, /^Done: Drover no longer has home/)
+    await waitForText(page, /^Completed the plan that deletes home.*Drover no longer manages home/, 'main')
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
   })
 
@@ -238,14 +248,14 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     const plan = await site.plan(pageSiteSpec('node-1').replace('node-5', 'node-5, node-6'))
     await plan.approve()
     await site.until('asking')
-    await waitForText(page, /^The run on home asks you what to do/)
+    await waitForText(page, /^The run on home needs attention/)
     await tabToAndPress(page, /See the run/)
     await waitForText(page, /Next: .*level=fatal msg="no"/, 'main')
     spare.script = () => null
     await tabToAndPress(page, /Try again/)
     await waitForText(page, /^This run adds 1 agent/)
     await site.until()
-    await waitForText(page, /^Done/)
+    await waitForText(page, /^Completed/)
     expect(spare.facts.k3s?.state).toBe('active')
   })
 

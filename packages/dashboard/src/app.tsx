@@ -50,8 +50,8 @@ const SignedOutLayout = ({ session, linkError: linkFault = '', retryAt }: AppSta
 /** The root component of the web page. */
 export const App = ({ store, connection, go }: Props) => {
   const state = useStore(store)
-  const { session, live, url, retryAt, lastUpdate: heard } = state
-  const ageMs = elapsedMs(heard)
+  const { session, live, url, retryAt, lastUpdate } = state
+  const ageMs = elapsedMs(lastUpdate)
   const isStale = live !== null && (ageMs > STALE_AFTER_MS || retryAt !== null || !navigator.onLine)
   useEffect(() => void document.body.classList.toggle('old', isStale), [isStale])
   const renderCount = useRef(0)
@@ -70,7 +70,7 @@ export const App = ({ store, connection, go }: Props) => {
   return (
     <PageContext.Provider value={page}>
       <a class="skip" href="#main">
-        Skip to the answer
+        Skip to content
       </a>
       <NavBar />
       <main id="main" tabIndex={-1}>

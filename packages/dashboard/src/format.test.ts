@@ -15,11 +15,11 @@ it("shows the day and year only when they differ from today's", () => {
 })
 
 it.each([
-  [{ node: 'ready', reached: null }, 'silent; k3s is still running'],
+  [{ node: 'ready', reached: null }, 'unreachable; k3s is still running'],
   [{ node: 'notReady', reached: false }, 'down'],
-  [{ node: 'notReady', reached: true }, "silent; its Node isn't Ready"],
-  [{ node: 'ready', reached: false }, "silent; the other servers can't reach it"],
-  [{ node: null, reached: null }, 'silent; k3s state unknown'],
+  [{ node: 'notReady', reached: true }, "unreachable; its Node isn't Ready"],
+  [{ node: 'ready', reached: false }, "unreachable; the other servers can't reach it either"],
+  [{ node: null, reached: null }, 'unreachable; k3s state unknown'],
 ] as const)('distinguishes an unreachable host from a host that is down: %j', (others, words) => {
   expect(hostStatusLabel(buildOverviewHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
     `${words}; last seen 07:11:00`,
@@ -37,7 +37,7 @@ it("shows a wait's duration, end condition and time limit", () => {
     since: NOW - 12_000,
   } as const
   expect(hostStatusLabel(buildOverviewHost('a'), [{ ...wait, on: ['a'] }], NOW)[1]).toBe(
-    "waiting 12 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min",
+    "waiting 12 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min",
   )
 })
 

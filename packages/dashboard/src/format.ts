@@ -3,6 +3,7 @@ import {
   pluralize,
   hasK3sFailed,
   describeUnreachableHost,
+  isHostDown,
   type StatusMark,
   formatMessage,
   UNREACHABLE_AFTER_MS,
@@ -27,16 +28,17 @@ const formatDate = (at: number, now: number): string => {
   return `${String(date.getDate())} ${MONTHS.substring(date.getMonth() * 3, date.getMonth() * 3 + 3)}${year}`
 }
 
-/** Formats a date as `Today`, `Yesterday` or `2 Dec`. */
-export const formatDay = (at: number, now: number): string => {
-  const [date, yesterday] = [formatDate(at, now), new Date(now).setDate(new Date(now).getDate() - 1)]
-  if (date === formatDate(now, now)) return 'Today'
-  return date === formatDate(yesterday, now) ? 'Yesterday' : date
+export const isSameDay = (a: number, b: number): boolean => formatDate(a, b) === formatDate(b, b)
+
+/** Formats a date as `Today` or `Yesterday`. Any other day is shown as `other`, by default like `2 Dec`. */
+export const formatDay = (at: number, now: number, other = formatDate(at, now)): string => {
+  if (isSameDay(at, now)) return 'Today'
+  return isSameDay(at, new Date(now).setDate(new Date(now).getDate() - 1)) ? 'Yesterday' : other
 }
 
 /** Formats a time as `07:04`, prefixed with the date unless it is today. */
 export const formatDateTime = (at: number, now: number, hasSeconds = false): string =>
-  `${formatDay(at, now) === 'Today' ? '' : `${formatDate(at, now)}, `}${formatTimeOfDay(at, hasSeconds)}`
+  `${isSameDay(at, now) ? '' : `${formatDate(at, now)}, `}${formatTimeOfDay(at, hasSeconds)}`
 
 /** Formats a size as rounded MB or GB. */
 export const formatMegabytes = (mb: number): string =>
@@ -54,27 +56,29 @@ export type HostStatusLabel = readonly [StatusMark | null, string]
 const offlineStatus = (host: HostOverview, since: number, now: number): HostStatusLabel => {
   const seen = `last seen ${formatDateTime(since, now, true)}`
   if (now - since < UNREACHABLE_AFTER_MS) return ['wait', `reconnecting; ${seen}`]
-  return [
-    describeUnreachableHost(host) === 'down' ? 'lost' : 'silent',
-    `${describeUnreachableHost(host)}; ${seen}`,
-  ]
+  return [isHostDown(host) ? 'lost' : 'silent', `${describeUnreachableHost(host)}; ${seen}`]
 }
 
-/** Describes the step that is running on the host, or else its current wait, or else `idle`. */
+const idleStatus = ({ cluster, others }: HostOverview): string => {
+  if (cluster === null) return 'free'
+  return others.node === 'ready' ? 'Ready' : 'idle'
+}
+
+/** Describes the step that is running on the host, or else its current wait, or else its idle state. */
 export const hostStatusLabel = (
   host: HostOverview,
   waits: ClusterOverview['waits'],
   now: number,
 ): HostStatusLabel => {
-  const { state, silentSince, does, k3s, cluster, name } = host
-  if (state !== 'active') return ['ask', state === 'pending' ? 'waiting to be let in' : state]
+  const { state, silentSince, does, k3s, name } = host
+  if (state !== 'active') return ['ask', state === 'pending' ? 'waiting for approval' : state]
   if (silentSince !== null) return offlineStatus(host, silentSince, now)
   if (does !== null) return ['work', formatMessage(does)]
   if (hasK3sFailed(host))
     return ['lost', [`k3s ${String(k3s)}`, ...(host.fatal === null ? [] : [host.fatal])].join(': ')]
   const wait = informativeWaits(waits).find(({ on }) => on.includes(name))
   if (wait !== undefined) return ['wait', formatWait(wait, now)]
-  return [null, cluster === null ? 'free' : 'idle']
+  return [null, idleStatus(host)]
 }
 
 const editDistance = (a: string, b: string): number => {

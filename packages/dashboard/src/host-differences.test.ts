@@ -22,7 +22,7 @@ it('treats the most common values as usual and lists the outliers, most serious 
     3,
   ])
   expect(rest.map(({ what, hosts }) => `${what}: ${hosts.map(({ name }) => name).join()}`)).toEqual([
-    'silent for 3 d: 6',
+    'unreachable for 3 d: 6',
     'clock is off: 3',
     'slow disk: 4',
     'kernel 6.0: 2,3',

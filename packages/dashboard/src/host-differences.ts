@@ -20,10 +20,10 @@ const DAY_MS = 86_400_000
 
 const FIELDS = [
   ['os', '', 'another system or release'],
-  ['kernel', 'kernel ', 'a newer kernel only takes over at a reboot'],
+  ['kernel', 'kernel ', 'a newer kernel only takes effect after a reboot'],
   ['arch', '', 'images have to be built for it'],
   ['version', 'k3s ', 'the spec of their cluster decides'],
-  ['agent', 'Drover agent ', 'an install line brings the present one'],
+  ['agent', 'Drover agent ', 'a new join command updates it'],
 ] as const
 
 const groupByField = (hosts: readonly HostOverview[], field: (typeof FIELDS)[number][0]) =>
@@ -42,7 +42,7 @@ const findUnhealthyHosts = (hosts: readonly HostOverview[], now: number): readon
   return [
     {
       key: 'gone',
-      what: `silent for ${min}`,
+      what: `unreachable for ${min}`,
       explanation: 'bring them back, or replace or remove them',
       hosts: gone,
     },

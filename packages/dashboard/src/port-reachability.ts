@@ -71,6 +71,6 @@ export const summarizePublicPorts = ({ cluster, closed, openings }: PortsRespons
       `${all.length === 1 && all[0]?.ports.length === 1 ? 'port' : 'ports'} ${formatList(all.map(formatOpeningPorts).join(', ').split(', '))} on ${place}`,
   )
   return open.length === 0
-    ? `No port in ${cluster} is open to strangers.`
+    ? `No port in ${cluster} is open to the public.`
     : `Anyone can reach ${formatList(open)} in ${cluster}, and nothing else.`
 }

@@ -66,7 +66,7 @@ const mail = async (to: string, { headers, body }: FormattedAlert): Promise<void
   const [code] = (await once(child, 'close').catch(() => {
     throw new Error("there is no sendmail on the coordinator's machine: install msmtp-mta")
   })) as [number | null]
-  if (code !== 0) throw new Error(`sendmail failed: ${stderr.trim() || 'it took too long, or said nothing'}`)
+  if (code !== 0) throw new Error(`sendmail failed: ${stderr.trim() || 'it timed out or printed no error'}`)
 }
 
 /** Makes one attempt to send an alert. Returns the channel's row, updated with the result. */

@@ -83,7 +83,7 @@ const sendDueAlertsTo = async (
     row = { ...row, shown, notices }
     await updateNotificationChannel(context.db, row, notices)
     if (shown.failure !== null)
-      return context.log.warn({}, `a message to ${shown.name} didn't arrive: ${shown.failure}`)
+      return context.log.warn({}, `an alert to ${shown.name} didn't arrive: ${shown.failure}`)
   }
 }
 

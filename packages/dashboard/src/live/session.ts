@@ -24,8 +24,8 @@ export type Connection = {
 const reportUserActivity = (store: Store, api: Api): void => {
   let lastReport = readClocks()
   const report = (): void => {
-    const { session, live, lastUpdate: heard } = store.get()
-    const left = (session?.idleAt ?? Infinity) - (live?.at ?? 0) - elapsedMs(heard)
+    const { session, live, lastUpdate } = store.get()
+    const left = (session?.idleAt ?? Infinity) - (live?.at ?? 0) - elapsedMs(lastUpdate)
     if (left > ACTIVITY_REPORT_MS.left || elapsedMs(lastReport) < ACTIVITY_REPORT_MS.again) return
     lastReport = readClocks()
     api.call('session.input', {}).then(

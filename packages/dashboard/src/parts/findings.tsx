@@ -1,5 +1,5 @@
 import type { ClusterOverview } from '@drover/protocol'
-import { ensureFullStop, groupSimilar, formatMessageGroup } from '@drover/protocol/summary'
+import { ensureFullStop, groupSimilar, formatMessageGroup, isInformational } from '@drover/protocol/summary'
 import { useRemedy } from '../live/page-context.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
@@ -20,7 +20,7 @@ export const useFindingTexts = (
       (one) => one,
     ).map((alike) => {
       const next = remedy(alike.said)
-      return `${ensureFullStop(formatMessageGroup(alike))}${next === null || next === 'nothing to do' ? '' : ` Next: ${ensureFullStop(next)}`}`
+      return `${ensureFullStop(formatMessageGroup(alike))}${next === null || isInformational(alike.said) ? '' : ` Next: ${ensureFullStop(next)}`}`
     })
 }
 

@@ -1,10 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import {
-  type Summary as Told,
-  buildSummaries,
-  type StatusMark as Shape,
-  formatDuration,
-} from '@drover/protocol/summary'
+import { type Summary, buildSummaries, type StatusMark, formatDuration } from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
 import { usePage, useRemedy } from '../live/page-context.ts'
 import { capitalize, formatDateTime } from '../format.ts'
@@ -13,7 +8,7 @@ import { Section } from './section.tsx'
 import { FormattedText } from './text.tsx'
 
 type Props = {
-  readonly mark?: Shape | null
+  readonly mark?: StatusMark | null
   readonly sentence: string
   readonly lines?: readonly string[]
   readonly children?: ComponentChildren
@@ -41,10 +36,10 @@ export const Headline = ({ mark = null, sentence, lines = [], children }: Props)
 export const StatusHeadline = (props: Props) => {
   const { isStale, live } = usePage()
   return isStale ? (
-    <Section title={`At ${formatDateTime(live.at, live.at, true)}`}>
+    <Section title={`As of ${formatDateTime(live.at, live.at, true)}`}>
       <p>
         <b>
-          <FormattedText>{props.sentence.replace('All is well', 'All was well')}</FormattedText>
+          <FormattedText>{props.sentence}</FormattedText>
         </b>
       </p>
       {props.children}
@@ -55,7 +50,7 @@ export const StatusHeadline = (props: Props) => {
 }
 
 /** Returns the status summaries of one cluster, or of all clusters. */
-export const useSummaries = (cluster?: string): readonly [Told, ...Told[]] => {
+export const useSummaries = (cluster?: string): readonly [Summary, ...Summary[]] => {
   const { live, now } = usePage()
   const remedy = useRemedy(
     live.clusters.flatMap(({ findings, run }) => [...findings, ...(run === null ? [] : [run])]),
@@ -63,7 +58,7 @@ export const useSummaries = (cluster?: string): readonly [Told, ...Told[]] => {
   return buildSummaries(live, { cluster, clock: (at) => formatDateTime(at, now), remedy }, now)
 }
 
-const SummaryLink = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
+const SummaryLink = ({ to, as }: Pick<Summary, 'to'> & { readonly as?: string }) =>
   to !== null &&
   to.path !== usePage().url && (
     <a class={as} href={to.path}>
@@ -78,10 +73,10 @@ export const SummaryList = ({
   all: [first, ...rest],
   children,
 }: {
-  readonly all: readonly [Told, ...Told[]]
+  readonly all: readonly [Summary, ...Summary[]]
   readonly children?: ComponentChildren
 }) => {
-  const items = (some: readonly Told[]) => (
+  const items = (some: readonly Summary[]) => (
     <ul class="items">
       {some.map(({ mark, sentence, lines, to, kind, cluster, about }) => (
         <li key={`${kind} ${String(cluster)} ${String(about[0])}`}>
@@ -105,7 +100,7 @@ export const SummaryList = ({
         </p>
       </StatusHeadline>
       {rest.length > 0 && (
-        <Section title="Also going on">
+        <Section title="Other activity">
           {items(rest.slice(0, MAX_VISIBLE_SUMMARIES))}
           {rest.length > MAX_VISIBLE_SUMMARIES && (
             <details>
@@ -162,7 +157,7 @@ export const StaleNotice = ({
     `k3s, the Drover agents and their snapshots keep running. What you see below is ${formatDuration(ageMs)} old, and nothing can be changed from here for now.`,
     navigator.onLine
       ? `${next} If that fails, check its machine: \`systemctl status drover-coordinator\``
-      : 'The page goes on when the network is back.',
+      : 'The page resumes when the network is back.',
   ]
   return (
     <Headline

@@ -33,16 +33,16 @@ const rowOf = (
   ],
 })
 
-/** Lists hosts: those that aren't idle first, then servers, then agents. `isWhole` disables collapsing. */
+/** Lists hosts: those that aren't idle first, then servers, then agents. `isExpanded` disables collapsing. */
 export const HostTable = ({
   hosts,
-  isWhole = false,
+  isExpanded = false,
 }: {
   readonly hosts: readonly HostOverview[]
-  readonly isWhole?: boolean
+  readonly isExpanded?: boolean
 }) => {
   const { live, now, place } = usePage()
-  const [isOpen, setOpen] = useState(isWhole)
+  const [isOpen, setOpen] = useState(isExpanded)
   const waits = new Map(live.clusters.map((cluster) => [cluster.name, cluster.waits]))
   const ranked = hosts.map((host) => {
     const status = hostStatusLabel(host, waits.get(host.cluster ?? '') ?? [], now)
@@ -57,7 +57,7 @@ export const HostTable = ({
   return (
     <>
       <Table columns={isWordy ? LONG_STATUS_LAYOUT.columns : COLUMNS} rows={rows} />
-      {!isWhole && hosts.length > COLLAPSE_THRESHOLD && (isOpen || folded > 0) && (
+      {!isExpanded && hosts.length > COLLAPSE_THRESHOLD && (isOpen || folded > 0) && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {isOpen ? 'Hide idle agents' : `Show ${pluralize(folded, 'idle agent')}`}

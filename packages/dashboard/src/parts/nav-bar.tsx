@@ -26,7 +26,7 @@ const Account = () => {
         since <Time at={session.since} />, until <Time at={session.endsAt} />
         {!session.wall && ' or 30 min without input'}
       </p>
-      <Select label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
+      <Select label="Theme" field={theme} among={{ '': 'system', light: 'light', dark: 'dark' }} />
       <button onClick={() => void signOut()}>Sign out</button>
     </div>
   )
@@ -57,7 +57,7 @@ const useBreadcrumbs = (): readonly Breadcrumb[] => {
   }
   if (!live.clusters.some(({ name }) => name === cluster))
     return [
-      ['/log', 'Log'],
+      ['/log', 'Audit log'],
       ...(mayAdd
         ? ([
             ['/add', 'Add hosts'],
@@ -68,7 +68,7 @@ const useBreadcrumbs = (): readonly Breadcrumb[] => {
   const screens = ['Snapshots', 'Ports', 'Spec'].map(
     (text) => [`/c/${cluster}/${text.toLowerCase()}`, text] as const,
   )
-  return [...within(cluster), ...screens, [`/log?cluster=${cluster}`, 'Log']]
+  return [...within(cluster), ...screens, [`/log?cluster=${cluster}`, 'Audit log']]
 }
 
 /** The top bar: breadcrumbs, search, connection status and the account menu. */

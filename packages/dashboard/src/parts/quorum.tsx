@@ -4,12 +4,12 @@ import {
   formatFaultTolerance,
   describeFailureImpact,
   formatDuration,
+  isHostDown,
   spareVoters,
 } from '@drover/protocol/summary'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
-import { hostStatusLabel } from '../format.ts'
 import { FormattedText } from './text.tsx'
 
 const SLIDE_DURATION_MS = 120
@@ -54,7 +54,7 @@ const LostVoter = ({ host }: { readonly host: HostOverview }) => {
   const how =
     silentSince === null
       ? 'not voting'
-      : `${hostStatusLabel(host, [], now)[1].replace(/;.*/, '')} for ${formatDuration(now - silentSince)}`
+      : `${isHostDown(host) ? 'down' : 'unreachable'} for ${formatDuration(now - silentSince)}`
   return (
     <p class="voter gone">
       <span>

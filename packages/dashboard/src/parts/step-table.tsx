@@ -1,8 +1,7 @@
 import {
   isUnsuccessful,
-  formatFaultTolerance,
-  pluralize,
-  type StatusMark as Shape,
+  formatServerCount,
+  type StatusMark,
   formatMessage,
   formatMessageGroup,
   formatNameList,
@@ -58,7 +57,7 @@ const Step = ({
   )
 }
 
-const stepIcon = ({ orders, done, steps }: StepLine): Shape => {
+const stepIcon = ({ orders, done, steps }: StepLine): StatusMark => {
   if (orders.some(isUnsuccessful)) return 'lost'
   if (orders.some(({ endedAt }) => endedAt === null)) return 'work'
   return done >= steps ? 'done' : 'next'
@@ -86,10 +85,10 @@ const renderQuorumAfter = ({ after }: StepLine) =>
   after !== null &&
   after.members > 0 && [
     <VoterBars of={after.members} up={after.voters} />,
-    `${pluralize(after.members, 'server')}, ${formatFaultTolerance(after.tolerates)}`,
+    formatServerCount(after.members, after.tolerates),
   ]
 
-const STATUS_ORDER: readonly Shape[] = ['lost', 'work', 'next', 'done']
+const STATUS_ORDER: readonly StatusMark[] = ['lost', 'work', 'next', 'done']
 
 /** Lists the steps of a plan. For a run, running steps come first, then upcoming steps, then finished ones. */
 export const StepTable = ({

@@ -19,9 +19,9 @@ const Fingerprint = ({ name }: { readonly name: string }) => (
 const MAX_FINGERPRINTS = 20
 
 const EnrolledHosts = ({ hosts }: { readonly hosts: readonly HostOverview[] }) => (
-  <Section title="Arrived">
+  <Section title="Enrolled">
     <Table
-      columns={[['Host'], ['Address'], ['Machine', 2], ['Fingerprint'], ['Arrived']]}
+      columns={[['Host'], ['Address'], ['Machine', 2], ['Fingerprint'], ['Enrolled']]}
       rows={hosts
         .toSorted((a, b) => a.enrolledAt - b.enrolledAt)
         .map((host, at) => ({
@@ -62,7 +62,7 @@ const JoinCommandForm = ({
   const whyNot =
     pairs.some(({ length }) => length !== 2) && 'Write labels as key=value, with commas between them.'
   return (
-    <Section title="New install line">
+    <Section title="New join command">
       <div class="fields">
         <label>
           Machines <input inputMode="numeric" {...machines} />
@@ -74,7 +74,7 @@ const JoinCommandForm = ({
         </label>
         <div>
           <ActionButton first={first} route="token.make" ask={{ body }} onDone={onLine} whyNot={whyNot}>
-            Create line
+            Create command
           </ActionButton>
         </div>
       </div>
@@ -95,12 +95,12 @@ export const AddHostsScreen = () => {
     <>
       {line === null || line.expiresAt <= now ? (
         <StatusHeadline
-          sentence="Create an install line for new hosts."
-          lines={line === null ? [] : ['The last one has run out.']}
+          sentence="Create a join command for new hosts."
+          lines={line === null ? [] : ['The last one has expired.']}
         />
       ) : (
         <StatusHeadline
-          sentence="Run this install line on each new machine, as root."
+          sentence="Run this join command on each new machine, as root."
           lines={[
             `It works for ${pluralize(line.uses, 'machine')} until ${formatDateTime(line.expiresAt, now)} and installs only the Drover agent; k3s comes later, with a plan.`,
           ]}

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { PlanResponse, PlanOutline } from '@drover/protocol'
 import {
   ensureFullStop,
-  formatFaultTolerance,
+  formatServerCount,
   pluralize,
   formatMessage,
   type StepLine,
@@ -29,7 +29,7 @@ const planHeadline = (outline: PlanOutline): string => {
   const { before, after, cluster } = outline
   const so =
     after && after.tolerates !== (before?.tolerates ?? 0)
-      ? `, so ${cluster} ${formatFaultTolerance(after.tolerates)}`
+      ? `, so ${cluster} will have ${formatServerCount(after.servers.length, after.tolerates)}`
       : ''
   return `This plan ${describePlanActions(outline)}${so}.`
 }

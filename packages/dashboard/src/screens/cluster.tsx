@@ -86,7 +86,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
         {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
       </SummaryList>
       {cluster.votes.of > 0 && (
-        <Section title="Data">
+        <Section title={cluster.datastore === 'etcd' ? 'etcd' : 'SQLite'}>
           <QuorumDiagram cluster={cluster} servers={servers} details={details} />
         </Section>
       )}
@@ -95,7 +95,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       </Section>
       <Addons details={details} />
       {notes.length > 0 && (
-        <Section title="Good to know">
+        <Section title="Notes">
           <Findings findings={notes} />
         </Section>
       )}

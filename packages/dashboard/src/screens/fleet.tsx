@@ -1,11 +1,11 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { ClusterOverview, HostOverview } from '@drover/protocol'
 import {
-  type Summary as Told,
+  type Summary,
   compareNames,
   formatFaultTolerance,
   pluralize,
-  describeUnreachableHost,
+  isHostDown,
   isHostUnreachable,
   spareVoters,
 } from '@drover/protocol/summary'
@@ -24,7 +24,7 @@ import { formatDateTime } from '../format.ts'
 const DISPLAY_LIMITS = { hosts: 12, clusters: 20, differences: 8 } as const
 
 const statusOf = ({ run, pending }: ClusterOverview): string => {
-  if (run !== null) return run.state === 'asking' ? 'asks you' : run.state
+  if (run !== null) return run.state === 'asking' ? 'needs attention' : run.state
   return pending === null ? 'idle' : 'waiting for approval'
 }
 
@@ -35,15 +35,15 @@ const clusterRow = (
 ): TableRow => {
   const { name, votes, restorePoint } = cluster
   const [offline, status] = [hosts.filter((host) => isHostUnreachable(host, live, now)), statusOf(cluster)]
-  const down = offline.filter((host) => describeUnreachableHost(host) === 'down').length
+  const down = offline.filter(isHostDown).length
   const some = [
     down > 0 && `${String(down)} down`,
-    offline.length > down && `${String(offline.length - down)} silent`,
+    offline.length > down && `${String(offline.length - down)} unreachable`,
   ]
   const counted = [pluralize(hosts.length, 'host'), ...some].filter(Boolean).join(', ')
   const tolerance =
     offline.length === hosts.length
-      ? 'not known'
+      ? 'unknown'
       : spareVoters(cluster) < 0
         ? "can't accept writes"
         : formatFaultTolerance(spareVoters(cluster))
@@ -56,16 +56,16 @@ const clusterRow = (
       [<VoterBars {...votes} />, votes.of === 0 ? 'none yet' : tolerance],
       counted,
       [<span class="narrow">restore point </span>, point],
-      <span class={status === 'idle' ? 'soft' : undefined}>{status}</span>,
+      <span class={cluster.run === null && cluster.pending === null ? 'soft' : undefined}>{status}</span>,
     ],
   }
 }
 
-const Clusters = ({ told }: { readonly told: readonly Told[] }) => {
+const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
   const page = usePage()
   const [{ clusters, hosts }, [isOpen, setOpen]] = [page.live, useState(false)]
-  const ranks = new Map(told.map(({ cluster }, at) => [cluster, at] as const).toReversed())
-  const rankOf = ({ name }: ClusterOverview): number => ranks.get(name) ?? told.length
+  const ranks = new Map(summaries.map(({ cluster }, at) => [cluster, at] as const).toReversed())
+  const rankOf = ({ name }: ClusterOverview): number => ranks.get(name) ?? summaries.length
   const members = useMemo(() => Map.groupBy(hosts, ({ cluster }) => cluster), [hosts])
   const shown = clusters.filter(
     ({ name }) => isOpen || clusters.length <= DISPLAY_LIMITS.clusters || ranks.has(name),
@@ -124,14 +124,14 @@ const Differences = () => {
 const FirstSteps = () => (
   <Section title="Next">
     <ol class="items">
-      <li>You run an install line on each machine, and it appears here within seconds.</li>
+      <li>You run a join command on each machine, and it appears here within seconds.</li>
       <li>You describe the cluster in a few lines: which hosts, which k3s version.</li>
       <li>Drover shows you every step, file and unit. Nothing happens until you approve.</li>
     </ol>
   </Section>
 )
 
-const FleetDetails = ({ told }: { readonly told: readonly Told[] }) => {
+const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
   const {
     live: { clusters, hosts },
     session,
@@ -147,7 +147,7 @@ const FleetDetails = ({ told }: { readonly told: readonly Told[] }) => {
           <Findings findings={own} />
         </Section>
       )}
-      {clusters.length > 0 && <Clusters told={told} />}
+      {clusters.length > 0 && <Clusters summaries={summaries} />}
       {hosts.length === 0 ? (
         <FirstSteps />
       ) : (
@@ -165,20 +165,20 @@ const FleetDetails = ({ told }: { readonly told: readonly Told[] }) => {
  */
 export const FleetScreen = () => {
   const page = usePage()
-  const [{ clusters, hosts }, told, mayAdd] = [page.live, useSummaries(), useHasRight('operate')]
+  const [{ clusters, hosts }, summaries, mayAdd] = [page.live, useSummaries(), useHasRight('operate')]
   const [showDetails, setShowDetails] = useState(!page.isFirst)
   useEffect(() => setShowDetails(true), [])
   const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']
   return (
     <>
-      <SummaryList all={told}>
+      <SummaryList all={summaries}>
         {clusters.length === 0 && mayAdd && (
           <a class="button first" href={path}>
             {text}
           </a>
         )}
       </SummaryList>
-      {showDetails && <FleetDetails told={told} />}
+      {showDetails && <FleetDetails summaries={summaries} />}
     </>
   )
 }

@@ -22,7 +22,7 @@ export const ReplaceHostButton = ({ host: { name } }: Props) => {
         route="host.replace"
         ask={{ params: { name }, body: other.value === '' ? {} : { with: other.value } }}
       >
-        Plan a replacement
+        Replace host…
       </ActionButton>
       {mayAct && free.length > 0 && <Select label="with" field={other} among={among} />}
     </>
@@ -40,10 +40,10 @@ const RemoveHostButton = ({ host: { name } }: Props) => {
           onDone={() => go('/')}
           whyNot={!isSure && 'Tick the box first.'}
         >
-          Remove it
+          Remove host
         </ActionButton>
         <Checkbox is={isSure} set={setSure}>
-          It can only come back with a new install line.
+          It can only come back with a new join command.
         </Checkbox>
       </>
     )
@@ -58,7 +58,7 @@ export const HostActions = ({ host }: Props) => {
     <p class="does">
       {(state === 'pending' || isBlocked) && (
         <ActionButton first route="host.approve" ask={{ params: { name } }} onDone={() => undefined}>
-          {isBlocked ? 'This is the right machine' : 'Let it in'}
+          {isBlocked ? 'This is the right machine' : 'Approve host'}
         </ActionButton>
       )}
       {cluster === null ? (

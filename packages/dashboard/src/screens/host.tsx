@@ -2,6 +2,7 @@ import type { ClusterResponse, HostOverview } from '@drover/protocol'
 import {
   ensureFullStop,
   describeFailureImpact,
+  hasK3sFailed,
   type StatusMark,
   formatMessage,
 } from '@drover/protocol/summary'
@@ -37,7 +38,7 @@ const Logs = ({ host: { name, role, silentSince } }: { readonly host: HostOvervi
         </p>
         {unit && (
           <pre tabIndex={0} role="region" aria-label={`Latest log lines from ${unit}`}>
-            {refusal?.message ?? value?.lines.join('\n') ?? `Asking ${name}…`}
+            {refusal?.message ?? value?.lines.join('\n') ?? 'Loading…'}
           </pre>
         )}
       </Section>
@@ -60,11 +61,13 @@ const hostHeadline = (
     return [
       mark,
       ensureFullStop(
-        mark === 'work' || status.startsWith('k3s') ? `${name}: ${status}` : `${name} is ${status}`,
+        mark === 'work' || (mark === 'lost' && hasK3sFailed(host))
+          ? `${name}: ${status}`
+          : `${name} is ${status}`,
       ),
     ]
-  if (hasFindings) return ['ask', `${name} needs a look.`]
-  return ['well', cluster === null ? `${name} is free.` : `All is well on ${name}.`]
+  if (hasFindings) return ['ask', `${name} needs attention.`]
+  return ['well', cluster === null ? `${name} is free.` : `${name} is healthy.`]
 }
 
 const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOverview): readonly string[] => {
@@ -92,7 +95,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
   const [mark, sentence] = hostHeadline(page, host, found.length > 0)
   const compare =
     host.state === 'pending' && details
-      ? [`Let it in only if the install line printed this fingerprint: \`${details.fingerprint}\``]
+      ? [`Approve it only if the join command printed this fingerprint: \`${details.fingerprint}\``]
       : []
   return (
     <>

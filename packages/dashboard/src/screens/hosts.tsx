@@ -39,7 +39,7 @@ export const HostListScreen = () => {
     cluster && ` in ${cluster}`,
     via && ` behind ${via}`,
     q && ` with "${q}"`,
-    differs && `: ${differs.replace(':', ' ')}`,
+    differs && `: ${differs === 'silent' ? 'unreachable' : differs.replace(':', ' ')}`,
   ]
   return (
     <>
@@ -52,7 +52,7 @@ export const HostListScreen = () => {
       </StatusHeadline>
       {hosts.length > 0 && (
         <Section title="Hosts">
-          <HostTable hosts={hosts} isWhole />
+          <HostTable hosts={hosts} isExpanded />
         </Section>
       )}
     </>

@@ -8,10 +8,10 @@ import { StatusIcon } from '../parts/status-icon.tsx'
 import { Section } from '../parts/section.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { withQuery } from '../page-location.ts'
-import { formatDay, formatTimeOfDay } from '../format.ts'
+import { formatDay, formatTimeOfDay, isSameDay } from '../format.ts'
 
 const TABS = [
-  ['people', 'People'],
+  ['people', 'Users'],
   ['drover', 'Drover'],
   ['both', 'Both'],
 ] as const
@@ -48,16 +48,15 @@ const rowOf = ({
 })
 
 const logHeadline = ({ entries, earlier }: LogPage, now: number, by: string): string => {
-  const today = entries.filter(({ at }) => formatDay(at, now) === 'Today')
+  const today = entries.filter(({ at }) => isSameDay(at, now))
   const [userActions, min] = [
     today.filter(({ who }) => who !== null),
     earlier !== null && today.length === entries.length ? 'at least ' : '',
   ]
-  const people = new Set(userActions.map(({ who }) => who)).size
-  if (by === 'drover') return `Drover noted ${min}${pluralize(today.length, 'thing')} today.`
-  if (people === 0)
-    return min === '' ? 'Nobody has done anything today.' : 'Lately, only Drover has done anything.'
-  return `${people === 1 ? '1 person' : `${String(people)} people`} did ${min}${pluralize(userActions.length, 'thing')} today; Drover did the rest.`
+  const users = new Set(userActions.map(({ who }) => who)).size
+  if (by === 'drover') return `Audit log: ${min}${pluralize(today.length, 'event')} from Drover today.`
+  if (users === 0) return `Audit log: no user actions ${min === '' ? 'today' : 'recently'}.`
+  return `Audit log: ${min}${pluralize(userActions.length, 'action')} by ${pluralize(users, 'user')} today.`
 }
 
 const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {

@@ -25,7 +25,7 @@ const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
   const [name, hosts] = [useField(suggestClusterName(taken)), useField()]
   const from = hosts.value.split(/[\s,]+/).filter(Boolean)
   return (
-    <Section title="Take over">
+    <Section title="Adopt">
       <p>If k3s runs on some hosts already, Drover can write the spec from what is there.</p>
       <div class="fields">
         <label>
@@ -72,7 +72,7 @@ export const NewClusterScreen = () => {
     <>
       <StatusHeadline
         sentence="Describe the cluster you want."
-        lines={['Three servers can lose one; agents only run pods.']}
+        lines={['Three servers tolerate one failure; agents only run pods.']}
       />
       <Section title="Spec">
         <SpecEditor

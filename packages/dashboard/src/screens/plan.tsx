@@ -18,8 +18,8 @@ const namesOf = (names: readonly string[]): string =>
 const COMPARISON_ROWS: readonly (readonly [string, (shape: ClusterShape) => string])[] = [
   ['Servers', ({ servers }) => namesOf(servers)],
   ['Agents', ({ agents }) => namesOf(agents)],
-  ['Can lose', ({ tolerates }) => (tolerates === 0 ? '' : pluralize(tolerates, 'server'))],
-  ['Data', ({ datastore }) => (datastore === 'etcd' ? 'etcd' : 'SQLite')],
+  ['Tolerates', ({ tolerates }) => (tolerates === 0 ? '' : pluralize(tolerates, 'failure'))],
+  ['Datastore', ({ datastore }) => (datastore === 'etcd' ? 'etcd' : 'SQLite')],
   ['k3s', ({ version }) => version],
 ]
 
@@ -67,14 +67,14 @@ const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
         <Section title="Steps">
           <StepTable lines={lines} isRun={false} />
           <p class="soft">
-            A failed step is undone and retried up to {plan.retries} times; then the run asks you what to do.
+            A failed step is undone and retried up to {plan.retries} times; then the run needs attention.
             {plan.removesLearner &&
               " A server lost before it's a voter is removed from etcd, so the next can join."}
           </p>
         </Section>
       )}
       {notes.length > 0 && (
-        <Section title="Good to know">
+        <Section title="Notes">
           <Findings findings={notes} />
         </Section>
       )}

@@ -2,7 +2,7 @@ import type { PlanOutline, RunResponse } from '@drover/protocol'
 import {
   isUnsuccessful,
   ensureFullStop,
-  formatFaultTolerance,
+  formatServerCount,
   pluralize,
   groupSimilar,
   type StatusMark,
@@ -27,16 +27,16 @@ const lastFailed = ({ orders }: RunResponse) => orders.findLast(isUnsuccessful)
 
 const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
   const { after, cluster } = outline
-  const took = `This plan ${describePlanActions(outline)}: ${pluralize(countDoneSteps(run), 'step')} in ${formatDuration((run.endedAt ?? 0) - run.startedAt)}.`
+  const took = `${pluralize(countDoneSteps(run), 'step')} in ${formatDuration((run.endedAt ?? 0) - run.startedAt)}.`
   const left =
     run.left === undefined
       ? []
-      : [`Silent, and get what they missed when they are back: ${formatNameList(run.left)}.`]
-  const is =
+      : [`These unreachable hosts catch up when they reconnect: ${formatNameList(run.left)}.`]
+  const outcome =
     after === null
-      ? `Drover no longer has ${cluster}`
-      : `${cluster} has ${pluralize(after.servers.length, 'server')} and ${formatFaultTolerance(after.tolerates)}`
-  return ['done', `Done: ${is}.`, took, ...left]
+      ? `Drover no longer manages ${cluster}`
+      : `${cluster} has ${formatServerCount(after.servers.length, after.tolerates)}`
+  return ['done', `Completed the plan that ${describePlanActions(outline)}.`, `${took} ${outcome}.`, ...left]
 }
 
 const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedy>): ProgressSummary => {
@@ -53,7 +53,7 @@ const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedy
   const next = remedy(message) ?? lastFailed(run)?.remedy ?? ''
   return [
     'ask',
-    ensureFullStop(`The run asks you what to do: ${formatMessage(message)}`),
+    ensureFullStop(`The run needs attention: ${formatMessage(message)}`),
     ...(next === '' ? [] : [ensureFullStop(`Next: ${next}`)]),
     ...rollbackHint,
   ]
@@ -127,7 +127,7 @@ export const RunProgress = (props: Props) => {
   return (
     <StatusHeadline mark={mark} sentence={sentence} lines={lines}>
       {evidence !== '' && (
-        <pre class="command" tabIndex={0} role="region" aria-label="What the step said">
+        <pre class="command" tabIndex={0} role="region" aria-label="Output of the step">
           {evidence}
         </pre>
       )}

@@ -38,11 +38,11 @@ const rowOf = (cluster: string, point: RestorePoint, how: RestoreOptions): Table
       route="snapshot.restore"
       ask={{ params: { name: cluster }, body: { snapshot: name, ...how } }}
     >
-      Plan a restore
+      Restore…
     </ActionButton>,
     point.hosts.length > 0 && (
       <ActionButton route="snapshot.delete" ask={{ params: { name: cluster, snapshot: name } }}>
-        Plan to delete
+        Delete…
       </ActionButton>
     ),
   ]
@@ -134,7 +134,10 @@ const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePo
   const isAll = areGone && gone.length === servers.length
   const fields = [
     gone.length > 0 && (
-      <Checkbox is={areGone} set={setGone}>{`Go on without ${formatNameList(gone)}: gone for good`}</Checkbox>
+      <Checkbox
+        is={areGone}
+        set={setGone}
+      >{`Continue without ${formatNameList(gone)}: permanently lost`}</Checkbox>
     ),
     isAll && (
       <Select
@@ -145,7 +148,7 @@ const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePo
     ),
     points.some(({ version }) => version !== servers[0]?.version) && (
       <Checkbox is={withK3s} set={setWithK3s}>
-        Also go back to the k3s that took the snapshot
+        Also roll back to the snapshot's k3s version
       </Checkbox>
     ),
   ].filter(Boolean)
@@ -166,13 +169,13 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
   )
   const points = value ?? []
   const { how, fields } = useRestoreOptions(cluster, points)
-  const days = Map.groupBy(points, ({ at }) => formatDay(at, page.now).replace(/^\d.*/, 'Earlier'))
+  const days = Map.groupBy(points, ({ at }) => formatDay(at, page.now, 'Earlier'))
   return (
     <>
       <StatusHeadline {...snapshotsHeadline(page, cluster, points)}>
         <TakeSnapshotButton cluster={cluster} onTaken={again} />
       </StatusHeadline>
-      {fields.length > 0 && <Section title="For a restore">{fields}</Section>}
+      {fields.length > 0 && <Section title="Restore options">{fields}</Section>}
       {[...days].map(([day, all], at) => (
         <Section key={day} title={day}>
           <Table

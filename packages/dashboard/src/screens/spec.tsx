@@ -24,23 +24,23 @@ const MaintenanceActions = ({ cluster: { name } }: Props) => {
     .filter((host) => host.cluster === name && isHostUnreachable(host, live, now))
     .map((host) => host.name)
   return (
-    <Section title="Other plans">
+    <Section title="Maintenance">
       <p class="does">
-        <Select label="Replace" field={what} among={ROTATION_LABELS} />
+        <Select label="Credentials" field={what} among={ROTATION_LABELS} />
         <ActionButton route="cluster.rotate" ask={{ params, body: { what: what.value as Rotation } }}>
-          Plan that
+          Rotate…
         </ActionButton>
       </p>
       <p class="does">
         <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name, release: true } }}>
-          Plan to let go of it
+          Release cluster…
         </ActionButton>
         <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name } }}>
-          Plan to delete it
+          Delete cluster…
         </ActionButton>
         {without.length > 0 && (
           <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name, without } }}>
-            Plan to delete it without its silent hosts
+            Delete without unreachable hosts…
           </ActionButton>
         )}
       </p>
@@ -88,7 +88,7 @@ export const SpecScreen = ({ cluster }: Props) => {
         <SpecEditor spec={spec.value} cluster={name} />
       </Section>
       {mayPlan && <MaintenanceActions cluster={cluster} />}
-      <PlanHistory title="Earlier" plans={plans} />
+      <PlanHistory title="History" plans={plans} />
     </>
   )
 }

@@ -6,7 +6,7 @@ export const AGENT_ERRORS = {
     status: 403,
     retryable: false,
     cause: 'The join token is unknown, used up, expired or revoked.',
-    remedy: 'Create a new install line with `drover install-line`.',
+    remedy: 'Create a new join command with `drover join-command`.',
   },
   'enrol.key': {
     status: 403,
@@ -18,13 +18,13 @@ export const AGENT_ERRORS = {
     status: 403,
     retryable: false,
     cause: 'The host has been removed.',
-    remedy: 'Run a new install line with --re-enrol at the end.',
+    remedy: 'Run a new join command with --re-enrol at the end.',
   },
   'enrol.unknown': {
     status: 403,
     retryable: true,
     cause: "The coordinator doesn't know this host, and the host has no enrolment record.",
-    remedy: 'Install again with a new install line.',
+    remedy: 'Install again with a new join command.',
   },
   'enrol.version': {
     status: 426,
@@ -37,19 +37,19 @@ export const AGENT_ERRORS = {
     retryable: false,
     cause: "The order isn't signed with the coordinator's key.",
     remedy:
-      'Someone is tampering with orders, or the key was replaced: run a new install line with --re-enrol.',
+      'Someone is tampering with orders, or the key was replaced: run a new join command with --re-enrol.',
   },
   'order.audience': {
     status: 403,
     retryable: false,
     cause: 'The order is meant for another host.',
-    remedy: 'Nothing to do: it is refused for good.',
+    remedy: 'Nothing to do: it is permanently refused.',
   },
   'order.kind': {
     status: 400,
     retryable: false,
     cause: "The Drover agent doesn't know this step or its parameters.",
-    remedy: 'Upgrade the Drover agent with an install line.',
+    remedy: 'Upgrade the Drover agent with a join command.',
   },
   'order.expired': {
     status: 410,
@@ -60,16 +60,16 @@ export const AGENT_ERRORS = {
   'order.epoch': {
     status: 409,
     retryable: false,
-    cause: 'The order comes from an older coordinator epoch.',
+    cause: 'The order comes from an outdated coordinator: the host has seen a newer one.',
     remedy:
-      'Stop any second coordinator. If you have restored an older database, run `drover-coordinator promote`, restart the service, then run `drover retry`.',
+      'Stop any second coordinator. If you have restored an older database, run `drover-coordinator promote`, restart the service, then run `drover retry RUN`.',
   },
   'order.fence': {
     status: 409,
     retryable: false,
     cause: 'The host has already seen a later order for the same thing.',
     remedy:
-      'Nothing to do: the later one counts. If you have restored an older database, restart the coordinator, then run `drover retry`.',
+      'Nothing to do: the later one counts. If you have restored an older database, restart the coordinator, then run `drover retry RUN`.',
   },
   'order.policy': {
     status: 403,
@@ -81,12 +81,12 @@ export const AGENT_ERRORS = {
     status: 403,
     retryable: false,
     cause: '/etc/drover/VETO blocks all steps on the host.',
-    remedy: 'Delete that file on the host, then run `drover retry`.',
+    remedy: 'Delete that file on the host, then run `drover retry RUN`.',
   },
   'order.claim': {
     status: 409,
     retryable: false,
-    cause: 'The host belongs to another cluster or incarnation.',
+    cause: 'The host belongs to another cluster, or to this one before or after a restore.',
     remedy: 'Delete that cluster first.',
   },
 } as const satisfies Record<string, ErrorEntry>

@@ -36,7 +36,7 @@ export const API_ERRORS = {
     status: 421,
     retryable: false,
     cause: "The Host header doesn't match any address of this coordinator.",
-    remedy: 'Use an advertised URL, or add this one with `drover init --advertise`.',
+    remedy: 'Use an advertised URL, or add this one with `drover init --advertise URL`.',
   },
   'request.rate': {
     status: 429,
@@ -49,7 +49,7 @@ export const API_ERRORS = {
     retryable: false,
     cause: 'The request had no valid API token.',
     remedy:
-      'Ask an admin for a new token (`drover token create`), or run `drover-coordinator recover | drover login` as root on the coordinator.',
+      'Ask an admin for a new token (`drover token create --role operator`), or run `drover-coordinator recover | drover login` as root on the coordinator.',
   },
   'session.link': {
     status: 410,
@@ -60,8 +60,8 @@ export const API_ERRORS = {
   'live.gone': {
     status: 410,
     retryable: false,
-    cause: 'The changes since your picture are no longer known.',
-    remedy: 'Get a new picture, and follow its changes.',
+    cause: 'The changes since your overview are no longer available.',
+    remedy: 'Fetch a new overview, and follow its changes.',
   },
   'auth.forbidden': {
     status: 403,
@@ -73,7 +73,7 @@ export const API_ERRORS = {
     status: 404,
     retryable: false,
     cause: 'There is nothing by this name.',
-    remedy: 'Run `drover get` to list what exists.',
+    remedy: 'Run `drover get clusters` or a similar list to see what exists.',
   },
   'resource.conflict': {
     status: 409,
@@ -115,7 +115,7 @@ export const API_ERRORS = {
     status: 409,
     retryable: false,
     cause: 'The run has ended.',
-    remedy: 'Plan again with `drover plan`.',
+    remedy: 'Plan again with `drover plan -f SPEC`.',
   },
   'host.in-cluster': {
     status: 409,
@@ -134,13 +134,13 @@ export const API_ERRORS = {
     retryable: true,
     cause: 'Two machines with the key of this host keep taking turns to connect.',
     remedy:
-      'Stop the copy, or remove its Drover agent (`install.sh --uninstall`) and run a new install line on it; two minutes later, run `drover approve host NAME`.',
+      'Stop the clone, or remove its Drover agent (`install.sh --uninstall`) and run a new join command on it; two minutes later, run `drover approve host NAME`.',
   },
   'artifact.unknown': {
     status: 404,
     retryable: false,
     cause: 'There is no artifact with this hash in the cache.',
-    remedy: 'Import it with `drover artifacts import`.',
+    remedy: 'Import it with `drover artifacts import FILE`.',
   },
   'storage.full': {
     status: 503,

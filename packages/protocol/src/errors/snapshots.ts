@@ -13,20 +13,20 @@ export const SNAPSHOT_ERRORS = {
     retryable: true,
     cause: "The server's etcd member didn't deliver a complete copy of its data.",
     remedy:
-      'The message has its exact words. Check the members with `drover get members CLUSTER`; if they are healthy, take the snapshot again.',
+      "The message has etcd's error. Check the members with `drover get members CLUSTER`; if they are healthy, take the snapshot again.",
   },
   'etcd.none': {
     status: 409,
     retryable: false,
     cause: 'The cluster keeps its data in SQLite, so it has no etcd members.',
-    remedy: 'See its server with `drover describe cluster`.',
+    remedy: 'See its server with `drover describe cluster CLUSTER`.',
   },
   'snapshot.exists': {
     status: 409,
     retryable: false,
     cause:
       'The host already has a snapshot with this name, from another cluster or from one that was deleted.',
-    remedy: 'Delete it with `drover snapshot delete`, then run `drover retry`.',
+    remedy: 'Delete it with `drover snapshot delete CLUSTER NAME`, then run `drover retry RUN`.',
   },
   'snapshot.unknown': {
     status: 404,
@@ -40,7 +40,7 @@ export const SNAPSHOT_ERRORS = {
     cause:
       "The datastore or the snapshot is damaged: it fails the check of SQLite or etcd, or isn't the file that was taken.",
     remedy:
-      'In a restore, run `drover retry`: it fetches the backup if the coordinator has one. Otherwise run `drover restore CLUSTER --latest`, which takes the newest good snapshot.',
+      'In a restore, run `drover retry RUN`: it fetches the backup if the coordinator has one. Otherwise run `drover restore CLUSTER --latest`, which takes the newest good snapshot.',
   },
   'snapshot.datastore': {
     status: 409,
@@ -48,7 +48,7 @@ export const SNAPSHOT_ERRORS = {
     cause:
       "The snapshot is from the other datastore: SQLite data can't be restored to etcd, nor etcd data to SQLite.",
     remedy:
-      'Choose a snapshot taken since the cluster has used its present datastore: `drover get snapshots CLUSTER`.',
+      'Choose a snapshot taken since the cluster has used its current datastore: `drover get snapshots CLUSTER`.',
   },
   'snapshot.cluster': {
     status: 409,
@@ -60,7 +60,7 @@ export const SNAPSHOT_ERRORS = {
     status: 409,
     retryable: false,
     cause: "The snapshot needs another server token than the one on the host: k3s wouldn't start with it.",
-    remedy: 'Choose a snapshot that was taken with the present token.',
+    remedy: 'Choose a snapshot that was taken with the current token.',
   },
   'snapshot.version': {
     status: 409,
@@ -78,14 +78,15 @@ export const SNAPSHOT_ERRORS = {
     status: 401,
     retryable: true,
     cause:
-      "The ticket belongs to an order that isn't running or to another snapshot, or the copy is already complete.",
+      "The ticket belongs to an order that isn't running or to another snapshot, or the backup is already complete.",
     remedy: 'Nothing to do: the next order brings a new ticket.',
   },
   'copy.range': {
     status: 409,
     retryable: true,
-    cause: "The data doesn't start where the copy ends so far, or doesn't have the length of the rest.",
-    remedy: 'Ask how much is there, and continue from that point.',
+    cause:
+      "The upload doesn't start at the current offset of the backup, or its length doesn't match the remainder.",
+    remedy: 'Query the current offset, and continue from there.',
   },
   'copy.cut': {
     status: 400,
@@ -96,8 +97,8 @@ export const SNAPSHOT_ERRORS = {
   'copy.space': {
     status: 507,
     retryable: true,
-    cause: "The coordinator's disk doesn't have enough space for the copy.",
-    remedy: 'Free as much as the message says, or delete snapshots that have a copy: `drover get snapshots`.',
+    cause: "The coordinator's disk doesn't have enough space for the backup.",
+    remedy: 'Free as much as the message says, or delete old backups: `drover get backups`.',
   },
   'copy.unreached': {
     status: 502,
@@ -105,21 +106,21 @@ export const SNAPSHOT_ERRORS = {
     cause:
       "The host can't reach the coordinator over HTTPS at any of its addresses, or the connection keeps breaking.",
     remedy:
-      'Check that the addresses from `drover init --advertise` lead from the host to the coordinator; the copy is retried and continues where it ended.',
+      'Check that the addresses from `drover init --advertise URL` lead from the host to the coordinator; the upload is retried and resumes where it stopped.',
   },
   'copy.unknown': {
     status: 404,
     retryable: false,
-    cause: 'The coordinator has no copy of this snapshot.',
+    cause: 'The coordinator has no backup of this snapshot.',
     remedy: 'List them with `drover get snapshots`.',
   },
   'copy.damaged': {
     status: 422,
     retryable: false,
     cause:
-      "The copy on the coordinator can't be opened: it is incomplete, was changed, or belongs to another cluster.",
+      "The backup on the coordinator can't be opened: it is incomplete, was changed, or belongs to another cluster.",
     remedy:
-      'If a server still has the snapshot, Drover copies it again within a minute. Otherwise use another one: `drover get snapshots CLUSTER`.',
+      'If a server still has the snapshot, Drover backs it up again within a minute. Otherwise use another one: `drover get snapshots CLUSTER`.',
   },
   'schedule.unknown': {
     status: 422,

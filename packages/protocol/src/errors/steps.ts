@@ -6,19 +6,19 @@ export const STEP_ERRORS = {
     status: 500,
     retryable: false,
     cause: "After a crash, Drover can't tell whether the step was done.",
-    remedy: 'Check the host; `drover retry` asks it again.',
+    remedy: 'Check the host; `drover retry RUN` asks it again.',
   },
   'step.timeout': {
     status: 504,
     retryable: true,
     cause: 'The step timed out.',
-    remedy: 'The message says what it was waiting for; `drover logs` shows more.',
+    remedy: 'The message says what it was waiting for; `drover logs HOST` shows more.',
   },
   'step.journal': {
     status: 500,
     retryable: false,
     cause: "The journal on the host can't be read or written.",
-    remedy: 'Free some space under /var/lib/drover, then run `drover retry`.',
+    remedy: 'Free some space under /var/lib/drover, then run `drover retry RUN`.',
   },
   'step.space': {
     status: 507,
@@ -36,13 +36,14 @@ export const STEP_ERRORS = {
     status: 500,
     retryable: true,
     cause: "An encrypted secret is missing, or this host can't open it.",
-    remedy: '`drover retry` encrypts it again; after a reinstall, run a new install line.',
+    remedy: '`drover retry RUN` encrypts it again; after a reinstall, run a new join command.',
   },
   'binary.origin': {
     status: 502,
     retryable: true,
     cause: "The file isn't at its origin, or the origin can't be reached.",
-    remedy: 'Check the origin, or use `origin: cache` with `drover artifacts import`, or `origin: file`.',
+    remedy:
+      'Check the origin, or use `origin: cache` with `drover artifacts import FILE`, or `origin: file`.',
   },
   'binary.hash': {
     status: 422,
@@ -66,13 +67,14 @@ export const STEP_ERRORS = {
     status: 409,
     retryable: false,
     cause: "The host has a k3s that Drover didn't install.",
-    remedy: 'Take its cluster over with `drover adopt`, or uninstall it with its own script first.',
+    remedy:
+      'Adopt its cluster with `drover adopt NAME --from HOSTS`, or uninstall it with its own script first.',
   },
   'k3s.adopt': {
     status: 409,
     retryable: false,
-    cause: "The k3s on the host can't be taken over as it is.",
-    remedy: 'Fix what the message names, then run `drover adopt` again.',
+    cause: "The k3s on the host can't be adopted as it is.",
+    remedy: 'Fix what the message names, then run `drover adopt NAME --from HOSTS` again.',
   },
   'k3s.port': {
     status: 409,
@@ -92,7 +94,7 @@ export const STEP_ERRORS = {
     cause:
       'The host has run this cluster, but its datastore is gone and its settings name no other server: k3s would create an empty cluster instead.',
     remedy:
-      'Put server/db back under /var/lib/rancher/k3s, or restore a snapshot with `drover restore`; to start over, delete the cluster first.',
+      'Restore server/db under /var/lib/rancher/k3s, or restore a snapshot with `drover restore CLUSTER --latest`; to start over, delete the cluster first.',
   },
   'k3s.tls-gone': {
     status: 409,
@@ -100,21 +102,21 @@ export const STEP_ERRORS = {
     cause:
       'The certificate authorities of the cluster are missing on its first server: k3s might make new ones, which no other host trusts.',
     remedy:
-      'Put a copy of /var/lib/rancher/k3s/server/tls back, such as a `tls-` folder beside it, or restore a snapshot with `drover restore`. A k3s of spring 2026 or newer takes them from etcd: there `systemctl start k3s` is enough.',
+      'Restore /var/lib/rancher/k3s/server/tls from a copy, such as a `tls-` folder beside it, or restore a snapshot with `drover restore CLUSTER --latest`. A k3s of spring 2026 or newer takes them from etcd: there `systemctl start k3s` is enough.',
   },
   'k3s.vote-needed': {
     status: 409,
     retryable: true,
     cause: "The server wasn't restarted, since etcd has no quorum without it now.",
-    remedy: 'Bring back the servers that the message names. If the run has stopped, run `drover retry`.',
+    remedy: 'Bring back the servers that the message names. If the run has stopped, run `drover retry RUN`.',
   },
   'k3s.etcd-full': {
     status: 409,
     retryable: true,
     cause:
-      'etcd is full: it takes no new data, so a k3s that is restarted now ends again as soon as it writes.',
+      'etcd is full: it accepts no new data, so a k3s that is restarted now exits again as soon as it writes.',
     remedy:
-      'Leave k3s running and make room as docs/guides/troubleshooting.md says under "etcd is full"; then run `drover retry`.',
+      'Leave k3s running and make room as docs/guides/troubleshooting.md says under "etcd is full"; then run `drover retry RUN`.',
   },
   'k3s.start': {
     status: 500,
@@ -133,16 +135,16 @@ export const STEP_ERRORS = {
   'k3s.ca': {
     status: 409,
     retryable: true,
-    cause: "k3s didn't take a new certificate authority, or the present one was signed outside the cluster.",
+    cause: "k3s didn't take a new certificate authority, or the current one was signed outside the cluster.",
     remedy:
-      'If the message names a root whose key is not on the host, have the new CA signed there and run `k3s certificate rotate-ca` yourself; otherwise run `drover retry`.',
+      'If the message names a root whose key is not on the host, have the new CA signed there and run `k3s certificate rotate-ca` yourself; otherwise run `drover retry RUN`.',
   },
   'k3s.keys': {
     status: 500,
     retryable: true,
     cause: "k3s didn't replace its encryption keys.",
     remedy:
-      'The evidence has its last answer; `k3s secrets-encrypt status` on a server says what it is waiting for. Then run `drover retry`.',
+      'The evidence has its last answer; `k3s secrets-encrypt status` on a server says what it is waiting for. Then run `drover retry RUN`.',
   },
   'k3s.newer-files': {
     status: 409,
@@ -156,14 +158,14 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: 'The first start was interrupted and left no bootstrap data.',
     remedy:
-      'On the first server, Drover sets the empty data aside and starts again where that is safe; on any other server it moves nothing: `drover logs HOST` shows more.',
+      'On the first server, Drover moves the empty data to a rollback copy and starts again where that is safe; on any other server it moves nothing: `drover logs HOST` shows more.',
   },
   'k3s.node-name': {
     status: 409,
     retryable: false,
     cause: 'The joining server has the same Node name as an existing etcd member.',
     remedy:
-      'Find that member with `drover get members CLUSTER`. If its host no longer runs k3s, delete its Node with `kubectl delete node NAME`, which removes the member too; then run `drover retry`.',
+      'Find that member with `drover get members CLUSTER`. If its host no longer runs k3s, delete its Node with `kubectl delete node NAME`, which removes the member too; then run `drover retry RUN`.',
   },
   'k3s.mismatch': {
     status: 409,
@@ -177,21 +179,21 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: "The server that k3s joins through isn't responding.",
     remedy:
-      'Check that k3s is running there and that this host can reach its TCP port 6443, then run `drover retry`.',
+      'Check that k3s is running there and that this host can reach its TCP port 6443, then run `drover retry RUN`.',
   },
   'k3s.join': {
     status: 500,
     retryable: true,
     cause: "etcd didn't accept the server as a member.",
     remedy:
-      'The evidence has its exact words. Check that all servers are running and can reach each other on TCP 2379 and 2380, then run `drover retry`.',
+      "The evidence has etcd's error. Check that all servers are running and can reach each other on TCP 2379 and 2380, then run `drover retry RUN`.",
   },
   'k3s.reset': {
     status: 500,
     retryable: true,
     cause: "k3s couldn't create a one-member cluster from the snapshot.",
     remedy:
-      'The message has its last words; the old data is back in place. If the snapshot is at fault, restore another one.',
+      'The message has its last output; the old data has been restored. If the snapshot is at fault, restore another one.',
   },
   'k3s.removed': {
     status: 409,
@@ -205,13 +207,13 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: "A server on SQLite didn't come up on etcd, or not all of its data was moved.",
     remedy:
-      "The message has k3s's own words, and says so if the server isn't back on SQLite. Fix what it names, then run `drover retry`.",
+      "The message has k3s's error, and says so if the server isn't back on SQLite. Fix what it names, then run `drover retry RUN`.",
   },
   'k3s.uncopied': {
     status: 409,
     retryable: false,
     cause:
-      'With these settings, k3s would move its SQLite data to etcd at its next start, without a copy to go back to.',
+      'With these settings, k3s would move its SQLite data to etcd at its next start, without a rollback copy.',
     remedy:
       "Nothing to do on the host: this order shouldn't exist. Plan again, and `k3s.to-etcd` moves the data.",
   },
@@ -220,14 +222,14 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: 'After the move, etcd has fewer objects than SQLite had.',
     remedy:
-      'The server is back on SQLite. The message says what was missing; see `drover logs HOST`, then run `drover retry`.',
+      'The server is back on SQLite. The message says what was missing; see `drover logs HOST`, then run `drover retry RUN`.',
   },
   'etcd.promote': {
     status: 409,
     retryable: true,
     cause: "The etcd member of a joining server didn't become a voter.",
     remedy:
-      'The message says what it was waiting for; `drover logs HOST` for the joining server shows more. Check that the servers can reach each other on TCP 2379 and 2380, then run `drover retry`.',
+      'The message says what it was waiting for; `drover logs HOST` for the joining server shows more. Check that the servers can reach each other on TCP 2379 and 2380, then run `drover retry RUN`.',
   },
   'etcd.remove': {
     status: 409,
@@ -255,7 +257,7 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: 'The Node of a host that has left still exists, or has come back.',
     remedy:
-      'If the message names finalizers, start the controllers that they belong to. If such a controller is gone for good, remove its line with `kubectl edit node NAME`; that of managed-etcd-controller only once `drover get members CLUSTER` no longer lists the server. Otherwise check that k3s no longer runs on that host. Then run `drover retry`.',
+      'If the message names finalizers, start the controllers that they belong to. If such a controller is permanently lost, remove its line with `kubectl edit node NAME`; that of managed-etcd-controller only once `drover get members CLUSTER` no longer lists the server. Otherwise check that k3s no longer runs on that host. Then run `drover retry RUN`.',
   },
   'k3s.mounts': {
     status: 409,
@@ -263,32 +265,32 @@ export const STEP_ERRORS = {
     cause:
       "A folder of k3s is a link to a system folder or a home directory, so Drover can't delete in it; or the volume of a pod can't be unmounted.",
     remedy:
-      'Move k3s to a folder of its own and change the link that the message names, or unmount the volume. Then run `drover retry`.',
+      'Move k3s to a folder of its own and change the link that the message names, or unmount the volume. Then run `drover retry RUN`.',
   },
   'k3s.leftovers': {
     status: 500,
     retryable: true,
     cause: 'The uninstall left something behind.',
-    remedy: 'The message says what; `drover retry` tries again.',
+    remedy: 'The message says what; `drover retry RUN` tries again.',
   },
   'packages.failed': {
     status: 409,
     retryable: false,
     cause: "The host's package manager couldn't install what an add-on needs.",
     remedy:
-      'Let the host reach its package sources, or install the packages yourself, then run `drover retry`.',
+      'Let the host reach its package sources, or install the packages yourself, then run `drover retry RUN`.',
   },
   'vip.tools': {
     status: 409,
     retryable: false,
-    cause: 'The programs that keep the shared address of the servers are not installed on this host.',
-    remedy: 'Install the packages that the message names, then run `drover retry`.',
+    cause: 'The programs that run the virtual IP are not installed on this host.',
+    remedy: 'Install the packages that the message names, then run `drover retry RUN`.',
   },
   'vip.taken': {
     status: 409,
     retryable: false,
-    cause: 'A service on this host has the name that Drover needs, and somebody else wrote it.',
-    remedy: 'Rename or remove the unit file that the message names, then run `drover retry`.',
+    cause: "A service on this host has the name that Drover needs, but Drover didn't create it.",
+    remedy: 'Rename or remove the unit file that the message names, then run `drover retry RUN`.',
   },
   'route.taken': {
     status: 409,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { formatAuditAction } from './audit-actions.ts'
 
 it.each([
-  ['host.approve', 'a', 'done', 'let a in'],
+  ['host.approve', 'a', 'done', 'approved the host a'],
   ['forecast.approve', '$&', 'done', 'approved plan $&'],
   ['run.cancel', 'r', 'refused', 'tried to stop r'],
   ['access.make', 'ben', 'asked', 'asked to create an API token for ben'],

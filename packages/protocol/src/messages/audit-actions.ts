@@ -15,7 +15,7 @@ type AuditedRoute = {
  * logged.
  */
 export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
-  'host.approve': 'let # in',
+  'host.approve': 'approve the host #',
   'host.remove': 'remove the host #',
   'host.replace': 'plan to replace #',
   'cluster.check-network': 'check the network of #',
@@ -31,11 +31,11 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'run.resume': 'resume #',
   'run.retry': 'retry #',
   'run.dialled': 'report ports that were reached for #',
-  'token.make': 'create an install line',
-  'token.revoke': 'end the token #',
+  'token.make': 'create a join command',
+  'token.revoke': 'revoke the token #',
   'access.make': 'create an API token for #',
-  'access.rotate': 'replace their own token',
-  'access.end': 'end their own token',
+  'access.rotate': 'rotate their own token',
+  'access.end': 'revoke their own token',
   'level.set': 'change the default API level',
   'level.token': 'change the API level of the token #',
   'artifact.import': 'import the file #',
@@ -44,11 +44,11 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'snapshot.delete': 'plan to delete the snapshot #',
   'snapshot.restore': 'plan to restore #',
   'copy.download': 'download the snapshot #',
-  'copy.delete': 'delete the copy of #',
+  'copy.delete': 'delete the backup of #',
   'recovery.confirm': 'confirm the restore of the coordinator',
-  'receiver.add': 'add the receiver #',
-  'receiver.test': 'test the receiver #',
-  'receiver.remove': 'remove the receiver #',
+  'receiver.add': 'add the notification channel #',
+  'receiver.test': 'test the notification channel #',
+  'receiver.remove': 'remove the notification channel #',
   'session.link': 'create a link to the web page',
   'session.begin': 'sign in',
   'session.input': null,
@@ -60,7 +60,6 @@ export const auditActionOf = (route: string): string | null =>
   Object.hasOwn(AUDIT_ACTIONS, route) ? AUDIT_ACTIONS[route as AuditedRoute] : null
 
 const IRREGULAR_PAST_TENSE: Readonly<Record<string, string>> = {
-  let: 'let',
   plan: 'planned',
   retry: 'retried',
   stop: 'stopped',

@@ -1,11 +1,27 @@
 import type { Message, MessageCode } from '../message.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
+import { pluralize } from './format-text.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
-/** Fills in the `{name}` placeholders of a template. A missing argument is shown as `?`. */
+const formatArgument = (value: string | number, modifier: string): string => {
+  const operand = modifier.slice(1)
+  if (modifier.startsWith('|'))
+    return typeof value === 'number' ? pluralize(value, operand) : `${value} ${operand}s`
+  // The value of merged messages is a range, such as "12000 to 24000".
+  return modifier === ''
+    ? String(value)
+    : String(value).replaceAll(/\d+/g, (digits) => String(Math.round(Number(digits) / Number(operand))))
+}
+
+/**
+ * Fills in the placeholders of a template. `{name}` is the argument as it is, `{name|noun}` is a count with
+ * its noun, and `{name/1000}` converts to a larger unit. A missing argument is shown as `?`.
+ */
 export const fillTemplate = (text: string, args: Message['args']): string =>
-  text.replaceAll(/\{(\w+)\}/g, (_, key: string) => String(args[key] ?? '?'))
+  text.replaceAll(/\{(\w+)(\|[\w ]+|\/\d+|)\}/g, (_, key: string, modifier: string) =>
+    formatArgument(args[key] ?? '?', modifier),
+  )
 
 /** Returns false for a message code that only a newer coordinator knows. */
 export const isKnownMessageCode = (code: string): code is MessageCode => Object.hasOwn(MESSAGES, code)

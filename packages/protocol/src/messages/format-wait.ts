@@ -24,7 +24,7 @@ const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
  * never does.
  */
 export const formatWaitLimit = ({ reason, limitMs }: WaitResponse): string =>
-  WAITS_WITHOUT_LIMIT.includes(reason.code) ? '' : `; asks you after ${formatDuration(limitMs)}`
+  WAITS_WITHOUT_LIMIT.includes(reason.code) ? '' : `; needs attention after ${formatDuration(limitMs)}`
 
 /** Formats a wait with its duration, reason, end condition and time limit. */
 export const formatWait = (wait: WaitResponse, now: number): string =>

@@ -5,7 +5,7 @@ import { FINDING_REMEDIES, remedyFor } from './remedies.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
 
 const placeholders = (text: string): readonly string[] =>
-  [...text.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name)
+  [...text.matchAll(/\{(\w+)[|/}]/g)].map(([, name = '']) => name)
 
 describe('finding remedies', () => {
   // The arguments of host checks are verified against their texts in the tests of those checks.
@@ -18,7 +18,7 @@ describe('finding remedies', () => {
 
   it("fills in a remedy with the finding's arguments", () => {
     expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(
-      'import the binary with drover artifacts import, or set k3s.sha256.arm64 in the spec',
+      'import the binary with drover artifacts import FILE, or set k3s.sha256.arm64 in the spec',
     )
   })
 

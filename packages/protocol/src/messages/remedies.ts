@@ -1,5 +1,6 @@
 import type { Message, MessageCode } from '../message.ts'
 import { fillTemplate } from './format-message.ts'
+import { INFORMATIONAL_REMEDIES } from './informational-findings.ts'
 import { suggestNetworkRanges } from '../net/default-ranges.ts'
 import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
@@ -20,8 +21,9 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,
-  'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover install-line',
-  'finding.no-server': 'add a host with drover install-line, or change servers in the spec',
+  ...INFORMATIONAL_REMEDIES,
+  'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover join-command',
+  'finding.no-server': 'add a host with drover join-command, or change servers in the spec',
   'finding.no-address': 'set network.node to the right network or interface, or give {host} an address there',
   'finding.only-ipv4': `in the spec, set ${suggestNetworkRanges(4)}`,
   'finding.only-ipv6': `in the spec, set ${suggestNetworkRanges(6)}`,
@@ -31,43 +33,43 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'set it on {host} with sysctl -w {sysctl}={want} and in /etc/sysctl.d, or remove protect-kernel-defaults from the spec',
   'finding.sysctl-later':
     'remove {sysctl} from {file} on {host}, or remove protect-kernel-defaults from the spec',
-  'finding.no-hash': 'import the binary with drover artifacts import, or set k3s.sha256.{arch} in the spec',
+  'finding.no-hash':
+    'import the binary with drover artifacts import FILE, or set k3s.sha256.{arch} in the spec',
   'finding.no-sums':
     'let the coordinator reach that address, set releaseBase in its config.json to a mirror, import the binary, or set k3s.sha256 in the spec',
-  'finding.not-active': "if it's pending, let it in with drover approve host {host}",
+  'finding.not-active': "if it's pending, approve it with drover approve host {host}",
   'finding.clone':
-    'stop the copy or give it a key of its own (docs/guides/troubleshooting.md), then run drover approve host {host}',
+    'stop the clone or give it its own key (docs/guides/troubleshooting.md), then run drover approve host {host}',
   'finding.role-limit':
-    'choose another host for the role {role}, or add {host} again with an install line that allows it',
+    'choose another host for the role {role}, or add {host} again with a join command that allows it',
   'finding.adopt.none':
-    'make sure that systemctl status k3s, or k3s-agent, shows it as active on {host}, and that the Drover agent there is up to date; then run drover adopt again. Drover only takes over k3s that runs under one of these names: if its unit has another one, such as k3s-node, rename that first',
+    'make sure that systemctl status k3s, or k3s-agent, shows it as active on {host}, and that the Drover agent there is up to date; then run drover adopt NAME --from HOSTS again. Drover only adopts k3s that runs under one of these names: if its unit has another one, such as k3s-node, rename that first',
   'finding.adopt.role': 'move {host} to the other role in the spec',
   'finding.adopt.node':
-    'run drover remove host {host}, then hostnamectl set-hostname {node} on the machine, and add it again with drover install-line',
+    'run drover remove host {host}, then hostnamectl set-hostname {node} on the machine, and add it again with drover join-command',
   'finding.adopt.datastore': 'move the cluster to embedded etcd first (k3s docs, Cluster Datastore)',
   'finding.adopt.version': 'bring all hosts to one version first, or set k3s.version to {have}',
   'finding.adopt.unfit':
-    'go back to the k3s defaults for them on {host} and restart k3s there, then run drover adopt again',
+    'restore the k3s defaults for them on {host} and restart k3s there, then run drover adopt NAME --from HOSTS again',
   'finding.adopt.changes':
-    'take the cluster over as it runs: put back what drover adopt wrote. Change the spec afterwards, and apply it',
+    'adopt the cluster as it runs: restore the generated spec. Change the spec afterwards, and apply it',
   'finding.adopt.manager':
     'remove the cluster, or the plan, there first: two managers would undo the work of each other',
   'finding.adopt.kept':
     'nothing to do; they are in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on {host}, for you to change',
   'finding.adopt.pending':
-    'where you want them, restart k3s on {host} first and run drover adopt again, or add them to the spec afterwards; the files are kept in /etc/rancher/k3s/before-drover',
-  'finding.adopt.other-ca': 'take over one cluster at a time',
+    'where you want them, restart k3s on {host} first and run drover adopt NAME --from HOSTS again, or add them to the spec afterwards; the files are kept in /etc/rancher/k3s/before-drover',
+  'finding.adopt.other-ca': 'adopt one cluster at a time',
   'finding.adopt.unlike':
-    'give all servers the same, restart k3s on them one at a time, then run drover adopt again',
+    'give all servers the same values, restart k3s on them one at a time, then run drover adopt NAME --from HOSTS again',
   'finding.adopt.exposed':
-    'when the cluster is taken over, replace both tokens, because the agent token may be the same: drover rotate server-token {cluster}, then drover rotate agent-token {cluster}',
+    'once the cluster is adopted, replace both tokens, because the agent token may be the same: drover rotate server-token {cluster}, then drover rotate agent-token {cluster}',
   'finding.adopt.left-out':
-    'add them with drover install-line, and name them in drover adopt --from too; of machines that are gone, delete the Node: kubectl delete node NAME',
-  'finding.immutable': 'put the old value back, or delete the cluster and create it again',
+    'add them with drover join-command, and include them in drover adopt NAME --from HOSTS; for machines that are gone, delete the Node: kubectl delete node NAME',
+  'finding.immutable': 'restore the old value, or delete the cluster and create it again',
   'finding.flannel-backend': 'apply when pods can do without their network for a few minutes',
   'finding.downgrade':
-    'set k3s.version to {have} or later, or go back to the snapshot from before the upgrade with drover restore CLUSTER --snapshot NAME --with-k3s',
-  'finding.goes-back': 'nothing to do',
+    'set k3s.version to {have} or later, or restore the snapshot from before the upgrade with drover restore CLUSTER --snapshot NAME --with-k3s',
   'finding.way-back': 'set k3s.version to {have} and apply again',
   'finding.no-way-back':
     'nothing to do now; later it would be drover restore {cluster} --snapshot {snapshot} --with-k3s',
@@ -78,33 +80,32 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.manifests-undone':
     'to keep it, put settings of traefik into a HelmChartConfig and those of coredns into the ConfigMap coredns-custom, both in kube-system; for others, list the file without .yaml under disable in serverOptions, and keep your copy under another name in {folder}',
   'finding.not-drained': 'nothing to do; its pods keep running while k3s restarts',
-  'finding.leaves': 'to keep the host, put it back in the spec',
+  'finding.leaves': 'to keep the host, add it to the spec again',
   'finding.lost': 'make sure that {host} stays off, and approve',
   'finding.volumes-go':
     'first copy what you need out of {folder} on {host}; afterwards, their pods need new claims, filled from your copy',
   'finding.volumes-lost':
     'if its disk can still be read, copy {folder} from it; otherwise restore them from a backup. Their pods need new claims',
   'finding.spared':
-    'copy what you need out of {folder} on {host}; then run drover apply with the spec of {cluster}, and approve the plan, which cleans {host}',
+    'copy what you need out of {folder} on {host}; then run drover apply -f SPEC for {cluster}, and approve the plan, which cleans {host}',
   'finding.no-quorum':
-    "bring them back, and it goes on by itself. Drover resets nothing; if they're gone for good, run drover restore {cluster} --latest --without with their names",
+    "bring them back, and the cluster recovers automatically. Drover resets nothing; if they're permanently lost, run drover restore {cluster} --latest --without HOST, naming each of them",
   'finding.lost-quorum':
-    'bring one of the others back; if they are gone for good too, run drover restore {cluster} --latest --without with their names',
+    'bring one of the others back; if they are permanently lost too, run drover restore {cluster} --latest --without HOST, naming each of them',
   'finding.spec-names': 'change it there too, before you apply it the next time',
   'finding.repair-blocked':
-    'see to that, and Drover tries again by itself; or replace it yourself: drover replace host {host}',
-  'finding.catch-up-blocked': 'see the plan with drover apply and the spec of {cluster}, and approve it',
+    'fix that, and Drover tries again automatically; or replace it yourself: drover replace host {host}',
+  'finding.catch-up-blocked': 'run drover apply -f SPEC for {cluster}, and approve the plan',
   'finding.missed-turn':
-    'turn it on, and Drover catches up there by itself; if it is gone for good, run drover replace host {host}, or take it out of the spec and apply that',
+    'turn it on, and Drover catches up there automatically; if it is permanently lost, run drover replace host {host}, or take it out of the spec and apply that',
   'finding.no-plan': REPORT_A_BUG,
   'finding.no-agents':
-    'check the labels with drover get hosts -o wide, add a host with drover install-line --label {selector}, or approve it as it is',
+    'check the labels with drover get hosts -o wide, add a host with drover join-command --label {selector}, or approve it as it is',
   'finding.lost-named':
     'put another host in its place in the spec and apply it; or run drover replace host {host} --with HOST',
   'finding.last-server': 'name {host} and the new servers together, apply, then remove {host} from the spec',
-  'finding.other-first': 'nothing to do',
   'finding.endpoint-moves':
-    'when the run is done, get new ones with drover kubeconfig; to keep them valid for good, set apiEndpoint to a DNS name that covers all servers',
+    'when the run is done, get new ones with drover kubeconfig CLUSTER; to keep them valid permanently, set apiEndpoint to a DNS name that covers all servers',
   'finding.last-data': 'keep {host} in the spec, or run drover delete cluster {cluster}',
   'finding.leaves-quorum': 'bring the others back first; drover get members CLUSTER shows who can vote',
   'finding.drain-held':
@@ -118,18 +119,18 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'nothing to do: k3s only encrypts Secrets if secrets-encryption was true when the cluster was created',
   'finding.rotate-secretbox':
     'run k3s secrets-encrypt rotate-keys on a server, then restart k3s on one server after the other',
-  'finding.rotate-away': "bring it back first; if it's gone for good, run drover replace host with its name",
+  'finding.rotate-away': "bring it back first; if it's permanently lost, run drover replace host HOST",
   'finding.rotate-changing': 'see what is left to do with drover status {cluster}, then try again',
   'finding.rotate-hostless':
-    'if their machines are gone for good, run kubectl delete node {nodes}, then try again',
-  'finding.rotate-old-agent': 'run drover install-line and paste the line there, then try again',
+    'if their machines are permanently lost, run kubectl delete node {nodes}, then try again',
+  'finding.rotate-old-agent': 'run drover join-command and paste its output there, then try again',
   'finding.unasked-removal': REPORT_A_BUG,
   'finding.removal-quorum': REPORT_A_BUG,
   'finding.released': 'when the run is done, run systemctl restart k3s on each server, one at a time',
   'finding.left-behind': "when it's back, run sudo {script} there, then drover remove host {host}",
-  'finding.vip-host': 'set vip.address to an address that nothing has',
-  'finding.vip-gateway': 'set vip.address to an address that nothing has',
-  'finding.vip-used': 'set vip.address to an address that nothing has, or turn off what answers there',
+  'finding.vip-host': 'set vip.address to an unused address',
+  'finding.vip-gateway': 'set vip.address to an unused address',
+  'finding.vip-used': 'set vip.address to an unused address, or turn off what answers there',
   'finding.vip-outside':
     'set vip.address to a free address of that network, or choose servers in one network',
   'finding.vip-alone':
@@ -138,7 +139,6 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.dhcp-range': 'choose addresses outside of {range}, or shrink that range',
   'finding.dhcp-between': 'check in your router that its DHCP range leaves out {text}',
   'finding.vip-two': 'use three servers, or add by: keepalived to vip',
-  'finding.vip-one': 'nothing to do',
   'finding.vip-nics':
     'add by: keepalived to vip, or set network.node to a network in which all of them have the same NIC',
   'finding.vip-tools':
@@ -159,13 +159,14 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'give one of them another port, or remove it; web servers can share ports by an Ingress',
   'finding.port-shared': 'give one of them another port, or make sure that each has a host of its own',
   'finding.chart-not-cached': 'import the bundle that this spec came with: drover artifacts import FOLDER',
-  'finding.pool-outside': 'choose free addresses of one of these networks, which your router gives to nobody',
+  'finding.pool-outside':
+    'choose free addresses of one of these networks, outside the DHCP range of your router',
   'finding.pool-partly': 'expect Services to be reachable only while a host of that network runs them',
-  'finding.addon-late': 'apply the spec of the cluster again with drover apply, and see what the run says',
+  'finding.addon-late': 'apply the spec of the cluster again with drover apply -f SPEC, and watch the run',
   'finding.addon-late.why':
-    'look at it with kubectl describe pod and kubectl logs; if the spec is wrong, change it and run drover apply',
+    'look at it with kubectl describe pod and kubectl logs; if the spec is wrong, change it and run drover apply -f SPEC',
   'finding.addon-changed':
-    'to go back to the spec, run drover apply with it; to keep the change, put it into the spec first',
+    'to undo the change, run drover apply -f SPEC; to keep the change, put it into the spec first',
   'finding.addon-data': 'back up what you need before you approve this plan',
   'finding.longhorn-lacks':
     'run this on {host}: sudo apt install open-iscsi nfs-common (RHEL: sudo dnf install iscsi-initiator-utils nfs-utils), then sudo systemctl enable --now iscsid',
@@ -188,17 +189,16 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.agents-first': REPORT_A_BUG,
   'finding.not-first-last': REPORT_A_BUG,
   'finding.copies-stay':
-    'nothing to do; list them with drover get snapshots {cluster}, delete one with drover snapshot delete {cluster} NAME',
+    'nothing to do; list them with drover get backups {cluster}, delete one with drover snapshot delete {cluster} NAME',
   'finding.unasked-restore': REPORT_A_BUG,
   'finding.restore-absent':
-    'turn them back on, or make sure they stay off for good and restore with --without and their names',
+    'turn them back on, or make sure they stay off permanently and name them after --without',
   'finding.restore-without':
-    'make sure they are off before you approve; any that come back later are stopped, their data is set aside, and they join again',
+    'make sure they are off before you approve; any that come back later are stopped, their data is moved to a rollback copy, and they join again',
   'finding.restore-late': 'nothing to do; the run waits for them at the end',
   'finding.restore-onto':
     'name {host} under servers in your own spec file too, with datastore: etcd if there were several servers; keep {gone} off, or run the uninstall script there first',
   'finding.restore-k3s': 'set k3s.version to {want} in your own spec file too',
-  'finding.restore-seed': 'nothing to do',
   'finding.wrong-aside': REPORT_A_BUG,
   'finding.wrong-claim': REPORT_A_BUG,
   'finding.two-clusters': REPORT_A_BUG,
@@ -206,7 +206,8 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.external-none':
     'correct network.external, or remove it if outsiders use the same interface as nodes',
   'finding.external-same': 'remove network.external, or set network.node to the network of another interface',
-  'finding.firewall-outside': 'run an install line on {host} again, or remove network.external from the spec',
+  'finding.firewall-outside':
+    'run drover join-command and paste its output on {host}, or remove network.external from the spec',
   'finding.firewall-other':
     "turn that one off on {host}, or remove firewall from the spec; ufw or firewalld may stay if it's the only one and the Drover agent there is up to date",
   'finding.firewall-interfaces':
@@ -214,36 +215,36 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.firewall-paper':
     'for a real SSH test, add a host in one of the firewall.admins networks, or run the coordinator in one',
   'finding.no-witness':
-    'run drover apply --wait from a machine with an address in {admins}, so that the command itself can test them. Or add such a machine with `drover install-line`, or run the coordinator on it, and plan again. Or remove firewall from the spec',
-  'finding.unguarded': 'run drover apply again with the same spec',
+    'run drover apply -f SPEC --wait from a machine with an address in {admins}, so that the command itself can test them. Or add such a machine with `drover join-command`, or run the coordinator on it, and plan again. Or remove firewall from the spec',
+  'finding.unguarded': 'run drover apply -f SPEC again',
   'finding.cut-off-ssh':
     'add the networks you work from to firewall.admins (and the port to firewall.ssh), or close the sessions',
   'finding.cut-off':
     'add { ports: [{port}], to: anyone } under firewall.expose, or add their addresses to firewall.admins',
   'finding.cut-off-later':
-    'add { ports: [{port}], to: anyone } under firewall.expose, add their addresses to firewall.admins, or remove hosts that are gone for good',
+    'add { ports: [{port}], to: anyone } under firewall.expose, add their addresses to firewall.admins, or remove hosts that are permanently lost',
   'finding.coordinator-port':
     'if others need to reach it, add { ports: [{port}], to: anyone } under firewall.expose',
-  'finding.operator': 'run drover apply --wait and keep it running until the run is done',
+  'finding.operator': 'run drover apply -f SPEC --wait and keep it running until the run is done',
   'finding.unwitnessed': REPORT_A_BUG,
   'finding.two-firewalls': REPORT_A_BUG,
   'finding.no-snapshot':
-    'fix that on {host}; Drover retries by itself, or take one now with drover snapshot now {cluster}',
+    'fix that on {host}; Drover retries automatically, or take one now with drover snapshot now {cluster}',
   'finding.snapshot-late':
     'check with drover get hosts that a server is connected, then run drover snapshot now {cluster}',
   'finding.disk-fills':
     'run sudo k3s crictl rmi --prune on {host}, which removes images that nothing uses; if that is not enough, make the disk larger',
   'finding.disk-fills-old':
-    'if you no longer need them, run this command on {host}; images that nothing uses go with sudo k3s crictl rmi --prune',
+    'if you no longer need them, run this command on {host}; to remove unused images, run sudo k3s crictl rmi --prune',
   'finding.late-pods':
     "see why with kubectl describe pod; if the new k3s isn't the reason, fix or delete them",
   'finding.chart-stuck':
-    'see why with kubectl logs job/helm-install-{chart} -n kube-system; k3s tries again by itself',
-  'finding.run-fills': 'see what takes the room with sudo du -xh /run on {host}; add --inodes to count files',
+    'see why with kubectl logs job/helm-install-{chart} -n kube-system; k3s tries again automatically',
+  'finding.run-fills': 'see what uses the space with sudo du -xh /run on {host}; add --inodes to count files',
   'finding.run-log':
-    'see which probe fails with kubectl describe pod {pod} -n {namespace}, and correct it; the log goes when the pod is replaced',
+    'see which probe fails with kubectl describe pod {pod} -n {namespace}, and correct it; the log is deleted when the pod is replaced',
   'finding.old-issuer': 'run drover rotate certificates {cluster}',
-  'finding.dead-nodes': 'if their machines are gone for good, run kubectl delete node {nodes}',
+  'finding.dead-nodes': 'if their machines are permanently lost, run kubectl delete node {nodes}',
   'finding.etcd-fills':
     'set a larger etcd.quotaGb (at most 8) in the spec of {cluster} and apply it, or delete what fills it: docs/guides/troubleshooting.md, "etcd is full"',
   'finding.etcd-full':
@@ -261,18 +262,15 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.flapping':
     'look at its power, memory and network; drover logs {host} says why its Drover agent lost the connection, drover check host {host} tests the rest',
   'finding.fewer-servers':
-    "drover get members {cluster} shows which one is missing; bring it back, or if it's gone for good, run drover replace host HOST",
+    "drover get members {cluster} shows which one is missing; bring it back, or if it's permanently lost, run drover replace host HOST",
   'finding.certificates-end':
-    'run drover rotate certificates with the name of its cluster; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that by itself',
-  'finding.certificates-renewed': 'nothing to do',
+    'run drover rotate certificates CLUSTER; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
   'finding.renewal-blocked':
-    'see to that, and Drover tries again in the upgrade window; or renew them now: drover rotate certificates {cluster}',
+    'fix that, and Drover tries again in the upgrade window; or renew them now: drover rotate certificates {cluster}',
   'finding.ca-ends': 'run drover rotate ca {cluster}',
   'finding.copies-refused':
-    'nothing to do if you want it so; otherwise allow snapshot.copy on {host}, and Drover copies them within a day',
+    'nothing to do if you want it so; otherwise allow snapshot.copy on {host}, and Drover backs them up within a day',
   'finding.even': 'add or remove one server, or give your reason in servers.accept.even',
-  'finding.even.meant': 'nothing to do',
-  'finding.rtt.meant': 'nothing to do',
   'finding.to-etcd': 'apply when you can do without the API for 10 s; pods keep running',
   'finding.to-etcd-unknown':
     "check that its Drover agent is connected and has the coordinator's version, then plan again",

@@ -57,20 +57,20 @@ it.each<[string, Overview]>([
   ],
   ["lost: home can't accept writes: k3s isn't running on its only server.", alone({ k3s: 'failed' }, 0)],
   [
-    'silent: All hosts in home have been silent since 07:04 UTC.',
+    'silent: All hosts in home have been unreachable since 07:04 UTC.',
     buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')),
   ],
   ['lost: home has no restore point.', buildTestOverview({ restorePoint: null })],
   [
-    'ask: The run on home asks you what to do: that is the approved limit.',
+    'ask: The run on home needs attention: that is the approved limit.',
     buildTestOverview({ run: { ...RUN, state: 'asking', said: createMessage('run.limit') } }),
   ],
   [
-    "lost: s2 has been down since 07:04 UTC. home can't lose another server.",
+    'lost: s2 has been down since 07:04 UTC. If one more server fails, home stops accepting writes.',
     buildTestOverview(up(2), servers(DOWN, 's2')),
   ],
   [
-    "lost: k3s isn't running on s2. home can't lose another server.",
+    "lost: k3s isn't running on s2. If one more server fails, home stops accepting writes.",
     buildTestOverview(up(2), servers({ k3s: 'stopped' }, 's2')),
   ],
   ["lost: s2 isn't voting.", buildTestOverview(up(4, 5), servers({ others: DOWN.others }, 's2'))],
@@ -81,16 +81,16 @@ it.each<[string, Overview]>([
     'work: Drover is changing home; 11 of 14 steps are done.',
     buildTestOverview({ run: RUN }, servers(UNREADY, 's2')),
   ],
-  ['silent: s2 has been silent since 07:04 UTC.', buildTestOverview({}, servers(SILENT, 's2'))],
+  ['silent: s2 has been unreachable since 07:04 UTC.', buildTestOverview({}, servers(SILENT, 's2'))],
   [
-    'silent: 3 hosts in home have been silent since 07:04 UTC: all behind 10.20.3.1.',
+    'silent: 3 hosts in home have been unreachable since 07:04 UTC: all behind 10.20.3.1.',
     buildTestOverview({}, presses({ via: '10.20.3.1' })),
   ],
   [
-    'silent: 3 hosts in home have been silent since 07:04 UTC: all in hall-3.',
+    'silent: 3 hosts in home have been unreachable since 07:04 UTC: all in hall-3.',
     buildTestOverview({}, presses({ site: 'hall-3' })),
   ],
-  ['silent: 3 hosts in home have been silent since 07:04 UTC.', buildTestOverview({}, presses({}))],
+  ['silent: 3 hosts in home have been unreachable since 07:04 UTC.', buildTestOverview({}, presses({}))],
   [
     'ask: A plan for home has been waiting for approval since 07:05 UTC: it adds 2 servers.',
     buildTestOverview({ pending: PLAN }),
@@ -100,7 +100,7 @@ it.each<[string, Overview]>([
     buildTestOverview({ run: RUN }, [buildOverviewHost('a', { k3s: 'stopped' })]),
   ],
   [
-    'ask: new is waiting to be let in.',
+    'ask: new is waiting for approval.',
     buildTestOverview({}, [buildOverviewHost('new', { cluster: null, state: 'pending' })]),
   ],
   [
@@ -112,20 +112,24 @@ it.each<[string, Overview]>([
     { ...buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')), startedAt: OVERVIEW_TIME - 5_000 },
   ],
   [
-    'well: All is well: home can lose 1 of its 3 servers.',
-    buildTestOverview({}, [buildOverviewHost('old', { silentSince: OVERVIEW_TIME - 86_400_000 })]),
+    'well: home is healthy: 3/4 nodes Ready, 3 servers (tolerates 1 failure).',
+    buildTestOverview({}, [buildOverviewHost('old', { ...DOWN, silentSince: OVERVIEW_TIME - 86_400_000 })]),
   ],
   [
-    'well: All is well: home can lose 1 of its 3 servers.',
+    'well: home is healthy: 3 servers (tolerates 1 failure).',
+    buildTestOverview({}, [buildOverviewHost('new', { others: { node: null, reached: null } })]),
+  ],
+  [
+    'well: home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure).',
     buildTestOverview({ restorePoint: null, snapshotDueAt: null }),
   ],
   [
-    'well: All is well: home can lose 1 of its 3 servers.',
+    'well: home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure).',
     buildTestOverview({ restorePoint: null, snapshotDueAt: OVERVIEW_TIME - 60_000 }),
   ],
-  ["well: All is well: home has 1 server, and can't lose any.", alone({}, 1)],
+  ['well: home is healthy: 1/1 node Ready, 1 server (no redundancy).', alone({}, 1)],
   [
-    'well: All is well in 2 clusters.',
+    'well: All 2 clusters are healthy.',
     { ...buildTestOverview(), clusters: [buildOverviewCluster(), buildOverviewCluster({ name: 'shop' })] },
   ],
   ['next: 3 hosts are free. Describe the cluster you want.', { ...buildTestOverview(), clusters: [] }],

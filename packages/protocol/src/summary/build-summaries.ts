@@ -1,6 +1,13 @@
 import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
 import { pluralize, formatDuration } from '../messages/format-text.ts'
-import { type Summary, type Concern, CONCERN_KINDS, type ConcernContext, spareVoters } from './concern.ts'
+import {
+  type Summary,
+  type Concern,
+  CONCERN_KINDS,
+  type ConcernContext,
+  formatServerCount,
+  spareVoters,
+} from './concern.ts'
 import { isHostUnreachable } from './host-status.ts'
 import {
   allUnreachableConcern,
@@ -80,7 +87,7 @@ const simpleSummary = (
 
 const summarizePendingHosts = (hosts: readonly HostOverview[]): readonly Summary[] => {
   const about = hosts.filter(({ state }) => state === 'pending').map(({ name }) => name)
-  const sentence = `${formatNameList(about)} ${about.length === 1 ? 'is' : 'are'} waiting to be let in.`
+  const sentence = `${formatNameList(about)} ${about.length === 1 ? 'is' : 'are'} waiting for approval.`
   const to = {
     path: about.length === 1 ? `/h/${about.join()}` : '/hosts?differs=pending',
     text: 'Check the fingerprint',
@@ -99,32 +106,27 @@ const summarizeReconnectingHosts = (
   const sentence = `Waiting for ${formatNameList(offline.map(({ name }) => name))} to reconnect.`
   return offline.length === 0
     ? []
-    : [simpleSummary('reconnecting', 'wait', [sentence, 'After 45 s, a host counts as silent.'])]
+    : [simpleSummary('reconnecting', 'wait', [sentence, 'After 45 s, a host counts as unreachable.'])]
 }
 
 /** Snapshots on the servers are lost with them, so only the backup on the coordinator counts here. */
-const describeDisasterRecovery = (
-  { votes, restorePoint, backupAt = restorePoint }: ClusterOverview,
+const describeLastBackup = (
+  { restorePoint, backupAt = restorePoint }: ClusterOverview,
   clock: ConcernContext['clock'],
   now: number,
 ): string => {
   if (restorePoint === null) return 'It has no snapshot to restore yet.'
   if (backupAt === null) return 'The coordinator has no backup of it yet.'
-  return `If it lost ${votes.of === 1 ? 'its server' : `all ${String(votes.of)}`}, you could restore it to ${clock(backupAt)}, ${formatDuration(now - backupAt)} ago.`
+  return `Last backup: ${clock(backupAt)}, ${formatDuration(now - backupAt)} ago.`
 }
 
-const healthyClusterLines = (
-  cluster: ClusterOverview,
-  clock: ConcernContext['clock'],
-  now: number,
-): readonly string[] => {
-  const { name, votes } = cluster
-  const spare = spareVoters(cluster)
-  const sentence =
-    spare > 0
-      ? `All is well: ${name} can lose ${String(spare)} of its ${String(votes.of)} servers.`
-      : `All is well: ${name} has ${pluralize(votes.of, 'server')}, and can't lose any.`
-  return [sentence, describeDisasterRecovery(cluster, clock, now)]
+/** The count of Ready nodes is left out unless the servers have reported the state of every Node. */
+const describeHealthyCluster = (cluster: ClusterOverview, hosts: readonly HostOverview[]): string => {
+  const nodes = hosts.filter((host) => host.cluster === cluster.name).map(({ others }) => others.node)
+  const ready = nodes.includes(null)
+    ? ''
+    : `${String(nodes.filter((node) => node === 'ready').length)}/${pluralize(nodes.length, 'node')} Ready, `
+  return `${cluster.name} is healthy: ${ready}${formatServerCount(cluster.votes.of, spareVoters(cluster))}.`
 }
 
 const healthySummary = (
@@ -140,11 +142,15 @@ const healthySummary = (
         : `${pluralize(hosts.length, 'host')} ${hosts.length === 1 ? 'is' : 'are'} free. Describe the cluster you want.`,
     ])
   if (clusters.length > 1)
-    return simpleSummary('well', 'well', [`All is well in ${pluralize(clusters.length, 'cluster')}.`])
-  if (only.votes.of > 0) return simpleSummary('well', 'well', healthyClusterLines(only, clock, now))
+    return simpleSummary('well', 'well', [`All ${pluralize(clusters.length, 'cluster')} are healthy.`])
+  if (only.votes.of > 0)
+    return simpleSummary('well', 'well', [
+      describeHealthyCluster(only, hosts),
+      describeLastBackup(only, clock, now),
+    ])
   return simpleSummary('well', 'next', [
     `${only.name} has no running server yet.`,
-    'Apply its spec again to go on.',
+    'Apply its spec again to continue.',
   ])
 }
 

@@ -1,5 +1,6 @@
 import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
 import type { Message } from '../message.ts'
+import { pluralize } from '../messages/format-text.ts'
 
 /** The status icon shown next to a summary. */
 export type StatusMark = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' | 'lost' | 'silent'
@@ -50,11 +51,15 @@ export type ConcernContext = {
 }
 
 /** A concern checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
-export type Concern = (sight: ConcernContext) => readonly Omit<Summary, 'cluster'>[]
+export type Concern = (context: ConcernContext) => readonly Omit<Summary, 'cluster'>[]
 
 /** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */
 export const spareVoters = ({ votes }: Pick<ClusterOverview, 'votes'>): number => votes.up - votes.needed
 
-/** Formats a fault tolerance as `can lose 1` or `can't lose any`. */
+/** Formats a fault tolerance as `tolerates 1 failure` or `no redundancy`. */
 export const formatFaultTolerance = (spare: number): string =>
-  spare > 0 ? `can lose ${String(spare)}` : "can't lose any"
+  spare > 0 ? `tolerates ${pluralize(spare, 'failure')}` : 'no redundancy'
+
+/** Formats a server count with its fault tolerance: `3 servers (tolerates 1 failure)`. */
+export const formatServerCount = (servers: number, spare: number): string =>
+  `${pluralize(servers, 'server')} (${formatFaultTolerance(spare)})`

@@ -1,3 +1,4 @@
+import { pluralize } from '../messages/format-text.ts'
 import type { ClusterResponse } from '../resources/cluster.ts'
 import type { EtcdResponse } from '../resources/etcd.ts'
 
@@ -11,9 +12,10 @@ export const isApiEndpoint = (
   { ip }: Member,
 ): boolean => ip !== '' && apiEndpoint?.includes(urlPart(ip)) === true
 
-/** Describes how many more voters the cluster could lose. */
 const describeRemainingTolerance = (spare: number): string =>
-  `${spare <= 0 ? "but the cluster couldn't lose another server" : `and the cluster could still lose ${String(spare)}`}`
+  spare <= 0
+    ? 'but one more server failure would stop them'
+    : `and the cluster would tolerate ${pluralize(spare, 'more failure')}`
 
 const describeQuorumImpact = (etcd: EtcdResponse, host: string): string => {
   const { voters, healthy, quorum } = etcd

@@ -2,7 +2,7 @@ import type { HostOverview } from '../resources/overview.ts'
 import { ensureFullStop, pluralize } from '../messages/format-text.ts'
 import { type Outage, groupIntoOutages } from './outages.ts'
 import { type Summary, type Concern, type ConcernContext, spareVoters } from './concern.ts'
-import { hasK3sFailed, describeUnreachableHost } from './host-status.ts'
+import { hasK3sFailed, isHostDown, isK3sStillRunning } from './host-status.ts'
 import { formatNameList } from '../messages/host-names.ts'
 
 const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
@@ -20,9 +20,6 @@ const linkTo = (
         text: `See the ${pluralize(hosts.length, 'host')}`,
       }
 }
-
-const isRunning = (host: HostOverview): boolean =>
-  describeUnreachableHost(host) === 'silent; k3s is still running'
 
 /** Returns true for an online host whose k3s has stopped or whose etcd member is not voting. */
 const isOutOfService = (host: HostOverview): boolean =>
@@ -47,6 +44,9 @@ const fatalLines = (hosts: readonly HostOverview[]): readonly string[] =>
   hosts
     .flatMap(({ name, fatal }) => (fatal === null ? [] : [`Last fatal line on ${name}: ${fatal}`]))
     .slice(0, 1)
+
+const k3sLogHint = ([host]: readonly HostOverview[]): string =>
+  `To see why, run \`drover logs ${host?.name ?? ''} --unit ${host?.role === 'agent' ? 'k3s-agent' : 'k3s'}\`.`
 
 const describeRemainingServers = (
   {
@@ -79,7 +79,7 @@ export const quorumLostConcern: Concern = (context) => {
     gone.length === 0
       ? 'Check the network between the servers'
       : `Bring ${formatNameList(namesOf(gone))} back`
-  const next = `Pods keep running. ${first}, or restore ${name} from a snapshot; Drover resets nothing by itself.`
+  const next = `Pods keep running. ${first}, or restore ${name} from a snapshot; Drover resets nothing automatically.`
   return [
     {
       kind: 'no-writes',
@@ -101,7 +101,7 @@ export const allUnreachableConcern: Concern = ({ cluster: { name }, hosts, silen
           kind: 'all-silent',
           mark: 'silent',
           about: namesOf(hosts),
-          sentence: `All hosts in ${name} have been silent since ${clock(Math.max(...silent.map(({ silentSince }) => silentSince ?? 0)))}.`,
+          sentence: `All hosts in ${name} have been unreachable since ${clock(Math.max(...silent.map(({ silentSince }) => silentSince ?? 0)))}.`,
           lines: [
             'k3s may still be running there. Check their power, and the network between them and the coordinator.',
           ],
@@ -113,8 +113,8 @@ const describeLostHosts = ({ clock }: ConcernContext, lost: readonly HostOvervie
   const [names, since] = [formatNameList(namesOf(lost)), lost.flatMap(({ silentSince }) => silentSince ?? [])]
   if (lost.every(hasK3sFailed)) return `k3s isn't running on ${names}`
   if (since.length < lost.length) return `${names} ${lost.length === 1 ? "isn't" : "aren't"} voting`
-  const word = lost.every((host) => describeUnreachableHost(host) === 'down') ? 'down' : 'silent'
-  return `${names} ${lost.length === 1 ? 'has' : 'have'} been ${word} since ${clock(Math.max(...since))}`
+  const state = lost.every(isHostDown) ? 'down' : 'unreachable'
+  return `${names} ${lost.length === 1 ? 'has' : 'have'} been ${state} since ${clock(Math.max(...since))}`
 }
 
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
@@ -127,10 +127,10 @@ export const noRedundancyConcern: Concern = (context) => {
       kind: 'no-spare',
       mark: 'lost',
       about: namesOf(lost),
-      sentence: `${describeLostHosts(context, lost)}. ${name} can't lose another server.`,
+      sentence: `${describeLostHosts(context, lost)}. If one more server fails, ${name} stops accepting writes.`,
       lines: [
         ...fatalLines(lost),
-        `${name} is running on the others. A server that comes back catches up on its own, with nothing to approve; replace one that is gone for good.`,
+        `${name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`drover replace host ${lost[0]?.name ?? ''}\`.`,
       ],
       to: linkTo(context, lost, 'silent'),
     },
@@ -139,17 +139,18 @@ export const noRedundancyConcern: Concern = (context) => {
 
 const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
   const [it, they] = hosts.length === 1 ? ['it', 'it reconnects'] : ['them', 'they reconnect']
-  if (hosts.every(isRunning)) return `k3s is still running there. Drover can't change ${it} until ${they}.`
+  if (hosts.every(isK3sStillRunning))
+    return `k3s is still running there. Drover can't change ${it} until ${they}.`
   return hosts.some(({ others }) => others.node === 'notReady')
     ? "Where a Node isn't Ready, Kubernetes starts its pods elsewhere after 5 min."
-    : 'Nothing tells whether k3s is still running there.'
+    : "Drover can't tell whether k3s is still running there."
 }
 
 const summarizeOutage = (
   context: ConcernContext,
   { hosts, since, shared }: Outage,
 ): Omit<Summary, 'cluster'> => {
-  const isDown = hosts.every((host) => describeUnreachableHost(host) === 'down')
+  const isDown = hosts.every(isHostDown)
   const who =
     hosts.length === 1
       ? `${namesOf(hosts).join()} has`
@@ -159,7 +160,7 @@ const summarizeOutage = (
     kind: 'silent',
     mark: isDown ? 'lost' : 'silent',
     about: namesOf(hosts),
-    sentence: `${who} been ${isDown ? 'down' : 'silent'} since ${context.clock(since)}${why}.`,
+    sentence: `${who} been ${isDown ? 'down' : 'unreachable'} since ${context.clock(since)}${why}.`,
     lines: [
       describeOutageImpact(hosts),
       shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
@@ -187,7 +188,7 @@ export const failedHostsConcern: Concern = (context) => {
       mark: 'lost',
       about: namesOf(failed),
       sentence: ensureFullStop(describeLostHosts(context, failed)),
-      lines: [...fatalLines(failed), 'Its service log says why.'],
+      lines: [...fatalLines(failed), k3sLogHint(failed)],
       to: linkTo(context, failed, 'failed'),
     },
   ]
@@ -214,9 +215,7 @@ export const unreadyHostsConcern: Concern = (context) => {
       mark: isStarting ? 'wait' : 'ask',
       about: namesOf(unready),
       sentence: isStarting ? `k3s is starting on ${names}.` : `The ${nodes} of ${names} ${are} Ready.`,
-      lines: [
-        'Kubernetes starts no pods there until it is Ready. If that lasts, the service log of k3s says why.',
-      ],
+      lines: [`Kubernetes starts no pods there until it is Ready. ${k3sLogHint(unready)}`],
       to: linkTo(context, unready, 'failed'),
     },
   ]

@@ -13,12 +13,21 @@ export const isHostUnreachable = (
   now: number,
 ): boolean => silentSince !== null && now - Math.max(silentSince, startedAt) >= UNREACHABLE_AFTER_MS
 
+/** True if a disconnected host is known to be down: its Node isn't Ready and its etcd peers can't reach it. */
+export const isHostDown = ({ others: { node, reached }, cluster }: HostOverview): boolean =>
+  cluster !== null && reached === false && node === 'notReady'
+
+/** True if the servers' reports show that k3s is still running on a disconnected host. */
+export const isK3sStillRunning = ({ others: { node, reached }, cluster }: HostOverview): boolean =>
+  cluster !== null && reached !== false && node !== 'notReady' && (node === 'ready' || reached === true)
+
 /** Describes a disconnected host's state, based on what the cluster's servers report about it. */
-export const describeUnreachableHost = ({ others: { node, reached }, cluster }: HostOverview): string => {
-  if (cluster === null) return 'silent'
-  if (reached === false) return node === 'notReady' ? 'down' : "silent; the other servers can't reach it"
-  if (node === 'notReady') return "silent; its Node isn't Ready"
-  return node === 'ready' || reached === true ? 'silent; k3s is still running' : 'silent; k3s state unknown'
+export const describeUnreachableHost = (host: HostOverview): string => {
+  if (host.cluster === null) return 'unreachable'
+  if (isHostDown(host)) return 'down'
+  if (host.others.reached === false) return "unreachable; the other servers can't reach it either"
+  if (host.others.node === 'notReady') return "unreachable; its Node isn't Ready"
+  return isK3sStillRunning(host) ? 'unreachable; k3s is still running' : 'unreachable; k3s state unknown'
 }
 
 /** Returns true if the host's agent reports that k3s is not running although it should be. */

@@ -6,17 +6,26 @@ export { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 export { ensureFullStop, pluralize, formatList, formatDuration } from '../messages/format-text.ts'
 export { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 export { applyOverviewChange, parseOverviewChanges } from './apply-overview-change.ts'
-export { type Summary, formatFaultTolerance, CONCERN_KINDS, type StatusMark, spareVoters } from './concern.ts'
+export {
+  type Summary,
+  formatFaultTolerance,
+  formatServerCount,
+  CONCERN_KINDS,
+  type StatusMark,
+  spareVoters,
+} from './concern.ts'
 export { auditActionOf, formatAuditAction } from '../messages/audit-actions.ts'
 export {
   hasK3sFailed,
   describeUnreachableHost,
+  isHostDown,
   isHostUnreachable,
   UNREACHABLE_AFTER_MS,
 } from './host-status.ts'
 export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { fillTemplate, formatMessage, createMessage } from '../messages/format-message.ts'
+export { isInformational } from '../messages/informational-findings.ts'
 export { type StepLine, buildStepLines } from './step-lines.ts'
 export { isUnsuccessful } from './step-states.ts'
 export { stepRisks } from './step-risks.ts'

@@ -35,7 +35,7 @@ export const noRestorePointConcern: Concern = ({
 export const stoppedRunConcern: Concern = (context) => {
   const { name, run } = context.cluster
   if (run === null || run.said === null) return []
-  const what = run.state === 'paused' ? 'is waiting to be resumed' : 'asks you what to do'
+  const what = run.state === 'paused' ? 'is waiting to be resumed' : 'needs attention'
   return [
     {
       kind: 'asks',
@@ -99,7 +99,7 @@ export const findingsConcern: Concern = ({ cluster, remedy }) =>
     kind: 'finding',
     mark: 'ask',
     about: group.on.length === 0 ? [group.said.code] : group.on.map((host) => `${group.said.code} ${host}`),
-    sentence: ensureFullStop(`${cluster.name} needs a look: ${formatMessageGroup(group)}`),
+    sentence: ensureFullStop(`${cluster.name} needs attention: ${formatMessageGroup(group)}`),
     lines: remedyLines(remedy(group.said)),
     to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },
   }))

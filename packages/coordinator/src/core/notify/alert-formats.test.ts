@@ -28,6 +28,6 @@ it('uses high ntfy priority for a loss, and default priority when it is resolved
   expect([ALERT_FORMATTERS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
     'high',
     'default',
-    'Over: x\nhttps://d/',
+    'Resolved: x\nhttps://d/',
   ])
 })

@@ -19,7 +19,7 @@ export type FormattedAlert = { readonly headers: Readonly<Record<string, string>
 const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').slice(0, 500)
 
 const titleOf = ({ type, sentence }: AlertPayload): string =>
-  oneLine(type === 'over' ? `Over: ${sentence}` : sentence)
+  oneLine(type === 'over' ? `Resolved: ${sentence}` : sentence)
 
 const linesOf = ({ type, lines, url }: AlertPayload): readonly string[] => [
   ...(type === 'over' ? [] : lines.slice(0, 2).map(oneLine)),

@@ -35,39 +35,39 @@ const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Scenario): readonly st
 }
 
 it.each<[string, Scenario, readonly string[]]>([
-  ['nothing of what passes', { causes: (at) => (at < 25 ? [silent('a')] : []) }, []],
+  ['none for a brief problem', { causes: (at) => (at < 25 ? [silent('a')] : []) }, []],
   [
-    'once of what flaps, and once of its end',
+    'one for a flapping problem, and one when it is resolved',
     { causes: (at) => (at < 300 && at % 80 < 40 ? [silent('a')] : []) },
     ['30 begun silent a', '340 over silent a'],
   ],
   [
-    'once while hosts come and go',
+    'one while the affected hosts change',
     { causes: (at) => [at < 100 ? silent('a') : at < 200 ? silent('a', 'b') : silent('b')] },
     ['30 begun silent a'],
   ],
   [
-    'of another host beside an old one',
+    'a second one when another host fails',
     { causes: (at) => [silent('a'), ...(at < 100 ? [] : [silent('b')])] },
     ['30 begun silent a', '130 begun silent b'],
   ],
   [
-    'again where it gets worse',
+    'a second one when the problem gets worse',
     { causes: (at) => [at < 100 ? silent('a') : cause('no-writes', 'lost', 'a', 'b')] },
     ['30 begun silent a', '130 begun no-writes a,b'],
   ],
   [
-    'of a plan after a quarter of an hour',
+    'one for a pending plan after 15 minutes',
     { causes: () => [cause('plan', 'ask', 'f')] },
     ['900 begun plan f'],
   ],
   [
-    'with growing pauses',
+    'retrying with exponential backoff',
     { causes: () => [silent('a')], failsUntil: 90 },
     [30, 40, 60, 100].map((at) => `${String(at)} begun silent a`),
   ],
   [
-    'only of what is lost in quiet hours',
+    'only urgent ones during quiet hours',
     { causes: () => [silent('a'), cause('failed', 'lost', 'b')], quietUntil: 500 },
     ['30 begun failed b', '500 begun silent a'],
   ],

@@ -7,13 +7,13 @@ export const ADDON_MESSAGES = {
   'wait.manifest': "add-on {name} isn't ready yet",
   'wait.manifest.why': "add-on {name} isn't ready yet: {why}",
   'wait.manifest.ends': 'its pods are ready',
-  'wait.manifest.gone': 'what add-on {name} has made is being deleted',
-  'wait.manifest.gone.why': 'what add-on {name} has made is being deleted: {why}',
-  'wait.manifest.gone.ends': 'all of it is gone',
+  'wait.manifest.gone': 'the resources of add-on {name} are being deleted',
+  'wait.manifest.gone.why': 'the resources of add-on {name} are being deleted: {why}',
+  'wait.manifest.gone.ends': 'they are all gone',
   'finding.pool-taken': '{ip} in the pool {pool} is the address of {whose}',
-  'finding.pool-used': 'something already answers at {ips} in the pool {pool}, as {host} found out',
+  'finding.pool-used': 'something already answers at {ips} in the pool {pool} (probed from {host})',
   'finding.pool-cloud':
-    "{host} runs in {cloud}, whose network doesn't pass ARP: nobody would reach the pool {text}",
+    "{host} runs in {cloud}, whose network doesn't pass ARP: the pool {text} would be unreachable",
   'finding.port-clash': '{one} and {other} both need {port} on every host, and only one of them can have it',
   'finding.port-shared':
     "{one} and {other} both need {port} of their host, so they can't run on the same one",
@@ -24,7 +24,7 @@ export const ADDON_MESSAGES = {
   'finding.addon-late': "add-on {name} of cluster {cluster} isn't ready",
   'finding.addon-late.why': "add-on {name} of cluster {cluster} isn't ready: {why}",
   'finding.addon-changed': 'someone has changed the manifests of add-on {name} on {hosts}',
-  'finding.addon-data': 'this deletes {what} of add-on {name}, with all data in there',
+  'finding.addon-data': 'this deletes {what} of add-on {name}, including all their data',
   'finding.longhorn-lacks': "{host} lacks {missing}, which Longhorn's volumes need",
   'finding.longhorn-module':
     "the kernel of {host} has no module iscsi_tcp, so Longhorn can't attach volumes there",

@@ -11,7 +11,7 @@ export const ADOPTION_MESSAGES = {
     "k3s on {host} runs with values that Drover can't write to a config file: {options}",
   'finding.adopt.dual-stack': 'the cluster is dual-stack, but the Node of {host} shows only the address {ip}',
   'finding.adopt.service-losses':
-    "Drover's unit {unit} on {host} doesn't have these settings of the present one: {settings}",
+    "Drover's unit {unit} on {host} doesn't have these settings of the current one: {settings}",
   'finding.service-override': 'on {host}, {file} sets {name} for k3s, which overrides the spec',
   'finding.settings-repairable':
     "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
@@ -27,23 +27,23 @@ const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
 
 /** The remedy for each adoption finding. */
 export const ADOPTION_FIXES = {
-  'finding.adopt.differs': `approve if that is fine; to go back later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
+  'finding.adopt.differs': `approve if that is fine; to undo it later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
   'finding.adopt.s3':
     'Drover backs up snapshots to the coordinator; copy them off-site from there. What is in S3 stays, and the S3 settings are kept in /etc/rancher/k3s/before-drover',
   'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
   'finding.adopt.snapshots-differ':
     'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',
   'finding.adopt.unwritable':
-    'remove these settings on {host} or give them other values, restart k3s there, then run drover adopt again',
+    'remove these settings on {host} or give them other values, restart k3s there, then run drover adopt NAME --from HOSTS again',
   'finding.adopt.dual-stack':
-    'set node-ip to both addresses on {host}, restart k3s there, then run drover adopt again',
+    'set node-ip to both addresses on {host}, restart k3s there, then run drover adopt NAME --from HOSTS again',
   'finding.adopt.service-losses':
     'to keep them, first move them to a drop-in, which Drover leaves alone: run systemctl edit {unit} on {host}',
   'finding.service-override':
     'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
   'finding.settings-repairable':
-    "don't restart k3s there; run drover apply with the spec of {cluster}, and approve the repair",
+    "don't restart k3s there; run drover apply -f SPEC for {cluster}, and approve the repair",
   'finding.settings-damaged': `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}; a dual-stack host needs both addresses in node-ip`,
   'finding.settings-unchecked':
-    'before k3s restarts there, update the Drover agent, which checks them: run drover install-line, then run the command that it prints on {host}',
+    'before k3s restarts there, update the Drover agent, which checks them: run drover join-command, then run the command that it prints on {host}',
 } as const

@@ -10,7 +10,7 @@ export const BACKUP_MESSAGES = {
   'finding.snapshot-future':
     "{server} has {snapshots} of {cluster} dated up to {ahead} in the future: its clock was ahead, or the coordinator's is behind",
   'finding.restore-age':
-    'snapshot {snapshot} is {age} old (taken {taken}); what was written since is set aside',
+    'snapshot {snapshot} is {age} old (taken {taken}); later writes are kept only in a rollback copy',
   'finding.restore-age-unknown': 'the age of snapshot {snapshot} is unknown: a wrong clock dated it {taken}',
   'finding.restore-earlier-cluster':
     'snapshot {snapshot} is of an earlier cluster of this name, and only opens with the server token of that cluster',
@@ -19,11 +19,11 @@ export const BACKUP_MESSAGES = {
   'finding.restore-stale-nodes':
     'if the snapshot has Nodes of hosts that have left the cluster, they are deleted',
   'finding.restore-newer':
-    'passed over the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, run {command}',
+    'skipped the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, run {command}',
   'finding.restore-newer-away':
-    'passed over the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, bring {server} back and run {command}',
+    'skipped the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, bring {server} back and run {command}',
   'finding.restore-newer-unusable':
-    "passed over the newer snapshot {snapshot} ({taken}), which can't be restored: it {reason}",
+    "skipped the newer snapshot {snapshot} ({taken}), which can't be restored: it {reason}",
   'why.node.stale': "the snapshot brought back the Node of {host}, which isn't a member any more",
 } as const
 
@@ -36,14 +36,11 @@ export const BACKUP_FIXES = {
   'finding.backup-late': FIX_UPLOADS,
   'finding.backup-missing': FIX_UPLOADS,
   'finding.backup-damaged':
-    "check the coordinator's disk and keys. If a server still has the snapshot, Drover copies it again; otherwise run drover snapshot now {cluster}",
+    "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run drover snapshot now {cluster}",
   'finding.snapshot-future':
     'correct the clock. New scheduled snapshots replace them one by one; to delete them yourself, list them with drover get snapshots {cluster}',
-  'finding.restore-age': 'nothing to do',
   'finding.restore-age-unknown': 'approve this plan only if you know that this is the snapshot you want',
   'finding.restore-earlier-cluster': "approve this plan only if you want that cluster's data in this one",
-  'finding.restore-latest': 'nothing to do',
-  'finding.restore-stale-nodes': 'nothing to do',
   'finding.restore-newer': APPROVE_IF,
   'finding.restore-newer-away': APPROVE_IF,
   'finding.restore-newer-unusable': APPROVE_IF,

@@ -71,7 +71,7 @@ export const HOST_CHECKS = {
   },
   'finding.latency': {
     about: 'disk latency',
-    is: 'the disk of {host} is slow: its fsync p99 is {us} us',
+    is: 'the disk of {host} is slow: its fsync p99 is {us/1000} ms',
     why: 'every change in the cluster waits for it',
     fix: 'choose a server with a faster disk, or expect a slow API',
   },
@@ -96,7 +96,7 @@ export const HOST_CHECKS = {
   'finding.selinux': {
     about: 'SELinux',
     is: "SELinux is enforcing on {host}, without k3s's policy",
-    why: 'it may keep containers from starting, or from their files',
+    why: 'it may stop containers from starting or from accessing their files',
     fix: 'install the package k3s-selinux on {host}, from rpm.rancher.io: docs.k3s.io/advanced#selinux-support has the command',
   },
   'finding.cloud-setup': {
@@ -173,7 +173,7 @@ export const HOST_CHECKS = {
     about: 'other k3s',
     is: "{host} has a k3s that Drover didn't install: {what}",
     why: 'a plan would install another one beside it',
-    fix: 'to keep its cluster, take it over with drover adopt NAME --from and the names of all its hosts; otherwise uninstall it on {host} with its own script, or choose another host',
+    fix: 'to keep its cluster, name all its hosts in drover adopt NAME --from HOSTS; otherwise uninstall it on {host} with its own script, or choose another host',
   },
   'finding.other-kubernetes': {
     about: 'other Kubernetes',

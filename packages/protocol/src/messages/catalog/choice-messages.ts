@@ -19,7 +19,7 @@ export const CHOICE_MESSAGES = {
   'unfit.route': "its interface doesn't have the default route, and the spec names no network",
   'unfit.network': 'the spec names {network}',
   'unfit.second':
-    'it would do as well; a fixed address comes first, then the lower one, and a host keeps the one it has',
-  'address.found': 'its Node had this address when Drover took it over',
+    'it would also work, but Drover prefers a static address, then the lowest one, and a host keeps its current one',
+  'address.found': 'its Node had this address when Drover adopted it',
   'address.moved': '{host} uses {ip} on {iface}, since it no longer has {had}',
 } as const

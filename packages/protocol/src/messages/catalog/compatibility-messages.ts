@@ -10,5 +10,5 @@ export const COMPATIBILITY_MESSAGES = {
 /** The remedy for each compatibility finding. */
 export const COMPATIBILITY_FIXES = {
   'finding.agent-too-old':
-    'to update it, run drover install-line, then run the command that it prints on {host}; k3s keeps running',
+    'to update it, run drover join-command, then run the command that it prints on {host}; k3s keeps running',
 } as const

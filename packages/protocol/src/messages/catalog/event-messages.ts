@@ -6,15 +6,15 @@ export const EVENT_MESSAGES = {
   'cluster.rotated': 'Drover has replaced {what} of cluster {cluster}',
   'cluster.deleted': 'cluster {cluster} has been deleted; its hosts are free',
   'snapshot.copied':
-    'the coordinator has copied snapshot {name} of {cluster} ({bytes} bytes) and checked that the copy opens',
-  'snapshot.copy-dropped': 'the copy of snapshot {name} of {cluster} was removed: {why}',
+    'the coordinator has backed up snapshot {name} of {cluster} ({bytes} bytes) and verified the backup',
+  'snapshot.copy-dropped': 'the backup of snapshot {name} of {cluster} was removed: {why}',
   'order.sent': '{kind} sent to {host}',
   'order.done': '{kind} done on {host} in {seconds} s',
   'order.failed': '{kind} failed on {host}: {message}',
   'order.refused': '{host} refused {kind}: {message}',
   'order.abandoned': '{kind} on {host} was abandoned: {why}',
   'order.overtaken':
-    '{kind} withdrawn before {host} started it: another change of members is in progress, and this one waits its turn',
+    '{kind} withdrawn before {host} started it: another membership change has to finish first',
   'schedule.done': 'on {host}, schedule {schedule} took the snapshot planned for {planned}',
   'schedule.failed':
     "on {host}, schedule {schedule} didn't take the snapshot planned for {planned}: {message}",

@@ -7,8 +7,8 @@ export const LOG_MESSAGES = {
   'log.begins.file':
     "containerd's log on {host} begins here: older lines are in other files in /var/lib/rancher/k3s/agent/containerd",
   'log.more': 'there are older lines on {host}, which are left out here',
-  'log.silent': 'its Drover agent is silent',
+  'log.silent': 'its Drover agent is unreachable',
   'log.late': "its Drover agent didn't answer within {seconds} s",
   'log.old':
-    'its Drover agent is too old to tell the components apart. To upgrade it, run drover install-line and paste the line on {host}',
+    'its Drover agent is too old to tell the components apart. To upgrade it, run drover join-command and paste its output on {host}',
 } as const

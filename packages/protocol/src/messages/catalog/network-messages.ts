@@ -1,17 +1,18 @@
 /** Messages about network paths between hosts, host addresses, and existing host firewalls. */
 export const NETWORK_MESSAGES = {
-  'finding.port-closed': '{port} ({what}) on {host} is closed to {others}: something on the way rejects it',
-  'finding.port-silent': '{port} ({what}) on {host} is silent to {others}: something on the way drops it',
+  'finding.port-closed':
+    '{port} ({what}) on {host} is closed to {others}: the host or a firewall rejects the packets',
+  'finding.port-silent': '{port} ({what}) on {host} is unreachable from {others}: the packets are dropped',
   'finding.path-mtu':
-    "packets above {pathMtu} bytes don't reach {host} from {others} in one piece, and the pod network sends {mtu} ({podMtu} plus {overhead} of its own): large answers hang or crawl",
+    "packets above {pathMtu} bytes don't reach {host} from {others} unfragmented, and the pod network sends {mtu} ({podMtu} plus {overhead} of its own): large responses hang or crawl",
   'finding.path-loss': '{percent} % of the packets from {others} to {host} were lost',
   'finding.overlay-cut': "the pod network doesn't carry anything from {others} to {host} and back, on {port}",
   'finding.overlay-mtu':
-    "packets above {podPathMtu} bytes don't get through the pod network from {others} to {host}, and pods send {podMtu}: large answers hang; the way between the hosts takes {pathMtu}",
+    "packets above {podPathMtu} bytes don't get through the pod network from {others} to {host}, and pods send {podMtu}: large responses hang; the path MTU between the hosts is {pathMtu}",
   'finding.pod-unreached':
     "the pod network reaches {host} from {others}, but {host} doesn't pass it on to its pods",
   'finding.tunnel-gone':
-    "{unit} on {host} has lost flannel's interface, so its pods are cut off from those of other hosts; it goes whenever {iface} does",
+    "{unit} on {host} has lost flannel's interface, so its pods are cut off from those of other hosts; the interface disappears whenever {iface} does",
   'finding.unprobed.silent': "{host} didn't answer in time, so paths from and to it weren't probed",
   'finding.unprobed.old': 'the Drover agent on {host} is too old to probe paths',
   'why.moved':
@@ -46,14 +47,14 @@ const CHECK_AGAIN = 'then check again'
 export const NETWORK_FIXES = {
   'finding.port-closed': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
   'finding.port-silent': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
-  'finding.path-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, or raise it on the way between them; ${CHECK_AGAIN}`,
+  'finding.path-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, or raise the path MTU between them; ${CHECK_AGAIN}`,
   'finding.path-loss': `look for a bad cable, a full link or an address that two machines have (ip -s link shows errors); ${CHECK_AGAIN}`,
   'finding.overlay-cut': `let the nodes reach each other on {port}, and let in traffic from the pods' network on {host}; on VMware, also try ethtool -K flannel.1 tx-checksum-ip-generic off; ${CHECK_AGAIN}`,
-  'finding.overlay-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one after the other, and have the pods made anew; ${CHECK_AGAIN}`,
+  'finding.overlay-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one host at a time, and recreate the pods; ${CHECK_AGAIN}`,
   'finding.pod-unreached': `look on {host} for a rule that drops forwarded packets (nft list ruleset, iptables -S FORWARD); ${CHECK_AGAIN}`,
   'finding.tunnel-gone': 'run this on {host}: systemctl restart {unit}',
   'finding.unprobed.silent': 'see whether it is connected: drover describe host {host}',
-  'finding.unprobed.old': 'run an install line on {host} again',
+  'finding.unprobed.old': 'run drover join-command and paste its output on {host}',
   'finding.address-gone':
     'give {host} that address back, or apply the spec again: the plan moves it to its new one',
   'finding.moved-quorum':

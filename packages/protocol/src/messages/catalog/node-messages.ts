@@ -3,7 +3,7 @@ export const NODE_MESSAGES = {
   'gpu.found': '{host} gets the label gpu={gpu}, by its hardware',
   'gpu.none': '{host} has no GPU, so it gets no label gpu',
   'gpu.unknown':
-    "the Drover agent on {host} hasn't reported whether it has a GPU, so it gets no label gpu; if it is an old one, run a new install line there",
+    "the Drover agent on {host} hasn't reported whether it has a GPU, so it gets no label gpu; if it is an old one, update it with drover join-command",
   'finding.no-images':
     'k3s.images has archives for {others} only, but {host} is {arch}: it has to download its images',
   'finding.image-not-cached':

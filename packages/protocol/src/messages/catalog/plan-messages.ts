@@ -12,8 +12,8 @@ export const PLAN_MESSAGES = {
   'why.config.snapshot-token': 'the snapshot was taken with another server token than {host} has now',
   'why.k3s.rotate.ca':
     'the old CA signs the new one, so hosts that have either of them trust each other until all have restarted',
-  'why.k3s.rotate.encryption-keys': 'every server has to know a key before another one uses it',
-  'why.k3s.rotate.server-token': 'no server starts with a token that the datastore has not taken yet',
+  'why.k3s.rotate.encryption-keys': 'every server needs the new key before any server uses it',
+  'why.k3s.rotate.server-token': 'the datastore needs the new token before any server starts with it',
   'why.config.peer':
     'if {host} ever loses its data, it rejoins through {url} instead of starting a second cluster; nothing restarts',
   'why.config.server': '{host} now finds its cluster through {url}; nothing restarts',
@@ -25,11 +25,11 @@ export const PLAN_MESSAGES = {
   'why.route':
     "{host} has no IPv4 default route (none in /proc/net/route), so its own processes can't reach service addresses ({services})",
   'why.claim':
-    "{host} hasn't recorded yet that it belongs to incarnation {incarnation} of cluster {cluster}; its settings stay the same",
+    "{host} hasn't recorded yet that it belongs to cluster {cluster} in its current state; its settings stay the same",
   'why.start.first': '{host} is the first server: it creates the cluster',
   'why.start.agent': 'it joins through {url}',
   'why.restart': 'k3s on {host} is still running with its old settings',
-  'why.restart.shared': 'k3s on {host} takes over changed settings from its servers only when it starts',
+  'why.restart.shared': 'k3s on {host} picks up changed settings from its servers only when it starts',
   'why.renew': 'k3s on {host} makes new certificates when it restarts',
   'why.renew.server':
     'k3s on {host} makes new certificates when it restarts; the API is unavailable meanwhile',
@@ -46,10 +46,10 @@ export const PLAN_MESSAGES = {
   'why.release': '{who} asked to release the cluster',
   'why.snapshot': '{who} asked for a snapshot',
   'why.snapshot.delete': '{who} asked to delete it',
-  'why.snapshot.copy': 'the coordinator has no copy of it',
+  'why.snapshot.copy': 'the coordinator has no backup of it',
   'why.snapshot.fetch': '{host} no longer has it',
-  'why.snapshot.loss': 'a member of etcd is about to be removed for good',
-  'why.lost': '{host} is gone for good',
+  'why.snapshot.loss': "an etcd member is about to be removed, which can't be undone",
+  'why.lost': '{host} is permanently lost',
   'why.snapshot.first':
     'this snapshot lets you recover the data as it was before the upgrade from k3s {have} to {want}',
   'why.snapshot.to-etcd':
@@ -58,24 +58,24 @@ export const PLAN_MESSAGES = {
   'why.snapshot.after': "it's the first snapshot of the restored cluster",
   'why.restore': '{who} asked to restore the cluster',
   'why.set-aside':
-    '{host} still has data from before incarnation {incarnation}; the old cluster stops before the new one starts',
-  'why.set-aside.late': '{host} is back with data from before incarnation {incarnation}',
+    '{host} still has data from before the restore; the old cluster stops before the restored one starts',
+  'why.set-aside.late': '{host} is back with data from before the restore',
   'finding.restore-absent':
     "can't reach {hosts}: {away} of the {members} etcd members, and a quorum of {quorum} could keep the old cluster running. The restore waits for them, so that you never have two clusters side by side",
   'finding.restore-without':
     "the restore won't wait for {hosts}: {away} of the {members} etcd members. If they are still running somewhere, a quorum of {quorum} is enough to keep the old cluster going",
   'finding.restore-late':
-    "can't reach {hosts}: too few of the {members} etcd members to keep the old cluster running (that takes {quorum}). Any that come back are stopped, their data is set aside, and they join again",
+    "can't reach {hosts}: too few of the {members} etcd members to keep the old cluster running (that takes {quorum}). Any that come back are stopped, their data is moved to a rollback copy, and they join again",
   'finding.restore-onto':
     '{host} becomes the only server, in the place of {gone}; from then on the spec of the cluster names {host}',
-  'finding.restore-k3s': 'all hosts go back from k3s {have} to {want}, and the spec of the cluster with them',
+  'finding.restore-k3s': 'all hosts and the spec of the cluster are rolled back from k3s {have} to {want}',
   'finding.restore-seed':
     '{host} has the snapshot, so it becomes the first server; {seed}, the first server until now, joins like the others',
   'finding.wrong-aside':
-    '{host} would have its data set aside, although that data belongs to incarnation {incarnation}, or the first server has nothing to replace it yet',
-  'finding.wrong-claim': '{host} would join incarnation {incarnation} with data from an earlier one',
+    '{host} would have its data moved to a rollback copy, although that data is current, or the first server has nothing to replace it yet',
+  'finding.wrong-claim': '{host} would join the restored cluster with data from before the restore',
   'finding.two-clusters':
-    '{host} would start in incarnation {incarnation} while {other} is still running in the one before',
+    '{host} would start in the restored cluster while {other} is still running the old one',
   'why.start.stopped': 'k3s on {host} is stopped; it starts again with the data it has',
   'why.schedule': "the schedules on {host} don't match the spec",
   'why.schedule.none': '{host} has a schedule that is no longer in the spec',
@@ -93,7 +93,7 @@ export const PLAN_MESSAGES = {
   'hosts.each': 'each',
   'risk.restart': 'the API is unavailable while k3s restarts on {hosts}',
   'risk.restore':
-    'the API is unavailable while {hosts} goes back to the snapshot, and what was written since is set aside',
+    'the API is unavailable while the snapshot is restored on {hosts}, and later writes are kept only in a rollback copy',
   'risk.delete':
     'k3s and all its data are deleted on {hosts}: only a snapshot that is kept elsewhere can bring the data back',
   'near.pending': 'not approved yet: drover approve host {host}',
@@ -102,8 +102,8 @@ export const PLAN_MESSAGES = {
   'near.agent': 'an agent in this cluster',
   'near.label': '{have} instead of {want}',
   'near.no-label': 'without the label {want}',
-  'near.role': 'its install line only allows the role {limit}',
-  'near.silent': 'silent',
+  'near.role': 'its join command only allows the role {limit}',
+  'near.silent': 'unreachable',
   'near.no-inventory': 'no recent inventory yet',
   'network.default': 'the network of its default route ({iface})',
   'network.no-default': 'the network of its default route (it has none: set network.node)',
@@ -122,9 +122,9 @@ export const PLAN_MESSAGES = {
     'there is no new snapshot of cluster {cluster} since {since}, although its schedule planned one for {planned}',
   'finding.drain-held': "{host} can't be drained in run {run}, and accepts pods again: {message}",
   'finding.disk-fills':
-    'the disk with {path} on {host} has {free} MB left and will be full on {date} if it goes on like this',
+    'the disk with {path} on {host} has {free} MB left and will be full on {date} at the current rate',
   'finding.disk-fills-old':
-    'the disk with {path} on {host} has {free} MB left and will be full on {date} if it goes on like this; {size} MB of it are {what}, which {command} deletes',
+    'the disk with {path} on {host} has {free} MB left and will be full on {date} at the current rate; {size} MB of it are {what}, which {command} deletes',
   'old.releases': 'old releases of k3s',
   'old.etcd': 'data of etcd from before a reset',
   'old.certificates': 'old certificates',
@@ -136,40 +136,40 @@ export const PLAN_MESSAGES = {
   'finding.run-log':
     '/run on {host} has {free} MB left; once it is full, no container starts there. A log of pod {namespace}/{pod} takes {size} MB of it: it grows with each exec probe that fails',
   'finding.old-issuer':
-    "port 6443 still shows a certificate that the present CA of cluster {cluster} hasn't signed, on {hosts}",
+    "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
   'finding.dead-nodes':
     "Kubernetes still has Nodes in cluster {cluster} that aren't ready and belong to no host of it: {nodes}",
   'finding.etcd-fills':
-    'the data in etcd of cluster {cluster} take {used} MB, {percent} % of the {quota} MB that they may; once they reach that, Kubernetes can no longer change anything',
+    'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
   'finding.etcd-full':
-    "etcd of cluster {cluster} is full ({used} MB of data, and its file may have {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
+    "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
   'finding.line-ends':
     'cluster {cluster} runs k3s {line}, which Kubernetes supports until {date}; after that only {next} and later get security fixes',
-  'finding.token-ends': 'API token {id} of {name} (role {role}) ends on {date}',
+  'finding.token-ends': 'API token {id} of {name} (role {role}) expires on {date}',
   'finding.cluster-token-ends':
-    'API token {id} of {name} (role {role}, for cluster {cluster}) ends on {date}',
-  'finding.admin-token-ends': 'API token {id} of {name}, an admin, ends on {date}',
+    'API token {id} of {name} (role {role}, for cluster {cluster}) expires on {date}',
+  'finding.admin-token-ends': 'API token {id} of {name}, an admin, expires on {date}',
   'finding.task-failing': 'the background task {id} keeps failing: {message}',
   'finding.own-certificate-ends':
-    "the coordinator's own certificate ends on {date}; hosts and drover don't look at that date, but other programs do",
+    "the coordinator's own certificate expires on {date}; Drover agents and the CLI ignore that date, but other clients don't",
   'finding.flapping':
     "{host} has disconnected {count} times within an hour (UTC: {times}); Drover doesn't replace it while that goes on",
   'finding.fewer-servers':
-    'only {have} of the {want} servers of cluster {cluster} are working (how many more may fail before writes stop: {tolerates})',
+    'only {have} of the {want} servers of cluster {cluster} are working; it tolerates {tolerates|more server failure}',
   'finding.certificates-end':
-    'certificates of k3s on {host} end on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
+    'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
   'finding.certificates-renewed':
-    'certificates of k3s on {host} end on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
+    'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
   'finding.renewal-blocked':
-    "certificates of k3s on {host} end on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} by itself: {why}",
+    "certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} automatically: {why}",
   'finding.ca-ends':
-    "a CA of cluster {cluster} ends on {date}; k3s doesn't renew it, and without it no host can connect",
+    "a CA of cluster {cluster} expires on {date}; k3s doesn't renew it, and without it no host can connect",
   'finding.copies-refused':
-    '{host} refuses to copy its snapshots to the coordinator, so they are only on its own disk: {message}',
+    '{host} refuses to back up its snapshots to the coordinator, so they are only on its own disk: {message}',
   'finding.not-active': '{host} is {state}',
   'finding.clone': 'another machine is using the key of {host}, so neither gets any steps',
-  'finding.role-limit': 'the install line of {host} only allows the role {limit}, not {role}',
-  'finding.adopt.none': "{host} doesn't report a running k3s that Drover could take over",
+  'finding.role-limit': 'the join command of {host} only allows the role {limit}, not {role}',
+  'finding.adopt.none': "{host} doesn't report a running k3s that Drover could adopt",
   'finding.adopt.role': 'k3s runs on {host} as {role}, and the spec gives it another role',
   'finding.adopt.node': 'the Node of {host} is called {node}, and Drover needs both to have one name',
   'finding.adopt.datastore':
@@ -180,7 +180,7 @@ export const PLAN_MESSAGES = {
   'finding.adopt.manager': 'something else manages the k3s on {host} too: {what}',
   'finding.adopt.kept': "{host} keeps settings that aren't in the spec: {options}",
   'finding.adopt.pending':
-    "settings in the config files of {host} aren't in force, and Drover won't take them over: {options}",
+    "settings in the config files of {host} aren't in effect, and Drover won't adopt them: {options}",
   'finding.adopt.other-ca': '{host} belongs to another cluster than {other}',
   'finding.adopt.unlike':
     'the servers run with different settings where all must have the same, so no other server could join: {options}',
@@ -190,41 +190,41 @@ export const PLAN_MESSAGES = {
   'finding.flannel-backend':
     'the flannel backend changes from {was} to {wanted}: pods on different hosts lose their network until k3s has restarted on all of them',
   'finding.downgrade': "k3s can't be downgraded from {have} to {want}",
-  'finding.goes-back': 'k3s on {host} goes back from {have} to {want}',
-  'finding.way-back': 'if k3s {want} causes trouble, you can go back to {have} and keep all data',
+  'finding.goes-back': 'k3s on {host} is rolled back from {have} to {want}',
+  'finding.way-back': 'if k3s {want} causes trouble, you can roll back to {have} and keep all data',
   'finding.no-way-back':
-    "{cluster} can't go back from k3s {want} to {have} later: the only way back is {snapshot}, a snapshot that Drover takes first",
+    "{cluster} can't be downgraded from k3s {want} to {have} later: the only way to roll back is to restore {snapshot}, a snapshot that Drover takes first",
   'finding.other-upgrader': '{what} may upgrade this k3s too, and undo what Drover does',
   'finding.pinned-template':
     '{file} on {host} names the folder of the k3s that runs now: after the upgrade, pods fail to start there',
   'finding.manifests-undone':
-    'k3s restarts on {host} and writes its own manifests in {folder} anew: somebody changed {files} there, and that is undone',
+    'k3s restarts on {host} and rewrites its own manifests in {folder}, which undoes the manual changes to {files}',
   'finding.not-drained': "{host} isn't drained: no other host could take its pods",
   'finding.released':
-    'k3s takes its own snapshots of {cluster} again as soon as it is restarted; those of Drover end now',
-  'finding.left-behind': '{host} is silent, so k3s stays on it: {script} is not run there',
+    "Drover's snapshots of {cluster} stop now; k3s takes its own again once it is restarted",
+  'finding.left-behind': '{host} is unreachable, so k3s stays on it: {script} is not run there',
   'finding.leaves':
     '{host} will leave cluster {cluster}: its pods are evicted, k3s is uninstalled with all its data, and its Node is deleted',
   'finding.lost':
-    '{host} is gone for good and is taken out of cluster {cluster}; if it ever comes back, k3s is uninstalled there with all its data',
+    '{host} is permanently lost and is removed from cluster {cluster}; if it ever comes back, k3s is uninstalled there with all its data',
   'finding.volumes-go':
     'the data of these volumes is on {host} alone, in {folder}, and is deleted there: {volumes}',
   'finding.volumes-lost': 'the data of these volumes was on {host} alone, in {folder}: {volumes}',
   'finding.spared':
-    '{host} is back after Drover replaced it in cluster {cluster} by itself. k3s stays there, though unused, until somebody agrees that its volumes in {folder} are deleted: {volumes}',
+    '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',
   'finding.no-quorum':
-    'cluster {cluster} has lost its quorum and takes no writes: {left} of {servers} servers are left, and it takes {quorum}; missing: {hosts}',
+    'cluster {cluster} has lost its quorum and accepts no writes: {left} of {servers} servers are left, and it takes {quorum}; missing: {hosts}',
   'finding.lost-quorum':
     'only {voting} of the {voters} servers of {cluster} can vote, and it takes {quorum} to remove one',
   'finding.spec-names': 'your own spec file still names {host}',
-  'finding.repair-blocked': "{host} is gone, and Drover can't replace it by itself: {why}",
+  'finding.repair-blocked': "{host} is gone, and Drover can't replace it automatically: {why}",
   'finding.missed-turn':
-    '{host} was silent when its turn came, and lacks what the others of cluster {cluster} got (k3s there: {have}; in the spec: {want})',
+    '{host} was unreachable during a run, and missed changes to cluster {cluster} (k3s there: {have}; in the spec: {want})',
   'finding.catch-up-blocked':
-    "{host} is back, but Drover can't by itself give it what it missed in cluster {cluster}: {why}",
+    "{host} is back, but Drover can't automatically apply the changes that it missed in cluster {cluster}: {why}",
   'finding.no-plan': "Drover can't plan cluster {cluster}: {message}",
   'finding.no-agents': 'no free host has the labels {selector}, so the cluster gets no agents',
-  'finding.lost-named': 'the spec still names {host}, which is gone for good',
+  'finding.lost-named': 'the spec still names {host}, which is permanently lost',
   'finding.last-server':
     "{host} can't leave cluster {cluster}: no other server has its data. Its replacement has to become a voter first: name both, apply, then remove {host} from the spec",
   'finding.other-first': '{seed} takes over from {host} as the first server',
@@ -272,23 +272,22 @@ export const PLAN_MESSAGES = {
   'finding.skips-minor': 'going from k3s {have} to {want} skips a minor version: upgrade to {next} first',
   'finding.cidr-small': '{field} {cidr} has room for {room} nodes, but the cluster has {hosts}',
   'finding.same-address': '{host} and {other} both have the address {ip}',
-  'finding.second-init':
-    '{host} would create cluster {cluster} a second time: {other} has already run in incarnation {incarnation}',
+  'finding.second-init': '{host} would create cluster {cluster} a second time: it has already run on {other}',
   'finding.two-seeds': '{host} would create cluster {cluster}, but {other} is already set to do that',
   'finding.not-reachable':
-    '{host} would get {kind} although it is silent, its last report is old, or another machine is using its key',
+    '{host} would get {kind} although it is unreachable, its last report is old, or another machine is using its key',
   'finding.agents-first':
     '{host}, a server of cluster {cluster}, would be removed while {agent} is still a member',
   'finding.not-first-last': '{host} would join before {seed} is up',
   'finding.has-route': '{host} would get a default route, although it may already have one',
-  'finding.copies-stay': 'the coordinator keeps its copies of snapshots of {cluster} ({count}) in {folder}',
+  'finding.copies-stay': 'the coordinator keeps its backups of {cluster} ({count}) in {folder}',
   'finding.unasked-restore': '{host} would have its data replaced by a snapshot, but nobody asked for that',
   'why.firewall': '{host} has {has}; new rules are tested before they are kept',
   'why.firewall.commit': '{host} was reached from outside through the new rules',
   'why.firewall.members': 'the members of the cluster have changed',
   'why.firewall.remove': "{host} still has Drover's firewall, and the spec has none",
-  'why.firewall.released': '{host} is no longer in the cluster for Drover, so its firewall goes',
-  'why.firewall.gone': 'k3s is gone from {host}, so its firewall goes too',
+  'why.firewall.released': '{host} is no longer managed by Drover, so its firewall is removed',
+  'why.firewall.gone': 'k3s is gone from {host}, so its firewall is removed too',
   'external.found':
     'others reach {host} at {ip} on {iface}, as network.external in the spec says ({network})',
   'finding.external-none': 'none of the hosts has an address in network.external ({network})',
@@ -314,7 +313,7 @@ export const PLAN_MESSAGES = {
   'finding.cut-off':
     'the firewall on {host} would close port {port} of the coordinator to hosts that are connected now: {hosts}',
   'finding.cut-off-later':
-    'the firewall on {host} would close port {port} of the coordinator to hosts that are silent now: {hosts}',
+    'the firewall on {host} would close port {port} of the coordinator to hosts that are unreachable now: {hosts}',
   'finding.coordinator-port':
     'the coordinator runs on {host}: new hosts and the drover command can reach its port {port} only from members of the cluster and from firewall.admins',
   'finding.operator':
@@ -322,25 +321,26 @@ export const PLAN_MESSAGES = {
   'finding.unwitnessed': '{host} would keep firewall rules that nothing has tested from outside',
   'finding.two-firewalls': 'new firewall rules would be tested on two servers at once: {a} and {b}',
   'finding.even':
-    'with {count} servers the cluster can lose {tolerates}, no more than with {less}, and {quorum} must agree on every write',
+    'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write',
   'finding.even.meant':
-    'with {count} servers the cluster can lose {tolerates}, no more than with {less}, and {quorum} must agree on every write; the reason in the spec: {why}',
+    'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write; the reason in the spec: {why}',
   'finding.to-etcd':
-    "{cluster} moves from SQLite to etcd: its API will be unavailable once, for about 10 s, while {host} moves the data. You can't go back to SQLite",
+    "{cluster} moves from SQLite to etcd: its API will be unavailable once, for about 10 s, while {host} moves the data. You can't switch back to SQLite",
   'finding.to-etcd-unknown':
     "{cluster} ran on SQLite and its spec asks for etcd, but the Drover agent on {host} doesn't say what is on the disk",
   'finding.to-etcd-wrong':
     "{kind} on {host} would move data to etcd that isn't the first server's SQLite data, or is already in etcd",
   'finding.to-etcd-uncopied':
-    '{kind} on {host} would make k3s move its SQLite data to etcd without a copy to go back to',
+    '{kind} on {host} would make k3s move its SQLite data to etcd without a rollback copy',
   'finding.to-etcd-no-snapshot': 'there is no snapshot of {host} from before its move to etcd',
-  'finding.to-sqlite': "{cluster} runs on etcd and can't go back to SQLite; etcd works with one server too",
+  'finding.to-sqlite':
+    "{cluster} runs on etcd and can't switch back to SQLite; etcd works with one server too",
   'finding.rtt':
     "the round trip between servers {a} and {b} takes {rtt} ms: every etcd write waits for it, and above {most} ms etcd isn't stable",
   'finding.rtt.meant':
     'the round trip between servers {a} and {b} takes {rtt} ms, and every etcd write waits for it; the reason in the spec: {why}',
   'finding.etcd-timing':
-    "etcd keeps the election timeout of {has} ms that it was created with; for the servers' present links and disks it would be {want} ms",
+    "etcd keeps the election timeout of {has} ms that it was created with; for the servers' current links and disks it would be {want} ms",
   'finding.endpoint':
     "kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
   'etcd.timing.measured':
@@ -364,11 +364,11 @@ export const PLAN_MESSAGES = {
   'why.leave': '{host} is leaving the cluster',
   'why.node.delete': '{host} has left the cluster and no longer runs k3s',
   'why.etcd.remove':
-    "{host} has left the cluster; its etcd member goes too, if k3s didn't remove it with the Node",
+    "{host} has left the cluster; its etcd member is removed too, if k3s didn't remove it with the Node",
   'why.etcd.remove.learner':
     '{host} was lost while joining; etcd accepts no other new server until this learner is removed',
   'why.etcd.remove.first':
-    '{host} is leaving: of {voters} voters its etcd member goes first and its k3s right after, since a stopped member still counts for the quorum',
+    '{host} is leaving and is one of {voters} voters: its etcd member is removed before its k3s stops, since a stopped member still counts for the quorum',
   'finding.early-join': "{host} would join etcd while {other} isn't voting",
   'finding.join-api-down': "{host} would join etcd while the API isn't responding",
   'finding.promoter': '{host} would promote {member} to voter without being one itself',

@@ -5,7 +5,7 @@ export const RECOVERY_MESSAGES = {
   'run.paused.restore':
     "it was open in the backup that the coordinator's database is from, and may have ended or been cancelled since",
   'recovery.restored': "the coordinator's database was restored from a backup",
-  'recovery.detected': "the coordinator's database is an older copy: {host} knows of a later state",
+  'recovery.detected': "the coordinator's database is out of date: {host} has seen a later state",
   'recovery.confirmed': '{who} confirmed the restore of the coordinator',
   'recovery.tokens-taken': 'the coordinator took the tokens of {cluster} from {host}',
   'finding.restore-unconfirmed':
@@ -31,8 +31,7 @@ export const RECOVERY_FIXES = {
   'finding.tokens-unreadable':
     'fix that on {server}, and run sudo systemctl restart drover-agent there; Drover then tries again',
   'finding.tokens-old-agent':
-    'update it: run drover install-line and paste the line on {server}. Drover then reads the tokens by itself',
+    'update it: run drover join-command and paste its output on {server}. Drover then reads the tokens automatically',
   'finding.restored-later':
     'once all servers are connected, apply the spec of {cluster} again; if one is lost, restore a newer backup of the coordinator, or run drover release cluster {cluster} --without HOST and adopt the cluster again; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
-  'finding.tokens-kept': 'nothing to do',
 } as const

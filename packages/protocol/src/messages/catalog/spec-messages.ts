@@ -9,12 +9,12 @@ export const SPEC_MESSAGES = {
   'spec.release.unasked':
     "k3s {version}, the newest in the coordinator's cache: what {word} means now can't be looked up ({url}: {reason})",
   'spec.release.kept':
-    'k3s {version}, as approved for {word}; drover plan --upgrade looks for a newer release',
+    'k3s {version}, as approved for {word}; drover plan -f SPEC --upgrade looks for a newer release',
   'spec.release.still': 'k3s {version}, as approved for {word}: there is no newer one',
   'spec.release.unsought':
     "k3s {version}, as approved for {word}: a newer one can't be looked up ({url}: {reason})",
   'spec.version-newer':
-    'k3s {version} is newer than {known}, the newest that Drover knows: the spec is checked by what holds for {known}',
+    'k3s {version} is newer than {known}, the newest that Drover knows: the spec is checked against the rules for {known}',
   'spec.wildcard':
     "k3s {version} leaves {names} out of the certificate of the API, so kubectl can't connect by such a name: it needs {from} or newer, or each name in tlsSans",
 } as const

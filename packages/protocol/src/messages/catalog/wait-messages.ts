@@ -2,34 +2,33 @@
 export const WAIT_MESSAGES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",
-  'wait.absent.ends': "it reconnects (if it's gone for good, run drover restore again with --without)",
+  'wait.absent.ends': "it reconnects (if it's permanently lost, repeat the restore with --without HOST)",
   'wait.node': "its Node isn't Ready yet",
   'wait.node.ends': "it's Ready",
   'wait.api': "its API server isn't ready yet",
   'wait.api.ends': 'its /readyz returns ok',
-  'wait.offline': 'its Drover agent is silent',
+  'wait.offline': 'its Drover agent is unreachable',
   'wait.offline.deletion':
-    "its Drover agent is silent, and nothing else can uninstall k3s there (bring the host back; if it's gone for good, delete again with --without {host}; to keep the cluster, apply its spec again)",
-  'wait.away': 'its Drover agent is silent; the others go on, and {host} gets its turn later',
+    "its Drover agent is unreachable, and nothing else can uninstall k3s there (bring the host back; if it's permanently lost, delete again with --without {host}; to keep the cluster, apply its spec again)",
+  'wait.away': 'its Drover agent is unreachable; the others continue, and {host} catches up later',
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
-  'wait.clone.ends':
-    'the copy is stopped or has a key of its own, and you have run drover approve host {host}',
+  'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',
   'wait.stale': 'its last report is {seconds} s old',
   'wait.stale.ends': 'it reports again',
   'wait.claims': "it hasn't confirmed which cluster it belongs to",
-  'wait.claims.ends': 'it reports cluster {cluster}, incarnation {incarnation}',
+  'wait.claims.ends': 'it reports that it belongs to cluster {cluster}',
   'wait.prepared': 'still missing: {what}',
   'wait.prepared.ends': 'k3s {version} and its settings are in place',
   'wait.order': 'running {kind}',
-  'wait.order.silent': 'its Drover agent fell silent while running {kind}',
+  'wait.order.silent': 'its Drover agent became unreachable while running {kind}',
   'wait.order.ends': 'its Drover agent reports the result and its new state',
   'wait.witness': 'testing its new firewall rules: connections from {witnesses} to {ports}',
   'wait.witness.ends':
     'every port has been reached from outside (otherwise the host rolls back to its old rules within {seconds} s)',
   'wait.unread': "can't read the firewall on {host}: {why}",
   'wait.unread.ends': 'its Drover agent can read it again',
-  'wait.doubt.ends': 'you have found out why and run drover retry, which tests the rules again',
+  'wait.doubt.ends': 'you have found out why and run drover retry RUN, which tests the rules again',
   'wait.ca-awaited':
     "it doesn't report its cluster CA yet; hosts that join need it, so that their token can't reach another machine",
   'wait.ca-awaited.ends':
@@ -39,7 +38,7 @@ export const WAIT_MESSAGES = {
   'wait.ca.ends':
     'all servers have the same CA (if you replaced it, run systemctl restart k3s on each server in turn)',
   'wait.server-first':
-    'k3s restarts on {server} first: an agent must not be newer than its API servers, and takes over their settings when it starts',
+    'k3s restarts on {server} first: an agent must not be newer than its API servers, and picks up their settings when it starts',
   'wait.server-first.ends': 'k3s runs on {server} with the new version and settings',
   'wait.window': 'k3s {version} waits for the upgrade window ({window}, {timeZone})',
   'wait.window.renew': 'new certificates wait for the upgrade window ({window}, {timeZone})',
@@ -56,11 +55,11 @@ export const WAIT_MESSAGES = {
   'wait.quorum.leave':
     'removing it now would leave {left} of {voters} voters, and it takes {quorum}; not voting: {others}',
   'wait.leave.offline':
-    'its Drover agent is silent, and nothing else can uninstall k3s there: bring the host back, or put it back in the spec and apply; if it is gone for good, cancel this run and use `drover replace host {host}`',
+    'its Drover agent is unreachable, and nothing else can uninstall k3s there: bring the host back, or add it to the spec again and apply; if it is permanently lost, cancel this run and use `drover replace host {host}`',
   'wait.lost-quorum':
     'etcd has lost its quorum: {voting} of {voters} voters respond, and every write takes {quorum}',
   'wait.lost-quorum.ends':
-    'enough of these hosts are back. If they are gone for good, restore the cluster: drover restore {cluster} --latest --without HOST',
+    'enough of these hosts are back. If they are permanently lost, restore the cluster: drover restore {cluster} --latest --without HOST',
   'wait.quorum.ends': 'all other etcd members are voting',
   'wait.finding.ends': "that's fixed: {step}",
 } as const

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { fillTemplate } from './format-message.ts'
+
+it.each([
+  ['{n|failure}', 1, '1 failure'],
+  ['{n|more failure}', 0, '0 more failures'],
+  ['{n|failure}', '1 to 2', '1 to 2 failures'],
+  ['{n/1000} ms', 24_124, '24 ms'],
+  ['{n/1000} ms', '12600 to 24124', '13 to 24 ms'],
+  ['{ ports: [{n}] } {other/1000}', 443, '{ ports: [443] } ?'],
+])('fills in the template %s with %s as "%s"', (template, n, expected) =>
+  expect(fillTemplate(template, { n })).toBe(expected),
+)
