@@ -45,11 +45,11 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
         /WAIT one.*: two machines are using its key.*/.exec(await site.must(['status', 'home']))?.[0] ?? null,
     )
     expect(waits).toContain(
-      'ends when the copy is stopped or has a key of its own, and you have run drover approve host one',
+      'ends when the clone is stopped or has its own key, and you have run drover approve host one',
     )
     expect(await site.drover(['approve', 'host', 'one'])).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('Stop the copy') as string,
+      stderr: expect.stringContaining('Stop the clone') as string,
     })
     expect([one, clone].map((host) => journalsOf(host, since))).toEqual([[], []])
     await clone.powerCut()

@@ -209,7 +209,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       run = idIn(output, 'run')
       expect(output).toMatch(/^3 [^]*needs attention: .*\/etc\/drover\/VETO exists\nSee why with/)
       expect(await site.must(['status', 'home'])).toContain(
-        'Delete that file on the host, then run `drover retry`.',
+        'Delete that file on the host, then run `drover retry RUN`.',
       )
     })
 
@@ -275,7 +275,9 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       })
       expect(await site.drover(['install-line', '--replace', 'ghost'])).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining('Run `drover get` to list what exists.') as string,
+        stderr: expect.stringContaining(
+          'Run `drover get clusters` or a similar list to see what exists.',
+        ) as string,
       })
     })
 
@@ -293,7 +295,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       })
       await site.join(fresh)
       expect(await site.must(['describe', 'host', 'fresh'])).toContain(
-        'fresh looks like two after a reinstall: to keep the name, use drover install-line --replace two',
+        'fresh looks like two after a reinstall: to keep the name, use drover join-command --replace two',
       )
       await fresh.must(`curl -fsSk ${site.url}/install.sh -o /root/i.sh; sh /root/i.sh --uninstall`)
       await site.must(['remove', 'host', 'fresh', '--confirm', 'fresh'])

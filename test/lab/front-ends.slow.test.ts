@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       expect([code, text]).toEqual([
         3,
         expect.stringMatching(
-          new RegExp(`in charge on .*${name}.*6443/tcp .* on server is (closed|silent) to worker`),
+          new RegExp(`in charge on .*${name}.*6443/tcp .* on server is (closed to|unreachable from) worker`),
         ),
       ])
     })

@@ -42,7 +42,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
     await injectRule('three', 'input', 'udp dport 8472 reject')
     const { code, text } = await planSpec(site, spec())
     expect(text).toContain('ERROR 6443/tcp (Kubernetes API) on one is closed to three, two')
-    expect(text).toContain('8472/udp (pod network (vxlan)) on two is silent to one, three')
+    expect(text).toContain('8472/udp (pod network (vxlan)) on two is unreachable from one, three')
     expect(text).toContain('8472/udp (pod network (vxlan)) on three is closed to one, two')
     expect(code).toBe(3)
   })
@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   })
 
   test('the probes release their ports for k3s, and all paths pass on a healthy network', async () => {
-    expect(await applySpec(site, spec())).not.toMatch(/ failed: |is silent|is closed/)
+    expect(await applySpec(site, spec())).not.toMatch(/ failed: |is unreachable|is closed/)
     expect(await check()).toEqual({
       code: 0,
       text: expect.stringContaining('6 of 6 paths between 3 hosts are fine') as string,
@@ -99,9 +99,9 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
     expect((await check()).text).toMatch(/^one .* 10250\/tcp SILENT/m)
     const status = async (): Promise<string> =>
       (await site.drover(['status', 'paths'])).stdout.replaceAll(/\s+/g, ' ')
-    expect(await status()).toContain('on two is silent to one, three')
+    expect(await status()).toContain('on two is unreachable from one, three')
     await site.lab.host('two').must('nft delete table inet harm')
-    await until('the warning to go', async () => !(await status()).includes('is silent to') || null, {
+    await until('the warning to go', async () => !(await status()).includes('is unreachable from') || null, {
       limitMs: 180_000,
       everyMs: 3_000,
     })

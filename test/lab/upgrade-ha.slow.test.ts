@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
   test('downgrades within a minor version, and uncordons drained Nodes while the run is paused', async () => {
     const file = site.spec('back', specOf(site.k3s.version))
     const plan = await site.must(['plan', '-f', file])
-    expect(plan).toContain(`goes back from ${next.version} to ${site.k3s.version}`)
+    expect(plan).toContain(`is rolled back from ${next.version} to ${site.k3s.version}`)
     await apply(site.k3s.version)
     await waitForDrainedNodes()
     const { id } = (await run()) ?? { id: '' }

@@ -129,7 +129,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
       ['restore', 'home', '--latest', '--confirm', 'home', '--wait'],
       LONG_TIMEOUT,
     )
-    expect(output).toMatch(/copy snapshot .* back from the coordinator/)
+    expect(output).toMatch(/fetch the backup of snapshot .* from the coordinator/)
     expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
     expect(await one.must(`sha256sum < /var/lib/drover/snapshots/${newest?.name ?? ''}/state.db`)).toContain(
       newest?.sha256,
@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     await site.must(['snapshot', 'delete', 'home', first, '--confirm', first, '--wait'], LONG_TIMEOUT)
     expect((await snapshots()).map((each) => each.name)).toEqual(others)
     const gone = await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
-    expect(gone).toMatch(/the coordinator keeps its copies of snapshots of home/)
+    expect(gone).toMatch(/the coordinator keeps its backups of home/)
     await one.must('rm -r /var/lib/drover/snapshots')
     const left = await until('the host to say that it has none', async () =>
       (await snapshots()).every((each) => each.host === null) ? snapshots() : null,

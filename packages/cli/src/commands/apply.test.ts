@@ -62,7 +62,7 @@ describe('plan and apply', () => {
       Steps
          1  node-1  start the k3s server of cluster home   why: node-1 has no k3s; the spec wants v1.36.2+k3s1
               changes unit k3s.service
-            WAIT node-2: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
+            WAIT node-2: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
               after this: 1 server, tolerates 0 failures
       A failed step is undone and retried up to 3 times, then needs attention.
 
@@ -191,7 +191,7 @@ describe('following a run', () => {
       "Approved. Run run-aaaaaaaaaaaaaaaa has started; follow it with: drover status home
       node-1  install k3s v1.36.2+k3s1 (origin: release)  done
       node-2  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 12 MB
-      WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
+      WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
       run run-aaaaaaaaaaaaaaaa running
       node-2  install k3s v1.36.2+k3s1 (origin: release)  done
       run run-aaaaaaaaaaaaaaaa done

@@ -43,7 +43,7 @@ describe('logs --component', () => {
 2026-05-28T20:26:35.000Z server-2 ? at 5
 `,
     )
-    expect([code, message.err]).toEqual([0, 'no lines from two: its Drover agent is silent\n'])
+    expect([code, message.err]).toEqual([0, 'no lines from two: its Drover agent is unreachable\n'])
   })
 
   it('requests all lines for --since, and warns when the result is truncated', async () => {
@@ -138,7 +138,7 @@ describe('logs --follow', () => {
       'GET /api/v1/hosts/two/logs/etcd?since=16&lines=9999': logsResponse([line(7, 'two'), line(1, 'two')]),
     })
     expect(message.out.match(/\w+ +at \d/g)).toEqual(['one   at 9', 'one   at 8', 'two   at 7', 'two   at 1'])
-    expect(message.err).toBe('no lines from two: its Drover agent is silent\n')
+    expect(message.err).toBe('no lines from two: its Drover agent is unreachable\n')
   })
 
   it('survives a coordinator outage and prints a JSON document per batch of new lines', async () => {

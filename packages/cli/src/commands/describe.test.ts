@@ -60,7 +60,7 @@ describe('drover describe and drover status', () => {
 
       Run run-aaaaaaaaaaaaaaaa   running   1 of 6 steps   60 s
         node-2  install k3s v1.36.2+k3s1 (origin: release): applying, 40 s: fetched 12 MB
-        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
+        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
       "
     `)
     expect(JSON.parse((await runCliCommand(['status', '-o', 'json'], { answers })).said.out)).toHaveLength(1)
@@ -82,7 +82,7 @@ describe('drover describe and drover status', () => {
       "Run run-aaaaaaaaaaaaaaaa   running   1 of 6 steps   60 s
         next      node-1  start the k3s server of cluster home
         applying  node-2  install k3s v1.36.2+k3s1 (origin: release)  40 s
-        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
+        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
       Details: drover describe run run-aaaaaaaaaaaaaaaa --steps
       "
     `)
@@ -90,7 +90,7 @@ describe('drover describe and drover status', () => {
       "Run run-aaaaaaaaaaaaaaaa   running   1 of 6 steps   60 s
         20 s  node-1  install k3s v1.36.2+k3s1 (origin: release)  done, 10 s, attempt 1
         20 s  node-2  install k3s v1.36.2+k3s1 (origin: release)  applying, 40 s, attempt 1: fetched 12 MB
-        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min
+        WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
       "
     `)
   })

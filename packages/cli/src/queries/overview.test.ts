@@ -12,7 +12,7 @@ const answers = {
   'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
   [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,
 }
-const HEALTHY_SUMMARY = 'All is well: home can lose 1 of its 3 servers.'
+const HEALTHY_SUMMARY = 'home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure).'
 
 it('status prints the health summary first and includes it in JSON', async () => {
   const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
@@ -39,8 +39,8 @@ it('status --watch follows overview changes and refetches details only after a c
   await expect(runCli(['status', 'home', '--watch'], { ...io, client: () => client, sleep })).rejects.toThrow(
     'enough',
   )
-  expect(io.said.out.match(/All is well|k3s isn't running on s2/g)).toEqual([
-    'All is well',
+  expect(io.said.out.match(/home is healthy|k3s isn't running on s2/g)).toEqual([
+    'home is healthy',
     "k3s isn't running on s2",
   ])
   expect(io.sent.filter((line) => line.endsWith('/home'))).toHaveLength(3)

@@ -59,7 +59,7 @@ it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at 
   const older = convert(FINDING) as Message
   expect(level.codes).toContain(older.code)
   expect(older.args['code']).toBe(FINDING.code)
-  expect(formatMessage(older)).toContain(`${TEXT}; next: to update it, run drover install-line`)
+  expect(formatMessage(older)).toContain(`${TEXT}; next: to update it, run drover join-command`)
   expect(convert(createMessage('host.online', { host: 'one' }))).toEqual(
     createMessage('host.online', { host: 'one' }),
   )
@@ -78,7 +78,7 @@ it('adds the text to each message of a response, without copying parts that have
   expect(open.findings[0]?.said).toEqual({
     ...FINDING,
     text: TEXT,
-    nextStep: expect.stringContaining('install-line') as string,
+    nextStep: expect.stringContaining('join-command') as string,
   })
   expect(open.inventory).toBe(answer.inventory)
   expect(open.spec).toBe(answer.spec)

@@ -1,4 +1,5 @@
 import { type ErrorCode, ERRORS, remedyFor, formatMessage, type Message } from '@drover/protocol'
+import { isInformational } from '@drover/protocol/summary'
 
 /**
  * Maps each state or kind that a closed API level lacks to the nearest older values, best first. The first
@@ -35,9 +36,6 @@ const generalError = (code: string): readonly string[] => {
 export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
   (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
 
-/** The next step of a purely informational finding. */
-const NO_ACTION = 'nothing to do'
-
 /**
  * Wraps a message with a newer code in an old code that prints its text, because released clients format
  * messages from their own table. That is `near.state` ("{state}"), or at level 1, which lacks it, the least
@@ -46,7 +44,9 @@ const NO_ACTION = 'nothing to do'
 export const asOldMessage = (message: Message, level: number): Message => {
   const next = remedyFor(message)
   const text =
-    next === null || next === NO_ACTION ? formatMessage(message) : `${formatMessage(message)}; next: ${next}`
+    next === null || isInformational(message)
+      ? formatMessage(message)
+      : `${formatMessage(message)}; next: ${next}`
   const args = { code: message.code, text }
   return level === 1
     ? { code: 'order.sent', args: { kind: `${text} (as text`, host: 'an older client)', ...args } }

@@ -24,7 +24,7 @@ it.each(['starting silent silent', 'starting stopped silent'])(
   'reports lost quorum when the servers are: %s',
   (servers) => {
     expect(findingsFor(servers)).toEqual([
-      'cluster home has lost its quorum and takes no writes: 1 of 3 servers are left, and it takes 2; missing: s2, s3',
+      'cluster home has lost its quorum and accepts no writes: 1 of 3 servers are left, and it takes 2; missing: s2, s3',
     ])
   },
 )

@@ -1,10 +1,5 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
-import {
-  hasK3sFailed,
-  describeUnreachableHost,
-  isHostUnreachable,
-  spareVoters,
-} from '@drover/protocol/summary'
+import { hasK3sFailed, isHostDown, isHostUnreachable, spareVoters } from '@drover/protocol/summary'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
 import { certificatesView } from '../views/certificates.ts'
@@ -58,7 +53,7 @@ const HOST_STATES = ['connected', 'failed', 'silent', 'down', 'pending'] as cons
 
 const stateOf = (host: HostOverview, { live, now }: Source): (typeof HOST_STATES)[number] => {
   if (host.state === 'pending') return 'pending'
-  if (isHostUnreachable(host, live, now)) return describeUnreachableHost(host) === 'down' ? 'down' : 'silent'
+  if (isHostUnreachable(host, live, now)) return isHostDown(host) ? 'down' : 'silent'
   return hasK3sFailed(host) ? 'failed' : 'connected'
 }
 

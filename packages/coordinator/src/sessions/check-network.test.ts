@@ -67,7 +67,7 @@ describe('network check between hosts', () => {
     }
     expect(findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}`)).toEqual(
       expect.arrayContaining([
-        'asks 6443/tcp (Kubernetes API) on node-1 is closed to node-2: something on the way rejects it',
+        'asks 6443/tcp (Kubernetes API) on node-1 is closed to node-2: the host or a firewall rejects the packets',
         expect.stringMatching(/^asks k3s-agent on node-2 has lost flannel's interface/),
       ]),
     )

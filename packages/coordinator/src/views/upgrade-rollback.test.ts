@@ -40,10 +40,10 @@ const hintFor = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: 
 
 it('suggests changing the spec to roll back within a minor version, and restoring the snapshot otherwise', () => {
   expect(hintFor({ have: 'v1.36.1+k3s1' })).toBe(
-    'to go back to k3s v1.36.1+k3s1, set k3s.version to v1.36.1+k3s1 in the spec and apply it',
+    'to roll back to k3s v1.36.1+k3s1, set k3s.version to v1.36.1+k3s1 in the spec and apply it',
   )
   expect(hintFor({ have: 'v1.35.4+k3s1' })).toBe(
-    'to go back to k3s v1.35.4+k3s1, run `drover restore home --snapshot before-v1.36.2-k3s1-1 --with-k3s`',
+    'to roll back to k3s v1.35.4+k3s1, run `drover restore home --snapshot before-v1.36.2-k3s1-1 --with-k3s`',
   )
 })
 

@@ -40,9 +40,9 @@ const lines = (cluster: ClusterResponse): readonly string[] =>
 
 it('any one of three voters may fail, but losing the first breaks kubeconfigs', () => {
   expect(lines(clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 }))).toEqual([
-    "node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)",
-    "node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server",
-    "node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server",
+    'node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)',
+    'node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
+    'node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
     'node-9 | agent | the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere',
   ])
 })
@@ -55,7 +55,7 @@ it('with one of three voters down, losing another stops the API', () => {
     "node-2 | server | 1 of 3 voters would be left, and 2 must agree: the cluster couldn't accept writes, and its API would stop",
   )
   expect(third).toBe(
-    "node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server",
+    'node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
   )
 })
 

@@ -42,6 +42,6 @@ it('prints a host-specific next step for the first host only, noting that it app
     finding('asks', createMessage('finding.not-active', { host, state: 'pending' }), host)
   expect(findingRows([pending('two'), pending('one')]).at(-1)).toEqual([
     '',
-    "next: if it's pending, let it in with drover approve host two; likewise for the others",
+    "next: if it's pending, approve it with drover approve host two; likewise for the others",
   ])
 })

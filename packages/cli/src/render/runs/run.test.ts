@@ -94,7 +94,7 @@ it('merges similar waits into one line and hides waits for an order', () => {
   })
   const waits = [wait('two', 'node'), wait('one', 'node'), wait('one', 'order')]
   expect(runText({ ...run([]), waits }, 4000).match(/WAIT.*/g)).toEqual([
-    "WAIT one, two, 4 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min",
+    "WAIT one, two, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min",
   ])
 })
 

@@ -16,6 +16,6 @@ const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitRe
 it('shows a wait for an order only once its host is unreachable', () => {
   const waits = [onOrder('wait.order', 'one'), onOrder('wait.order.silent', 'two')]
   expect(waitLines(informativeWaits(waits), { now: 61_000 })).toEqual([
-    'WAIT two, 60 s: its Drover agent fell silent while running k3s.start; ends when its Drover agent reconnects; asks you after 12 min',
+    'WAIT two, 60 s: its Drover agent became unreachable while running k3s.start; ends when its Drover agent reconnects; needs attention after 12 min',
   ])
 })

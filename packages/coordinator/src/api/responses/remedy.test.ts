@@ -13,11 +13,11 @@ describe('rewriteRemedyForApi', () => {
     expect(rewriteRemedyForApi('Fix what it names, then run `drover retry`.')).toBe(
       'Fix what it names, then send `POST /api/v1/runs/:id/retry`.',
     )
-    expect(rewriteRemedyForApi('Run `drover get` to list what exists.', 'host.read')).toBe(
-      'Send `GET /api/v1/hosts` to list what exists.',
-    )
-    expect(rewriteRemedyForApi('Run `drover get` to list what exists.')).toBe(
-      'Send `GET /openapi.json` to list what exists.',
+    expect(
+      rewriteRemedyForApi('Run `drover get clusters` or a similar list to see what exists.', 'host.read'),
+    ).toBe('Send `GET /api/v1/hosts` or a similar list to see what exists.')
+    expect(rewriteRemedyForApi('Run `drover get clusters` or a similar list to see what exists.')).toBe(
+      'Send `GET /openapi.json` or a similar list to see what exists.',
     )
   })
 
@@ -48,7 +48,9 @@ describe('remedy in an error response', () => {
       const [answer] = (await once(asked.end(), 'response')) as [IncomingMessage]
       return ((await json(answer)) as { readonly remedy: unknown }).remedy
     }
-    expect(await remedy({ 'user-agent': 'curl/8.5.0' })).toBe('Send `GET /api/v1/hosts` to list what exists.')
-    expect(await remedy({})).toBe('Run `drover get` to list what exists.')
+    expect(await remedy({ 'user-agent': 'curl/8.5.0' })).toBe(
+      'Send `GET /api/v1/hosts` or a similar list to see what exists.',
+    )
+    expect(await remedy({})).toBe('Run `drover get clusters` or a similar list to see what exists.')
   })
 })

@@ -19,9 +19,10 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['artifacts import', 'artifact.import'],
   ['cancel', 'run.cancel'],
   ['describe cluster', 'cluster.read'],
+  ['get backups', 'snapshot.list'],
   ['get members', 'cluster.members'],
   ['get snapshots', 'snapshot.list'],
-  ['install-line', 'token.make'],
+  ['join-command', 'token.make'],
   ['logs', 'host.logs'],
   ['open', 'session.link'],
   ['pause', 'run.pause'],
@@ -51,7 +52,7 @@ const listRouteFor = (calledRoute: RouteName | undefined): RouteName => {
 export const rewriteRemedyForApi = (advice: string, calledRoute?: RouteName): string =>
   advice.replaceAll(/(\b[Rr]un )?`drover ([^`]+)`/g, (match, run: string | undefined, command: string) => {
     const route =
-      command === 'get'
+      command === 'get clusters'
         ? listRouteFor(calledRoute)
         : ROUTE_BY_COMMAND.find(([begin]) => `${command} `.startsWith(`${begin} `))?.[1]
     if (route === undefined) return match

@@ -34,7 +34,7 @@ describe('mergeLogs', () => {
     ).toEqual({
       lines: ['1 one', '2 two', '3 one', '4 two?'],
       gaps: [],
-      missing: ['three: its Drover agent is silent'],
+      missing: ['three: its Drover agent is unreachable'],
       more: false,
     })
   })

@@ -35,7 +35,7 @@ it("doesn't report a single lost datagram", () => expect(findingsFor({})).toEqua
 it.each<[Partial<NetworkPath>, RegExp]>([
   [
     { ports: [{ proto: 'udp', port: 8472, for: 'pods', state: 'silent' }] },
-    /^asks: 8472\/udp \(pods\) on c is silent to a, b/,
+    /^asks: 8472\/udp \(pods\) on c is unreachable from a, b/,
   ],
   [
     { underlay: { ...HEALTHY, mtu: 1_500, pathMtu: 1_400 } },

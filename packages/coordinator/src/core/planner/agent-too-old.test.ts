@@ -25,7 +25,7 @@ it('reports a fatal finding with update instructions when an agent is too old fo
     [
       'fatal',
       'the Drover agent on one is too old for the step node.uncordon',
-      'to update it, run drover install-line, then run the command that it prints on one; k3s keeps running',
+      'to update it, run drover join-command, then run the command that it prints on one; k3s keeps running',
       [ONE],
     ],
   ])

@@ -17,7 +17,7 @@ describe('explainRound', () => {
     ])
     expect(formatExplanation(lines).split('\n')).toEqual([
       'do    one        install k3s v1.36.2+k3s1 (origin: release)   why: one has no k3s; the spec wants v1.36.2+k3s1',
-      "wait  one        it hasn't confirmed which cluster it belongs to   ends when: it reports cluster home, incarnation 1",
+      "wait  one        it hasn't confirmed which cluster it belongs to   ends when: it reports that it belongs to cluster home",
       'note  one        one has 9000 MB free for k3s and needs 10240 MB; on a full disk pods are evicted',
       '',
     ])

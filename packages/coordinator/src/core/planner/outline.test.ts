@@ -32,14 +32,14 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
   [
     { ...ONE, k3s: { ...ONE.k3s, version: 'v1.36.3+k3s1' }, snapshots: false },
     ONE,
-    'takes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
+    'changes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
   ],
   [ONE, ONE, 'makes the hosts match the spec'],
 ])('summarizes a spec change: %#', (spec, before, expected) => expect(summaryOf(spec, before)).toBe(expected))
 
 it.each([
   ['delete-cluster', {}, 'deletes home with all its data'],
-  ['delete-cluster', { release: true }, 'lets go of home, whose k3s keeps running'],
+  ['delete-cluster', { release: true }, 'releases home from Drover and leaves its k3s running'],
   ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
   ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],
   ['rotate', { what: 'ca' }, 'replaces the certificate authority'],

@@ -74,7 +74,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
       formatMessage(event.said),
     )
     expect(messages).toContainEqual(
-      expect.stringMatching(/^back, and given what was missed in run run-[a-z2-7]{16}: node-3$/),
+      expect.stringMatching(/^reconnected and catching up on run run-[a-z2-7]{16}: node-3$/),
     )
   })
 

@@ -56,7 +56,7 @@ describe('automatic renewal of k3s certificates', () => {
     await fixture.until('done')
     expect(renewed()).toEqual([1, 1])
     expect(await eventTexts()).toContainEqual(
-      expect.stringMatching(/^certificates of k3s in cluster home end on /),
+      expect.stringMatching(/^certificates of k3s in cluster home expire on /),
     )
     // The host's last report still shows the old certificates, which must not trigger another renewal.
     await runRenewalTask()
@@ -81,7 +81,9 @@ describe('automatic renewal of k3s certificates', () => {
     expect(await runRenewalTask()).toBe('admin-person')
     fixture.coordinator.clock.advance(600_000)
     expect(await runRenewalTask()).toBe('admin-person')
-    const blocked = (await eventTexts()).filter((message) => message.includes("can't renew them by itself"))
+    const blocked = (await eventTexts()).filter((message) =>
+      message.includes("can't renew them automatically"),
+    )
     expect(blocked).toEqual([expect.stringContaining("isn't up and connected: node-1")])
     const { text } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
     expect(text).toContain('finding.renewal-blocked')

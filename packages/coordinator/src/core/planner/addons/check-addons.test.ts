@@ -54,7 +54,7 @@ it('warns which data is deleted when an add-on is removed from the spec', () => 
     )
   expect(leaving(before)).toEqual([])
   expect(leaving([])).toEqual([
-    'this deletes PersistentVolumeClaim db of add-on apps, with all data in there',
+    'this deletes PersistentVolumeClaim db of add-on apps, including all their data',
     'Longhorn is removed, and all its volumes with it; it refuses that until you confirm it there',
   ])
   expect(leaving([{ name: 'other', manifest: MANIFEST }, { name: 'longhorn' }])).toEqual([])

@@ -88,7 +88,7 @@ it('empties an unwanted manifest, then removes it once its objects are gone', ()
   const { 'x-pool': _pool, ...rest } = old
   expect(stepsOf(having(rest))).toEqual(NAMES.map((name) => sets(name, 'x', EMPTY)))
   const going = { ...rest, x: file(EMPTY, { ready: false, said: null }) }
-  expect(stepsOf(having(going))).toEqual(['what add-on x has made is being deleted'])
+  expect(stepsOf(having(going))).toEqual(['the resources of add-on x are being deleted'])
   expect(stepsOf(having({ ...rest, x: file(EMPTY) }))).toEqual(NAMES.map((name) => sets(name, 'x', null)))
   const { x: _x, ...crds } = rest
   expect(stepsOf(having(crds))).toEqual(NAMES.map((name) => sets(name, 'x-crds', EMPTY)))

@@ -46,7 +46,7 @@ describe('checkAdoption', () => {
       { nodes: ['one', 'three'] },
     ],
     [
-      "note settings in the config files of one aren't in force, and Drover won't take them over: tls-san",
+      "note settings in the config files of one aren't in effect, and Drover won't adopt them: tls-san",
       { pending: ['tls-san'] },
     ],
     [
@@ -62,7 +62,7 @@ describe('checkAdoption', () => {
       { serviceOverrides: { ExecStart: '/etc/systemd/system/k3s.service.d/override.conf' } },
     ],
     [
-      "asks Drover's unit k3s on one doesn't have these settings of the present one: $GOGC, After",
+      "asks Drover's unit k3s on one doesn't have these settings of the current one: $GOGC, After",
       { serviceLosses: ['$GOGC', 'After'] },
     ],
     [
@@ -128,10 +128,10 @@ describe('checkAdoption', () => {
       'fatal two belongs to another cluster than one',
     ])
     expect(findingsOf(input(server, null))).toEqual([
-      "fatal two doesn't report a running k3s that Drover could take over",
+      "fatal two doesn't report a running k3s that Drover could adopt",
     ])
     expect(findingsOf(input(null, agent, [TWO]))).toEqual([
-      "fatal one doesn't report a running k3s that Drover could take over",
+      "fatal one doesn't report a running k3s that Drover could adopt",
     ])
   })
 })

@@ -93,7 +93,7 @@ describe('checkInvariants', () => {
   it('rejects an action on a host that is offline, unknown, cloned or has stale facts', () => {
     const away = { ...input, now: 45_001 }
     expect(violationsOf(away, [start(TWO, 'agent')])).toEqual([
-      'fatal two would get k3s.start although it is silent, its last report is old, or another machine is using its key',
+      'fatal two would get k3s.start although it is unreachable, its last report is old, or another machine is using its key',
     ])
     expect(violationsOf(input, [start(hostIdOf('nobody'), 'agent')])).toEqual([
       expect.stringMatching(/^fatal h-.* would get k3s\.start although/),
@@ -124,11 +124,11 @@ describe('checkInvariants', () => {
   it('rejects a second initialization of the cluster', () => {
     const reinstalled = withFacts(input, { [ONE]: { k3s: null } })
     expect(violationsOf(reinstalled, [start(ONE, 'server')])).toEqual([
-      'fatal one would create cluster home a second time: six has already run in incarnation 1',
+      'fatal one would create cluster home a second time: it has already run on six',
     ])
     const older = { ...reinstalled, settled: { ...reinstalled.settled, incarnation: 2 } }
     expect(violationsOf(older, [start(ONE, 'server')])).toEqual([
-      'fatal one would start in incarnation 2 while six is still running in the one before',
+      'fatal one would start in the restored cluster while six is still running the old one',
     ])
   })
 

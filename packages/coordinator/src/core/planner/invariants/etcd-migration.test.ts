@@ -107,10 +107,10 @@ describe('invariants of the migration to etcd', () => {
       why,
     )
     expect(violationsOf(requested, config)).toEqual([
-      'fatal k3s.config on one would make k3s move its SQLite data to etcd without a copy to go back to',
+      'fatal k3s.config on one would make k3s move its SQLite data to etcd without a rollback copy',
     ])
     expect(violationsOf(requested, start)).toEqual([
-      'fatal k3s.start on one would make k3s move its SQLite data to etcd without a copy to go back to',
+      'fatal k3s.start on one would make k3s move its SQLite data to etcd without a rollback copy',
     ])
   })
 })

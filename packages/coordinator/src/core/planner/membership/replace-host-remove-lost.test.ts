@@ -100,7 +100,7 @@ describe('a permanently lost server', () => {
 
   it('reports a fatal finding when the spec still names the lost server', () => {
     const { findings } = resolveWithLost([THREE], { spec: converged.spec })
-    expect(fatalIn(findings)).toEqual(['the spec still names three, which is gone for good'])
+    expect(fatalIn(findings)).toEqual(['the spec still names three, which is permanently lost'])
   })
 
   it('refuses the replacement without a suitable spare host or without quorum', () => {

@@ -22,6 +22,6 @@ it('lists the edited manifests that a server restart will overwrite', () => {
   const k3s = cluster.view.hosts[ONE]?.own.k3s ?? null
   if (k3s === null) throw new Error('no k3s')
   expect(found(withFacts(cluster, { [ONE]: { k3s: { ...k3s, current: false } } }))).toEqual([
-    'k3s restarts on one and writes its own manifests in /var/lib/rancher/k3s/server/manifests anew: somebody changed coredns.yaml, traefik.yaml there, and that is undone',
+    'k3s restarts on one and rewrites its own manifests in /var/lib/rancher/k3s/server/manifests, which undoes the manual changes to coredns.yaml, traefik.yaml',
   ])
 })

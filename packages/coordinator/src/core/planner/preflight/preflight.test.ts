@@ -69,7 +69,7 @@ describe('host requirements', () => {
     [
       'a slow disk',
       { fsyncP99Us: 10_001 },
-      ['note the disk of one is slow: its fsync p99 is 10001 us; every change in the cluster waits for it'],
+      ['note the disk of one is slow: its fsync p99 is 10 ms; every change in the cluster waits for it'],
     ],
     ['a disk that was not measured', { fsyncP99Us: null }, []],
     [
@@ -229,7 +229,7 @@ describe('networks', () => {
 })
 
 const noWayBack = (to: string): string =>
-  `note home can't go back from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way back is before-${to}-k3s1-1, a snapshot that Drover takes first`
+  `note home can't be downgraded from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way to roll back is to restore before-${to}-k3s1-1, a snapshot that Drover takes first`
 
 describe('changes to an existing cluster', () => {
   const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
@@ -257,7 +257,7 @@ describe('changes to an existing cluster', () => {
     [
       'an older release of the same minor version',
       { k3s: { version: 'v1.36.1+k3s1' } },
-      ['asks k3s on one goes back from v1.36.2+k3s1 to v1.36.1+k3s1'],
+      ['asks k3s on one is rolled back from v1.36.2+k3s1 to v1.36.1+k3s1'],
     ],
     [
       'an older minor version',
@@ -267,7 +267,7 @@ describe('changes to an existing cluster', () => {
     [
       'a newer release of the same minor version',
       { k3s: { version: 'v1.36.3+k3s1' } },
-      ['note if k3s v1.36.3+k3s1 causes trouble, you can go back to v1.36.2+k3s1 and keep all data'],
+      ['note if k3s v1.36.3+k3s1 causes trouble, you can roll back to v1.36.2+k3s1 and keep all data'],
     ],
     ['the next minor version', { k3s: { version: 'v1.37.0+k3s1' } }, [noWayBack('v1.37.0')]],
     [

@@ -47,7 +47,7 @@ it('needs no intermediate version on SQLite', () => {
 
 it("allows a downgrade within a minor version, unless etcd can't be downgraded", () => {
   expect(findingsFor('v1.34.3+k3s1', 'v1.34.1+k3s1')).toEqual([
-    'k3s on one goes back from v1.34.3+k3s1 to v1.34.1+k3s1',
+    'k3s on one is rolled back from v1.34.3+k3s1 to v1.34.1+k3s1',
   ])
   const refused = "k3s can't be downgraded from v1.33.9+k3s1 to v1.33.7+k3s3"
   expect(findingsFor('v1.33.9+k3s1', 'v1.33.7+k3s3')).toEqual([refused])

@@ -37,7 +37,7 @@ it("rejects addresses in a host's DHCP range, unless the cluster already uses th
 
 it('warns about an address between two DHCP leases in its network', () => {
   expect(findingsFor(leased('10.0.0.11'), leased('10.0.0.60'))).toEqual([
-    'asks: the vip 10.0.0.50 lies between 10.0.0.11 and 10.0.0.60, which hosts have by DHCP: another machine may be given it',
+    'asks: the vip 10.0.0.50 lies between 10.0.0.11 and 10.0.0.60, which hosts got by DHCP: it may be assigned to another machine',
   ])
   expect(findingsFor(leased('10.0.0.11'), leased('10.0.1.60'))).toEqual([])
   expect(findingsFor({}, leased('10.0.0.60'))).toEqual([])

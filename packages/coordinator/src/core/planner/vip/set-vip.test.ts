@@ -46,9 +46,9 @@ it('gives each server its keepalived peers, and agents nothing', () => {
     Object.fromEntries([ONE, TWO, THREE].map((id) => [id, vipOf(input, id, { text: null })])),
   )
   expect(actions(none)).toEqual([
-    "one: one doesn't share it yet",
-    "two: two doesn't share it yet",
-    "three: three doesn't share it yet",
+    "one: one isn't set up for it yet",
+    "two: two isn't set up for it yet",
+    "three: three isn't set up for it yet",
   ])
   expect(planRound(none).actions[0]?.params).toEqual({
     cluster: 'home',
@@ -63,7 +63,7 @@ it("adds a new server to the existing servers' peers first, even if one is offli
     [TWO]: vipOf(input, TWO, { text: text('10.0.0.12', ['10.0.0.11']) }),
     [THREE]: vipOf(input, THREE, { text: null }),
   })
-  const changed = 'the servers that keep 10.0.0.50 have changed'
+  const changed = 'the servers that share 10.0.0.50 have changed'
   expect(actions(grown)).toEqual([`one: ${changed}`, `two: ${changed}`])
   expect(actions(withOffline(grown, TWO))).toEqual([`one: ${changed}`])
 })
@@ -71,9 +71,7 @@ it("adds a new server to the existing servers' peers first, even if one is offli
 it('removes keepalived from all servers when the spec has no virtual IP', () => {
   const input = inputOf({})
   const kept = withFacts(input, { [TWO]: vipOf(input, TWO, { text: text('10.0.0.12', []) }) })
-  expect(actions(kept)).toEqual([
-    'two: two still has a part in a shared address, and the spec has none for it',
-  ])
+  expect(actions(kept)).toEqual(['two: two is still set up for a virtual IP, but the spec has none for it'])
 })
 
 it('starts new agents only once a server holds the virtual IP, without delaying existing agents', () => {

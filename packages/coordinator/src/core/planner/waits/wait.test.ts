@@ -58,7 +58,7 @@ describe('waits', () => {
     }
     expect([messagesFor(true), messagesFor(false)]).toEqual([
       ['running k3s.start', 'its Drover agent reports the result and its new state'],
-      ['its Drover agent fell silent while running k3s.start', 'its Drover agent reconnects'],
+      ['its Drover agent became unreachable while running k3s.start', 'its Drover agent reconnects'],
     ])
   })
 

@@ -66,7 +66,7 @@ describe('with an approved release', () => {
   it('keeps the approved release even when a newer one exists', () => {
     expect(choose('stable', { approved, cached: ['v1.37.0+k3s1'] })).toEqual([
       approved,
-      'note k3s v1.36.2+k3s1, as approved for stable; drover plan --upgrade looks for a newer release',
+      'note k3s v1.36.2+k3s1, as approved for stable; drover plan -f SPEC --upgrade looks for a newer release',
     ])
   })
 

@@ -55,7 +55,7 @@ const FAILING: Readonly<Record<CheckCode, HostSetup & { readonly level: string; 
   'finding.latency': {
     measured: { fsyncP99Us: 25_000 },
     level: 'note',
-    is: 'the disk of one is slow: its fsync p99 is 25000 us',
+    is: 'the disk of one is slow: its fsync p99 is 25 ms',
   },
   'finding.clock': {
     measured: { clockOffsetMs: 400_000 },

@@ -51,14 +51,14 @@ describe('assignRoles', () => {
     const result = buildPlannerInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
     expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
     expect(findingsOf(result)).toEqual([
-      'note the install line of two only allows the role server, not agent',
+      'note the join command of two only allows the role server, not agent',
     ])
     const none = buildPlannerInput({
       hosts: [agentOnly],
       spec: buildSpec({ servers: { count: 1, select: worker }, agents: undefined }),
     })
     expect(findingsOf(none)).toEqual([
-      'note the install line of big only allows the role agent, not server',
+      'note the join command of big only allows the role agent, not server',
       expect.stringMatching(/^fatal not enough hosts can become servers/),
     ])
   })
@@ -68,8 +68,8 @@ describe('assignRoles', () => {
     const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec })
     expect(result.settled.roles).toEqual({})
     expect(findingsOf(result)).toEqual([
-      'fatal the install line of big only allows the role agent, not server',
-      'fatal the install line of two only allows the role server, not agent',
+      'fatal the join command of big only allows the role agent, not server',
+      'fatal the join command of two only allows the role server, not agent',
     ])
     const previous = buildPlannerInput({
       hosts: [buildHost({ name: 'big' })],
@@ -246,7 +246,7 @@ describe('assignRoles', () => {
   it('rejects an even number of servers unless the spec gives a reason', () => {
     const names = ['one', 'two']
     const refusal =
-      'with 2 servers the cluster can lose 0, no more than with 1, and 2 must agree on every write'
+      'with 2 servers the cluster tolerates 0 failures, no more than with 1, and 2 must agree on every write'
     expect(
       findingsOf(buildPlannerInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) })),
     ).toContain(`fatal ${refusal}`)

@@ -31,7 +31,7 @@ it('reports how many servers were found and which hosts came closest', () => {
 it.each<[string, Partial<HostPatch>, string]>([
   ['another state', { state: 'revoked' }, 'revoked'],
   ['no such label', { labels: {} }, 'without the label role=server'],
-  ['another role in its install line', { mayBe: 'agent' }, 'its install line only allows the role agent'],
+  ['another role in its join command', { mayBe: 'agent' }, 'its join command only allows the role agent'],
 ])("explains that a host doesn't qualify as a server because of %s", (_what, patch, why) => {
   expect(findingsFor([buildHost({ name: 'x', labels: server, ...patch })])[0]).toMatch(`nearest: x (${why})`)
 })
@@ -39,7 +39,9 @@ it.each<[string, Partial<HostPatch>, string]>([
 it("explains that a host without a recent inventory, or an agent, doesn't qualify", () => {
   const host = buildHost({ name: 'x', labels: server })
   expect(findingsFor([unmeasured(host)])[0]).toMatch('x (no recent inventory yet)')
-  expect(findingsFor([unmeasured({ ...host, online: { value: false, seenAt: 0 } })])[0]).toMatch('x (silent)')
+  expect(findingsFor([unmeasured({ ...host, online: { value: false, seenAt: 0 } })])[0]).toMatch(
+    'x (unreachable)',
+  )
   expect(findingsFor([host], { ...spec, agents: { names: ['x'] } })[0]).toMatch(
     'x (an agent in this cluster)',
   )
