@@ -17,7 +17,7 @@ describe('elfMachine', () => {
   test.each([
     ['a script', Buffer.from('#!/bin/sh\nexit 0\n# and more')],
     ['nothing', Buffer.alloc(0)],
-    ['a cut header', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1])],
+    ['a truncated header', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1])],
     ['a 32-bit ELF', Buffer.concat([Buffer.from([0x7f, 0x45, 0x4c, 0x46, 1, 1]), Buffer.alloc(20)])],
   ])('returns undefined for %s', (_, bytes) => {
     expect(elfMachine(bytes)).toBeUndefined()

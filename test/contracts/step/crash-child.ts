@@ -1,4 +1,5 @@
 import process from 'node:process'
+import { startupSnapshot } from 'node:v8'
 import { interceptMutations } from '@drover/agent'
 import { executeTestOrder } from './execute-order.ts'
 import { STEP_CASES, fakeHostAt, orderForCase } from './step-case.ts'
@@ -12,17 +13,22 @@ const dieAt = (crashPoint: number): (() => void) => {
   }
 }
 
-const [root = '', name = '', journalCrashPoint = '0', changeCrashPoint = '0'] = process.argv.slice(2)
-const kind = STEP_CASES.find((one) => one === name)
-if (kind === undefined) throw new Error(`no case ${name}`)
+const main = async (): Promise<void> => {
+  const [root = '', name = '', journalCrashPoint = '0', changeCrashPoint = '0'] = process.argv.slice(1)
+  const kind = STEP_CASES.find((one) => one === name)
+  if (kind === undefined) throw new Error(`no case ${name}`)
 
-const atAppend = dieAt(Number(journalCrashPoint))
-const atChange = dieAt(Number(changeCrashPoint))
-const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
-  atChange()
-  const result = await go()
-  atChange()
-  return result
-})
-const end = await executeTestOrder({ root, order: orderForCase(kind), host, hook: atAppend })
-process.stdout.write(JSON.stringify(end))
+  const atAppend = dieAt(Number(journalCrashPoint))
+  const atChange = dieAt(Number(changeCrashPoint))
+  const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
+    atChange()
+    const result = await go()
+    atChange()
+    return result
+  })
+  const end = await executeTestOrder({ root, order: orderForCase(kind), host, hook: atAppend })
+  if (end.type !== 'DONE') throw new Error(`${kind} failed without a crash: ${JSON.stringify(end)}`)
+}
+
+// The harness starts this program from a V8 startup snapshot, in which all modules are already evaluated.
+startupSnapshot.setDeserializeMainFunction(() => void main())

@@ -1,17 +1,14 @@
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { afterAll, beforeAll } from 'vitest'
 import { k3sLedgerOf } from '../../kit/fake-host/fake-host.ts'
 import { executeTestOrder, captureHostState } from './execute-order.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
 import { orderForCase, type StepCase } from './step-case.ts'
-
-/** Bundled CommonJS packages load Node's built-in modules with `require`. */
-const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
 
 /**
  * Where the child process is killed: at the n-th journal hook call, or at the n-th point before or after a
@@ -36,11 +33,16 @@ export type StepCrashHarness = {
   ) => Promise<{ crashPoints: number; mismatches: readonly unknown[] }>
 }
 
-const dies = (program: string, args: readonly string[]): Promise<boolean> =>
+const dies = (snapshot: string, args: readonly string[]): Promise<boolean> =>
   new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
+    const child = spawn(process.execPath, ['--snapshot-blob', snapshot, ...args], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    })
     child.on('error', reject)
-    child.on('close', (_code, signal) => resolve(signal === 'SIGKILL'))
+    child.on('close', (code, signal) => {
+      if (code === 0 || signal === 'SIGKILL') resolve(code !== 0)
+      else reject(new Error(`the crash child failed with ${String(code ?? signal)}`))
+    })
   })
 
 const VOLATILE_FILES = /k3s-(?:started|installed)\.json$|meta\.json$/
@@ -60,12 +62,13 @@ const outcome = (root: string): string => {
 }
 
 /**
- * Bundles the child program before a file's tests and cleans up after them. The bundle starts five times
- * faster than the sources.
+ * Builds a V8 startup snapshot of the child program before a file's tests, and cleans up after them. Hundreds
+ * of children are started, and each would otherwise spend most of its time building the zod schemas.
  */
 export const createStepCrashHarness = (): StepCrashHarness => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-crash-'))
-  const program = join(folder, 'crash-child.mjs')
+  const program = join(folder, 'crash-child.cjs')
+  const snapshot = join(folder, 'crash-child.blob')
   const fresh = createPreparedHostFactory()
   beforeAll(async () => {
     const entry = fileURLToPath(new URL('crash-child.ts', import.meta.url))
@@ -74,14 +77,16 @@ export const createStepCrashHarness = (): StepCrashHarness => {
       outfile: program,
       bundle: true,
       platform: 'node',
-      format: 'esm',
+      format: 'cjs',
+      supported: { 'dynamic-import': false }, // A startup snapshot has `require`, but no `import()`.
+      define: { 'import.meta.url': JSON.stringify(pathToFileURL(program).href) }, // node-cron reads it.
       logLevel: 'error',
-      banner: { js: REQUIRE },
     })
+    execFileSync(process.execPath, ['--snapshot-blob', snapshot, '--build-snapshot', program])
   })
   afterAll(() => rmSync(folder, { recursive: true }))
   const inChild: StepCrashHarness['runUntilCrash'] = (root, kind, { append = 0, change = 0 }) =>
-    dies(program, [root, kind, String(append), String(change)])
+    dies(snapshot, [root, kind, String(append), String(change)])
   return {
     fresh,
     runUntilCrash: inChild,

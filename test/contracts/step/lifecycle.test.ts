@@ -42,19 +42,16 @@ const foreignOn = (root: string): readonly string[] => {
 }
 
 /**
- * Runs a step and makes its `at`-th change fail, before or after the change takes effect. Also returns the
- * number of changes attempted.
+ * Runs a step and makes its `at`-th change fail, before or after the change takes effect. Checks that k3s
+ * never looks unmanaged between two changes, during the undo or at the end. Also returns the number of
+ * changes attempted.
  */
-const runWithFailure = async (
-  root: string,
-  kind: StepCase,
-  fault: { at: number; after: boolean; inspect?: () => void },
-) => {
-  const { inspect = () => undefined } = fault
+const runWithFailure = async (root: string, kind: StepCase, fault: { at: number; after: boolean }) => {
+  const foreign: string[] = []
   const changes: HostMutationName[] = []
   let undoing = false
   const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
-    inspect()
+    foreign.push(...foreignOn(root))
     if (undoing) return go()
     changes.push(name)
     if (changes.length !== fault.at) return go()
@@ -64,10 +61,11 @@ const runWithFailure = async (
   const hook = (when: 'before' | 'after', record: { type: string }): void => {
     if (when === 'after' && record.type === 'UNDOING') undoing = true
   }
-  return {
-    end: await executeTestOrder({ root, order: orderForCase(kind), host, hook }),
-    changes: changes.length,
-  }
+  const end = await executeTestOrder({ root, order: orderForCase(kind), host, hook })
+  // k3s is legitimately unmanaged before adoption and after release.
+  if (kind !== 'k3s.adopt' && kind !== 'k3s.release')
+    expect({ ...fault, foreign: [...foreign, ...foreignOn(root)] }).toEqual({ ...fault, foreign: [] })
+  return { end, changes: changes.length }
 }
 
 /** Returns the host's state after the undo. For a step without undo, returns the result of running it again. */
@@ -95,33 +93,14 @@ describe.each(STEP_CASES)('step %s', (kind) => {
     expect({ picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }).toEqual(once)
   })
 
-  // k3s is legitimately unmanaged before adoption and after release.
-  it.skipIf(kind === 'k3s.adopt' || kind === 'k3s.release')(
-    'never makes k3s look unmanaged between two changes or during undo',
-    { timeout: 120_000 },
-    async () => {
-      const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
-      for (let at = 1; at <= counted.changes + 1; at += 1) {
-        const root = await fresh(kind)
-        const observations: (readonly string[])[] = []
-        await runWithFailure(root, kind, {
-          at,
-          after: true,
-          inspect: () => void observations.push(foreignOn(root)),
-        })
-        expect({ at, foreign: [...observations.flat(), ...foreignOn(root)] }).toEqual({ at, foreign: [] })
-      }
-    },
-  )
-
-  it('leaves the host unchanged when any of its changes fails', { timeout: 120_000 }, async () => {
+  it('leaves the host unchanged when any change fails, and never makes k3s look unmanaged', async () => {
     const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
     expect(counted.end.type).toBe('DONE')
+    const wanted =
+      typeof stepModuleOf(stepKindOf(kind)).undo === 'function' ? captureHostState(await fresh(kind)) : 'DONE'
     for (const after of [false, true]) {
       for (let at = 1; at <= counted.changes; at += 1) {
         const root = await fresh(kind)
-        const wanted =
-          typeof stepModuleOf(stepKindOf(kind)).undo === 'function' ? captureHostState(root) : 'DONE'
         const { end } = await runWithFailure(root, kind, { at, after })
         if (end.type === 'DONE') continue // The step tolerates this failure, for example in a cleanup.
         expect({ at, after, end: end.type, left: await afterFailure(root, kind) }).toEqual({

@@ -211,7 +211,7 @@ describe('invalid frames from the coordinator', () => {
     })
 
   it.each([
-    ['28 a masked frame', 1002, (socket) => rawSocketOf(socket).write(rawFrame(new Uint8Array(1)))],
+    ['a masked frame', 1002, (socket) => rawSocketOf(socket).write(rawFrame(new Uint8Array(1)))],
     ['a text message', 4400, (socket) => socket.send('{"t":"ping"}')],
     ['an unsigned message', 4400, (socket) => socket.send(jsonBytes({ t: 'ping' }))],
     [

@@ -2,23 +2,17 @@ import { createHash } from 'node:crypto'
 import {
   DEFAULT_OWN_FACTS,
   DEFAULT_REPORTED_FACTS,
-  capabilityOf,
   ClusterNameSchema,
   type EtcdMember,
   type ToCoordinatorBody,
-  type HostFacts,
   type HostId,
   HostIdSchema,
   type Inventory,
-  isStepKind,
   type Order,
   type OrderReport,
   type OwnFacts,
   type SnapshotFact,
-  type StepDefinition,
-  STEPS,
   type ReportedFacts,
-  type View,
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
@@ -29,6 +23,7 @@ import { createTestHost, type TestHost } from '../wire/identity.ts'
 import { answerProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
+import { executeScriptedOrder } from './scripted-orders.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
 
 /**
@@ -41,7 +36,7 @@ export type ScriptedHost = {
   readonly keys: TestHost
   readonly labels: Readonly<Record<string, string>>
   readonly ip: string
-  facts: ActualFacts
+  facts: OwnFacts
   /** Every order that the host has started, once each and in order. */
   readonly ledger: Order[]
   /** Order results, which are resent until the coordinator has stored them. */
@@ -69,8 +64,6 @@ export type ScriptedHost = {
    */
   script: (order: Order) => Partial<Extract<OrderReport, { state: 'failed' }>> | null
 }
-
-type ActualFacts = OwnFacts
 
 /** The Nodes in a cluster's Kubernetes API, shared by its scripted hosts. */
 export type ScriptedNodes = Record<
@@ -172,32 +165,7 @@ export const executeNewOrders = (
 ): void => {
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
-  for (const order of newOrders(coordinator, host)) if (!isAwaiting(order, nodes)) execute(host, order, nodes)
-}
-
-type MemberParams = {
-  readonly node?: string
-  readonly given?: string[]
-  readonly role?: string
-  readonly initialises?: boolean
-  readonly datastore?: string
-}
-const paramsOf = ({ params }: Order): MemberParams => (params ?? {}) as MemberParams
-
-/** A promotion waits until its learner has joined. */
-const isAwaiting = (order: Order, nodes: ScriptedNodes): boolean =>
-  order.kind === 'etcd.promote' && nodes[paramsOf(order).node ?? ''] === undefined
-
-/** A server that joins etcd starts as a learner, unless it is already a member. */
-const isJoin = (order: Order, { facts }: ScriptedHost): boolean => {
-  const { role, initialises, datastore } = paramsOf(order)
-  return (
-    order.kind === 'k3s.start' &&
-    role === 'server' &&
-    initialises === false &&
-    datastore === 'etcd' &&
-    facts.etcd === 'none'
-  )
+  for (const order of newOrders(coordinator, host)) executeScriptedOrder(host, order, nodes)
 }
 
 /** Returns the orders that were sent to the host and that it hasn't started yet. */
@@ -213,86 +181,6 @@ export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Ord
     (order) => !host.ledger.some((done) => done.id === order.id),
   )
 }
-
-type AnyStep = StepDefinition<string, unknown, unknown>
-
-const promote = (order: Order, nodes: ScriptedNodes): void => {
-  const promoted = nodes[paramsOf(order).node ?? '']
-  if (promoted !== undefined) promoted.votes = true
-}
-
-const updateNode = (host: ScriptedHost, nodes: ScriptedNodes): void => {
-  if (host.facts.k3s?.state === 'active')
-    nodes[host.name] = {
-      ...nodes[host.name],
-      ready: true,
-      cordoned: false,
-      version: host.facts.binary?.version ?? '',
-      ip: host.ip,
-    }
-  else Reflect.deleteProperty(nodes, host.name)
-}
-
-/** An adopted Node starts without labels from Drover, and gets those that an order sets. */
-const labelNode = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
-  const { node = host.name, given = [] } = paramsOf(order)
-  if (nodes[node] !== undefined && ['k3s.adopt', 'node.label'].includes(order.kind)) nodes[node].given = given
-}
-
-const execute = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
-  host.ledger.push(order)
-  const failure = host.script(order)
-  if (failure !== null) {
-    host.outbox.set(order.id, {
-      order: order.id,
-      attempt: order.attempt,
-      state: 'failed',
-      code: 'step.failed',
-      message: 'it did not work',
-      evidence: '',
-      undone: 'undone',
-      elapsedMs: 5,
-      ...failure,
-    } as OrderReport)
-    return
-  }
-  if (!isStepKind(order.kind)) throw new Error(`no step ${order.kind}`)
-  const effect = (STEPS[order.kind] as unknown as AnyStep).effect(viewOf(host), host.id, order.params)
-  const patch: Partial<HostFacts> = effect.hosts?.[host.id] ?? {}
-  host.facts = { ...host.facts, ...patch, ...(isJoin(order, host) ? { etcd: 'learner' as const } : {}) }
-  if (order.kind === 'etcd.promote') promote(order, nodes)
-  if (order.kind === 'node.delete') Reflect.deleteProperty(nodes, paramsOf(order).node ?? '')
-  updateNode(host, nodes)
-  labelNode(host, order, nodes)
-  const result = order.kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
-  host.outbox.set(order.id, {
-    order: order.id,
-    attempt: order.attempt,
-    state: 'done',
-    result,
-    recovered: false,
-    elapsedMs: 5,
-  })
-}
-
-const viewOf = (host: ScriptedHost): View =>
-  ({
-    cluster: '',
-    hosts: {
-      [host.id]: {
-        name: host.name,
-        online: { value: true, seenAt: 0 },
-        labels: {},
-        arch: 'amd64',
-        capability: capabilityOf(host.keys.facts),
-        cluster: null,
-        own: host.facts,
-        seenAt: 0,
-        heard: {},
-      },
-    },
-    facts: {},
-  }) as unknown as View
 
 /** Reports all pending order results and, like a real agent, forgets each once it is accepted. */
 export const flushOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
@@ -372,10 +260,10 @@ const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
 }
 
 /** Drops the facts that steps predict but that only other hosts can report. */
-const selfReportedFacts = (facts: ActualFacts): ActualFacts =>
+const selfReportedFacts = (facts: OwnFacts): OwnFacts =>
   Object.fromEntries(
     Object.entries(facts).filter(([name]) => Object.hasOwn(DEFAULT_REPORTED_FACTS, name)),
-  ) as ActualFacts
+  ) as OwnFacts
 
 /** Builds a host's facts message. A server's message refers to the node list that it sent before. */
 export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> => {

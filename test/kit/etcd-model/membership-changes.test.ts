@@ -22,10 +22,10 @@ const JUST_RECONNECTED = { connectedMs: 4_999 }
 
 describe('checkAddLearner', () => {
   it.each([
-    ['is taken by one voter', [voter('1')], null],
-    ['waits while another one learns', [voter('1'), learner('2')], ETCD_REFUSALS.tooManyLearners],
+    ['is accepted by a single voter', [voter('1')], null],
+    ['waits while there is another learner', [voter('1'), learner('2')], ETCD_REFUSALS.tooManyLearners],
     [
-      'waits while a voter is away',
+      'waits while a voter is disconnected',
       [voter('1'), voter('2'), voter('3', DISCONNECTED)],
       ETCD_REFUSALS.unhealthy,
     ],
@@ -41,32 +41,40 @@ describe('checkAddLearner', () => {
 
 describe('checkPromoteLearner', () => {
   it.each([
-    ['is given to a learner that has caught up', [voter('1'), learner('2')], null],
-    ['is not given before', [voter('1'), learner('2', { synced: false })], ETCD_REFUSALS.notInSync],
-    ['is given once', [voter('1'), voter('2')], ETCD_REFUSALS.isVoter],
-    ['is given to nobody', [voter('1')], ETCD_REFUSALS.noMember],
+    ['succeeds for a learner that has caught up', [voter('1'), learner('2')], null],
     [
-      'is not given while too few have ever started',
+      'is refused for a learner that is behind',
+      [voter('1'), learner('2', { synced: false })],
+      ETCD_REFUSALS.notInSync,
+    ],
+    ['is refused for a voter', [voter('1'), voter('2')], ETCD_REFUSALS.isVoter],
+    ['is refused for an unknown member', [voter('1')], ETCD_REFUSALS.noMember],
+    [
+      'is refused while too few members have started',
       [voter('1'), voter('3', { name: '' }), voter('4', { name: '' }), learner('2')],
       ETCD_REFUSALS.tooFewStarted,
     ],
-  ])('a vote %s', (_what, members, refusal) => {
+  ])('a promotion %s', (_what, members, refusal) => {
     expect(checkPromoteLearner(members, '2')).toBe(refusal)
   })
 })
 
 describe('checkRemoveMember', () => {
   it.each([
-    ['is granted to a learner, whoever is away', [voter('1'), voter('3', DISCONNECTED), learner('2')], null],
-    ['is granted to one that is away', [voter('1'), voter('3'), voter('2', DISCONNECTED)], null],
-    ['is granted to one of two', [voter('1'), voter('2')], null],
     [
-      'is refused where the others would be too few',
+      'succeeds for a learner even if a voter is disconnected',
+      [voter('1'), voter('3', DISCONNECTED), learner('2')],
+      null,
+    ],
+    ['succeeds for a disconnected voter', [voter('1'), voter('3'), voter('2', DISCONNECTED)], null],
+    ['succeeds for one of two voters', [voter('1'), voter('2')], null],
+    [
+      'is refused if the others would lack a quorum',
       [voter('1'), voter('3', DISCONNECTED), voter('2')],
       ETCD_REFUSALS.unhealthy,
     ],
-    ['is refused to the last one', [voter('2')], ETCD_REFUSALS.tooFewStarted],
-    ['is refused where there is none', [voter('1')], ETCD_REFUSALS.noMember],
+    ['is refused for the last member', [voter('2')], ETCD_REFUSALS.tooFewStarted],
+    ['is refused for an unknown member', [voter('1')], ETCD_REFUSALS.noMember],
   ])('removal %s', (_what, members, refusal) => {
     expect(checkRemoveMember(members, '2')).toBe(refusal)
   })

@@ -31,6 +31,8 @@ import {
   createUnitActions,
   createWhich,
 } from '@drover/agent'
+import { runK3sVersion } from '../host-model/k3s.ts'
+import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
 import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
 import { handleSimApiRequest, runSimKubectl } from './sim-kubectl.ts'
@@ -51,13 +53,6 @@ export type FakeHostOptions = {
 }
 
 const ok = { code: 0, stdout: '', stderr: '', timedOut: false } as const
-
-const askVersion = (root: string, path: string): RunResult => {
-  const version = /^k3s (v\S+)/.exec(readFileSync(`${root}${path}`, 'utf8'))?.[1]
-  return version === undefined
-    ? { ...ok, code: 126, stderr: 'Exec format error' }
-    : { ...ok, stdout: `k3s version ${version} (0a1b2c3d)\ngo version go1.26\n` }
-}
 
 const download = async (
   options: FakeHostOptions,
@@ -206,7 +201,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       has: async (tool) => hasTool(root, tool),
       read: async (tool, args) => readTool(root, plainName(tool), args),
       which: createWhich(files),
-      runVersion: async (path) => askVersion(root, path),
+      runVersion: async (path) => runK3sVersion(readFileSync(`${root}${path}`, 'utf8')),
       change: async (tool, args, stdin = '') => runTool(root, { tool: plainName(tool), args, stdin }),
     },
     kernel: {
@@ -278,8 +273,7 @@ export const powerCycle = (root: string): void => {
     state.timers = {}
     if (state.units['k3s']?.active === 'activating') interruptEtcdMigration(root, state)
     for (const name of Object.keys(state.units).filter(isClusterResetUnit)) delete state.units[name]
-    for (const unit of Object.values(state.units))
-      Object.assign(unit, { active: 'inactive', invocation: '', restarts: 0, read: null })
+    for (const unit of Object.values(state.units)) Object.assign(unit, POWERED_OFF_UNIT)
     state.processes = []
     state.mounts = ['/']
     ensureSimUnit(state, 'k3s')

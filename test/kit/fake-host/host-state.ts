@@ -1,20 +1,12 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import type { HostProcess } from '@drover/agent'
 import type { Json } from '@drover/protocol'
+import { createUnit, type ModelUnit } from '../host-model/systemd.ts'
 import type { SimEtcd } from './sim-etcd.ts'
 import type { SimTable } from './sim-nft.ts'
 
-/** A unit in the simulated systemd. `read` is the content of its unit file when systemd last loaded it. */
-export type SimUnit = {
-  read: string | null
-  active: 'inactive' | 'activating' | 'active' | 'failed'
-  /** True once the command of a oneshot unit has exited successfully. */
-  exited?: boolean
-  enabled: boolean
-  invocation: string
-  restarts: number
-  log: string[]
-}
+/** `exited` is true once the command of a oneshot unit has exited successfully. */
+export type SimUnit = ModelUnit & { exited?: boolean }
 
 /**
  * All state of a fake host other than its files. It is stored next to the host's directory, so it survives a
@@ -103,13 +95,6 @@ export const updateHostState = <T>(root: string, change: (state: FakeHostState) 
 
 /** Returns a simulated unit, creating it on first use. */
 export const ensureSimUnit = (state: FakeHostState, name: string): SimUnit => {
-  state.units[name] ??= {
-    read: null,
-    active: 'inactive',
-    enabled: false,
-    invocation: '',
-    restarts: 0,
-    log: [],
-  }
+  state.units[name] ??= createUnit()
   return state.units[name]
 }

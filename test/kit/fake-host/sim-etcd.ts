@@ -15,7 +15,7 @@ import {
 } from '../etcd-model/gateway.ts'
 import { type EtcdMember, memberName, votersOf } from '../etcd-model/member.ts'
 import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
-import { readK3sSetting } from './read-setting.ts'
+import { readK3sSetting } from '../host-model/k3s.ts'
 import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
 /**

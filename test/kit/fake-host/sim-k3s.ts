@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { DatabaseSync } from 'node:sqlite'
+import type { DatabaseSync } from 'node:sqlite'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
-import { startModeOf } from '../etcd-model/start-mode.ts'
+import { serverStartModeOf } from '../host-model/k3s.ts'
 import { renderKubeconfig } from '../k3s-double/src/server/kubeconfig.ts'
-import { readK3sSetting } from './read-setting.ts'
 import { initSimEtcd } from './sim-etcd.ts'
 import type { FakeHostState } from './host-state.ts'
 
@@ -12,6 +11,10 @@ const put = (root: string, path: string, text: string): void => {
   mkdirSync(dirname(`${root}${path}`), { recursive: true })
   writeFileSync(`${root}${path}`, text, { mode: 0o600 })
 }
+
+/** Loads SQLite on first use, because the step crash child's V8 startup snapshot can't contain it. */
+const openDatabase = (path: string): DatabaseSync =>
+  new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path)
 
 const KUBECONFIG = renderKubeconfig({ url: 'https://127.0.0.1:6443', ca: 'ca', cert: 'cert', key: 'key' })
 
@@ -50,7 +53,7 @@ const leaveTraces = (root: string, state: FakeHostState): void => {
 /** Creates a closed kine database with three objects, one of them deleted, and one row that isn't an object. */
 const makeDatabase = (folder: string): void => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const database = new DatabaseSync(`${folder}/state.db`)
+  const database = openDatabase(`${folder}/state.db`)
   database.exec(`CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, created INTEGER, deleted INTEGER, value BLOB);
     INSERT INTO kine (name, created, deleted, value) VALUES ('compact_rev_key', 1, 0, ''), ('/registry/configmaps/default/a', 1, 0, '1'),
     ('/registry/configmaps/default/b', 1, 0, '1'), ('/registry/secrets/default/c', 1, 0, '1'), ('/registry/configmaps/default/a', 0, 0, '2'), ('/registry/configmaps/default/b', 0, 1, '')`)
@@ -67,7 +70,7 @@ const finishMigration = (root: string, state: FakeHostState): void => {
   if (state.etcd === null || !existsSync(`${root}${DB}/state.db`) || !existsSync(`${root}${DB}/etcd/member`))
     return
   if (state.etcd.cut) return void state.ledger.push('empty etcd')
-  const database = new DatabaseSync(`${root}${DB}/state.db`)
+  const database = openDatabase(`${root}${DB}/state.db`)
   const rows = database.prepare(`${LIVE} ORDER BY name`).all()
   database.close()
   state.etcd.keys = rows.map((row) => String(row['name']))
@@ -89,12 +92,7 @@ export const interruptEtcdMigration = (root: string, state: FakeHostState): void
  */
 const initialise = (root: string, state: FakeHostState): void => {
   const dropIn = readFileSync(`${root}${K3S_LAYOUT.dropIn}`, 'utf8')
-  const mode = startModeOf({
-    begun: existsSync(`${root}${DB}/etcd/member`),
-    tombstone: false,
-    joins: readK3sSetting(dropIn, 'server') !== '',
-    inits: readK3sSetting(dropIn, 'cluster-init') === 'true',
-  })
+  const mode = serverStartModeOf(dropIn, { begun: existsSync(`${root}${DB}/etcd/member`), tombstone: false })
   const isFirst = !existsSync(`${root}${DB}`)
   if (mode === 'member' || (!isFirst && (mode === 'sqlite' || !existsSync(`${root}${DB}/state.db`)))) return
   if (mode === 'sqlite') makeDatabase(`${root}${DB}`)

@@ -1,35 +1,29 @@
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import type { LoopbackResponse, RunResult } from '@drover/agent'
-import { DRAINED_LABEL, K3S_LAYOUT } from '@drover/protocol'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { toRunResult } from '../host-model/k3s.ts'
+import { CONNECTION_REFUSED, handleApiRead, type NodeEditor, runNodeCommand } from '../host-model/kube-api.ts'
 import { mergePatch } from '../k3s-double/src/api/kube-object.ts'
 import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
-const result = (code: number, stdout: string, stderr = ''): RunResult => ({
-  code,
-  stdout,
-  stderr,
-  timedOut: false,
+const editorOf = (state: FakeHostState, name: string): NodeEditor => ({
+  setCordoned: (isCordoned) => {
+    if (state.nodes[name] !== isCordoned) state.ledger.push(`${isCordoned ? 'cordon' : 'uncordon'} ${name}`)
+    state.nodes[name] = isCordoned
+  },
+  label: (change) => {
+    state.marked = [...state.marked.filter((one) => one !== name), ...(change.endsWith('-') ? [] : [name])]
+    state.ledger.push(`label ${name} ${change}`)
+  },
+  patch: (patch) => {
+    state.patched[name] = mergePatch(state.patched[name], patch)
+    state.ledger.push(`patch ${name}`)
+  },
+  remove: () => {
+    delete state.nodes[name]
+    state.ledger.push(`delete node ${name}`)
+  },
 })
-
-const setCordon = (state: FakeHostState, node: string, on: boolean): void => {
-  if (state.nodes[node] !== on) state.ledger.push(`${on ? 'cordon' : 'uncordon'} ${node}`)
-  state.nodes[node] = on
-}
-
-/** A forced drain ignores everything that could block an eviction. */
-const drain = (state: FakeHostState, node: string, isForced: boolean): RunResult => {
-  setCordon(state, node, true)
-  if (isForced) state.drainWords = []
-  const words = state.drainWords.shift()
-  return words === undefined ? result(0, `node/${node} drained\n`) : result(1, '', words)
-}
-
-const erase = (state: FakeHostState, type: string, name: string): RunResult => {
-  if (type !== 'node' || !(name in state.nodes)) return result(0, '')
-  delete state.nodes[name]
-  state.ledger.push(`delete node ${name}`)
-  return result(0, `node "${name}" deleted\n`)
-}
 
 /** k3s unpacks itself the first time any of its programs runs. */
 const unpack = (root: string): void => {
@@ -38,26 +32,13 @@ const unpack = (root: string): void => {
   if (!existsSync(`${data}/current`)) symlinkSync('0a1b2c', `${data}/current`)
 }
 
-/** Adds or removes Drover's drained label on a Node. */
-const label = (state: FakeHostState, node: string, change: string): RunResult => {
-  state.marked = [...state.marked.filter((one) => one !== node), ...(change.endsWith('-') ? [] : [node])]
-  state.ledger.push(`label ${node} ${change}`)
-  return result(0, `node/${node} labeled\n`)
-}
-
-const patch = (state: FakeHostState, node: string, change: string): RunResult => {
-  state.patched[node] = mergePatch(state.patched[node], JSON.parse(change.slice('--patch='.length)))
-  state.ledger.push(`patch ${node}`)
-  return result(0, `node/${node} patched\n`)
-}
-
 /**
  * Simulates kubectl on a fake host. It supports version, drain, uncordon, label, patch and delete for Nodes,
  * and lists pods and PodDisruptionBudgets.
  */
 export const runSimKubectl = (root: string, args: readonly string[]): RunResult => {
   unpack(root)
-  return args[0] === 'version' ? result(0, 'Client Version: v1.36.2+k3s1\n') : runVerb(root, args)
+  return args[0] === 'version' ? toRunResult(0, 'Client Version: v1.36.2+k3s1\n') : runVerb(root, args)
 }
 
 /** One pod, one exhausted budget and one budget with room, in the columns that the drain step requests. */
@@ -67,37 +48,28 @@ const LISTS: Readonly<Record<string, string>> = {
     'default/web\t0\t2026-12-20T14:03:00Z\t{"matchLabels":{"app":"web"}}\ndefault/roomy\t1\t\t{"matchLabels":{"app":"web"}}\n',
 }
 
+/** Returns the next injected drain failure. A forced drain ignores everything that could block an eviction. */
+const drainFailureOf = (state: FakeHostState, args: readonly string[]): RunResult | null => {
+  if (args.includes('--disable-eviction')) state.drainWords = []
+  const stderr = state.drainWords.shift()
+  return stderr === undefined ? null : toRunResult(1, '', stderr)
+}
+
 const runVerb = (root: string, args: readonly string[]): RunResult =>
   updateHostState(root, (state) => {
-    if (state.units['k3s']?.active !== 'active')
-      return result(1, '', 'The connection to the server 127.0.0.1:6443 was refused\n')
-    const [verb, first = '', second = ''] = args
-    if (verb === 'get') return result(0, LISTS[first] ?? '')
-    return verb === 'delete' ? erase(state, first, second) : changeNode(state, args)
+    if (state.units['k3s']?.active !== 'active') return CONNECTION_REFUSED
+    const [verb, type = ''] = args
+    if (verb === 'get') return toRunResult(0, LISTS[type] ?? '')
+    const result = runNodeCommand(args, (name) => (name in state.nodes ? editorOf(state, name) : undefined))
+    return verb === 'drain' && result.code === 0 ? (drainFailureOf(state, args) ?? result) : result
   })
 
-const changeNode = (state: FakeHostState, [verb, ...words]: readonly string[]): RunResult => {
-  const [node = '', change = '', more = ''] = verb === 'label' || verb === 'patch' ? words.slice(1) : words
-  if (!(node in state.nodes))
-    return result(1, '', `Error from server (NotFound): nodes "${node}" not found\n`)
-  if (verb === 'drain') return drain(state, node, words.includes('--disable-eviction'))
-  if (verb === 'label') return label(state, node, change)
-  if (verb === 'patch') return patch(state, node, more)
-  setCordon(state, node, verb === 'cordon')
-  return result(0, `node/${node} ${String(verb)}ed\n`)
-}
-
 /** Handles an admin request to a fake host's Kubernetes API. */
-export const handleSimApiRequest = (root: string, url: string): LoopbackResponse => {
-  if (url.includes('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
-  const [, node] = /\/api\/v1\/nodes\/([^/]+)$/.exec(url) ?? []
-  if (node === undefined) return { status: 200, body: 'ok' }
-  const { nodes, marked, patched } = readHostState(root)
-  if (!(node in nodes)) return { status: 404, body: '{}' }
-  const bare = {
-    kind: 'Node',
-    metadata: { name: node, labels: marked.includes(node) ? { [DRAINED_LABEL]: 'upgrade' } : {} },
-    spec: nodes[node] === true ? { unschedulable: true } : {},
-  }
-  return { status: 200, body: JSON.stringify(mergePatch(bare, patched[node] ?? {})) }
-}
+export const handleSimApiRequest = (root: string, url: string): LoopbackResponse =>
+  handleApiRead(url, (name) => {
+    const { nodes, marked, patched } = readHostState(root)
+    const cordoned = nodes[name]
+    return cordoned === undefined
+      ? undefined
+      : { cordoned, marked: marked.includes(name), patch: patched[name] }
+  })

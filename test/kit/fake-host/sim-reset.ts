@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { UnitState } from '@drover/agent'
 import { K3S_ETCD_LOG, missingSnapshotMessage, missingTokenMessage } from '../etcd-model/k3s-log-messages.ts'
-import { UNKNOWN_UNIT_STATE } from './unknown-unit.ts'
+import { k3sLogLine } from '../host-model/k3s.ts'
+import { UNKNOWN_UNIT_STATE } from '../host-model/systemd.ts'
 import { initSimEtcd } from './sim-etcd.ts'
 import { type SimUnit, type FakeHostState, ensureSimUnit } from './host-state.ts'
 
@@ -10,9 +11,6 @@ const DB = `${K3S_LAYOUT.data}/server/db`
 
 /** True for the transient unit in which k3s restores a snapshot into a single-member cluster. */
 export const isClusterResetUnit = (name: string): boolean => name.startsWith('drover-k3s-reset-')
-
-const appendLog = (unit: SimUnit, level: string, text: string): void =>
-  void unit.log.push(`time="t" level=${level} msg="${text}"`)
 
 /** Starts `k3s server --cluster-reset`. The restored data appears when the unit is next polled. */
 export const beginClusterReset = (state: FakeHostState, unit: string, command: readonly string[]): void => {
@@ -22,7 +20,7 @@ export const beginClusterReset = (state: FakeHostState, unit: string, command: r
     active: 'active',
     read: command.find((word) => word.startsWith('--cluster-reset-restore-path='))?.split('=')[1] ?? '',
   })
-  appendLog(ensureSimUnit(state, unit), 'info', K3S_ETCD_LOG.resets)
+  ensureSimUnit(state, unit).log.push(k3sLogLine('info', K3S_ETCD_LOG.resets))
 }
 
 const restoreData = (root: string, state: FakeHostState, snapshot: string): void => {
@@ -54,7 +52,7 @@ const finishReset = (root: string, state: FakeHostState, unit: SimUnit): void =>
   unit.exited = fault === null
   if (fault === null) restoreData(root, state, snapshot)
   else unit.active = 'failed'
-  if (fault !== null) appendLog(unit, 'fatal', fault)
+  if (fault !== null) unit.log.push(k3sLogLine('fatal', fault))
 }
 
 /** Returns the reset unit's state. The unit has finished by the next poll. */

@@ -8,8 +8,7 @@ import {
   findHostById,
   hasMemberChangeTimedOut,
   undoJoin,
-  applyPromotion,
-  applyNodeChange,
+  applyMemberChange,
 } from './membership.ts'
 import { clusterViewOf } from './observe.ts'
 import { advanceFirewallTrial } from './firewall-trial.ts'
@@ -50,10 +49,9 @@ const succeed = (
   const view: View = clusterViewOf(harness, cluster)
   const patch = effectOf(view, order)
   host.facts = { ...host.facts, ...patch.hosts?.[host.id] }
-  applyNodeChange(harness, order)
+  applyMemberChange(harness, order)
   dropMembersOnRestore(harness, order, host)
   cluster.answered = { ...cluster.answered, ...patch.cluster?.answered }
-  if (order.kind === 'etcd.promote') applyPromotion(harness, order)
   if (order.kind === 'firewall.stage') host.trialEnds = harness.now + order.params.windowMs
   if (order.kind === 'k3s.start') {
     const { node } = host.facts

@@ -5,6 +5,7 @@ import {
   checkRemoveMember,
   type LeaderViewMember,
 } from '../etcd-model/membership-changes.ts'
+import { effectOnMember, isJoiningStart } from './effects.ts'
 import {
   type PlannerHarness,
   logEvent,
@@ -17,11 +18,8 @@ export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost |
   [...harness.hosts.values()].find((host) => host.id === id)
 
 /** Returns the order if it starts a server that joins etcd, and null otherwise. */
-const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null => {
-  if (order.kind !== 'k3s.start' || host.facts.k3s?.wasActive === true) return null
-  const { role, initialises, datastore } = order.params
-  return role === 'server' && !initialises && datastore === 'etcd' ? order : null
-}
+const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null =>
+  order.kind === 'k3s.start' && isJoiningStart(order) && host.facts.k3s?.wasActive !== true ? order : null
 
 /** Returns the host whose etcd member or Node is the target of an order that runs on another host. */
 const memberOf = (harness: PlannerHarness, { params }: HarnessOrder): HarnessHost | undefined =>
@@ -72,26 +70,9 @@ export const canOrderFinish = (harness: PlannerHarness, order: HarnessOrder, hos
   return joinOf(order, host) === null || willFail || host.facts.etcd === 'voter'
 }
 
-/** Makes the order's learner a voter. */
-export const applyPromotion = (harness: PlannerHarness, order: HarnessOrder): void => {
+export const applyMemberChange = (harness: PlannerHarness, order: HarnessOrder): void => {
   const member = memberOf(harness, order)
-  if (member !== undefined) member.facts = { ...member.facts, etcd: 'voter', listed: 'voter' }
-}
-
-/**
- * Applies an order's effect to another host's Node or etcd member. Deleting a server's Node also makes k3s
- * remove its member.
- */
-export const applyNodeChange = (harness: PlannerHarness, order: HarnessOrder): void => {
-  const member = order.kind === 'etcd.promote' ? undefined : memberOf(harness, order)
-  if (member === undefined) return
-  const { facts } = member
-  if (order.kind === 'node.drain')
-    member.facts = { ...facts, node: 'cordoned', drained: order.params.returns === true }
-  if (order.kind === 'node.uncordon') member.facts = { ...facts, node: 'ready', drained: false }
-  if (order.kind === 'node.label') member.facts = { ...facts, given: order.params.given }
-  if (order.kind === 'node.delete') member.facts = { ...facts, node: 'absent', listed: 'none' }
-  if (order.kind === 'etcd.remove') member.facts = { ...facts, listed: 'none', etcd: 'none' }
+  if (member !== undefined) member.facts = { ...member.facts, ...effectOnMember(order) }
 }
 
 /** A restored cluster starts with a single member, so all other members are dropped from the list. */

@@ -1,4 +1,4 @@
-import type { Executor, ReportOutbox } from '@drover/agent'
+import type { Executor, HostReading, ReportOutbox } from '@drover/agent'
 import type { VerifyKey } from '@drover/protocol/node'
 import type { TestHost } from '../wire/identity.ts'
 import { type SimFrame, type SimLink, sendFrame } from './link.ts'
@@ -44,6 +44,7 @@ export type SimResident = {
   heardCoordinator: boolean
   everyMs: number
   until: number
+  lastRead: { readonly hostState: string; readonly reading: HostReading } | null
   lastReport: { text: string; nodes: string; reading: number; at: number; timer: () => void }
   sent: number
 }
@@ -55,7 +56,7 @@ export const sendToCoordinator = (
   { frame, ack }: { readonly frame: SimFrame; readonly ack: boolean },
 ): Promise<void> => {
   const { link } = resident
-  if (link === null || !link.onStepEnd.agent.isOpen) return Promise.reject(new Error('not connected'))
+  if (link === null || !link.ends.agent.isOpen) return Promise.reject(new Error('not connected'))
   resident.sent += 1
   const id = resident.sent
   sendFrame(agent.state, link, {

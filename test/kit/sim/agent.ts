@@ -25,7 +25,7 @@ import { randomBetween, COORDINATOR_NAME, canSend } from './simulation.ts'
 
 class Killed extends Error {}
 
-const RESTART_DELAY_MS = { least: 500, most: 3_000 } as const
+const RESTART_DELAY_MS = { min: 500, max: 3_000 } as const
 const keyOf = ({ order, attempt }: AttemptId): string => journalName({ order, attempt })
 
 /** Kills only the agent's resident process. systemd restarts it. */
@@ -46,7 +46,7 @@ const endResident = (agent: SimAgent, notifiesPeer: boolean): void => {
 const startSoon = (agent: SimAgent): void => {
   const { state: sim, machine } = agent
   const { boots } = machine
-  sim.timeline.after(randomBetween(sim, RESTART_DELAY_MS.least, RESTART_DELAY_MS.most), () => {
+  sim.timeline.after(randomBetween(sim, RESTART_DELAY_MS.min, RESTART_DELAY_MS.max), () => {
     if (machine.isOn && machine.boots === boots && agent.resident === null) startSimResident(agent)
   })
 }
@@ -199,6 +199,7 @@ export const startSimResident = (agent: SimAgent): void => {
     everyMs: 0,
     until: 0,
     sent: 0,
+    lastRead: null,
     lastReport: { text: '', nodes: '', reading: 0, at: 0, timer: () => undefined },
   }
   agent.resident = resident
@@ -237,7 +238,7 @@ const open = async (agent: SimAgent, resident: SimResident): Promise<boolean> =>
   })
   const link: SimLink = {
     machine: machine.name,
-    onStepEnd: {
+    ends: {
       agent: agentEnd,
       coordinator: createLinkEndpoint(sim, { take: async () => undefined, closed: async () => undefined }),
     },

@@ -27,11 +27,11 @@ const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
 
 /** An unfinished run must name the permanently lost host that it waits for. */
 const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimSite): readonly string[] => {
-  const sim = coordinator()?.context.state
-  const run = sim?.runs.get('home')
-  if (sim === undefined || run === undefined) return ['there is no run']
+  const fleet = coordinator()?.context.state
+  const run = fleet?.runs.get('home')
+  if (fleet === undefined || run === undefined) return ['there is no run']
   const gone = machines.filter(({ isGone }) => isGone)
-  const waits = sim.plans.get('home')?.waits ?? []
+  const waits = fleet.plans.get('home')?.waits ?? []
   const isNamed = (id: HostId, name: string): boolean =>
     waits.some(({ on, reason }) => on.includes(id) || formatMessage(reason).includes(name)) ||
     ('said' in run.state && formatMessage(run.state.said).includes(name))

@@ -217,8 +217,7 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
   const decision = await createHostAdmission(context).resume({ ...greeting, claimed: null })
   if (!decision.ok) return false
   const events = createSessionEvents(context)
-  const isOpen = (): boolean =>
-    sessions.get(machine.id)?.session === session && link.onStepEnd.coordinator.isOpen
+  const isOpen = (): boolean => sessions.get(machine.id)?.session === session && link.ends.coordinator.isOpen
   const shut = async (code: number): Promise<void> => {
     if (sessions.get(machine.id)?.session === session) sessions.delete(machine.id)
     await runIfAlive(async () => {
@@ -245,7 +244,7 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
   }
   sessions.get(machine.id)?.session.close(1001)
   const handlers = createMessageHandlers(context)
-  link.onStepEnd.coordinator = createLinkEndpoint(sim, {
+  link.ends.coordinator = createLinkEndpoint(sim, {
     closed: () => shut(1006),
     take: async (frame) =>
       void (await runIfAlive(() => handleFrame({ state: sim, link, handlers, session }, frame))),
@@ -275,7 +274,7 @@ const handleFrame = async (
     )
   const { id, body: inside } = body as { readonly id: number; readonly body: never }
   await handlers[t as 'facts'](session, inside, { id: String(id), waitedMs: 0 })
-  if (t === 'report' && link.onStepEnd.coordinator.isOpen)
+  if (t === 'report' && link.ends.coordinator.isOpen)
     sendFrame(sim, link, { to: 'agent', frame: { t: 'ack', body: id } })
 }
 

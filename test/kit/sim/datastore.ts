@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { K3S_LAYOUT } from '@drover/protocol'
 import { toShortToken } from '../../../packages/agent/src/core/k3s/install/token.ts'
-import { readK3sSetting } from '../fake-host/read-setting.ts'
+import { fakeBinaryVersion, readK3sSetting } from '../host-model/k3s.ts'
 import { readDiskText } from './disk.ts'
 import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
@@ -19,7 +19,6 @@ export class SimK3sFatal extends Error {}
 /** The k3s settings that the simulation uses. */
 export type SimK3sConfig = {
   readonly join: string
-  readonly init: boolean
   readonly node: string
   readonly version: string
 }
@@ -45,9 +44,8 @@ export const readSimK3sConfig = (machine: SimMachine): SimK3sConfig => {
   const text = readSettingsText(machine)
   return {
     join: readK3sSetting(text, 'server'),
-    init: readK3sSetting(text, 'cluster-init') === 'true',
     node: readK3sSetting(text, 'node-name'),
-    version: /^k3s (v\S+)/.exec(readDiskText(disk, K3S_LAYOUT.binary) ?? '')?.[1] ?? '',
+    version: fakeBinaryVersion(readDiskText(disk, K3S_LAYOUT.binary)) ?? '',
   }
 }
 

@@ -5,7 +5,7 @@ import type { FilesReader, FilesWriter } from '@drover/agent'
 type File = {
   readonly kind: 'file' | 'folder' | 'link'
   readonly bytes: Uint8Array
-  mode: number
+  readonly mode: number
   readonly modifiedMs: number
   readonly target: string
   sha256: string | null
@@ -15,7 +15,20 @@ type File = {
  * The in-memory files of a simulated host. All writes survive a power cut, except under paths that are
  * volatile on a real host.
  */
-export type SimDisk = Map<string, File>
+export class SimDisk extends Map<string, File> {
+  /** Counts the changes, so that readers can cache what they have read. */
+  revision = 0
+
+  override set(path: string, file: File): this {
+    this.revision += 1
+    return super.set(path, file)
+  }
+
+  override delete(path: string): boolean {
+    this.revision += 1
+    return super.delete(path)
+  }
+}
 
 const NONE = new Uint8Array()
 const NO_FILE = { mode: 0o755, bytes: NONE, modifiedMs: 0, target: '', sha256: null } as const
@@ -142,7 +155,7 @@ export const diskWriter = (disk: SimDisk, now: () => number): Omit<FilesWriter, 
     moveTree(disk, from, to)
   },
   symlink: async (target, path) => put(disk, path, { ...NO_FILE, kind: 'link', target }),
-  setMode: async (path, mode) => void (requireFile(disk, path).mode = mode),
+  setMode: async (path, mode) => void disk.set(path, { ...requireFile(disk, path), mode }),
   duplicate: async (from, to) => put(disk, to, { ...requireFile(disk, from) }),
   copy: async (from, to) => put(disk, to, { ...requireFile(disk, from), mode: 0o600, modifiedMs: now() }),
 })

@@ -18,9 +18,9 @@ const crashAtEachPoint = async (
   const failures: string[] = []
   for (let left = 1; ; left += 1) {
     const options = { template: fixture.template, name, disturb: disturb(left) }
-    const { faults, isSprung } = await runNamedStory(options, 0)
+    const { faults, hasCrashed } = await runNamedStory(options, 0)
     if (faults.length > 0) failures.push(`place ${String(left)}: ${faults.join('; ')}`)
-    if (!isSprung) return { places: left - 1, wrong: failures }
+    if (!hasCrashed) return { places: left - 1, wrong: failures }
   }
 }
 

@@ -18,6 +18,8 @@ import {
   handleGatewayRequest,
   healthResponse,
 } from '../etcd-model/gateway.ts'
+import { peerUrl } from '../etcd-model/member.ts'
+import { runK3sVersion } from '../host-model/k3s.ts'
 import { diskWriter, type SimDisk, writeDiskText, diskReader, readDiskText } from './disk.ts'
 import { canReachPeer, etcdLeaderOf, tryPromoteLearner, reachesLeader, tryRemoveMember } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
@@ -152,10 +154,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       read: async (tool) =>
         tool === 'nft' ? { ...OK, code: 1, stderr: 'Error: No such file or directory' } : OK,
       which: createWhich(files),
-      runVersion: async (path) => ({
-        ...OK,
-        stdout: `k3s version ${/^k3s (v\S+)/.exec(readDiskText(disk, path) ?? '')?.[1] ?? ''} (0a1b2c3d)\ngo version go1.26\n`,
-      }),
+      runVersion: async (path) => runK3sVersion(readDiskText(disk, path)),
       change: async (tool, args) => {
         if (tool === 'systemd-run' && args.includes('--cluster-reset'))
           startResetUnit(sim, machine, { args, by })
@@ -188,6 +187,24 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
     pause: (ms) => sim.timeline.pause(caller.work, ms, caller.signal),
   }
   return createHostFromSubsystems(whileAlive(parts, caller))
+}
+
+/**
+ * Serializes everything that can be read through `createSimHost`. A host's facts can't change while this text
+ * stays the same.
+ */
+export const readableStateOf = (sim: Simulation, machine: SimMachine): string => {
+  const etcd = gatewayStateOf(sim, machine)
+  return JSON.stringify([
+    machine.disk.revision,
+    [...machine.units.values(), ...[...machine.transient.values()].map(({ unit }) => unit)].map((unit) => ({
+      ...unit,
+      log: unit.log.length,
+    })),
+    etcd && { ...etcd, members: etcd.members.map(({ id, name, ip, learner }) => [id, name, ip, learner]) },
+    sim.machines.map(({ ip }) => canReachPeer(sim, machine, peerUrl(ip))),
+    readSimClusterApi(sim, machine),
+  ])
 }
 
 /** Reads readiness and Nodes from a host's API server. Returns null if its port is closed. */

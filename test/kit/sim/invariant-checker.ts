@@ -29,7 +29,7 @@ export type ObservedOrder = {
  */
 export type InvariantChecker = {
   readonly faults: readonly string[]
-  readonly deeds: readonly SimEvent[]
+  readonly events: readonly SimEvent[]
   readonly onEvent: (event: SimEvent) => void
   /** Called twice per simulated second. */
   readonly onTick: () => void
@@ -47,7 +47,7 @@ const STALENESS_MS = 60_000
 type Inner = {
   readonly state: () => Simulation
   readonly faults: string[]
-  readonly deeds: SimEvent[]
+  readonly events: SimEvent[]
   readonly seenAt: Map<string, number>
   readonly orders: Map<string, ObservedOrder>
   readonly running: Map<string, number>
@@ -67,13 +67,13 @@ const incarnationOf = (sim: Simulation, machine: string): number =>
     ) as z.infer<typeof ClaimSchema>
   ).incarnation
 
-const isSaved = ({ deeds }: Inner, store: SimStore): boolean =>
-  deeds.some((event) => event.what === 'save' && event.store === store)
+const isSaved = ({ events }: Inner, store: SimStore): boolean =>
+  events.some((event) => event.what === 'save' && event.store === store)
 
 /** A first start may be repeated on the same host if it was interrupted before anything was saved. */
 const checkInitialise = (inner: Inner, event: SimEvent): void => {
   const sim = inner.state()
-  const before = inner.deeds.filter(
+  const before = inner.events.filter(
     (one) =>
       one !== event &&
       one.what === 'initialise' &&
@@ -93,10 +93,10 @@ const checkServe = (inner: Inner, { machine, store }: SimEvent): void => {
 
 /** Restoring a snapshot again after the restored cluster has served requests would lose the writes since. */
 const checkReset = (inner: Inner, { machine, store }: SimEvent): void => {
-  const made = inner.deeds
+  const made = inner.events
     .filter((event) => event.what === 'reset' && event.store !== store)
     .map((event) => event.store)
-  if (inner.deeds.some((event) => event.what === 'serve' && made.includes(event.store)))
+  if (inner.events.some((event) => event.what === 'serve' && made.includes(event.store)))
     recordViolation(inner, `${machine} goes back twice`)
 }
 
@@ -222,9 +222,9 @@ const checkRun = (inner: Inner, state: RunState, waits: readonly Wait[]): void =
   if ('said' in state && formatMessage(state.said) === '') recordViolation(inner, 'the run asks nothing')
 }
 
-const checkRound = (inner: Inner, { state: sim }: Context): void => {
-  for (const [name, { state }] of sim.runs) {
-    const { waits } = sim.plans.get(name) ?? { waits: [] }
+const checkRound = (inner: Inner, { state: fleet }: Context): void => {
+  for (const [name, { state }] of fleet.runs) {
+    const { waits } = fleet.plans.get(name) ?? { waits: [] }
     checkRun(inner, state, waits)
     for (const wait of waits.filter(lacksReason)) recordViolation(inner, `${wait.key} has no reason`)
   }
@@ -253,7 +253,7 @@ export const createInvariantChecker = (sim: () => Simulation): InvariantChecker 
   const inner: Inner = {
     state: sim,
     faults: [],
-    deeds: [],
+    events: [],
     seenAt: new Map(),
     orders: new Map(),
     running: new Map(),
@@ -261,9 +261,9 @@ export const createInvariantChecker = (sim: () => Simulation): InvariantChecker 
   }
   return {
     faults: inner.faults,
-    deeds: inner.deeds,
+    events: inner.events,
     onEvent: (event) => {
-      inner.deeds.push(event)
+      inner.events.push(event)
       CHECKS[event.what](inner, event)
     },
     onTick: () => tick(inner),

@@ -5,7 +5,7 @@ import {
   tokenCaHash,
   toSecureToken,
 } from '../../../packages/agent/src/core/k3s/install/token.ts'
-import { type ServerStartMode, startModeOf } from '../etcd-model/start-mode.ts'
+import type { ServerStartMode } from '../etcd-model/start-mode.ts'
 import { classifyJoin } from '../etcd-model/join.ts'
 import {
   bootstrapFailedMessage,
@@ -14,8 +14,11 @@ import {
   joinWaitingMessage,
 } from '../etcd-model/k3s-log-messages.ts'
 import { memberName as nameFor } from '../etcd-model/member.ts'
+import { type K3sUnit, serverStartModeOf } from '../host-model/k3s.ts'
+import { unitFilePath } from '../host-model/systemd.ts'
 import {
   caHashOfServer,
+  readSettingsText,
   type SimK3sConfig,
   readSimK3sConfig,
   SimK3sFatal,
@@ -37,7 +40,6 @@ import { addLearner, createSimMember, reachesLeader } from './etcd.ts'
 import {
   randomBetween,
   areConnected,
-  type K3sUnit,
   type SimMachine,
   type SimK3s,
   type SimStore,
@@ -74,7 +76,7 @@ export const isApiReady = (sim: Simulation, machine: SimMachine): boolean => {
 
 /** Drover's unit writes a marker once k3s is up. The upstream installer's unit doesn't. */
 const writeActiveMarker = ({ machine: { disk }, unit }: SimK3sProcess): void => {
-  if (hasDroverHeader(readDiskText(disk, `/etc/systemd/system/${unit}.service`) ?? ''))
+  if (hasDroverHeader(readDiskText(disk, unitFilePath(unit)) ?? ''))
     writeDiskText(disk, DROVER_LAYOUT.wasActive, '')
 }
 
@@ -347,11 +349,9 @@ const runServer = async (run: SimK3sProcess): Promise<void> => {
   const { disk } = run.machine
   const config = readSimK3sConfig(run.machine)
   await busyFor(run, 600, 1_500)
-  const mode = startModeOf({
+  const mode = serverStartModeOf(readSettingsText(run.machine), {
     begun: disk.has(MEMBER_FILE),
     tombstone: disk.has(TOMBSTONE_FILE),
-    joins: config.join !== '',
-    inits: config.init,
   })
   await START_BY_MODE[mode](run, config)
 }
@@ -385,12 +385,9 @@ const runAgent = async (run: SimK3sProcess): Promise<void> => {
   writeActiveMarker(run)
   await runKubelet(run, config, () => {
     const store = find()
-    if (store !== null)
-      writeDiskText(
-        machine.disk,
-        BALANCER,
-        JSON.stringify(store.members.map(({ ip }) => `https://${ip}:6443`)),
-      )
+    const urls = JSON.stringify(store?.members.map(({ ip }) => `https://${ip}:6443`) ?? [])
+    if (store !== null && urls !== readDiskText(machine.disk, BALANCER))
+      writeDiskText(machine.disk, BALANCER, urls)
     return store
   })
 }

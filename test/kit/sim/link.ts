@@ -18,7 +18,7 @@ export type LinkSide = 'agent' | 'coordinator'
  * A simulated session between a host and the coordinator. Frames arrive in order unless network faults
  * reorder them, and are delayed during a partition.
  */
-export type SimLink = { readonly machine: string; readonly onStepEnd: Record<LinkSide, LinkEndpoint> }
+export type SimLink = { readonly machine: string; readonly ends: Record<LinkSide, LinkEndpoint> }
 
 const IDLE_TIMEOUT_MS = 30_000
 const HEARTBEAT_MS = 10_000
@@ -49,7 +49,7 @@ const deliver = (
   ms: number,
 ): void => {
   sim.timeline.after(ms, async () => {
-    const end = options.link.onStepEnd[options.to]
+    const end = options.link.ends[options.to]
     if (!end.isOpen) return
     if (!isPathOpen(sim, options.link, options.to)) return deliver(sim, options, RETRANSMIT_MS)
     end.heardAt = sim.timeline.now()
@@ -66,13 +66,13 @@ export const sendFrame = (
   link: SimLink,
   { to, frame }: { readonly to: LinkSide; readonly frame: SimFrame },
 ): void => {
-  const { conditions: weather, timeline } = sim
-  const end = link.onStepEnd[to]
-  const delayMs = randomBetween(sim, 1, weather.delay)
+  const { conditions, timeline } = sim
+  const end = link.ends[to]
+  const delayMs = randomBetween(sim, 1, conditions.delay)
   const what = (at: LinkEndpoint): Promise<void> => at.take(frame)
-  if (DUPLICABLE_TYPES.has(frame.t) && happens(sim, weather.twice))
+  if (DUPLICABLE_TYPES.has(frame.t) && happens(sim, conditions.twice))
     deliver(sim, { link, to, what }, delayMs + randomBetween(sim, 1, 3_000))
-  if (happens(sim, weather.late))
+  if (happens(sim, conditions.late))
     return deliver(sim, { link, to, what }, delayMs + randomBetween(sim, 100, 3_000))
   end.lastAt = Math.max(end.lastAt, timeline.now() + delayMs)
   deliver(sim, { link, to, what }, end.lastAt - timeline.now())
@@ -90,7 +90,7 @@ export const hangUp = (
   link: SimLink,
   { side, notifiesPeer }: { readonly side: LinkSide; readonly notifiesPeer: boolean },
 ): void => {
-  link.onStepEnd[side].isOpen = false
+  link.ends[side].isOpen = false
   if (notifiesPeer)
     deliver(
       sim,
@@ -102,7 +102,7 @@ export const hangUp = (
 /** Sends a heartbeat every 10 s, and closes the endpoint after 30 s without traffic. */
 export const startHeartbeat = (sim: Simulation, link: SimLink, side: LinkSide): void => {
   sim.timeline.after(HEARTBEAT_MS, async () => {
-    const end = link.onStepEnd[side]
+    const end = link.ends[side]
     if (!end.isOpen) return
     if (sim.timeline.now() - end.heardAt > IDLE_TIMEOUT_MS) return closeEndpoint(end)
     sendFrame(sim, link, {

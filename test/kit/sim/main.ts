@@ -24,9 +24,9 @@ const result = await runStory({
 })
 rmSync(template, { recursive: true })
 process.stdout.write(
-  `${result.trace.join('\n')}\nasked: ${JSON.stringify(result.asked, null, 1)}\n${result.faults.length === 0 ? 'as it should be' : `NOT AS IT SHOULD BE: ${result.faults.join('; ')}`}\n`,
+  `${result.trace.join('\n')}\nneeded attention: ${JSON.stringify(result.asked, null, 1)}\n${result.faults.length === 0 ? 'no violations' : `VIOLATIONS: ${result.faults.join('; ')}`}\n`,
 )
 process.stdout.write(
-  `${String(result.seconds)} s, told in ${String(Math.round(performance.now() - began))} ms\n`,
+  `${String(result.seconds)} s simulated in ${String(Math.round(performance.now() - began))} ms\n`,
 )
 process.exitCode = result.faults.length === 0 ? 0 : 1

@@ -36,11 +36,11 @@ export const latestRunState = (coordinator: SimCoordinator | null): RunState | n
 
 /** For each final operation: how to start it, and how to check that its approval was stored. */
 const FINAL_OPERATIONS = {
-  restore: { runIfAlive: snapshotAndRestore, isDecided: isRestoreStored },
-  replace: { runIfAlive: replaceDeadServer, isDecided: isReplaced },
-  upgrade: { runIfAlive: upgradeAll, isDecided: isUpgraded },
-  rotate: { runIfAlive: rotateAll, isDecided: isRotated },
-  adopt: { runIfAlive: releaseAndAdopt, isDecided: isAdoptionStored },
+  restore: { start: snapshotAndRestore, isDecided: isRestoreStored },
+  replace: { start: replaceDeadServer, isDecided: isReplaced },
+  upgrade: { start: upgradeAll, isDecided: isUpgraded },
+  rotate: { start: rotateAll, isDecided: isRotated },
+  adopt: { start: releaseAndAdopt, isDecided: isAdoptionStored },
 } as const satisfies Record<FinalOperation, object>
 
 /**
@@ -113,7 +113,7 @@ const poll = async (site: SimSite, operator: SimOperator): Promise<void> => {
     await (
       operator.approved < site.story.specs.length
         ? approveNext
-        : FINAL_OPERATIONS[site.story.last ?? 'restore'].runIfAlive
+        : FINAL_OPERATIONS[site.story.last ?? 'restore'].start
     )(site, operator, coordinator)
   else await retryIfStopped(site, operator, coordinator)
 }

@@ -1,7 +1,7 @@
 import { type HostReading, readFacts, readFences, readJournalHead } from '@drover/agent'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
-import { createSimHost, readSimClusterApi } from './host.ts'
+import { createSimHost, readableStateOf, readSimClusterApi } from './host.ts'
 
 /** Reading facts costs real time in the simulation, so reports are at least this many ms apart. */
 const REPORT_INTERVAL_MS = { observed: 1_500, rest: 15_000, silent: 30_000 } as const
@@ -25,13 +25,25 @@ export const scheduleFactsReport = (
   })
 }
 
-const reportFacts = async (agent: SimAgent, resident: SimResident, isOwed: boolean): Promise<void> => {
-  const { state: sim, machine } = agent
-  if (resident.link === null) return
+/** Most polls find the host unchanged, and the agent's readers would take a third of a story's CPU time. */
+const readFactsIfChanged = async (
+  { state: sim, machine }: SimAgent,
+  resident: SimResident,
+): Promise<HostReading> => {
+  const hostState = readableStateOf(sim, machine)
+  if (resident.lastRead?.hostState === hostState) return resident.lastRead.reading
   const reading = await readFacts({
     host: createSimHost({ state: sim, machine, caller: { work: resident.work, by: null } }),
     cluster: async () => readSimClusterApi(sim, machine),
   })
+  resident.lastRead = { hostState, reading }
+  return reading
+}
+
+const reportFacts = async (agent: SimAgent, resident: SimResident, isOwed: boolean): Promise<void> => {
+  const { state: sim } = agent
+  if (resident.link === null) return
+  const reading = await readFactsIfChanged(agent, resident)
   const text = JSON.stringify(reading)
   const now = sim.timeline.now()
   const { lastReport } = resident

@@ -1,4 +1,6 @@
 import { missingSnapshotMessage } from '../etcd-model/k3s-log-messages.ts'
+import { k3sLogLine } from '../host-model/k3s.ts'
+import { createUnit } from '../host-model/systemd.ts'
 import {
   readSimK3sConfig,
   SimK3sFatal,
@@ -78,20 +80,18 @@ export const startResetUnit = (
   const valueOf = (option: string): string =>
     args.find((arg) => arg.startsWith(`${option}=`))?.slice(option.length + 1) ?? ''
   const unit: SimUnit = {
+    ...createUnit(),
     read: '',
     active: 'active',
     sub: 'running',
-    enabled: false,
     invocation: String(sim.timeline.now()),
-    restarts: 0,
-    log: [],
   }
   const work = sim.timeline.begin()
   machine.transient.set(valueOf('--unit'), { unit, work })
   void reset({ state: sim, machine, unit, work, from: valueOf('--cluster-reset-restore-path'), by })
     .catch((error: unknown) => {
       if (!(error instanceof SimK3sFatal)) throw error
-      unit.log.push(`time="t" level=fatal msg=${JSON.stringify(error.message)}`)
+      unit.log.push(k3sLogLine('fatal', error.message))
       Object.assign(unit, { active: 'failed', sub: 'failed' })
     })
     .finally(() => sim.timeline.end(work))

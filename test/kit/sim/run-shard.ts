@@ -5,7 +5,7 @@ import { SIM_STORIES } from './stories.ts'
 
 export const SEEDS_PER_SHARD = 50
 
-type Outcome = { readonly faults: readonly string[]; readonly isSprung: boolean }
+type Outcome = { readonly faults: readonly string[]; readonly hasCrashed: boolean }
 type ShardOptions = { readonly template: string; readonly name: string; readonly disturb: Disturbance }
 
 export const runNamedStory = async (

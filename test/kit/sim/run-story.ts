@@ -19,7 +19,7 @@ export type StoryResult = {
   readonly asked: readonly string[]
   readonly trace: readonly string[]
   readonly seconds: number
-  readonly isSprung: boolean
+  readonly hasCrashed: boolean
 }
 
 /** A set of faults to inject into a site, and their maximum duration in simulated ms. */
@@ -83,7 +83,7 @@ export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = 
   begin: (site) => {
     const { timeline } = site.state
     const poll = (): void => {
-      const event = site.judge.deeds.find((one) => one.what === what)
+      const event = site.checker.events.find((one) => one.what === what)
       const agent = site.agents.find(({ machine }) => machine.name === event?.machine)
       timeline.after(agent === undefined ? 50 : ms, () => {
         if (agent === undefined) poll()
@@ -128,7 +128,7 @@ const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise
  */
 const createStuckDetector = ({
   state: { timeline, machines, cuts },
-  judge,
+  checker,
   coordinator,
 }: SimSite): (() => boolean) => {
   let lastDisruptedAt = timeline.now()
@@ -138,7 +138,7 @@ const createStuckDetector = ({
     return (
       machines.some(({ isGone }) => isGone) &&
       timeline.now() - lastDisruptedAt >= IDLE_MS &&
-      judge.isIdleFor(IDLE_MS) &&
+      checker.isIdleFor(IDLE_MS) &&
       latestRunState(coordinator())?.kind !== 'running'
     )
   }
@@ -177,11 +177,11 @@ export const runStory = async ({
   const site = await createSimSite({ template, story, seed })
   const {
     state: { timeline, machines, cuts },
-    judge,
+    checker,
   } = site
   const began = timeline.now()
   const operator = startSimOperator(site)
-  const hasViolation = (): boolean => judge.faults.length > 0
+  const hasViolation = (): boolean => checker.faults.length > 0
   const isTime = (): boolean => hasViolation() || story.last === undefined || operator.last === 'approved'
   const isDone = (): boolean =>
     hasApprovedAll(site, operator) &&
@@ -197,11 +197,11 @@ export const runStory = async ({
     const isOver = await timeline.runUntil(() => isDone() || isStuck() || hasViolation(), TIMEOUT_MS)
     const seconds = Math.round((timeline.now() - began) / 1000)
     if (isOver) await waitForQuiet(hasViolation, site)
-    const result = { asked: operator.asked, trace: site.trace, seconds, isSprung: !site.hasTrap() }
+    const result = { asked: operator.asked, trace: site.trace, seconds, hasCrashed: !site.hasTrap() }
     const late = isOver
       ? []
       : [`after ${String(seconds)} s the run is still ${JSON.stringify(latestRunState(site.coordinator()))}`]
-    if (hasViolation() || !isOver) return { ...result, faults: [...late, ...judge.faults] }
+    if (hasViolation() || !isOver) return { ...result, faults: [...late, ...checker.faults] }
     return { ...result, faults: await faultsAtEnd(site, operator) }
   } finally {
     await site.remove()

@@ -30,7 +30,7 @@ const runNamed = async (name: string, seed: number, disturb?: Disturbance): Prom
 
 /** Returns the command that replays a story, which is shown when a test fails. */
 const replayCommand = (name: string, seed: number): string =>
-  `told again by: node test/kit/sim/main.ts ${name} ${String(seed)}`
+  `replay with: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
 it('a story is deterministic for a seed, and needs no operator attention without faults', async () => {
   const [one, two] = [await runNamed('three', 3), await runNamed('three', 3)]
@@ -75,8 +75,8 @@ describe('crashes during a run', () => {
     ['s2', 'power', 24],
     ['w1', 'power', 26],
   ] as const)('converges when host %s loses its %s at journal hook call %i', async (name, what, left) => {
-    const { faults, isSprung } = await runNamed('three-and-one', 0, crashAtAppend(name, { left, what }))
-    expect([faults, isSprung]).toEqual([[], true])
+    const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtAppend(name, { left, what }))
+    expect([faults, hasCrashed]).toEqual([[], true])
   })
 
   it.each(['initialise', 'move', 'add', 'promote'] as const)(
@@ -92,8 +92,8 @@ describe('crashes during a run', () => {
   )
 
   it.each([30, 80])('converges when the coordinator is killed at commit hook call %i', async (left) => {
-    const { faults, isSprung } = await runNamed('three-and-one', 0, crashAtCommit(left))
-    expect([faults, isSprung]).toEqual([[], true])
+    const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtCommit(left))
+    expect([faults, hasCrashed]).toEqual([[], true])
   })
 })
 

@@ -1,6 +1,8 @@
 import type { HostId } from '@drover/protocol'
 import type { Context } from '../../../packages/coordinator/src/context/context.ts'
 import type { EtcdMember } from '../etcd-model/member.ts'
+import type { K3sUnit } from '../host-model/k3s.ts'
+import type { ModelUnit } from '../host-model/systemd.ts'
 import type { SimDisk } from './disk.ts'
 import type { Timeline, SimTask } from './timeline.ts'
 
@@ -58,19 +60,8 @@ export type SimK3s = {
   api: boolean
 }
 
-/** A unit in the simulated systemd. `read` is the content of its unit file when systemd last loaded it. */
-export type SimUnit = {
-  read: string | null
-  active: 'inactive' | 'activating' | 'active' | 'failed'
-  sub: string
-  enabled: boolean
-  invocation: string
-  restarts: number
-  readonly log: string[]
-}
-
-/** The units whose processes are simulated. */
-export type K3sUnit = 'k3s' | 'k3s-agent'
+/** `sub` is systemd's SubState, such as `auto-restart`. */
+export type SimUnit = ModelUnit & { sub: string }
 
 /** One simulated host. A power cut loses `k3s`, the unit states, the transient units and the files in /run. */
 export type SimMachine = {
@@ -133,7 +124,7 @@ export type Simulation = {
   readonly cuts: Set<string>
   readonly conditions: SimConditions
   readonly clock: SimClock
-  readonly recordEvent: (deed: Omit<SimEvent, 'at'>) => void
+  readonly recordEvent: (event: Omit<SimEvent, 'at'>) => void
   readonly note: (text: string) => void
   /** Runs work inside the coordinator. Returns null if it is down or dies meanwhile. */
   readonly atCoordinator: <T>(work: (context: Context) => Promise<T>) => Promise<T | null>

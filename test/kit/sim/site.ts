@@ -10,7 +10,7 @@ import { createTestHost } from '../wire/identity.ts'
 import { startSimResident } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
 import { type SimCoordinator, startSimCoordinator } from './coordinator.ts'
-import { type SimDisk, writeDiskText } from './disk.ts'
+import { SimDisk, writeDiskText } from './disk.ts'
 import { tickEtcd } from './etcd.ts'
 import { createInvariantChecker, type InvariantChecker } from './invariant-checker.ts'
 import { FAKE_BINARIES, type SimStory } from './stories.ts'
@@ -22,7 +22,7 @@ import { randomBetween, type SimMachine, type Simulation } from './simulation.ts
 export type SimSite = {
   readonly state: Simulation
   readonly story: SimStory
-  readonly judge: InvariantChecker
+  readonly checker: InvariantChecker
   readonly agents: readonly SimAgent[]
   /** The event log, with the seconds since the start on each line. */
   readonly trace: readonly string[]
@@ -54,7 +54,7 @@ export const createSimTemplate = async (): Promise<string> => {
 }
 
 const machineFrom = (name: string, lastOctet: number, publicKey: Uint8Array): SimMachine => {
-  const disk: SimDisk = new Map()
+  const disk = new SimDisk()
   for (const path of ['/etc/systemd/system', '/usr/local/bin', '/var/lib/drover/undo'])
     writeDiskText(disk, `${path}/.keep`, '')
   for (const [file, text] of Object.entries(FAKE_BINARIES))
@@ -112,7 +112,7 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     const keys = { ...createTestHost({ hostname: name }), node: signingKeyFromSeed(secretOf(options, name)) }
     return { keys, machine: machineFrom(name, lastOctet, keys.node.publicKey) }
   })
-  const judge = createInvariantChecker(() => sim)
+  const checker = createInvariantChecker(() => sim)
   const sim: Simulation = {
     timeline,
     random: seededRandom(seed),
@@ -121,7 +121,7 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     cuts: new Set(),
     conditions: { delay: 20, twice: 0, late: 0, slow: 1 },
     clock: { ahead: 0, served: 0 },
-    recordEvent: (deed) => judge.onEvent({ at: timeline.now(), ...deed }),
+    recordEvent: (event) => checker.onEvent({ at: timeline.now(), ...event }),
     atCoordinator: async (work) => {
       const { coordinator } = siteState
       return coordinator === null ? null : coordinator.runIfAlive(() => work(coordinator.context))
@@ -129,7 +129,7 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     note: (text) =>
       void siteState.trace.push(`${((timeline.now() - START_TIME) / 1000).toFixed(1).padStart(7)}  ${text}`),
   }
-  await superviseCoordinator({ state: sim, held: siteState, judge, root })
+  await superviseCoordinator({ state: sim, held: siteState, checker, root })
   const key = siteState.coordinator?.context.keys.signing.publicKey
   const coordinatorKey = key === undefined ? null : toVerifyKey(key)
   if (coordinatorKey === null) throw new Error('the coordinator did not start')
@@ -143,8 +143,8 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     resident: null,
     trap: null,
     dial: async (agent, link) => (await siteState.coordinator?.accept(agent, link)) ?? false,
-    onStep: (_agent, order, isOver) => (isOver ? judge.onStepEnd(order) : judge.onStepStart(order)),
-    onOrder: (text) => judge.onOrder(orderIn(text)),
+    onStep: (_agent, order, isOver) => (isOver ? checker.onStepEnd(order) : checker.onStepStart(order)),
+    onOrder: (text) => checker.onOrder(orderIn(text)),
   }))
   for (const agent of agents) {
     daemonReload(agent.machine)
@@ -153,11 +153,11 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     })
     startSimResident(agent)
   }
-  tick(sim, judge)
+  tick(sim, checker)
   return {
     state: sim,
     story,
-    judge,
+    checker,
     agents,
     trace: siteState.trace,
     coordinator: () => siteState.coordinator,
@@ -182,13 +182,13 @@ const orderIn = (text: string): Order =>
 type Starting = {
   readonly state: Simulation
   readonly held: SiteState
-  readonly judge: InvariantChecker
+  readonly checker: InvariantChecker
   readonly root: string
 }
 
 /** Starts the coordinator, kills it at the trapped commit if there is one, and restarts it after a delay. */
 const superviseCoordinator = async (of: Starting): Promise<void> => {
-  const { state: sim, held: siteState, judge, root } = of
+  const { state: sim, held: siteState, checker, root } = of
   const scheduleRestart = (): void => {
     siteState.coordinator = null
     if (!siteState.isRemoved)
@@ -197,7 +197,7 @@ const superviseCoordinator = async (of: Starting): Promise<void> => {
   siteState.coordinator = await startSimCoordinator({
     state: sim,
     root: `${root}/home`,
-    onPlan: judge.plans,
+    onPlan: checker.plans,
     onCommit: () => {
       if (siteState.trap === 0) return false
       siteState.trap -= 1
@@ -209,8 +209,8 @@ const superviseCoordinator = async (of: Starting): Promise<void> => {
   if (siteState.coordinator === null) scheduleRestart()
 }
 
-const tick = (sim: Simulation, judge: InvariantChecker): void => {
+const tick = (sim: Simulation, checker: InvariantChecker): void => {
   tickEtcd(sim)
-  judge.onTick()
-  sim.timeline.after(TICK_MS, () => tick(sim, judge))
+  checker.onTick()
+  sim.timeline.after(TICK_MS, () => tick(sim, checker))
 }

@@ -34,7 +34,13 @@ export type Timeline = {
   readonly runUntil: (condition: () => boolean, ms: number) => Promise<boolean>
 }
 
-type State = { now: number; order: number; busy: number; readonly planned: ScheduledEvent[] }
+type State = {
+  now: number
+  order: number
+  busy: number
+  onIdle: () => void
+  readonly planned: ScheduledEvent[]
+}
 
 const insert = ({ planned }: State, event: ScheduledEvent): void => {
   let index = planned.length
@@ -44,20 +50,33 @@ const insert = ({ planned }: State, event: ScheduledEvent): void => {
 
 const HANG_TIMEOUT_MS = 600_000
 
+/** Sleeps while a task awaits real I/O, instead of spinning. */
+const sleepUntilIdle = (state: State): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const timer = setTimeout(
+      () => reject(new Error('a task ran for ten minutes without a pause')),
+      HANG_TIMEOUT_MS,
+    )
+    state.onIdle = () => {
+      clearTimeout(timer)
+      resolve()
+    }
+  })
+
 /** Waits until every watched task is paused on the timeline. */
 const waitUntilIdle = async (state: State): Promise<void> => {
-  const began = performance.now()
-  do {
+  for (;;) {
     await new Promise((resolve) => void setImmediate(resolve))
-    if (performance.now() - began > HANG_TIMEOUT_MS)
-      throw new Error('something runs on for ten minutes without a pause')
-  } while (state.busy > 0)
+    if (state.busy === 0) return
+    await sleepUntilIdle(state)
+  }
 }
 
 const count = (state: State, work: SimTask, isBusy: boolean): void => {
   if (!work.watched || work.counted === isBusy) return
   work.counted = isBusy
   state.busy += isBusy ? 1 : -1
+  if (state.busy === 0) state.onIdle()
 }
 
 const pauseOf =
@@ -79,7 +98,7 @@ const pauseOf =
   }
 
 export const createTimeline = (begin: number): Timeline => {
-  const state: State = { now: begin, order: 0, busy: 0, planned: [] }
+  const state: State = { now: begin, order: 0, busy: 0, onIdle: () => undefined, planned: [] }
   const after: Timeline['after'] = (ms, run) => {
     state.order += 1
     const event: ScheduledEvent = { at: state.now + Math.max(0, ms), order: state.order, run, off: false }

@@ -7,6 +7,7 @@ import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
 import type { Host } from '../host.ts'
 import { toUrlHost } from '../network.ts'
+import { dialTcpOnce } from './port-probes.ts'
 import { sharedRelease } from './release.ts'
 
 /** A lab with a coordinator and the CLI on its admin machine. */
@@ -110,7 +111,11 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
       detached: true,
     })
     closeSync(file)
-    await awaitUp(must, running, log)
+    // Starting the CLI costs far more CPU than a TCP probe, so wait for the port first.
+    const isUp = async (): Promise<boolean> =>
+      (await dialTcpOnce(lab.admin, lab.admin.address, 8443)) === 'open' &&
+      (await drover(['get', 'hosts', '-o', 'name'])).code === 0
+    await awaitUp(isUp, running, log)
   }
   const coordinatorCli: DroverLab['coordinatorCli'] = async (...args) => {
     const { code, stdout, stderr } = await lab.admin.exec([node, join(folder, 'coordinator.mjs'), ...args], {
@@ -153,16 +158,12 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
 const STARTUP_TIMEOUT_MS = 30_000
 
 /** Waits until the CLI gets a response from the coordinator. */
-const awaitUp = async (must: DroverLab['must'], child: ChildProcess, log: string): Promise<void> => {
+const awaitUp = async (isUp: () => Promise<boolean>, child: ChildProcess, log: string): Promise<void> => {
   const startedAt = performance.now()
   for (;;) {
     if (child.exitCode !== null)
       throw new Error(`the coordinator ended: ${readFileSync(log, 'utf8').slice(-2000)}`)
-    const answer = await must(['get', 'hosts', '-o', 'name']).then(
-      () => true,
-      () => false,
-    )
-    if (answer) return
+    if (await isUp().catch(() => false)) return
     if (performance.now() - startedAt > STARTUP_TIMEOUT_MS)
       throw new Error(`the coordinator isn't responding: ${readFileSync(log, 'utf8').slice(-2000)}`)
     await new Promise((resolve) => void setTimeout(resolve, 100))

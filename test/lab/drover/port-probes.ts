@@ -2,7 +2,7 @@ import type { ExecOptions, ExecResult } from '../command.ts'
 
 /**
  * The outcome of a TCP connection attempt. `refused` means that the packet got through but nothing listens,
- * and `filtered` means no response within 3 s.
+ * and `filtered` means no response in time.
  */
 export type PortState = 'open' | 'refused' | 'filtered' | 'unreachable'
 
@@ -15,19 +15,31 @@ export type CommandRunner = {
  * Runs bash without startup files. Bash treats a socket on stdin as a remote login, and the user's rc files
  * could take seconds.
  */
-const shell = (script: string): readonly string[] => ['timeout', '3', 'bash', '--norc', '-c', script]
+const shell = (script: string, seconds = 3): readonly string[] => [
+  'timeout',
+  String(seconds),
+  'bash',
+  '--norc',
+  '-c',
+  script,
+]
 
-const dialOnce = async (from: CommandRunner, ip: string, port: number): Promise<PortState> => {
-  const { code, stderr } = await from.exec(shell(`exec 3<>/dev/tcp/${ip}/${String(port)}`))
+const dial = async (from: CommandRunner, target: string, seconds: number): Promise<PortState> => {
+  const { code, stderr } = await from.exec(shell(`exec 3<>/dev/tcp/${target}`, seconds))
   if (code === 0) return 'open'
   if (code === 124) return 'filtered'
   return stderr.includes('refused') ? 'refused' : 'unreachable'
 }
 
-/** Opens a new TCP connection. Retries once on a timeout, because a busy machine occasionally drops a packet. */
+/** Opens a new TCP connection and waits 1.2 s, for tests that probe during a short firewall trial. */
+export const dialTcpOnce = (from: CommandRunner, ip: string, port: number): Promise<PortState> =>
+  dial(from, `${ip}/${String(port)}`, 1.2)
+
+/** Opens a new TCP connection and waits 3 s. Retries once, because a busy machine occasionally drops a packet. */
 export const dialTcp = async (from: CommandRunner, ip: string, port: number): Promise<PortState> => {
-  const answer = await dialOnce(from, ip, port)
-  return answer === 'filtered' ? dialOnce(from, ip, port) : answer
+  const target = `${ip}/${String(port)}`
+  const answer = await dial(from, target, 3)
+  return answer === 'filtered' ? dial(from, target, 3) : answer
 }
 
 /** Returns the TCP ports that no firewall blocks, whether or not something listens on them. */

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFromVantage } from './dial.ts'
+import { dialTcpOnce } from '../drover/port-probes.ts'
 import { stageAndCommitRules, runStep, testRulesetFor, stageRules } from './firewall-fixture.ts'
 import {
   bundleStepRunner,
@@ -52,9 +52,9 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
    */
   const activeRules = async (): Promise<string> => {
     const [admin, stranger, opened] = await Promise.all([
-      dialFromVantage(lab.admin, on.host.address, 22),
-      dialFromVantage(lab.stranger, on.host.address, 22),
-      dialFromVantage(lab.stranger, on.host.address, 9000),
+      dialTcpOnce(lab.admin, on.host.address, 22),
+      dialTcpOnce(lab.stranger, on.host.address, 22),
+      dialTcpOnce(lab.stranger, on.host.address, 9000),
     ])
     if (admin === 'filtered' || stranger !== 'filtered')
       return `neither: admin ${admin}, stranger ${stranger}`
@@ -148,7 +148,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
   it('after firewall.remove, the agent no longer restores any rules', async () => {
     expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     await on.host.must('systemctl restart drover-agent')
-    expect(await dialFromVantage(lab.stranger, on.host.address, 9000)).toBe('refused')
+    expect(await dialTcpOnce(lab.stranger, on.host.address, 9000)).toBe('refused')
     expect(await on.host.must('nft list ruleset')).toBe('')
   })
 })

@@ -1,7 +1,6 @@
 import { rulesDigest, type Ruleset, toRulesetParams, type StepKind, type StepParams } from '@drover/protocol'
 import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
 import type { Lab } from '../lab.ts'
-import { TCP_LISTENER_SCRIPT } from './dial.ts'
 import {
   bundleStepRunner,
   executeOrder,
@@ -10,6 +9,12 @@ import {
   prepareOrderHost,
   writeSignedOrder,
 } from './order-host.ts'
+
+/**
+ * A Node.js script that listens on the ports given as arguments and greets each client. It has no single
+ * quotes, so it can be quoted in a shell.
+ */
+const TCP_LISTENER_SCRIPT = `for (const port of process.argv.slice(1)) require("node:net").createServer((socket) => socket.on("error", () => {}).write("hello")).listen(Number(port), "::")`
 
 /** Ports with a listener on the firewalled host itself. */
 export const LISTENING_PORTS = [6443, 8080, 10_250] as const

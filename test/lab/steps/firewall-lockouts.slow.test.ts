@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFromVantage, dialFromHost } from './dial.ts'
+import { dialTcpOnce } from '../drover/port-probes.ts'
 import { measureFlushRecovery, stageAndCommitRules, testRulesetFor, stageRules } from './firewall-fixture.ts'
 import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrderHost } from './order-host.ts'
 import { startResidentAgent } from './resident-agent.ts'
@@ -46,9 +46,9 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
     const { address } = on.host
     return (
       await Promise.all([
-        dialFromVantage(lab.admin, address, 22),
-        dialFromHost(lab.host('two'), address, 10_250),
-        dialFromVantage(lab.stranger, address, 22),
+        dialTcpOnce(lab.admin, address, 22),
+        dialTcpOnce(lab.host('two'), address, 10_250),
+        dialTcpOnce(lab.stranger, address, 22),
       ])
     ).join(' ')
   }

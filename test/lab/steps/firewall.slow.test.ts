@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { dialFromVantage, dialFromHost } from './dial.ts'
+import { dialTcpOnce } from '../drover/port-probes.ts'
 import {
   stageAndCommitRules,
   NODE_PORT,
@@ -24,7 +24,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   const ip = (): string => on.host.address
   const ruleset = (): Promise<string> => on.host.must('nft list ruleset')
   const isOpen = (port: number, at = ip()): Promise<boolean> =>
-    dialFromVantage(lab.stranger, at, port).then((answer) => answer === 'open')
+    dialTcpOnce(lab.stranger, at, port).then((answer) => answer === 'open')
   const waitForApiPort = (): Promise<number | null> =>
     until(
       'the stranger to reach the API again',
@@ -60,10 +60,10 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(staged).toMatchObject({ type: 'DONE', result: rulesetDigests(rules) })
     const two = lab.host('two')
     const seen = await Promise.all([
-      ...[22, 6443, 10_250, 8080, NODE_PORT].map((port) => dialFromVantage(lab.stranger, ip(), port)),
-      dialFromVantage(lab.stranger, POD_IP, 8080),
-      ...[22, 6443, 10_250].map((port) => dialFromVantage(lab.admin, ip(), port)),
-      ...[22, 6443, 10_250, 8080, 11_111].map((port) => dialFromHost(two, ip(), port)),
+      ...[22, 6443, 10_250, 8080, NODE_PORT].map((port) => dialTcpOnce(lab.stranger, ip(), port)),
+      dialTcpOnce(lab.stranger, POD_IP, 8080),
+      ...[22, 6443, 10_250].map((port) => dialTcpOnce(lab.admin, ip(), port)),
+      ...[22, 6443, 10_250, 8080, 11_111].map((port) => dialTcpOnce(two, ip(), port)),
     ])
     expect(seen.join(' ')).toBe(
       [
@@ -73,7 +73,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
         'filtered open open filtered filtered',
       ].join(' '),
     )
-    expect(await dialFromHost(on.host, two.address, 22)).toBe('open')
+    expect(await dialTcpOnce(on.host, two.address, 22)).toBe('open')
   })
 
   it('committed rules survive a power cut and load before the network and k3s', async () => {
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     await on.host.powerCut()
     await on.host.boot()
     expect(await isOpen(22)).toBe(false)
-    expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('open')
+    expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('open')
     const order_ = await on.host.must('systemctl show -p Before --value drover-firewall')
     expect(order_.split(/\s+/)).toEqual(
       expect.arrayContaining(['network-pre.target', 'k3s.service', 'k3s-agent.service']),
@@ -102,7 +102,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   it('restores the rules after nftables.service flushes the ruleset', async () => {
     await on.host.must('systemctl restart nftables')
     await until('the rules', async () => ((await isOpen(22)) ? null : true))
-    expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('open')
+    expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('open')
     await on.host.must('systemctl stop nftables').catch(() => undefined)
     await on.host.must('systemctl restart drover-firewall')
     await on.host.must(
@@ -137,7 +137,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     const change = (list = left, digest = rulesDigest(rules)) =>
       runStep(on, 'firewall.members', { rules: digest, members: toMembersRef(list), list })
     expect(await change()).toMatchObject({ type: 'DONE', result: rulesetDigests({ ...rules, ...left }) })
-    expect(await dialFromHost(two, ip(), 6443)).toBe('filtered')
+    expect(await dialTcpOnce(two, ip(), 6443)).toBe('filtered')
     expect(
       await on.host.must(
         `conntrack -L -s ${two.address} -p tcp --dport 6443 --state ESTABLISHED 2>/dev/null | grep -c ASSURED || true`,
@@ -145,7 +145,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     ).toBe('0\n')
     connection.kill('SIGKILL')
     expect(await change({ ...left, nodes: rules.nodes })).toMatchObject({ type: 'DONE' })
-    expect(await dialFromHost(two, ip(), 6443)).toBe('open')
+    expect(await dialTcpOnce(two, ip(), 6443)).toBe('open')
     expect(await change(left, 'b'.repeat(64))).toMatchObject({ type: 'FAILED', code: 'firewall.other-rules' })
     expect(
       await runStep(on, 'firewall.members', {
@@ -180,9 +180,9 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     const seen = (): Promise<readonly string[]> =>
       Promise.all(
         [22, 6443, 10_250].flatMap((port) => [
-          dialFromVantage(lab.admin, one6, port),
-          dialFromHost(two, one6, port),
-          dialFromVantage(lab.router, one6, port),
+          dialTcpOnce(lab.admin, one6, port),
+          dialTcpOnce(two, one6, port),
+          dialTcpOnce(lab.router, one6, port),
         ]),
       )
     await stageAndCommitRules(on, {
@@ -206,7 +206,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
       'open',
       'filtered',
     ])
-    expect(await dialFromHost(on.host, two6, 22)).toBe('open')
+    expect(await dialTcpOnce(on.host, two6, 22)).toBe('open')
     await stageAndCommitRules(on, rules)
   })
 
@@ -293,10 +293,10 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
       expect(
         await stageRules(on, testRulesetFor(lab, { admins: [`203.0.113.${String(lockout)}/32`] }), 5_000),
       ).toMatchObject({ type: 'DONE' })
-      expect(await dialFromVantage(lab.admin, ip(), 22)).toBe('filtered')
+      expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('filtered')
       const back = await until(
         'the admin to be back',
-        async () => ((await dialFromVantage(lab.admin, ip(), 22)) === 'open' ? performance.now() : null),
+        async () => ((await dialTcpOnce(lab.admin, ip(), 22)) === 'open' ? performance.now() : null),
         { limitMs: 20_000, everyMs: 20 },
       )
       took.push(Math.round(back - startedAt))

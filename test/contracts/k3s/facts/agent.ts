@@ -32,14 +32,14 @@ const ORDER = [
 ]
 
 const order: K3sFact = {
-  name: 'it says these things in this order',
+  name: 'the agent logs these lines in this order',
   check: async ({ agent }) => {
     expect(findInOrder(await agent.journal('k3s-agent'), ORDER)).toEqual(ORDER)
   },
 }
 
 const balancer: K3sFact = {
-  name: 'port 6444 of loopback leads to the server; the kubelet answers on 10248',
+  name: 'loopback port 6444 forwards to the server, and the kubelet responds on 10248',
   check: async ({ server, agent }) => {
     const here = await curl(agent, 'https://127.0.0.1:6444/cacerts')
     expect(here).toEqual(await curl(server, 'https://127.0.0.1:6443/cacerts'))
@@ -122,7 +122,7 @@ const commandLine: K3sFact = {
 }
 
 const deleted: K3sFact = {
-  name: 'a Node that is deleted while its agent runs stays away until the agent is started again',
+  name: 'a Node that is deleted while its agent runs stays absent until the agent restarts',
   check: async ({ agent, server }) => {
     const before = await waitForReadyNode(server, agent.name)
     // The kubelet updates its Node every ten seconds.
@@ -144,7 +144,7 @@ const deleted: K3sFact = {
 }
 
 const lostPassword: K3sFact = {
-  name: 'an agent that lost its node password is refused for ever, until its Node is deleted',
+  name: 'an agent that lost its node password is rejected until its Node is deleted',
   check: async ({ agent, server }) => {
     await agent.must(
       'systemctl stop k3s-agent && rm /etc/rancher/node/password /var/lib/rancher/k3s/agent/client-kubelet.* && systemctl start --no-block k3s-agent',

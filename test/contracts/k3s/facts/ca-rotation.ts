@@ -44,7 +44,7 @@ const rotate = (server: Host): ReturnType<Host['sh']> =>
   server.sh(`k3s certificate rotate-ca --path=${NEXT}`, { timeoutMs: 60_000 })
 
 const taken: K3sFact = {
-  name: 'new authorities that the old ones have signed are served from the next start on, and the token names their root',
+  name: "new CAs that the old ones have signed are served after the next start, and the token has their root's hash",
   check: async ({ server }) => {
     const before = await served(server)
     const next = await stage(server, (name) => currentCa(server, name))
@@ -59,7 +59,7 @@ const taken: K3sFact = {
 }
 
 const refused: K3sFact = {
-  name: 'authorities that others have signed are refused',
+  name: 'new CAs that an unrelated CA has signed are rejected',
   check: async ({ server }) => {
     const before = await served(server)
     const present = await currentCa(server, 'client-ca')
@@ -71,7 +71,7 @@ const refused: K3sFact = {
 }
 
 const newer: K3sFact = {
-  name: "a server doesn't start with a later authority on its disk than its datastore has; without it, it takes the datastore's",
+  name: "a server doesn't start if a CA on disk is newer than its datastore's, and restores a missing one from the datastore",
   check: async ({ server }) => {
     const before = await served(server)
     const file = `${SERVER}/tls/server-ca.crt`
@@ -88,7 +88,7 @@ const newer: K3sFact = {
 }
 
 const followed: K3sFact = {
-  name: 'an agent whose token names the new root comes back',
+  name: "an agent whose token has the new root's hash reconnects",
   check: async ({ server, agent }) => {
     await writeConfig(agent, 'agent-token', await server.must(`cat ${SERVER}/agent-token`))
     await restart(agent, 'k3s-agent')
@@ -104,7 +104,7 @@ const prepare = async (site: K3sContractSite): Promise<void> => {
 
 /** Checks how k3s handles CA rotation. */
 export const caRotationChapter: K3sChapter = {
-  title: 'another authority',
+  title: 'CA rotation',
   prepare,
   facts: [taken, refused, newer, followed],
 }

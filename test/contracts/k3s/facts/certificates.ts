@@ -31,7 +31,7 @@ const rotate = async (
 }
 
 const ofServer: K3sFact = {
-  name: 'a server that was stopped makes new ones at its next start, signed by the same authority',
+  name: 'a stopped server issues new certificates at its next start, signed by the same CA',
   check: async ({ server }) => {
     const file = 'server/tls/serving-kube-apiserver.crt'
     const [before, after] = await rotate(server, { unit: 'k3s', file })
@@ -42,7 +42,7 @@ const ofServer: K3sFact = {
 }
 
 const ofAgent: K3sFact = {
-  name: 'an agent gets new ones from its server, where each service is named by a flag of its own',
+  name: 'an agent gets new certificates from its server when each service has its own --service flag',
   check: async ({ server, agent }) => {
     const file = 'agent/client-kubelet.crt'
     const [before, after] = await rotate(agent, { unit: 'k3s-agent', file, flags: AGENT_SERVICE_FLAGS })
@@ -54,6 +54,6 @@ const ofAgent: K3sFact = {
 
 /** Checks how k3s certificates are rotated before they expire. */
 export const certificateRotationChapter: K3sChapter = {
-  title: 'new certificates',
+  title: 'certificate rotation',
   facts: [ofServer, ofAgent],
 }

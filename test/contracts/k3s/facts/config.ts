@@ -9,7 +9,7 @@ const serverNode = async ({ server }: K3sContractSite): Promise<Node> => {
 }
 
 const last: K3sFact = {
-  name: 'of config.yaml and config.yaml.d/*.yaml, in the order of their names, the last value wins; other suffixes are not read',
+  name: 'config.yaml and config.yaml.d/*.yaml are read in name order and the last value wins; other suffixes are ignored',
   check: async (site) => {
     expect((await serverNode(site)).metadata.name).toBe(site.server.name)
   },

@@ -48,7 +48,7 @@ const drain = (server: Host, ...more: readonly string[]): ReturnType<Host['exec'
   ])
 
 const blocked: K3sFact = {
-  name: 'a budget without room holds its pod: kubectl names the pod, and the rest can be asked for',
+  name: 'an exhausted disruption budget blocks an eviction: kubectl names the pod, and the details can be queried',
   check: async ({ server }) => {
     const { code, stderr } = await drain(server)
     const words = parseDrainOutput(stderr)
@@ -68,7 +68,7 @@ const blocked: K3sFact = {
 }
 
 const forced: K3sFact = {
-  name: 'with --force and --disable-eviction the pod is deleted all the same',
+  name: '--force with --disable-eviction deletes the pod anyway',
   check: async ({ server }) => {
     const { code, stderr } = await drain(server, '--force', '--disable-eviction')
     expect([code, parseDrainOutput(stderr)]).toEqual([0, { blocked: [], withoutController: [] }])

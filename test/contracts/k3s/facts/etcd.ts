@@ -51,7 +51,7 @@ const ORDER = [
 ]
 
 const order: EtcdFact = {
-  name: 'it says these things in this order',
+  name: 'the server logs these lines in this order',
   check: async ({ first }) => {
     expect(findInOrder(await first.journal('k3s'), ORDER)).toEqual(ORDER)
   },
@@ -76,7 +76,7 @@ const files: EtcdFact = {
 }
 
 const health: EtcdFact = {
-  name: '2381 answers health and metrics, on loopback alone',
+  name: 'port 2381 serves health and metrics, on loopback only',
   check: async ({ first, second }) => {
     expect(await readEtcdHealth(first)).toMatch(/^\{"health":"true"[,}]/)
     expect(await first.must('curl -sS http://127.0.0.1:2381/metrics | grep ^etcd_server_has_leader')).toBe(
@@ -87,7 +87,7 @@ const health: EtcdFact = {
 }
 
 const members: EtcdFact = {
-  name: 'the gateway on 2382 lists the members and tells the leader, with ids as text; without a client certificate it refuses, and it is on loopback alone',
+  name: 'the gateway on 2382 reports members and leader with string IDs, requires a client certificate, and listens on loopback only',
   check: async ({ first, second }) => {
     const list = await readEtcdMembers(first)
     const name = (await first.must(`cat ${DB}/etcd/name`)).trim()
@@ -117,7 +117,7 @@ const members: EtcdFact = {
 }
 
 const info: EtcdFact = {
-  name: '/db/info gives ids as bare numbers: to everybody on the server, elsewhere to who shows the server token',
+  name: '/db/info returns numeric IDs, and requires the server token except from the server itself',
   check: async ({ first, second }) => {
     const [own] = await readEtcdMembers(first)
     const here = await curl(first, 'https://127.0.0.1:6443/db/info')
@@ -135,7 +135,7 @@ const info: EtcdFact = {
 }
 
 const bootstrapData: EtcdFact = {
-  name: '/v1-k3s/server-bootstrap gives the authorities to who shows the server token, and to nobody else',
+  name: '/v1-k3s/server-bootstrap returns the CAs only with the server token',
   check: async ({ first, second }) => {
     const url = `https://${first.address}:6443/v1-k3s/server-bootstrap`
     const answer = await curl(second, url, { user: `server:${SECRETS.server}` })
@@ -145,7 +145,7 @@ const bootstrapData: EtcdFact = {
 }
 
 const restarted: EtcdFact = {
-  name: 'a restart comes back as the same member, with what was written',
+  name: 'a restarted server keeps its member and its data',
   check: async ({ first }) => {
     const before = await readEtcdMembers(first)
     await first.must('kubectl create configmap kept -n default --from-literal=a=b')
@@ -165,7 +165,7 @@ const ALL = {
 }
 
 const agreed: EtcdFact = {
-  name: 'the gateway counts objects, with numbers as text: as far as the leader is, and as far as the member is',
+  name: 'the gateway counts objects as strings, for linearizable and serializable reads',
   check: async ({ first }) => {
     for (const range of [ALL, { ...ALL, serializable: true }]) {
       const answer = JSON.parse((await callEtcdGateway(first, '/v3/kv/range', range)).body) as {
@@ -195,7 +195,7 @@ const joinChunks = (lines: string): Buffer =>
   )
 
 const copied: EtcdFact = {
-  name: 'the gateway gives a copy of the member as lines with pieces in base64, whole pages and behind them their SHA-256',
+  name: 'the gateway streams a snapshot as lines of base64 chunks: complete pages followed by their SHA-256',
   check: async ({ first }) => {
     const { status, body } = await callEtcdGateway(first, '/v3/maintenance/snapshot')
     const copy = joinChunks(body)
@@ -215,7 +215,7 @@ const copied: EtcdFact = {
 }
 
 const noSuchMember: EtcdFact = {
-  name: 'the gateway refuses to promote a member that is not there: 404',
+  name: 'the gateway returns 404 for the promotion of an unknown member',
   check: async ({ first }) => {
     const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', { ID: '1234567890123456789' })
     expect([answer.status, answer.body]).toEqual([
@@ -251,7 +251,7 @@ async function interruptFirstStart({ subject, agent }: EtcdSite): Promise<void> 
 }
 
 const interrupted: EtcdFact = {
-  name: 'a first start that was cut short between its datastore and its bootstrap data is refused for ever, until server/db and server/tls are set aside',
+  name: 'after a first start is interrupted before saving bootstrap data, every start fails until server/db and server/tls are moved away',
   check: async (site) => {
     const { agent } = site
     await interruptFirstStart(site)
@@ -269,7 +269,7 @@ const interrupted: EtcdFact = {
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
 const counted: EtcdFact = {
-  name: 'the gateway counts the keys that begin with a prefix, now and at a revision, and tells at which revision a key was made',
+  name: "the gateway counts keys by prefix, now and at a revision, and reports a key's creation revision",
   check: async ({ first }) => {
     const range = async (body: object): Promise<unknown> =>
       JSON.parse((await callEtcdGateway(first, '/v3/kv/range', body)).body)
@@ -299,7 +299,7 @@ const counted: EtcdFact = {
 }
 
 const migrated: EtcdFact = {
-  name: 'a server on SQLite that gets cluster-init has every object in etcd then, state.db is set aside, and the node gets the etcd role',
+  name: 'cluster-init on a SQLite server migrates every object to etcd, renames state.db and adds the etcd role',
   check: async ({ agent }) => {
     const count = 'kubectl get configmaps,namespaces,nodes -A -o name | sort'
     await configureEtcdServer(agent, '')

@@ -43,7 +43,7 @@ async function interruptFirstStart({ subject, spare }: K3sContractSite): Promise
 }
 
 const waits: K3sFact = {
-  name: 'cut short on SQLite: the next start waits for the lock it left, takes it over and comes up',
+  name: 'after an interrupted start on SQLite, the next start waits for the stale lock, takes it over and succeeds',
   check: async (site) => {
     await interruptFirstStart(site)
     await site.spare.must('systemctl start --no-block k3s')
@@ -57,7 +57,7 @@ const waits: K3sFact = {
 }
 
 const setAside: K3sFact = {
-  name: 'cut short: with server/db and server/tls set aside the next start is a first one',
+  name: 'after an interrupted start, moving server/db and server/tls away makes the next start a first start',
   check: async (site) => {
     await interruptFirstStart(site)
     await site.spare.must(
@@ -70,7 +70,7 @@ const setAside: K3sFact = {
 }
 
 const copyIsEnough: K3sFact = {
-  name: 'state.db and the token are enough: on a bare server folder the same authorities come back',
+  name: 'state.db and the token are enough to restore the same CAs into an empty server folder',
   check: async ({ spare }) => {
     const before = await spare.must('cat /var/lib/rancher/k3s/server/token')
     await spare.must(
@@ -82,7 +82,7 @@ const copyIsEnough: K3sFact = {
 }
 
 const otherToken: K3sFact = {
-  name: 'a datastore of another token: exit code 1, and nothing is lost by correcting it',
+  name: "a token that doesn't match the datastore causes exit code 1, and correcting it loses nothing",
   check: async ({ spare }) => {
     await spare.must(
       "systemctl stop k3s && sed -i 's/spare-secret/other-secret/' /etc/rancher/k3s/config.yaml",
@@ -101,7 +101,7 @@ const otherToken: K3sFact = {
 }
 
 const kernel: K3sFact = {
-  name: 'protect-kernel-defaults with another kernel value: a server is up first, then it ends with exit code 1 and names the value',
+  name: 'with protect-kernel-defaults and a wrong sysctl, a server starts, then exits with code 1 and names the sysctl',
   check: async ({ spare }) => {
     await spare.must(
       "systemctl stop k3s && echo 'protect-kernel-defaults: true' >>/etc/rancher/k3s/config.yaml",
@@ -150,6 +150,6 @@ const portUsed: K3sFact = {
 
 /** Checks interrupted first starts, and datastores that outlive their server directory. */
 export const firstStartChapter: K3sChapter = {
-  title: 'starts that went wrong',
+  title: 'failed first starts',
   facts: [waits, setAside, copyIsEnough, otherToken, kernel, portUsed],
 }

@@ -62,7 +62,7 @@ const asFact = ([path, request, status, body]: RouteCase): K3sFact => ({
 })
 
 const names: K3sFact = {
-  name: 'the certificate of 6443 holds the node, its address, every tls-san and the fixed names',
+  name: 'the certificate on 6443 has the node name, its address, every tls-san and the fixed names',
   check: async ({ server }) => {
     const text = await server.must(
       'echo | openssl s_client -connect 127.0.0.1:6443 2>/dev/null | openssl x509 -noout -ext subjectAltName -subject',
@@ -81,7 +81,7 @@ const names: K3sFact = {
 }
 
 const patch: K3sFact = {
-  name: 'a Node takes a merge patch from the administrator',
+  name: 'the administrator can apply a merge patch to a Node',
   check: async ({ server }) => {
     const url = `https://127.0.0.1:6443/api/v1/nodes/${server.name}`
     const patchRequest = (value: string): CurlOptions => ({

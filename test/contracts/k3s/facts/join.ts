@@ -44,7 +44,7 @@ const seenAs = ({ ID, name, isLearner }: GatewayMember, self: string): LeaderVie
 })
 
 const refusals: EtcdFact = {
-  name: 'etcd refuses changes of members where the simulated hosts do, with the same code and words',
+  name: 'etcd rejects the same membership changes as the model, with the same codes and messages',
   check: async ({ first }) => {
     const url = (last: number): string => `https://10.0.0.${String(last)}:2380`
     const change = (how: string, body: object) => callEtcdGateway(first, `/v3/cluster/member/${how}`, body)
@@ -72,7 +72,7 @@ const refusals: EtcdFact = {
 }
 
 const blockedByLearner: EtcdFact = {
-  name: 'a learner holds up the next joiner, which says so and waits; taken out through the gateway it lets it in',
+  name: 'a learner blocks the next server, which logs why and joins once the learner is removed through the gateway',
   check: async ({ first, second }) => {
     const unknownMember = 'https://10.0.0.199:2380'
     expect(
@@ -100,7 +100,7 @@ const blockedByLearner: EtcdFact = {
 }
 
 const promoted: EtcdFact = {
-  name: 'promoted through the gateway of a voter it comes up, with both roles',
+  name: "a learner that is promoted through a voter's gateway comes up with both roles",
   check: async ({ first, second }) => {
     const member = await promoteLearner(first, second)
     await waitUntilActive(second)
@@ -126,14 +126,14 @@ const ORDER = [
 ]
 
 const order: EtcdFact = {
-  name: 'a joining server says these things in this order',
+  name: 'a joining server logs these lines in this order',
   check: async ({ second }) => {
     expect(findInOrder(await second.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
 const again: EtcdFact = {
-  name: 'a voter cannot be promoted once more, and the gateway says why',
+  name: 'the gateway refuses to promote a voter, and gives the reason',
   check: async ({ first, second }) => {
     const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', {
       ID: findHostMember(await readEtcdMembers(first), second)?.ID,
@@ -145,7 +145,7 @@ const again: EtcdFact = {
 }
 
 const shared: EtcdFact = {
-  name: 'all servers serve the same objects, of the same authorities',
+  name: 'all servers serve the same objects and use the same CAs',
   check: async ({ first, second }) => {
     await second.must('kubectl create configmap by-second -n default --from-literal=a=b')
     expect(await first.must('kubectl get configmap by-second -n default -o name')).toBe(
@@ -160,7 +160,7 @@ const shared: EtcdFact = {
 }
 
 const byLeader: EtcdFact = {
-  name: 'the leader promotes by itself: a third server comes up with nobody helping',
+  name: 'the leader promotes a third server automatically',
   check: async ({ first, second, third }) => {
     await configureEtcdServer(third, joinConfigFor(second))
     await third.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
@@ -171,7 +171,7 @@ const byLeader: EtcdFact = {
 }
 
 const duplicate: EtcdFact = {
-  name: 'a joining server with the node name of a member: says so, exit code 0, and the members stay as they are',
+  name: "a joining server with a member's node name logs it, exits with code 0 and leaves the members unchanged",
   check: async ({ first, second, agent }) => {
     const before = await readEtcdMembers(first)
     await resetK3sHost(agent)
@@ -188,7 +188,7 @@ const duplicate: EtcdFact = {
 }
 
 const different: EtcdFact = {
-  name: 'a joining server with another value of an option that has to be the same: names it, exit code 1, and the members stay as they are',
+  name: 'a joining server with a mismatched critical option names it, exits with code 1 and leaves the members unchanged',
   check: async ({ first, agent }) => {
     const before = await readEtcdMembers(first)
     await resetK3sHost(agent)
@@ -208,7 +208,7 @@ const different: EtcdFact = {
 }
 
 const rejoined: EtcdFact = {
-  name: 'a member that is restarted is the same member again, with no join',
+  name: "a restarted server keeps its member and doesn't join again",
   check: async ({ first, second }) => {
     const before = await readEtcdMembers(first)
     const joins = async (): Promise<number> => (await second.journal('k3s')).split('Adding member ').length
@@ -241,7 +241,7 @@ const agentJoins: EtcdFact = {
 }
 
 const power: EtcdFact = {
-  name: 'the power of one server of three is cut: the others elect, their API goes on writing, and it comes back as the same member',
+  name: 'when one of three servers loses power, the others elect a leader and accept writes, and it returns as the same member',
   check: async ({ first, second, third }) => {
     for (const host of [first, second, third]) await host.must('systemctl enable -q k3s')
     const before = await readEtcdMembers(second)
@@ -272,7 +272,7 @@ const power: EtcdFact = {
 }
 
 const noQuorum: EtcdFact = {
-  name: 'with two of three servers off the third says on 2381 and /readyz that it is not well, and writes nothing',
+  name: 'with two of three servers off, the third reports unhealthy on 2381 and /readyz and accepts no writes',
   check: async ({ first, second, third }) => {
     await Promise.all([first.powerCut(), second.powerCut()])
     await pollUntil('bad health', async () => !(await readEtcdHealth(third)).includes('"true"'), TIMEOUT_MS)
@@ -289,7 +289,7 @@ const noQuorum: EtcdFact = {
 
 /** Checks the behaviour that Drover relies on when more servers join an etcd cluster. */
 export const etcdJoinChapter: EtcdChapter = {
-  title: 'further servers on etcd',
+  title: 'additional servers on etcd',
   facts: [
     refusals,
     blockedByLearner,

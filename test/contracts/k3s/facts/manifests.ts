@@ -60,7 +60,7 @@ export const manifestsChapter: K3sChapter = {
       },
     },
     {
-      name: 'what is no longer in it is deleted, and all of it where only comments are left',
+      name: 'objects removed from a file are deleted, and all of them if only comments are left',
       check: async ({ server }) => {
         await set(server, 'drover-trial', configMapYaml('trial-b'))
         expect(await listConfigMaps(server)).toEqual(['trial-b'])
@@ -69,7 +69,7 @@ export const manifestsChapter: K3sChapter = {
       },
     },
     {
-      name: 'nothing happens where a file is gone',
+      name: 'deleting a file changes nothing',
       check: async ({ server }) => {
         await set(server, 'drover-trial', configMapYaml('trial-c'))
         await server.must(`rm ${FOLDER}/drover-trial.yaml`)
@@ -78,7 +78,7 @@ export const manifestsChapter: K3sChapter = {
       },
     },
     {
-      name: 'an event says why one is not applied',
+      name: "an event explains why a file isn't applied",
       check: async ({ server }) => {
         await write(
           server,

@@ -26,7 +26,7 @@ export const noDefaultRouteChapter: K3sChapter = {
   title: 'no default route',
   facts: [
     {
-      name: 'with no address named a server ends with exit code 1',
+      name: 'a server without configured addresses exits with code 1',
       check: (site) =>
         withoutDefaultRoute(site, async () => {
           await writeConfig(site.spare, 'config.yaml', 'token: x\n')
@@ -38,7 +38,7 @@ export const noDefaultRouteChapter: K3sChapter = {
         }),
     },
     {
-      name: 'with every address named it comes up, and the host still has no way to a service address',
+      name: 'a server with all addresses configured starts, but the host still has no route to Service addresses',
       check: (site) =>
         withoutDefaultRoute(site, async () => {
           await writeConfig(site.spare, 'config.yaml', explicit(site.spare.address))

@@ -7,7 +7,7 @@ const TIMEOUT_MS = 180_000
 const FOLDER = '/var/lib/rancher/k3s/server/db/etcd'
 
 const removed: EtcdFact = {
-  name: 'the Node of a running server is deleted: its member is gone, its etcd says so and leaves a tombstone, its unit stays active',
+  name: "deleting a running server's Node removes its member; its etcd logs that and leaves a tombstone, and its unit stays active",
   check: async ({ first, third }) => {
     expect(await first.must(`kubectl delete node ${third.name}`)).toMatch(/deleted/)
     await pollUntil(
@@ -24,7 +24,7 @@ const removed: EtcdFact = {
 }
 
 const rejoined: EtcdFact = {
-  name: 'started again with server: it joins as a new member, and its old data are set aside',
+  name: 'restarted with the server option, it joins as a new member and moves its old data away',
   check: async ({ first, third }) => {
     const name = await third.must(`cat ${FOLDER}/name`)
     await third.must('systemctl restart k3s', { timeoutMs: TIMEOUT_MS })
@@ -38,6 +38,6 @@ const rejoined: EtcdFact = {
 
 /** Checks what happens to a server after its etcd member is removed. */
 export const memberRemovalChapter: EtcdChapter = {
-  title: 'a member that is removed',
+  title: 'member removal',
   facts: [removed, rejoined],
 }

@@ -27,7 +27,7 @@ const reset = (host: Host, more: string) =>
 const restorePath = (path: string): string => `--cluster-reset-restore-path=${path}`
 
 const refusals: EtcdFact = {
-  name: 'a reset refuses a server to join, a path that is not there, a snapshot that is cut short and a folder without a token of its own, each with exit code 1',
+  name: 'a reset exits with code 1 for a server option, a missing path, a truncated snapshot or a missing token file',
   check: async ({ first }) => {
     const failureLog = async (more: string): Promise<string> => {
       const { code, text } = await reset(first, more)
@@ -58,7 +58,7 @@ const LOG_LINES = [
 ]
 
 const restored: EtcdFact = {
-  name: 'with a snapshot it makes a cluster of one on a bare folder and ends with exit code 0; an empty --server= wins over server: of config.yaml',
+  name: 'a reset from a snapshot creates a one-member cluster in an empty folder and exits with 0; an empty --server= overrides config.yaml',
   check: async ({ first }) => {
     await first.must(`rm -rf ${SERVER}/db.aside; mv ${SERVER}/db ${SERVER}/db.aside`)
     await configureEtcdServer(first, 'server: https://192.0.2.1:6443')
@@ -73,7 +73,7 @@ const restored: EtcdFact = {
 }
 
 const again: EtcdFact = {
-  name: 'without a snapshot it refuses to do so a second time',
+  name: 'a second reset without a snapshot is refused',
   check: async ({ first }) => {
     const { code, text } = await reset(first, '--server=')
     expect(code).toBe(1)
@@ -84,7 +84,7 @@ const again: EtcdFact = {
 }
 
 const goesOn: EtcdFact = {
-  name: 'the next start goes on as the only member with what the snapshot holds, whatever server: names, and takes the flag away',
+  name: "the next start runs as the only member with the snapshot's data, ignores the server option and removes reset-flag",
   check: async ({ first }) => {
     await first.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
     await waitForVoter(first, first)
@@ -105,7 +105,7 @@ const goesOn: EtcdFact = {
 }
 
 const otherToken: EtcdFact = {
-  name: 'a snapshot that another token opens is refused',
+  name: 'a snapshot that was taken with another token is refused',
   check: async ({ first }) => {
     await first.must(`systemctl stop k3s; rm -rf ${SERVER}/db`)
     await writeConfig(first, 'server-token', 'another-secret\n')
@@ -117,7 +117,7 @@ const otherToken: EtcdFact = {
 
 /** Checks restoring a cluster from a snapshot with `--cluster-reset`. */
 export const clusterResetChapter: EtcdChapter = {
-  title: 'a cluster that goes back to a snapshot',
+  title: 'restoring etcd from a snapshot',
   prepare,
   facts: [refusals, restored, again, goesOn, otherToken],
 }

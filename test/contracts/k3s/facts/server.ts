@@ -35,7 +35,7 @@ const paths: K3sFact = {
 }
 
 const certificates: K3sFact = {
-  name: 'all certificates of which Drover tells the end are there, in PEM',
+  name: 'every certificate whose expiry Drover reports exists, in PEM',
   check: async ({ server }) => {
     const { leaves, authorities } = CERTIFICATE_FILES.server
     await server.must(
@@ -103,7 +103,7 @@ const ORDER = [
 ]
 
 const order: K3sFact = {
-  name: 'a first start says these things in this order, and systemd says Started only after "k3s is up and running"',
+  name: 'a first start logs these lines in this order, and systemd logs Started only after "k3s is up and running"',
   check: async ({ server }) => {
     expect(findInOrder(await server.journal('k3s'), ORDER)).toEqual(ORDER)
   },
@@ -159,7 +159,7 @@ const node: K3sFact = {
 }
 
 const resolved: K3sFact = {
-  name: 'the role label and the end of the first taints come some time after Ready, not with it',
+  name: 'the role label is added and the initial taints are removed some time after Ready',
   check: async ({ server }) => {
     const own = await pollUntil('role and no taints', async () => {
       const found = await findNode(server, server.name)
@@ -174,7 +174,7 @@ const resolved: K3sFact = {
 }
 
 const ports: K3sFact = {
-  name: 'once it has settled it listens on 6443 and 10250 of every address, and on these ports of loopback',
+  name: 'once fully started, it listens on 6443 and 10250 on all addresses, and on these loopback ports',
   check: async ({ server }) => {
     const wanted = [
       '*:6443',
@@ -209,7 +209,7 @@ const snapshot: K3sFact = {
 }
 
 const password: K3sFact = {
-  name: '/etc/rancher/node/password is made, 0600',
+  name: '/etc/rancher/node/password is created with mode 0600',
   check: async ({ server }) => {
     expect(await server.must('stat -c %a /etc/rancher/node/password')).toBe('600\n')
   },

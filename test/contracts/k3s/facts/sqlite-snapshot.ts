@@ -28,7 +28,7 @@ const copyOf = async ({ root }: Host): Promise<{ readonly bytes: Uint8Array; rea
 }
 
 const startsOnCopy: K3sFact = {
-  name: 'a stopped server starts on a copy of its state.db alone as on its own data: no -wal, no -shm',
+  name: 'a stopped server starts from a copy of its state.db, without -wal and -shm',
   check: async ({ server }) => {
     await server.must('kubectl create configmap contract-copy -n default --from-literal=a=b')
     const authority = await server.must('sha256sum < /var/lib/rancher/k3s/server/tls/server-ca.crt')
@@ -46,7 +46,7 @@ const startsOnCopy: K3sFact = {
 }
 
 const writtenLast: K3sFact = {
-  name: 'what was moved aside says by the times of its files when k3s wrote to it last',
+  name: 'the modification times of the moved files show when k3s last wrote to them',
   check: async ({ server }) => {
     const times = (await server.must(`stat -c %Y ${DB}.aside/state.db*`)).trim().split('\n').map(Number)
     const started = Number(
@@ -60,6 +60,6 @@ const writtenLast: K3sFact = {
 
 /** Checks the k3s behaviour that SQLite snapshots and restores rely on. */
 export const sqliteSnapshotChapter: K3sChapter = {
-  title: 'a copy of the data',
+  title: 'SQLite snapshots',
   facts: [startsOnCopy, writtenLast],
 }

@@ -49,7 +49,7 @@ const CASES: readonly Case[] = [
     exit: 'goes on',
   },
   {
-    name: 'an agent with the hash of another authority',
+    name: 'an agent with a wrong CA hash',
     args: 'agent',
     config: (site) => `${server(site)}token: ${WRONG_HASH}::node:${SECRETS.agent}\n`,
     logPattern:
@@ -57,7 +57,7 @@ const CASES: readonly Case[] = [
     exit: 'goes on',
   },
   {
-    name: 'an agent whose server is not there',
+    name: 'an agent whose server is unreachable',
     args: 'agent',
     config: (site) => `${server(site).replace(site.server.address, dead(site))}token: x\n`,
     logPattern:
@@ -73,7 +73,7 @@ const CASES: readonly Case[] = [
   },
   {
     // The server doesn't join. It creates its own cluster instead.
-    name: 'a server that is told to join and has no token',
+    name: 'a joining server without a token',
     args: 'server',
     config: server,
     logPattern:
@@ -81,14 +81,14 @@ const CASES: readonly Case[] = [
     exit: 'goes on',
   },
   {
-    name: 'a token file that is not there',
+    name: 'a missing token file',
     args: 'agent',
     config: (site) => `${server(site)}token-file: /etc/rancher/k3s/none\n`,
     logPattern: /level=info msg="Waiting for file \\"\/etc\/rancher\/k3s\/none\\" to be created\\n"/,
     exit: 'goes on',
   },
   {
-    name: 'a flannel-iface that is not there',
+    name: "a flannel-iface that doesn't exist",
     args: 'agent',
     config: (site) => `${server(site).replace('eth0', 'nosuch')}token: ${SECRETS.agent}\n`,
     logPattern:
@@ -96,7 +96,7 @@ const CASES: readonly Case[] = [
     exit: 1,
   },
   {
-    name: 'a joining server with the hash of another authority',
+    name: 'a joining server with a wrong CA hash',
     args: 'server',
     config: (site) => `${server(site)}token: ${WRONG_HASH}::server:${SECRETS.server}\n`,
     logPattern: new RegExp(
@@ -105,7 +105,7 @@ const CASES: readonly Case[] = [
     exit: 1,
   },
   {
-    name: 'a joining server whose peer is not there',
+    name: 'a joining server whose peer is unreachable',
     args: 'server',
     config: (site) => `${server(site).replace(site.server.address, dead(site))}token: x\n`,
     logPattern: new RegExp(
@@ -145,7 +145,7 @@ const CASES: readonly Case[] = [
 ]
 
 const asFact = (one: Case): K3sFact => ({
-  name: `${one.name}: ${one.exit === 'goes on' ? 'says so and goes on' : `exit code ${one.exit}`}`,
+  name: `${one.name}: ${one.exit === 'goes on' ? 'logs the error and keeps running' : `exit code ${one.exit}`}`,
   check: async (site) => {
     await resetK3sHost(site.spare)
     await writeConfig(site.spare, 'config.yaml', one.config(site))

@@ -23,7 +23,7 @@ const survivors: K3sFact = {
 }
 
 const closed: K3sFact = {
-  name: 'a stopped server: port 6443 is closed and kubectl says so with exit code 1',
+  name: 'on a stopped server, port 6443 is closed and kubectl exits with code 1',
   check: async ({ server }) => {
     await expect(curl(server, 'https://127.0.0.1:6443/ping')).rejects.toThrow(/exit 7/)
     const result = await server.exec(['kubectl', 'get', 'nodes'])
@@ -35,7 +35,7 @@ const closed: K3sFact = {
 }
 
 const again: K3sFact = {
-  name: 'started again: the same authorities and uid of kube-system, no second Node, the agent comes back by itself',
+  name: 'a restart keeps the CAs and the UID of kube-system and adds no Node, and the agent reconnects automatically',
   check: async ({ server, agent }) => {
     const token = await server.must('cat /var/lib/rancher/k3s/server/token')
     const before = Number(

@@ -22,7 +22,7 @@ const readStoredTokens = (server: Host): Promise<string> =>
   server.must(`cat ${SERVER_DIR}/token ${SERVER_DIR}/agent-token && sort ${SERVER_DIR}/cred/passwd`)
 
 const onServer: K3sFact = {
-  name: 'a server takes both of its tokens in the secure form, also with the hash of another authority, for the same tokens',
+  name: "a server accepts both of its tokens in the secure form as unchanged, even with another CA's hash",
   check: async ({ server }) => {
     const before = await readStoredTokens(server)
     const [hash = ''] = before.split('::')
@@ -45,7 +45,7 @@ const onServer: K3sFact = {
 }
 
 const onAgent: K3sFact = {
-  name: "an agent with the hash that its server's token has joins, and no longer says that it has none",
+  name: "an agent with the server's CA hash in its token joins without the warning about a missing hash",
   check: async (site) => {
     const { server, agent } = site
     await writeConfig(agent, 'agent-token', await server.must(`cat ${SERVER_DIR}/agent-token`))
@@ -57,7 +57,7 @@ const onAgent: K3sFact = {
 }
 
 const atStart: K3sFact = {
-  name: 'an agent reads its token file when it starts: with another hash it then goes on asking, until it is started with the right one',
+  name: 'an agent reads its token file only at startup, so with a wrong CA hash it retries until it is restarted with the right one',
   check: async (site) => {
     const { server, agent } = site
     await writeConfig(agent, 'agent-token', `${WRONG_CA_HASH}::node:${SECRETS.agent}\n`)
@@ -85,7 +85,7 @@ const prepare = async (site: K3sContractSite): Promise<void> => {
 
 /** Checks how k3s handles tokens that contain the cluster's CA hash. */
 export const secureTokensChapter: K3sChapter = {
-  title: 'tokens with a hash',
+  title: 'tokens with a CA hash',
   prepare,
   facts: [onAgent, atStart, onServer],
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { StandInContext } from '../context.ts'
 import { etcdFolder } from './config.ts'
+import { readVarint } from './varint.ts'
 
 /** A key and value as stored in an etcd member's database file. */
 export type StoredRecord = { readonly key: string; readonly value: string }
@@ -8,27 +9,16 @@ export type StoredRecord = { readonly key: string; readonly value: string }
 const PREFIX = '/bootstrap/'
 const KEY_BYTES = PREFIX.length + 12
 
-/** Reads a protobuf varint at an offset, and returns its value and end offset. */
-function varint(bytes: Buffer, at: number): { readonly value: number; readonly end: number } {
-  let value = 0
-  for (let index = at, factor = 1; index < bytes.length; index += 1, factor *= 128) {
-    const byte = bytes[index] ?? 0
-    value += (byte & 127) * factor
-    if (byte < 128) return { value, end: index + 1 }
-  }
-  return { value, end: bytes.length }
-}
-
 /** Reads the value (field 5) and modification revision (field 3) of the etcd record whose key ends at `at`. */
 function readValueAfterKey(bytes: Buffer, at: number): { readonly value: string; readonly changed: number } {
   let [offset, changed] = [at, 0]
   while ([0x10, 0x18, 0x20].includes(bytes[offset] ?? 0)) {
-    const number = varint(bytes, offset + 1)
+    const number = readVarint(bytes, offset + 1)
     if (bytes[offset] === 0x18) changed = number.value
     offset = number.end
   }
   if (bytes[offset] !== 0x2a) return { value: '', changed }
-  const { value, end } = varint(bytes, offset + 1)
+  const { value, end } = readVarint(bytes, offset + 1)
   return { value: bytes.toString('utf8', end, end + value), changed }
 }
 

@@ -1,27 +1,18 @@
 import { createHash } from 'node:crypto'
 import { readBucket } from './bolt.ts'
+import { readVarint } from './varint.ts'
 
 /** A key and its latest value in an etcd snapshot. */
 export type StoredEntry = { readonly key: string; readonly value: string }
 
 const WIRE_TYPE_BYTES = 2
 
-function varint(bytes: Buffer, from: number): { readonly value: number; readonly end: number } {
-  let value = 0
-  let end = from
-  for (let factor = 1; ; factor *= 128, end += 1) {
-    const byte = bytes[end] ?? 0
-    value += (byte & 127) * factor
-    if (byte < 128) return { value, end: end + 1 }
-  }
-}
-
 /** Returns the length-delimited fields of a protobuf message by field number, skipping numeric fields. */
 function byteFields(bytes: Buffer): Map<number, Buffer> {
   const found = new Map<number, Buffer>()
   for (let at = 0; at < bytes.length;) {
-    const tag = varint(bytes, at)
-    const next = varint(bytes, tag.end)
+    const tag = readVarint(bytes, at)
+    const next = readVarint(bytes, tag.end)
     if ((tag.value & 7) === WIRE_TYPE_BYTES)
       found.set(tag.value >> 3, bytes.subarray(next.end, next.end + next.value))
     at = (tag.value & 7) === WIRE_TYPE_BYTES ? next.end + next.value : next.end

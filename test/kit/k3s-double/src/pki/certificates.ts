@@ -15,8 +15,16 @@ import {
 import { isIP } from 'node:net'
 import { KEY_ALGORITHM, type Key, newKey, readKey } from './keys.ts'
 
-/** A certificate authority: its certificate as PEM and the key that signs. */
-export type Authority = { readonly certificate: string; readonly key: Key; readonly subject: string }
+/**
+ * A certificate authority: its certificate as PEM and the key that signs. Parsing is slow, so what leaves
+ * need from the certificate is stored too.
+ */
+export type Authority = {
+  readonly certificate: string
+  readonly key: Key
+  readonly subject: string
+  readonly keyId: string
+}
 
 /** A leaf certificate to be made. */
 export type Leaf = {
@@ -42,6 +50,8 @@ const hourAgo = (): Date => new Date(Date.now() - 3_600_000)
 export async function newAuthority(prefix: string): Promise<Authority> {
   const key = await newKey()
   const subject = `CN=${prefix}@${Math.floor(Date.now() / 1000)}`
+  // Go derives key IDs with an unusual hash, and OpenSSL looks up the issuer by that ID.
+  const keyId = createHash('sha256').update(key.pem).digest('hex').slice(0, 40)
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: subject,
     serialNumber: serial(),
@@ -55,20 +65,18 @@ export async function newAuthority(prefix: string): Promise<Authority> {
         true,
       ),
       new BasicConstraintsExtension(true, undefined, true),
-      // Go derives key IDs with an unusual hash, and OpenSSL looks up the issuer by that ID.
-      new SubjectKeyIdentifierExtension(createHash('sha256').update(key.pem).digest('hex').slice(0, 40)),
+      new SubjectKeyIdentifierExtension(keyId),
     ],
   })
-  return { certificate: pem(certificate), key, subject }
+  return { certificate: pem(certificate), key, subject, keyId }
 }
 
 /** Loads a CA from its certificate and key PEMs. */
 export async function readAuthority(certificate: string, keyPem: string): Promise<Authority> {
-  return { certificate, key: await readKey(keyPem), subject: new X509Certificate(certificate).subject }
+  const parsed = new X509Certificate(certificate)
+  const keyId = parsed.getExtension(SubjectKeyIdentifierExtension)?.keyId ?? ''
+  return { certificate, key: await readKey(keyPem), subject: parsed.subject, keyId }
 }
-
-const keyIdOf = ({ certificate }: Authority): string =>
-  new X509Certificate(certificate).getExtension(SubjectKeyIdentifierExtension)?.keyId ?? ''
 
 /** Signs a leaf certificate that is valid for a year. As in k3s, the PEM contains the leaf followed by the CA. */
 export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Promise<string> {
@@ -89,7 +97,7 @@ export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Prom
     extensions: [
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment, true),
       new ExtendedKeyUsageExtension([...USES[leaf.use]]),
-      new AuthorityKeyIdentifierExtension(keyIdOf(authority)),
+      new AuthorityKeyIdentifierExtension(authority.keyId),
       ...(names.length === 0 ? [] : [new SubjectAlternativeNameExtension(names)]),
     ],
   })

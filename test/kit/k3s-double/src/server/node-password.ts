@@ -2,10 +2,13 @@ import { randomBytes, scryptSync, timingSafeEqual } from 'node:crypto'
 import { objectAt } from '../api/kube-object.ts'
 import { apiTarget, type ServerState } from './state.ts'
 
-/** Hashes a node password with scrypt, in the k3s format `$1:<salt hex>:15:8:1:<base64 of the key>`. */
+/** scrypt's cost, as a power of two. k3s uses 15, which takes 0.1 s of CPU for each request of a joining node. */
+const COST = 4
+
+/** Hashes a node password with scrypt, in the k3s format `$1:<salt hex>:<cost>:8:1:<base64 of the key>`. */
 export function hashPassword(password: string, salt = randomBytes(8)): string {
-  const key = scryptSync(password, salt, 64, { N: 2 ** 15, r: 8, p: 1, maxmem: 64 * 1024 * 1024 })
-  return `$1:${salt.toString('hex')}:15:8:1:${key.toString('base64').replace(/=+$/, '')}`
+  const key = scryptSync(password, salt, 64, { N: 2 ** COST, r: 8, p: 1 })
+  return `$1:${salt.toString('hex')}:${COST}:8:1:${key.toString('base64').replace(/=+$/, '')}`
 }
 
 const matches = (hash: string, password: string): boolean => {
