@@ -108,9 +108,6 @@ catalogs:
     reflect-metadata:
       specifier: 0.2.2
       version: 0.2.2
-    secure-json-parse:
-      specifier: 4.1.1
-      version: 4.1.1
     string-width:
       specifier: 8.3.0
       version: 8.3.0
@@ -165,9 +162,6 @@ importers:
       systeminformation:
         specifier: 'catalog:'
         version: 5.33.23
-      tweetnacl:
-        specifier: 'catalog:'
-        version: 1.0.3
       ws:
         specifier: 'catalog:'
         version: 8.23.0
@@ -251,9 +245,6 @@ importers:
       kysely:
         specifier: 'catalog:'
         version: 0.29.9
-      node-cron:
-        specifier: 'catalog:'
-        version: 4.6.0
       openapi-types:
         specifier: 'catalog:'
         version: 12.1.3
@@ -266,12 +257,6 @@ importers:
       reflect-metadata:
         specifier: 'catalog:'
         version: 0.2.2
-      secure-json-parse:
-        specifier: 'catalog:'
-        version: 4.1.1
-      tweetnacl:
-        specifier: 'catalog:'
-        version: 1.0.3
       ws:
         specifier: 'catalog:'
         version: 8.23.0

@@ -49,7 +49,6 @@ catalog:
   prom-client: 15.1.3
   puppeteer-core: 26.3.0
   reflect-metadata: 0.2.2
-  secure-json-parse: 4.1.1
   string-width: 8.3.0 # the version that wrap-ansi and cli-truncate use: a second copy slows the start of the CLI
   systeminformation: 5.33.23
   tweetnacl: 1.0.3

@@ -284,7 +284,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       const output = await one.must('cat /run/drover/agent-state.json')
       return output.includes('"refused"') ? output : null
     })
-    expect(state).toContain('this host has been removed: install again with a new install line')
+    expect(state).toContain('this host has been removed: install again with a new join command')
     expect(await site.must(['get', 'hosts', '-o', 'name'])).toBe('two\n')
   })
 

@@ -169,7 +169,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
       },
       SCHEDULE_POLL_OPTIONS,
     )
-    expect(listed.find(({ state }) => state === 'failed')?.message).toContain('the order is for 1')
+    expect(listed.find(({ state }) => state === 'failed')?.message).toContain('the order is for generation 1')
     expect(listed[0]).toMatchObject({ cluster: 'home', host: 'one', state: 'due', schedule: 'snapshot' })
     expect(await site.must(['describe', 'cluster', 'home'])).not.toContain("didn't take the snapshot")
   })

@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     const before = await one.must('cat /var/lib/drover/enrolment.json')
     await one.must('systemctl stop drover-agent; : >/etc/drover/agent.json; systemctl start drover-agent')
     expect(await waitForAgentState('refused')).toContain(
-      "agent.json: is empty. If you can't fix it, run an install line again",
+      "agent.json: is empty. If you can't fix it, run a join command again",
     )
     const output = await one.must(await main.must('drover install-line --quiet'), {
       timeoutMs: 5 * MINUTE_MS,

@@ -34,7 +34,6 @@ export const EtcdSnapshotInfoSchema = z.lazy(() =>
       .describe('names of the members at that time, learners included; empty: not reported'),
   }),
 )
-export type EtcdSnapshotInfo = z.infer<typeof EtcdSnapshotInfoSchema>
 
 /**
  * The contents of a snapshot's meta.json. That file is written last, so a folder without it holds an

@@ -1,5 +1,6 @@
 import { type ProxySettings, K3S_RELEASES_URL } from '@drover/protocol'
 import * as z from 'zod'
+import { parseJson } from './parse/json.ts'
 
 /**
  * The agent settings that steps use. `releaseBase` is the URL under which k3s releases are served as
@@ -27,7 +28,7 @@ const EnrolmentSchema = z.looseObject({ endpoints: z.array(httpUrl) })
 
 /** Parses the settings that steps use from /etc/drover/agent.json. Returns null if the file is invalid. */
 export const parseAgentSettings = (text: string): AgentSettings | null => {
-  const read = FileSchema.safeParse(parseJsonOrNull(text))
+  const read = FileSchema.safeParse(parseJson(text))
   if (!read.success) return null
   const { releaseBase, urls, pin } = read.data
   return {
@@ -42,7 +43,7 @@ export const parseAgentSettings = (text: string): AgentSettings | null => {
  * there is no valid record.
  */
 export const parseCoordinatorEndpoints = (text: string): readonly string[] => {
-  const read = EnrolmentSchema.safeParse(parseJsonOrNull(text))
+  const read = EnrolmentSchema.safeParse(parseJson(text))
   return read.success ? read.data.endpoints : []
 }
 
@@ -53,14 +54,6 @@ const RotatedPinSchema = z.looseObject({ pin: z.string().startsWith('sha256//') 
  * has never changed.
  */
 export const parseRotatedPin = (text: string): string | null => {
-  const read = RotatedPinSchema.safeParse(parseJsonOrNull(text))
+  const read = RotatedPinSchema.safeParse(parseJson(text))
   return read.success ? read.data.pin.replace(/^sha256\/\//, '') : null
-}
-
-const parseJsonOrNull = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }

@@ -10,7 +10,7 @@ const elapsedMs = z.int().min(0)
  * {@link
  * JOURNAL_RECORD_TYPES}.
  */
-export const JOURNAL_RECORD_SCHEMAS = {
+const JOURNAL_RECORD_SCHEMAS = {
   RECEIVED: z.strictObject({ order: z.string(), signature: z.string(), at: z.int() }),
   CHECKED: z.strictObject({
     outcome: z.enum(['satisfied', 'needed', 'partial', 'blocked']),

@@ -85,8 +85,8 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
   logMessages: {
     gone: 'restored the firewall rules: their table was gone',
     differs: 'restored the firewall rules: something had changed them',
-    expired: 'restored the firewall rules: a test had ended, and its rules were still in force',
-    lacking: "opened the cluster's ports in ufw or firewalld, which kept them out",
+    expired: 'restored the firewall rules: a trial had ended, but its rules were still active',
+    lacking: "opened the cluster's ports in ufw or firewalld, which blocked them",
     surplus: 'took rules that are no longer needed out of ufw or firewalld',
     unmapped: 'restored the host ports of pods: something had flushed iptables',
   },

@@ -7,6 +7,7 @@ import type { HostWriter } from '../host/host.ts'
 import { readDesiredServiceRoute, readRoutes } from '../host/read/routes.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { checkStepPolicy } from '../runner/policy-gate.ts'
+import { poll } from '../host/poll.ts'
 import type { DriftRepair } from './drift-repair.ts'
 
 type RouteObservation = {
@@ -21,8 +22,11 @@ const createRoute = async (host: HostWriter): Promise<void> => {
   const { active } = await host.units.state(FALLBACK_ROUTE.unit)
   if (active !== 'activating')
     await host.units[active === 'active' ? 'restart' : 'start'](FALLBACK_ROUTE.unit)
-  for (let polls = 0; polls < MAX_POLLS && defaultRouteState(await readRoutes(host)) === 'none'; polls += 1)
-    await host.pause(100)
+  await poll(
+    host,
+    { intervalMs: 100, retries: MAX_POLLS },
+    async () => defaultRouteState(await readRoutes(host)) !== 'none',
+  )
 }
 
 const removeRoute = async (host: HostWriter, desired: DesiredServiceRoute): Promise<void> => {

@@ -106,5 +106,5 @@ test('logs a failed repair and still reports the fact', async () => {
   const { world: state, read } = createFixture()
   Object.assign(state, { fault: 'gone', isBroken: true })
   expect(await read()).toEqual({ seen: 'gone', repairs: '0' })
-  expect(state.lines).toEqual(["can't keep up the thing: it is stuck"])
+  expect(state.lines).toEqual(['drift repair failed for the thing: it is stuck'])
 })

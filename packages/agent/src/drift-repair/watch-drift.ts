@@ -90,7 +90,9 @@ export const watchDrift =
       return true
     }
     const failed = (error: unknown): void =>
-      log(`can't keep up ${definition.name}: ${error instanceof Error ? error.message : String(error)}`)
+      log(
+        `drift repair failed for ${definition.name}: ${error instanceof Error ? error.message : String(error)}`,
+      )
     const checkOnce = async (): Promise<Observation> => {
       const observed = await definition.observe(host)
       setMonitoring(definition.monitor?.isManaged(observed) === true)

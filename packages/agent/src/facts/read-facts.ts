@@ -1,4 +1,4 @@
-import { OWN_FACT_NAMES, type OwnFactName, type ReportedFacts } from '@drover/protocol'
+import { OWN_FACT_NAMES, type OwnFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
 import type { ClusterReading, ReadCluster } from './read-cluster.ts'
@@ -78,5 +78,4 @@ export const createReadFacts = ({
 /** Reads all of this host's facts once, without caching. */
 export const readFacts = (tools: ReadFactsOptions): Promise<HostReading> => createReadFacts(tools)(true)
 
-const isApiExpected = ({ k3s }: ReportedFacts): boolean =>
-  k3s?.role === 'server' && (k3s.state === 'active' || k3s.state === 'starting')
+const isApiExpected = ({ k3s }: ReportedFacts): boolean => k3s?.role === 'server' && isK3sRunning(k3s)

@@ -94,7 +94,7 @@ const othersOf = (found: OtherFirewallInfo | null, replaced: OtherFirewall['repl
 })
 
 /** Reads a host's firewall state. Returns null if it has no firewall backend. */
-export const observeFirewall = async (host: HostReader): Promise<FirewallObservation | null> => {
+const observeFirewall = async (host: HostReader): Promise<FirewallObservation | null> => {
   const backend = await host.firewall.backend()
   return backend === null ? null : { backend, state: await host.firewall.state() }
 }

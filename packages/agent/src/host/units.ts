@@ -17,6 +17,10 @@ export type UnitState = {
 export const isUnitStopped = ({ active }: Pick<UnitState, 'active'>): boolean =>
   active === 'inactive' || active === 'failed'
 
+/** Returns true if a unit is active, starting or reloading. */
+export const isUnitRunning = ({ active }: Pick<UnitState, 'active'>): boolean =>
+  active === 'active' || active === 'activating' || active === 'reloading'
+
 /** Lines of a unit's log, oldest first, and the cursor after them. */
 export type LogLines = { readonly lines: readonly string[]; readonly cursor: string }
 

@@ -4,8 +4,8 @@ import {
   type HandshakeCredentials,
   verifyEnrolment,
   type VerifyKey,
+  openPinnedSocket,
 } from '@drover/protocol/node'
-import { openPinnedSocket } from './pinned-socket.ts'
 import { performHandshake, type HandshakeResult } from './handshake.ts'
 import type { LinkMessageSchemas, LinkOptions, LinkTimeouts } from './types.ts'
 
@@ -37,12 +37,12 @@ const tryOnce = async <M extends LinkMessageSchemas>(
   target: Target,
   times: LinkTimeouts,
 ): Promise<HandshakeResult> => {
-  const { coordinator, keys, store, reports: says } = options
+  const { coordinator, keys, store, reports } = options
   const entry = await store.entry()
   if (entry === null) return failed({ code: 'not-enrolled' })
   const url = URL.parse(target.url)
   if (url?.protocol !== 'https:') return failed({ code: 'unreachable', detail: "isn't an https URL" })
-  const facts = await says.hello()
+  const facts = await reports.hello()
   const pinned = await openPinnedSocket({
     url,
     pin: coordinator.pin,

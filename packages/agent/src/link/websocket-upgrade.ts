@@ -90,5 +90,5 @@ const validateResponseHead = (head: string, accept: string, protocol: string): s
     return "the answer doesn't upgrade to WebSocket"
   if (all('sec-websocket-accept') !== accept) return 'the answer belongs to another WebSocket request'
   if (all('sec-websocket-protocol') !== protocol) return 'the other side uses another protocol'
-  return all('sec-websocket-extensions') === '' ? null : 'the other side asks for an extension'
+  return all('sec-websocket-extensions') === '' ? null : 'the server requires an extension'
 }

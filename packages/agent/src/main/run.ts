@@ -79,8 +79,8 @@ const loadState = (paths: AgentPaths): LoadedState => {
 /** Recovery advice for files that the agent needs but can't recreate. */
 const RECOVERY_HINTS = {
   config:
-    "If you can't fix it, run an install line again: an enrolled host keeps its place and doesn't use the line up.",
-  keys: "It says who this host is: if you can't fix it, run a new install line with --re-enrol at its end.",
+    "If you can't fix it, run a join command again: an enrolled host keeps its identity and doesn't use up the token.",
+  keys: "It holds this host's identity: if you can't fix it, run a new join command with --re-enrol at its end.",
 } as const
 
 const withRecoveryHint = <T>(read: () => T, hint: string): T => {

@@ -182,7 +182,7 @@ const linkPartsOf = ({
       await handle(body)
     } catch (error) {
       options.log(
-        `a message ${t} ends the session: ${error instanceof Error ? error.message : String(error)}`,
+        `closing the session after a ${t} message failed: ${error instanceof Error ? error.message : String(error)}`,
       )
       throw error
     }

@@ -50,12 +50,12 @@ const claimFault = async (host: HostWriter, order: Order): Promise<string | null
   if (claim === null) return null
   if (claim.cluster !== order.cluster) return `this host belongs to cluster ${claim.cluster}`
   return claim.incarnation > order.incarnation
-    ? `this host is on incarnation ${String(claim.incarnation)}, but the order is for ${String(order.incarnation)}`
+    ? `this host has generation ${String(claim.incarnation)} of the cluster data, but the order is for generation ${String(order.incarnation)}`
     : null
 }
 
 const FENCE_MESSAGES = {
-  'order.epoch': 'this host has already seen an order from a later epoch',
+  'order.epoch': 'this host has already seen an order from a later start of the coordinator',
   'order.fence': 'this host has already seen a later order for the same thing',
 } as const
 

@@ -4,9 +4,12 @@ import {
   type ScheduledJob,
   type Order,
   type OrderReport,
+  DROVER_LAYOUT,
 } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
+import type { HostWriter } from '../host/host.ts'
+import { absolutePath, joinPath } from '../host/path.ts'
 import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
 import {
   type Supervisor,
@@ -17,10 +20,30 @@ import {
 import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-helpers.ts'
 import { journalScheduledJob, jobAttemptsOf } from './scheduled-jobs.ts'
 import { advanceJournalHead } from './journal-head.ts'
-import type { AttemptId } from './journal.ts'
+import { type AttemptId, parseJournalName } from './journal.ts'
 import { finalReportOf, type AttemptEntry, openJournalStore, type JournalStore } from './journal-store.ts'
 import { type AttemptQueue, createAttemptQueue } from './queue.ts'
-import { sweepRollbackCopies } from './sweep-rollback-copies.ts'
+
+const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)
+
+/** The rollback copies of a failed undo are kept, because the operator may need them. */
+const isSafeToRemove = (entry: AttemptEntry | null): boolean =>
+  entry?.state.at === 'ended' &&
+  !(entry.state.end.type === 'FAILED' && entry.state.end.undone === 'undo-failed')
+
+/**
+ * Removes the rollback copies (including token files) of finished attempts whose child process was killed
+ * before it could clean up.
+ */
+const sweepRollbackCopies = async (
+  host: Pick<HostWriter, 'files'>,
+  book: Pick<JournalStore, 'find'>,
+): Promise<void> => {
+  for (const name of (await host.files.list(UNDO_DIR)) ?? []) {
+    const id = parseJournalName(`${name}.jnl`)
+    if (id !== null && isSafeToRemove(book.find(id))) await host.files.removeTree(joinPath(UNDO_DIR, name))
+  }
+}
 
 /** Dependencies for accepting and executing orders in the resident process. */
 export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
@@ -89,7 +112,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
     start: () => {
       pruneJournals(state)
       sweepRollbackCopies(options.host, state.book).catch((error: unknown) =>
-        options.onWarning(`couldn't remove what was kept for rollbacks: ${String(error)}`),
+        options.onWarning(`couldn't remove old rollback copies: ${String(error)}`),
       )
       for (const entry of state.book.all().toSorted(byArrival)) {
         if (entry.corrupt !== null) reportCorruptJournal(state, entry)

@@ -4,7 +4,7 @@ import { type JournalRecord, parseJournalRecord, JOURNAL_RECORD_TYPES } from '..
 const HEADER_BYTES = 8
 const MIN_RECORD_BYTES = 3
 /** The max size of a record, excluding its header. */
-export const MAX_RECORD_BYTES = 1_048_576
+const MAX_RECORD_BYTES = 1_048_576
 
 /** One record as it is on disk: length of the rest (u32 BE), crc32 of the rest (u32 BE), type (u8), JSON. */
 export const encodeRecord = (record: JournalRecord): Buffer => {

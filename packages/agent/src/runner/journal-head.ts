@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 import { counterRestartValue } from './counter-restart.ts'
 
 const HEAD_FILE = absolutePath('/var/lib/drover/journal-head.json')
@@ -20,11 +21,9 @@ export type JournalHead = z.infer<typeof HeadSchema>
 export const readJournalHead = async (host: HostReader): Promise<JournalHead> => {
   const bytes = await host.files.read(HEAD_FILE)
   if (bytes === null) return { count: 0, hash: null }
-  try {
-    return HeadSchema.parse(JSON.parse(new TextDecoder().decode(bytes)))
-  } catch {
-    return { count: counterRestartValue(), hash: null }
-  }
+  return (
+    parseJsonAs(HeadSchema, new TextDecoder().decode(bytes)) ?? { count: counterRestartValue(), hash: null }
+  )
 }
 
 /** Durably adds one order, given as its wire text, to the count and the hash chain. */

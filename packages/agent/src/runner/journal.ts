@@ -10,6 +10,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
+import { syncFolderSync } from '@drover/protocol/node'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
@@ -50,15 +51,6 @@ const withJournalError = <T>(path: string, what: string, run: () => T): T => {
   }
 }
 
-const syncFolder = (folder: string): void => {
-  const fd = openSync(folder, 'r')
-  try {
-    fsyncSync(fd)
-  } finally {
-    closeSync(fd)
-  }
-}
-
 /**
  * Reads a journal without opening it for writing, ignoring a torn write at the end. Throws step.journal if it
  * is corrupt.
@@ -83,7 +75,7 @@ export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = ()
       if (read.corrupt !== null) throw journalError(path, read.corrupt)
       ftruncateSync(fd, read.end)
       fsyncSync(fd)
-      syncFolder(folder)
+      syncFolderSync(folder)
       return appendTo({ path, fd, hook, end: read.end, records: [...read.records] })
     } catch (error) {
       closeSync(fd) // Opening is retried for as long as the disk is full, so the descriptor must not leak.

@@ -13,7 +13,7 @@ export type Launcher = {
 }
 
 /** The name of an attempt's transient unit. */
-export const stepUnitName = (id: AttemptId): string => `drover-step-${id.order}-${String(id.attempt)}`
+const stepUnitName = (id: AttemptId): string => `drover-step-${id.order}-${String(id.attempt)}`
 
 const UNIT_PROPERTIES = [
   'KillMode=control-group',

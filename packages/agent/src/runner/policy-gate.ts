@@ -32,7 +32,7 @@ const loadPolicy = async (host: HostReader): Promise<PolicyFile> => {
   }
 }
 
-export const stepClassOf = (order: TypedOrder): StepClass => {
+const stepClassOf = (order: TypedOrder): StepClass => {
   const definition = STEPS[order.kind] as { readonly class: (params: unknown) => StepClass }
   return definition.class(order.params)
 }

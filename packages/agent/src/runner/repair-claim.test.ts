@@ -54,7 +54,7 @@ it('rebuilds a corrupt claim from the last successful order that wrote one', asy
   expect(await repair()).toBeNull()
   writeFileSync(`${fixture.root}${FILE}`, '{"clus')
   expect(JSON.parse(String(await repair()))).toEqual(restored)
-  expect(fixture.said).toEqual([`${FILE} is damaged; it is written anew from this host's journals`])
+  expect(fixture.said).toEqual([`${FILE} is damaged; rebuilding it from this host's journals`])
 })
 
 it('logs and leaves a corrupt claim that no journal can rebuild', async () => {

@@ -33,9 +33,9 @@ export const repairClaim = async (
   })
   const last = made.toSorted((a, b) => b.at - a.at)[0]
   if (last === undefined) {
-    log(`${HOST_PATHS.claim} is damaged, and no journal says what was in it: restore it from a backup`)
+    log(`${HOST_PATHS.claim} is damaged, and no journal records its content: restore it from a backup`)
     return
   }
-  log(`${HOST_PATHS.claim} is damaged; it is written anew from this host's journals`)
+  log(`${HOST_PATHS.claim} is damaged; rebuilding it from this host's journals`)
   await host.files.write(HOST_PATHS.claim, renderMarker(last.claim), 0o644)
 }

@@ -47,7 +47,7 @@ it.each(['', '{"epoch":4,"fen'])('rebuilds a corrupt fences file (%j) from the j
   writeFileSync(`${fixture.root}${FILE}`, text)
   await repair()
   expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { 'host/a': 2 } })
-  expect(fixture.said).toEqual([expect.stringContaining(`${FILE} is damaged; it is written anew`)])
+  expect(fixture.said).toEqual([expect.stringContaining(`${FILE} is damaged; rebuilding it`)])
   await repair()
   expect(fixture.said).toHaveLength(1)
 })

@@ -22,7 +22,7 @@ export const repairFences = async (host: HostWriter, sources: FenceRepairSources
     return
   } catch (error) {
     if (!(error instanceof DroverError)) throw error
-    sources.log(`${error.message}; it is written anew from this host's journals`)
+    sources.log(`${error.message}; rebuilding it from this host's journals`)
   }
   const orders = sources.book.all().flatMap(({ records: [first] }) => {
     const order = first?.type === 'RECEIVED' ? verifyOrder(first, sources.coordinator) : null

@@ -2,6 +2,7 @@ import { ClusterNameSchema, DROVER_LAYOUT, ScheduleSchema, TimeSchema } from '@d
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 
 export const SCHEDULES_FILE = absolutePath(DROVER_LAYOUT.schedules)
 
@@ -20,10 +21,5 @@ export const renderSchedules = (file: Omit<ScheduleFile, 'version'>): string =>
 /** Reads the host's schedules. Returns null if there are none, or `damaged` if the file is invalid. */
 export const readSchedules = async (host: HostReader): Promise<ScheduleFile | null | 'damaged'> => {
   const text = await host.files.text(SCHEDULES_FILE)
-  if (text === null) return null
-  try {
-    return FileSchema.parse(JSON.parse(text))
-  } catch {
-    return 'damaged'
-  }
+  return text === null ? null : (parseJsonAs(FileSchema, text) ?? 'damaged')
 }

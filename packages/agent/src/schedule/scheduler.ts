@@ -11,12 +11,31 @@ import type { JobAttempts } from '../core/schedule/retry.ts'
 import { selectPruneJobs } from '../core/schedule/prune-snapshots.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
-import { readAllSnapshots } from '../host/read/snapshots.ts'
+import {
+  readAllSnapshots,
+  snapshotDamageMarker,
+  isSnapshotIntact,
+  readSnapshot,
+  readSnapshots,
+} from '../host/read/snapshots.ts'
 import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
-import { markDamagedSnapshots } from './mark-damaged.ts'
 import { createJobRetries, type JobRetries } from './retries.ts'
 import { readSchedules, SCHEDULES_FILE, type ScheduleFile } from './schedule-file.ts'
 import { nextCleanupJob } from './cleanup-job.ts'
+
+/**
+ * After a step has run into a damaged snapshot, checks all snapshots and marks the damaged ones. They are no
+ * longer reported, so a restore falls back to the coordinator's copy or to another server.
+ */
+const markDamagedSnapshots = async (host: HostWriter, report: OrderReport): Promise<void> => {
+  if (report.state !== 'failed' || report.code !== 'snapshot.damaged') return
+  for (const snapshot of await readSnapshots(host)) {
+    if (await isSnapshotIntact(host, snapshot)) continue
+    // A step may have removed or replaced it while it was being read.
+    if ((await readSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256)
+      await host.files.write(snapshotDamageMarker(snapshot.name), '', 0o600)
+  }
+}
 
 /** Dependencies of the scheduler. */
 export type SchedulerOptions = {

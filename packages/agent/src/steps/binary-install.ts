@@ -227,10 +227,10 @@ const makeLinks = async (host: HostWriter): Promise<string[]> => {
 }
 
 /** Makes k3s unpack itself in advance, so that it starts faster. Errors are left for that start to report. */
-const unpack = async (host: HostWriter, { params, reportProgress: say }: Context): Promise<void> => {
+const unpack = async (host: HostWriter, { params, reportProgress }: Context): Promise<void> => {
   const isUpgrade = (await latestBinaryPath(host)) === HOST_PATHS.nextBinary
   if (!isUpgrade && (await host.files.has(K3S_CURRENT_LINK))) return removePreUnpacked(host)
-  say('k3s is unpacking itself')
+  reportProgress('unpacking k3s')
   if (isUpgrade) await preUnpackK3s(host, params.sha256)
   else await host.kube.kubectl(['version', '--client'], UNPACK_TIMEOUT_MS)
 }

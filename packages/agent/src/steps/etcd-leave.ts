@@ -41,8 +41,8 @@ export const etcdLeave: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,
   note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
-  apply: async (host, { reportProgress: say }) => {
-    say('stopping k3s')
+  apply: async (host, { reportProgress }) => {
+    reportProgress('stopping k3s')
     await stopAndDisableServer(host)
     if (await host.files.has(DATASTORE_PATHS.folder)) {
       await host.files.removeTree(MOVED_DATA_DIR)
@@ -56,10 +56,10 @@ export const etcdLeave: StepModule<'etcd.leave'> = {
     if (is !== 'satisfied') throw new DroverError('step.tool', message)
     return {}
   },
-  undo: async (host, { reportProgress: say }, notes) => {
+  undo: async (host, { reportProgress }, notes) => {
     const before = SavedServerStateSchema.parse(notes)
     if (before.db && !(await host.files.has(DATASTORE_PATHS.folder)))
       await host.files.rename(MOVED_DATA_DIR, DATASTORE_PATHS.folder)
-    await restoreServerState(host, before, say)
+    await restoreServerState(host, before, reportProgress)
   },
 }

@@ -90,7 +90,7 @@ describe('etcd.promote', () => {
       by: 'is of another incarnation',
       params: { incarnation: 2 },
       code: 'order.claim',
-      message: 'this host is on incarnation 1, but the order is for 2',
+      message: 'this host has generation 1 of the cluster data, but the order is for generation 2',
     },
     {
       by: 'has a damaged claim',

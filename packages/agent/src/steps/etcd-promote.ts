@@ -4,6 +4,7 @@ import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import { readEtcd } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll, skipRepeats } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -81,52 +82,45 @@ const createReachabilityCheck = (
   }
 }
 
-/** Requests one promotion if the member is a learner. `id` is set once it is a voter. */
-const tryOnce = async (
-  host: HostWriter,
-  found: MemberLookup,
-): Promise<PromoteOutcome & { readonly id: string | null }> => {
-  if (found.is === 'voter') return { id: found.id, accepted: false, waitingFor: '' }
-  if (found.is === 'ambiguous') throw new DroverError('etcd.promote', found.said)
-  return {
-    id: null,
-    ...(found.is === 'learner' ? await promote(host, found.id) : { accepted: false, waitingFor: found.said }),
-  }
-}
-
 const apply = async (host: HostWriter, context: Context): Promise<{ id: string; promoted: boolean }> => {
   const began = context.elapsed()
   const checkReachable = createReachabilityCheck(host, context)
   let promoted = false
-  let before = ''
-  for (;;) {
+  const report = skipRepeats(context.reportProgress)
+  let id = ''
+  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const found = await lookUpMember(host, context)
     await checkReachable(found)
-    const { id, accepted, waitingFor } = await tryOnce(host, found)
-    if (id !== null) return { id, promoted }
+    if (found.is === 'voter') {
+      id = found.id
+      return true
+    }
+    if (found.is === 'ambiguous') throw new DroverError('etcd.promote', found.said)
+    const { accepted, waitingFor } =
+      found.is === 'learner' ? await promote(host, found.id) : { accepted: false, waitingFor: found.said }
     promoted ||= accepted
-    if (waitingFor !== before) context.reportProgress(waitingFor)
-    before = waitingFor
+    report(waitingFor)
     const ms = context.elapsed() - began
-    if (context.signal.aborted || ms >= PROMOTE_TIMEOUT_MS)
-      throw new DroverError(
-        'etcd.promote',
-        `${context.params.node} didn't become a voter within ${String(Math.round(ms / 1000))} s: ${waitingFor}`,
-      )
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    if (!context.signal.aborted && ms < PROMOTE_TIMEOUT_MS) return false
+    throw new DroverError(
+      'etcd.promote',
+      `${context.params.node} didn't become a voter within ${String(Math.round(ms / 1000))} s: ${waitingFor}`,
+    )
+  })
+  return { id, promoted }
 }
 
 const MAX_POLLS = 20
 
 const verify: StepModule<'etcd.promote'>['verify'] = async (host, { params }) => {
-  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
+  const result = await poll(host, { intervalMs: 500, retries: MAX_POLLS }, async () => {
     const members = (await host.etcd.members()) ?? []
     const found = findEtcdMember(members, params)
-    if (found.is === 'voter')
-      return { id: found.id, voters: members.filter((member) => !member.learner).length }
-    await host.pause(500)
-  }
+    return (
+      found.is === 'voter' && { id: found.id, voters: members.filter((member) => !member.learner).length }
+    )
+  })
+  if (result) return result
   throw new DroverError('etcd.promote', `the member list doesn't show ${params.node} as a voter`)
 }
 

@@ -91,7 +91,7 @@ describe('etcd.remove', () => {
           (etcd) => void etcd.members.push({ id: '7', name: '', ip: '10.0.0.13', learner: false }),
         ),
       code: 'etcd.remove',
-      message: 'that would leave 1 of 2 voters running, and it takes 2',
+      message: 'that would leave 1 of 2 voters running, and quorum needs 2',
     },
     {
       where: 'its own etcd is not healthy',
@@ -109,7 +109,7 @@ describe('etcd.remove', () => {
       where: 'the order is of another incarnation',
       params: { incarnation: 2 },
       code: 'order.claim',
-      message: 'this host is on incarnation 1, but the order is for 2',
+      message: 'this host has generation 1 of the cluster data, but the order is for generation 2',
     },
     {
       where: 'more than one member matches',

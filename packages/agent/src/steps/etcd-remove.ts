@@ -6,6 +6,7 @@ import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import type { EtcdListMember } from '../core/parse/etcd/members.ts'
 import { readEtcd } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll, skipRepeats } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -70,31 +71,29 @@ const tryOnce = async (host: HostWriter, context: Context): Promise<string | nul
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const began = context.elapsed()
-  let before = ''
-  for (;;) {
+  const report = skipRepeats(context.reportProgress)
+  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const waitingFor = await tryOnce(host, context)
-    if (waitingFor === null) return null
-    if (waitingFor !== before) context.reportProgress(waitingFor)
-    before = waitingFor
+    if (waitingFor === null) return true
+    report(waitingFor)
     const ms = context.elapsed() - began
-    if (context.signal.aborted || ms >= REMOVE_TIMEOUT_MS)
-      throw new DroverError(
-        'etcd.remove',
-        `the member of ${context.params.node} still exists after ${String(Math.round(ms / 1000))} s: ${waitingFor}`,
-      )
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    if (!context.signal.aborted && ms < REMOVE_TIMEOUT_MS) return false
+    throw new DroverError(
+      'etcd.remove',
+      `the member of ${context.params.node} still exists after ${String(Math.round(ms / 1000))} s: ${waitingFor}`,
+    )
+  })
+  return null
 }
 
 const MAX_POLLS = 20
 
 const verify: StepModule<'etcd.remove'>['verify'] = async (host, context) => {
-  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
+  const members = await poll(host, { intervalMs: POLL_INTERVAL_MS, retries: MAX_POLLS }, async () => {
     const lookup = await lookUpMember(host, context)
-    if (lookup?.found.is === 'absent')
-      return { voters: lookup.members.filter(({ learner }) => !learner).length }
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    return lookup?.found.is === 'absent' && lookup.members
+  })
+  if (members) return { voters: members.filter(({ learner }) => !learner).length }
   throw new DroverError('etcd.remove', `the member list still shows ${context.params.node}`)
 }
 

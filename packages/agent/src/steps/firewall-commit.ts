@@ -5,6 +5,7 @@ import {
   restoreFirewallBootState,
 } from './network/firewall-boot.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll } from '../host/poll.ts'
 import { undoDirOf } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -20,8 +21,8 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
     const isPersisted =
       isSame(await host.firewall.kept(), active.digests) && (await isFirewallEnabledAtBoot(host))
     return isPersisted
-      ? { is: 'satisfied', said: 'these rules are already kept' }
-      : { is: 'partial', said: 'in force, not kept yet' }
+      ? { is: 'satisfied', said: 'these rules are already permanent' }
+      : { is: 'partial', said: 'active, but not permanent yet' }
   }
   if (staged?.digests.rules === params.rules) return { is: 'needed', said: 'these rules are on trial' }
   return blocked(
@@ -34,7 +35,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   const { active, staged } = await host.firewall.state()
   const ruleset = [staged, active].find((one) => one?.digests.rules === params.rules)?.ruleset ?? null
   if (ruleset === null)
-    throw new DroverError('firewall.not-staged', 'the rules rolled back before they could be kept')
+    throw new DroverError('firewall.not-staged', 'the rules rolled back before they could be made permanent')
   await host.firewall.commit(ruleset)
   return null
 }
@@ -42,14 +43,24 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 const MAX_POLLS = 100
 
 const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) => {
-  for (let polls = 1; ; polls += 1) {
-    const { is, said: message } = await check(host, context)
-    const { active } = await host.firewall.state()
-    if (is === 'satisfied' && active !== null) return active.digests
-    if (polls >= MAX_POLLS || context.signal.aborted)
-      throw new DroverError('step.tool', `the rules couldn't be kept: ${message}`)
-    await host.pause(50) // systemd starts the unit asynchronously.
-  }
+  // systemd starts the unit asynchronously.
+  const { digests, said } = await poll(
+    host,
+    {
+      intervalMs: 50,
+      retries: MAX_POLLS,
+      signal: context.signal,
+      until: (last) => last.digests !== undefined,
+    },
+    async () => {
+      const result = await check(host, context)
+      const { active } = await host.firewall.state()
+      return { said: result.said, digests: result.is === 'satisfied' ? active?.digests : undefined }
+    },
+  )
+  if (digests === undefined)
+    throw new DroverError('step.tool', `the rules couldn't be made permanent: ${said}`)
+  return digests
 }
 
 /** Makes the staged firewall rules permanent. They are restored at every boot, before k3s starts. */

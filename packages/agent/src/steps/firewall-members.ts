@@ -12,10 +12,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (mismatch !== null) return blocked('firewall.other-members', mismatch)
   const { active } = await host.firewall.state()
   if (active?.digests.rules !== params.rules)
-    return blocked(
-      'firewall.other-rules',
-      active === null ? 'no rules are in force' : 'other rules are in force',
-    )
+    return blocked('firewall.other-rules', active === null ? 'no rules are active' : 'other rules are active')
   const wanted = params.members.digest
   const persisted = await host.firewall.kept()
   const isDone =

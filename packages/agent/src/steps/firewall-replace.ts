@@ -13,7 +13,10 @@ const check = async (
       ? { is: 'needed', said: 'Drover has turned it off' }
       : { is: 'satisfied', said: "Drover hasn't turned it off" }
   if ((await host.firewall.kept()) === null)
-    return blocked('firewall.other-rules', 'no rules from Drover are kept, so the host would be left open')
+    return blocked(
+      'firewall.other-rules',
+      'no rules from Drover are permanent, so the host would be left open',
+    )
   if ((await host.firewall.inCharge())?.frontEnd !== frontEnd) return { is: 'satisfied', said: 'it is off' }
   return { is: isRecorded ? 'partial' : 'needed', said: 'it is on' }
 }

@@ -33,12 +33,12 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (mismatch !== null) return blocked('firewall.other-members', mismatch)
   const state = await host.firewall.state()
   if (activeDigests(state, rulesDigest(params.ruleset)) !== null)
-    return { is: 'satisfied', said: 'these rules are in force' }
+    return { is: 'satisfied', said: 'these rules are active' }
   const other = await host.firewall.inCharge()
   if (other?.frontEnd === null) return blocked('firewall.other-in-charge', other.evidence)
   const lockout = await findFirewallLockout(host, rulesetOf(params), params.keep)
   if (lockout !== null) return blocked('firewall.cuts-off', lockout)
-  return { is: 'needed', said: state.active === null ? 'no rules are in force' : 'other rules are in force' }
+  return { is: 'needed', said: state.active === null ? 'no rules are active' : 'other rules are active' }
 }
 
 const UPTIME = absolutePath('/proc/uptime')
@@ -60,7 +60,7 @@ export const firewallStage: StepModule<'firewall.stage'> = {
   },
   verify: async (host, { params }, receipt) => {
     const loaded = activeDigests(await host.firewall.state(), rulesDigest(params.ruleset))
-    if (loaded === null) throw new DroverError('firewall.not-staged', "the rules aren't in force")
+    if (loaded === null) throw new DroverError('firewall.not-staged', "the rules aren't active")
     return { ...loaded, ...ReceiptSchema.parse(receipt ?? { deadlineMs: 0 }) }
   },
   undo: async (host) => {

@@ -38,7 +38,7 @@ import { packagesInstall } from './packages-install.ts'
 import { vipSet } from './vip-set.ts'
 
 /** The implementation of every step kind. */
-export const STEP_MODULES = {
+const STEP_MODULES = {
   'binary.install': binaryInstall,
   'sysctl.set': sysctlSet,
   'k3s.adopt': k3sAdopt,

@@ -19,16 +19,31 @@ import {
 } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
+import { renderProxyEnv } from '../core/k3s/install/proxy-env.ts'
 import { hasK3sRun } from './preconditions/first-server.ts'
 import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { desiredProxyEnvFiles } from './k3s/proxy-env.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { checkTokenOverwrite } from './preconditions/token-guard.ts'
 import { removeTokenList } from './k3s/token-list.ts'
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 
 type Context = StepContext<'k3s.config'>
+
+/**
+ * Returns the environment file that passes the host's proxies to k3s's containerd. Returns none if there
+ * never were proxies, or if Drover didn't write the existing file.
+ */
+const desiredProxyEnvFiles = async (
+  host: HostReader,
+  { params: { role, config }, settings: { proxies } }: StepContext<'k3s.config'>,
+): Promise<readonly DesiredFile[]> => {
+  const path = `${k3sUnitFileOf(role)}.env`
+  const existing = await host.files.text(absolutePath(path))
+  const hasProxy = proxies !== undefined && `${proxies.http}${proxies.https}` !== ''
+  if (existing === null ? !hasProxy : !hasDroverHeader(existing)) return []
+  return [{ path, text: renderProxyEnv(proxies ?? { http: '', https: '', except: '' }, config), mode: 0o600 }]
+}
 
 const desiredFiles = async (host: HostReader, context: Context): Promise<readonly DesiredFile[]> => [
   ...(await desiredProxyEnvFiles(host, context)),
@@ -82,10 +97,10 @@ const claimConflict = async (host: HostReader, { order, params }: Context): Prom
   if (claim === null) return null
   if (claim.cluster !== params.claim.cluster) return `this host belongs to cluster ${claim.cluster}`
   if (claim.incarnation > params.claim.incarnation)
-    return `this host is on incarnation ${String(claim.incarnation)}, later than ${String(params.claim.incarnation)}`
+    return `this host has generation ${String(claim.incarnation)} of the cluster data, which is newer than generation ${String(params.claim.incarnation)}`
   const isOther = claim.incarnation === params.claim.incarnation && claim.seed !== params.claim.seed
   return isOther && params.claim.seed === order.audience && !(await hasK3sRun(host))
-    ? `the first server of this incarnation is ${claim.seed}, and k3s has never run here`
+    ? `the first server of this cluster is ${claim.seed}, and k3s has never run here`
     : null
 }
 

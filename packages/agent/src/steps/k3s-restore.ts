@@ -51,7 +51,7 @@ const checkClaim = async (host: HostReader, context: Context): Promise<StepCheck
   if (claim.incarnation === params.incarnation)
     return {
       is: (await hasClusterResetUnit(host, context)) ? 'partial' : 'satisfied',
-      said: `this host is on incarnation ${String(claim.incarnation)}`,
+      said: `this host has generation ${String(claim.incarnation)} of the cluster data`,
     }
   const isServer = await host.files.has(absolutePath(k3sUnitFileOf('server')))
   return isServer ? null : blocked('snapshot.none', "this host isn't a server")
@@ -98,8 +98,7 @@ const checkSnapshotFile = async (
       'snapshot.datastore',
       `snapshot ${name} has ${datastore} data, but the cluster is on ${params.datastore}`,
     )
-  if (sha256 !== params.sha256)
-    return blocked('snapshot.damaged', `snapshot ${name} isn't the one that was asked for`)
+  if (sha256 !== params.sha256) return blocked('snapshot.damaged', `snapshot ${name} isn't the requested one`)
   const found = await host.files.sha256(snapshotFile(snapshot))
   return found === sha256
     ? null
@@ -156,7 +155,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
   const { params } = context
   if (!(await hasNewClaim(host, context)))
-    throw new DroverError('order.claim', "this host isn't recorded for the new incarnation")
+    throw new DroverError('order.claim', "this host hasn't recorded that it belongs to the restored cluster")
   const isUnused =
     params.datastore === 'sqlite' &&
     isUnitStopped(await host.units.state(UNIT)) &&

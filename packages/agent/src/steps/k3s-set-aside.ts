@@ -26,10 +26,13 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (params.seed === order.audience)
     return blocked('k3s.seed', 'this host is the first server: it starts from the snapshot')
   if (claim.incarnation === params.incarnation)
-    return { is: 'satisfied', said: `this host is on incarnation ${String(claim.incarnation)}` }
+    return {
+      is: 'satisfied',
+      said: `this host has generation ${String(claim.incarnation)} of the cluster data`,
+    }
   return (await host.files.has(rollbackDirOf(context)))
     ? { is: 'partial', said: 'it was started but not finished' }
-    : { is: 'needed', said: `this host is on incarnation ${String(claim.incarnation)}` }
+    : { is: 'needed', said: `this host has generation ${String(claim.incarnation)} of the cluster data` }
 }
 
 /** If k3s created new data after the old data was moved away, the new data is kept next to it. */
@@ -56,7 +59,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 const verify: StepModule<'k3s.set-aside'>['verify'] = async (host, context) => {
   if (typeof (await matchClaim(host, context.params)) === 'string')
-    throw new DroverError('order.claim', "this host isn't recorded for the new incarnation")
+    throw new DroverError('order.claim', "this host hasn't recorded that it belongs to the restored cluster")
   return { aside: (await host.files.has(rollbackDirOf(context))) ? rollbackDirOf(context) : null }
 }
 

@@ -10,9 +10,11 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
-import { readPinnedCaHash } from '../host/read/tokens.ts'
+import { readPinnedCaHash, tokenFiles } from '../host/read/tokens.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
-import type { UnitState } from '../host/units.ts'
+import { type UnitState, isUnitRunning } from '../host/units.ts'
+import { poll } from '../host/poll.ts'
+import { toSecureToken } from '../core/k3s/install/token.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
 import { checkFirstServerStart, hasJoinServer } from './preconditions/first-server.ts'
@@ -26,9 +28,8 @@ import {
   wasFirstStartReset,
 } from './k3s/first-start-recovery.ts'
 import { k3sNotReadyReason } from './k3s/readiness.ts'
-import { pinTokens } from './k3s/pin-tokens.ts'
 import { hasOldCertificates, renewCertificates } from './rotation/renew-certificates.ts'
-import { isUnitRunning, type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
+import { type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
   type BlockedCheck,
   blocked,
@@ -45,6 +46,15 @@ import {
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 
 type Context = StepContext<'k3s.start'>
+
+/** Sets or removes the CA hash in a role's token files. The credentials stay the same, and nothing restarts. */
+const pinTokens = async (host: HostWriter, role: Role, ca: string | null): Promise<void> => {
+  for (const { path, user } of tokenFiles(role)) {
+    const text = await host.files.text(path)
+    const wanted = text === null ? null : toSecureToken(text, user, ca)
+    if (wanted !== null && wanted !== text) await host.files.write(path, wanted, 0o600)
+  }
+}
 
 /** If starting k3s would initialize a new cluster on this host, checks that this is allowed. */
 const checkMayInitialize = async (
@@ -167,12 +177,9 @@ const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> 
   context.reportProgress(
     'its etcd member has been removed in the meantime; restarting k3s so that it joins again',
   )
-  for (
-    let polls = 0;
-    polls < MAX_POLLS && !context.signal.aborted && !(await host.files.has(TOMBSTONE));
-    polls += 1
+  await poll(host, { intervalMs: 500, retries: MAX_POLLS, signal: context.signal }, () =>
+    host.files.has(TOMBSTONE),
   )
-    await host.pause(500)
   await host.units.stop(k3sUnitOf(context.params.role))
 }
 
@@ -214,16 +221,20 @@ const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt)
     k3sUnitOf(context.params.role),
     (await readStartedMarker(host))?.cursor ?? '',
   )
-  let reason = await k3sNotReadyReason(host, context.params)
-  for (let polls = 0; reason !== null; polls += 1) {
-    await log.poll(await host.units.state(k3sUnitOf(context.params.role)))
-    const status = withStartProgress(reason, log.lines)
-    if (polls >= MAX_POLLS || context.signal.aborted)
-      throw new DroverError('k3s.start', status, { evidence: log.lines.slice(-40).join('\n') })
-    context.reportProgress(status)
-    await host.pause(500)
-    reason = await k3sNotReadyReason(host, context.params)
-  }
+  const status = await poll(
+    host,
+    { intervalMs: 500, retries: MAX_POLLS, signal: context.signal, until: (last) => last === null },
+    async () => {
+      const reason = await k3sNotReadyReason(host, context.params)
+      if (reason === null) return null
+      await log.poll(await host.units.state(k3sUnitOf(context.params.role)))
+      const progress = withStartProgress(reason, log.lines)
+      context.reportProgress(progress)
+      return progress
+    },
+  )
+  if (status !== null)
+    throw new DroverError('k3s.start', status, { evidence: log.lines.slice(-40).join('\n') })
   return ReceiptSchema.parse(receipt ?? { seconds: 0, cured: false })
 }
 
@@ -244,12 +255,11 @@ const MAX_UNDO_POLLS = 60
 const startAgain = async (host: HostWriter, name: string, started: string): Promise<void> => {
   await host.files.write(HOST_PATHS.started, started, 0o644)
   await host.units.start(name)
-  for (
-    let polls = 0;
-    polls < MAX_UNDO_POLLS && (await host.units.state(name)).active !== 'active';
-    polls += 1
+  await poll(
+    host,
+    { intervalMs: 1000, retries: MAX_UNDO_POLLS },
+    async () => (await host.units.state(name)).active === 'active',
   )
-    await host.pause(1000)
 }
 
 const restoreStartRecord = async (

@@ -15,7 +15,8 @@ import { DATASTORE_PATHS, readDatastore, sqliteBytes } from '../host/read/datast
 import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { isUnitStopped } from '../host/units.ts'
+import { isUnitStopped, isUnitRunning } from '../host/units.ts'
+import { poll } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { waitForEtcdMigration } from './k3s/wait-for-etcd-migration.ts'
 import {
@@ -31,7 +32,7 @@ import { type MigrationCounts, verifyMigratedObjects } from './k3s/verify-etcd-m
 import { k3sNotReadyReason } from './k3s/readiness.ts'
 import { disableAutoStart, isAutoStartDisabled, restoreAutoStart } from './k3s/auto-restart.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { isUnitRunning, startK3sIfNeeded } from './k3s/start-k3s.ts'
+import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
   type BlockedCheck,
   blocked,
@@ -113,7 +114,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     return blocked(
       'k3s.to-etcd',
       sqlite
-        ? `${DATASTORE_PATHS.wal} and ${DATASTORE_PATHS.sqlite} both exist, but there is no copy from Drover`
+        ? `${DATASTORE_PATHS.wal} and ${DATASTORE_PATHS.sqlite} both exist, but Drover has no rollback copy`
         : 'its datastore is etcd and has never been SQLite',
     )
   if (!sqlite) return blocked('k3s.to-etcd', `there is no ${DATASTORE_PATHS.sqlite}`)
@@ -140,7 +141,7 @@ const stopAndBackUp = async (host: HostWriter, context: Context): Promise<void> 
   await stop(host)
   context.reportProgress(
     needsRestore
-      ? 'an earlier attempt was interrupted: going back to the copy'
+      ? 'an earlier attempt was interrupted: restoring the rollback copy'
       : `copying the datastore to ${backupDir}`,
   )
   await (needsRestore ? restoreMigrationBackup(host, backupDir) : finishMigrationBackup(host, backupDir))
@@ -170,14 +171,16 @@ const compareWithBackup = async (host: HostReader, backupDir: AbsolutePath): Pro
     : { objects: 0, resources: 0 }
 
 const verify: StepModule<'k3s.to-etcd'>['verify'] = async (host, context, receipt) => {
-  let reason = await k3sNotReadyReason(host, { role: 'server', datastore: 'etcd' })
-  for (let polls = 0; reason !== null; polls += 1) {
-    if (polls >= MAX_POLLS || context.signal.aborted)
-      throw new DroverError('k3s.to-etcd', `it isn't coming up on etcd: ${reason}`)
-    context.reportProgress(reason)
-    await host.pause(500)
-    reason = await k3sNotReadyReason(host, { role: 'server', datastore: 'etcd' })
-  }
+  const reason = await poll(
+    host,
+    { intervalMs: 500, retries: MAX_POLLS, signal: context.signal, until: (last) => last === null },
+    async () => {
+      const notReady = await k3sNotReadyReason(host, { role: 'server', datastore: 'etcd' })
+      if (notReady !== null) context.reportProgress(notReady)
+      return notReady
+    },
+  )
+  if (reason !== null) throw new DroverError('k3s.to-etcd', `it isn't coming up on etcd: ${reason}`)
   if (!(await isMigrated(host)))
     throw new DroverError(
       'k3s.to-etcd',
@@ -205,15 +208,16 @@ const MAX_UNDO_POLLS = 90
 const startAgain = async (host: HostWriter, context: Context): Promise<void> => {
   context.reportProgress('starting k3s again on SQLite')
   await host.units.start(UNIT)
-  let reason: string | null = "it hasn't been checked yet"
-  for (let polls = 0; polls < MAX_UNDO_POLLS && reason !== null; polls += 1) {
-    await host.pause(1000)
-    reason = await k3sNotReadyReason(host, { role: 'server', datastore: 'sqlite' })
-  }
+  await host.pause(1000)
+  const reason = await poll(
+    host,
+    { intervalMs: 1000, retries: MAX_UNDO_POLLS - 1, until: (last) => last === null },
+    () => k3sNotReadyReason(host, { role: 'server', datastore: 'sqlite' }),
+  )
   if (reason !== null)
     throw new DroverError(
       'k3s.to-etcd',
-      `k3s isn't coming back up on SQLite: ${reason}; the copy from before is in ${backupDirOf(context)}`,
+      `k3s isn't coming back up on SQLite: ${reason}; the rollback copy is in ${backupDirOf(context)}`,
     )
 }
 

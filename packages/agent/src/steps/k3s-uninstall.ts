@@ -11,6 +11,7 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readClaimFile, readInstalledMarker } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
+import { poll } from '../host/poll.ts'
 import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './k3s/k3s-files.ts'
 import {
   findK3sLeftovers,
@@ -76,14 +77,14 @@ const stopUnits = async (host: HostWriter, context: Context): Promise<void> => {
 
 const killAll = async (host: HostWriter, context: Context, locations: RealFolderPaths): Promise<number> => {
   let killed = 0
-  for (let round = 0; round < 50; round += 1) {
+  await poll(host, { intervalMs: 200, retries: 50 }, async (round) => {
     const { pids } = await findK3sProcessesAndMounts(host, locations)
-    if (pids.length === 0) return killed
+    if (pids.length === 0) return true
     if (round === 0) context.reportProgress(`stopping container processes (${String(pids.length)})`)
     for (const pid of pids) await host.kernel.kill(pid)
     killed = Math.max(killed, pids.length)
-    await host.pause(200)
-  }
+    return false
+  })
   return killed
 }
 

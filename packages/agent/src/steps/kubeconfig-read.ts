@@ -36,7 +36,7 @@ export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
   check: async (host, context) => {
     await readAdmin(host)
     recipientKey(context)
-    return { is: 'needed', said: 'someone asked for it' }
+    return { is: 'needed', said: 'it was requested' }
   },
   note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),

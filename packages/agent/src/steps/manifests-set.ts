@@ -5,17 +5,34 @@ import {
   MANIFESTS_DIR,
   manifestPath,
   k3sUnitOf,
+  chartFileName,
+  STATIC_CHARTS_DIR,
 } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { coordinatorSources, downloadVerified } from './download/download-verified.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { chartPath, olderCharts } from './k3s/static-charts.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'manifests.set'>
 type ManifestFile = Context['params']['files'][number]
+
+/** A manifest's name, and the SHA-256 of the chart that it needs on the server. */
+type ManifestChart = { readonly name: string; readonly chart?: string | undefined }
+
+const CHARTS_DIR = absolutePath(STATIC_CHARTS_DIR)
+
+/** The path of a manifest's chart, or null if it needs none. */
+const chartPath = ({ name, chart }: ManifestChart): AbsolutePath | null =>
+  chart === undefined ? null : joinPath(CHARTS_DIR, chartFileName(name, chart))
+
+/** Lists the charts left by earlier versions of this manifest. */
+const olderCharts = async (host: HostReader, manifest: ManifestChart): Promise<readonly AbsolutePath[]> =>
+  ((await host.files.list(CHARTS_DIR)) ?? [])
+    .filter((file) => file.startsWith(`${k3sAddonName(manifest.name)}.`))
+    .map((file) => joinPath(CHARTS_DIR, file))
+    .filter((path) => path !== chartPath(manifest))
 
 const MAX_FILE_BYTES = 16_777_216
 const KUBECTL_TIMEOUT_MS = 30_000

@@ -2,6 +2,7 @@ import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll } from '../host/poll.ts'
 import { checkNode } from './nodes/check-node.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -77,14 +78,14 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
 const VERIFY_POLLS = 5
 
 const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, receipt) => {
-  for (let polls = 0; polls < VERIFY_POLLS; polls += 1) {
-    const node = await host.kube.node(params.node)
-    if (node !== null && node.is !== 'absent')
-      throw new DroverError('node.delete', `Node ${params.node} is back: k3s is still running on its host`)
-    await host.pause(1000)
-  }
-  if ((await host.kube.node(params.node))?.is !== 'absent')
-    throw new DroverError('node.delete', `can't tell whether Node ${params.node} is gone`)
+  const node = await poll(
+    host,
+    { intervalMs: 1000, retries: VERIFY_POLLS, until: (last) => last !== null && last.is !== 'absent' },
+    () => host.kube.node(params.node),
+  )
+  if (node !== null && node.is !== 'absent')
+    throw new DroverError('node.delete', `Node ${params.node} is back: k3s is still running on its host`)
+  if (node === null) throw new DroverError('node.delete', `can't tell whether Node ${params.node} is gone`)
   return z.strictObject({ seconds: z.int() }).parse(receipt ?? { seconds: 0 })
 }
 

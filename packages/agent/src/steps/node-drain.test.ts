@@ -53,7 +53,7 @@ describe('node.drain', () => {
       Array.from(
         { length: 2 },
         () =>
-          'PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1; Drover asks you after 5 min',
+          'PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1; the run needs attention after 5 min',
       ),
     )
   })

@@ -10,6 +10,7 @@ import {
 } from '../core/k3s/nodes/drain-blockers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
+import { poll } from '../host/poll.ts'
 import { checkNode } from './nodes/check-node.ts'
 import {
   endLonghornEviction,
@@ -74,7 +75,8 @@ const FORCE_FLAGS = ['--force', '--disable-eviction']
 /** Evicts the pods, and returns the seconds since `began`. */
 const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
   const { node, force } = context.params
-  for (;;) {
+  let ms = 0
+  await poll(host, { intervalMs: 1000 }, async () => {
     const ran = await host.kube.kubectl(
       [
         'drain',
@@ -86,8 +88,8 @@ const evictPods = async (host: HostWriter, context: Context, began: number): Pro
       ],
       ATTEMPT_TIMEOUT_SECONDS * 1000 + KUBECTL_GRACE_MS,
     )
-    const ms = context.elapsed() - began
-    if (ran.code === 0) return Math.round(ms / 1000)
+    ms = context.elapsed() - began
+    if (ran.code === 0) return true
     const { waits, forced } = await explainBlockers(host, node, ran)
     if (context.signal.aborted || ms >= DRAIN_TIMEOUT_MS)
       throw new DroverError(
@@ -95,9 +97,10 @@ const evictPods = async (host: HostWriter, context: Context, began: number): Pro
         `${node} hasn't been drained after ${String(Math.round(ms / 1000))} s: ${waits}${forced}`,
         { evidence: ran.stderr.slice(-4000) },
       )
-    context.reportProgress(`${waits}; Drover asks you after ${String(DRAIN_TIMEOUT_MS / 60_000)} min`)
-    await host.pause(1000)
-  }
+    context.reportProgress(`${waits}; the run needs attention after ${String(DRAIN_TIMEOUT_MS / 60_000)} min`)
+    return false
+  })
+  return Math.round(ms / 1000)
 }
 
 const apply = async (host: HostWriter, context: Context, notes: unknown): Promise<{ seconds: number }> => {

@@ -7,6 +7,7 @@ import {
 } from '../core/k3s/nodes/managed-labels.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll } from '../host/poll.ts'
 import { checkNode } from './nodes/check-node.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
@@ -32,20 +33,19 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
 
 const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   let evidence = ''
-  for (let left = MAX_ATTEMPTS; left > 0; left -= 1) {
+  const isSet = await poll(host, { intervalMs: 500, retries: MAX_ATTEMPTS - 1 }, async () => {
     const node = await readNode(host, params.node)
-    if (node !== null && hasDesiredLabels(node, params)) return null
-    if (node !== null) {
-      const patch = JSON.stringify(buildLabelsPatch(node, params))
-      const ran = await host.kube.kubectl(
-        ['patch', 'node', params.node, '--type=merge', `--patch=${patch}`],
-        KUBECTL_TIMEOUT_MS,
-      )
-      if (ran.code === 0) return null
-      evidence = ran.stderr
-    }
-    await host.pause(500)
-  }
+    if (node === null) return false
+    if (hasDesiredLabels(node, params)) return true
+    const patch = JSON.stringify(buildLabelsPatch(node, params))
+    const ran = await host.kube.kubectl(
+      ['patch', 'node', params.node, '--type=merge', `--patch=${patch}`],
+      KUBECTL_TIMEOUT_MS,
+    )
+    evidence = ran.stderr
+    return ran.code === 0
+  })
+  if (isSet) return null
   throw new DroverError('step.tool', `couldn't set the labels and taints of Node ${params.node}`, {
     evidence,
   })

@@ -6,6 +6,7 @@ import { absolutePath } from '../host/path.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
 import { isUnitStopped } from '../host/units.ts'
+import { poll } from '../host/poll.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'packages.install'>
@@ -17,13 +18,14 @@ const NONINTERACTIVE_ENV = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTA
 
 const waitForPackageManager = async (
   host: HostWriter,
-  { reportProgress: say, signal }: Context,
+  { reportProgress, signal }: Context,
 ): Promise<void> => {
-  while (!isUnitStopped(await host.units.state(UNIT))) {
+  await poll(host, { intervalMs: 1_000 }, async () => {
+    if (isUnitStopped(await host.units.state(UNIT))) return true
     signal.throwIfAborted()
-    say((await host.units.log(UNIT, '')).lines.at(-1) ?? 'installing packages')
-    await host.pause(1_000)
-  }
+    reportProgress((await host.units.log(UNIT, '')).lines.at(-1) ?? 'installing packages')
+    return false
+  })
 }
 
 const install = async (host: HostWriter, context: Context, manager: PackageManager): Promise<void> => {

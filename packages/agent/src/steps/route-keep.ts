@@ -5,6 +5,7 @@ import { isDummyDefaultRoute, defaultRouteState, findConflictingRoute } from '..
 import { renderRouteUnit } from '../core/route/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/routes.ts'
+import { poll } from '../host/poll.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -35,7 +36,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (state === 'none') return { is: 'needed', said: 'there is no default route in /proc/net/route' }
   return (await isPersisted(host, context))
     ? { is: 'satisfied', said: "Drover's routes are in place, now and at every boot" }
-    : { is: 'partial', said: "Drover's routes are in place, but not kept as ordered" }
+    : { is: 'partial', said: "Drover's routes are in place, but their service isn't set up as ordered" }
 }
 
 const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), aside: SavedFilesSchema })
@@ -51,18 +52,11 @@ const note: StepModule<'route.keep'>['note'] = async (host, { order }) => {
 
 /** Waits until the route unit has succeeded or failed. */
 const awaitUnit = async (host: HostReader, { signal }: Context): Promise<void> => {
-  for (;;) {
+  await poll(host, { intervalMs: POLL_INTERVAL_MS, signal }, async () => {
     const { active } = await host.units.state(FALLBACK_ROUTE.unit)
     const state = defaultRouteState(await readRoutes(host))
-    if (
-      active === 'failed' ||
-      state === 'real' ||
-      (state === 'ours' && active === 'active') ||
-      signal.aborted
-    )
-      return
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    return active === 'failed' || state === 'real' || (state === 'ours' && active === 'active')
+  })
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {

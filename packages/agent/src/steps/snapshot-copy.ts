@@ -19,7 +19,7 @@ const callCoordinator = <T>(
 const sealerOf = ({ params, secrets }: Context): BackupEncryptor => {
   const key = fromBase64Url(secrets['snapshot-key'] ?? '')
   if (key?.length !== 32)
-    throw new DroverError('step.secret', 'the order has no 32-byte key to encrypt the copy with')
+    throw new DroverError('step.secret', 'the order has no 32-byte key to encrypt the backup with')
   return createBackupEncryptor(params.snapshot, key)
 }
 
@@ -40,11 +40,11 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
  * Verifies the file before anything is uploaded. A corrupt file must not be sent, and would be encrypted with
  * the same nonces as the original bytes.
  */
-const verifyChecksum = async (host: HostReader, { params, reportProgress: say }: Context): Promise<void> => {
-  say('reading the snapshot')
+const verifyChecksum = async (host: HostReader, { params, reportProgress }: Context): Promise<void> => {
+  reportProgress('reading the snapshot')
   const file = snapshotFile(params.snapshot)
   if ((await host.files.sha256(file)) !== params.snapshot.sha256)
-    throw new DroverError('snapshot.damaged', `${file} isn't the file that was taken, so it wasn't copied`)
+    throw new DroverError('snapshot.damaged', `${file} isn't the file that was taken, so it wasn't backed up`)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number }> => {

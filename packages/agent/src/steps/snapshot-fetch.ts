@@ -71,14 +71,14 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
     params: { snapshot },
     settings,
     secrets,
-    reportProgress: say,
+    reportProgress,
   } = context
   const file = snapshotFile(snapshot)
   await host.files.remove(snapshotMetaFile(snapshot.name))
   await host.files.remove(snapshotDamageMarker(snapshot.name))
   await host.files.makeFolder(HOST_PATHS.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(snapshot.name), 0o700)
-  say('downloading the copy')
+  reportProgress('downloading the backup')
   const got = await sendBackupRequest(
     { snapshot, settings, ticket: secrets['ticket'] },
     'binary.origin',
@@ -90,7 +90,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
         pin,
         authorization,
         onBytes: () => undefined,
-        onBusy: say,
+        onBusy: reportProgress,
       }),
   )
   if (got.sha256 !== snapshot.sha256)

@@ -15,6 +15,7 @@ import {
   snapshotNames,
   currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 import {
   type BlockedCheck,
   blocked,
@@ -64,7 +65,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const { name } = context.params
   const existing = await readCompleteSnapshot(host, name)
   if (existing !== null) {
-    const existsMessage = `snapshot ${name} of cluster ${existing.cluster}, incarnation ${String(existing.incarnation)}, already exists`
+    const existsMessage = `snapshot ${name} of cluster ${existing.cluster} (generation ${String(existing.incarnation)}) already exists`
     return isOurs(existing, context, await currentTokenFingerprint(host))
       ? { is: 'satisfied', said: existsMessage }
       : blocked('snapshot.exists', existsMessage)
@@ -85,13 +86,7 @@ const removeIncomplete = async (host: HostWriter): Promise<void> => {
 
 const VersionSchema = z.object({ gitVersion: z.string().max(64) })
 
-const versionIn = (body: string): string | null => {
-  try {
-    return VersionSchema.parse(JSON.parse(body)).gitVersion
-  } catch {
-    return null
-  }
-}
+const versionIn = (body: string): string | null => parseJsonAs(VersionSchema, body)?.gitVersion ?? null
 
 /** The version of the k3s that is writing the datastore: from its API, or else the installed one. */
 const runningVersion = async (host: HostReader): Promise<string> => {

@@ -31,7 +31,7 @@ export const tokensRead: StepModule<'tokens.read'> = {
     const claim = await matchClaim(host, params)
     if (typeof claim === 'string') return blocked('order.claim', claim)
     await workingTokens(host)
-    return { is: 'needed', said: 'the coordinator asked for them' }
+    return { is: 'needed', said: 'the coordinator requested them' }
   },
   note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),

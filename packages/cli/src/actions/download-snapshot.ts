@@ -5,6 +5,7 @@ import type { IncomingMessage } from 'node:http'
 import type { SnapshotResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { CliError, errorMessageOf, fileErrorText } from '../cli-error.ts'
+import { syncPath } from '@drover/protocol/node'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
 
@@ -29,7 +30,7 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
     )
     await file.sync()
     await rename(partPath, to)
-    await syncFolder(dirname(to))
+    await syncPath(dirname(to))
   } catch (error) {
     await rm(partPath, { force: true })
     throw error instanceof CliError
@@ -87,10 +88,4 @@ const receive = async (
         remedy: "Try again; if this keeps happening, the backup is damaged: see the coordinator's log.",
       },
     )
-}
-
-const syncFolder = async (path: string): Promise<void> => {
-  const folder = await open(path, 'r')
-  await folder.sync()
-  await folder.close()
 }

@@ -1,4 +1,4 @@
-import { createHash, type X509Certificate } from 'node:crypto'
+import type { X509Certificate } from 'node:crypto'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
@@ -17,7 +17,7 @@ import {
   ROUTES,
   routeUrl,
 } from '@drover/protocol'
-import { tunnelIfProxied } from '@drover/protocol/node'
+import { tunnelIfProxied, certificatePin } from '@drover/protocol/node'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError, errorMessageOf } from '../cli-error.ts'
 import { verifyNewPin } from './verify-new-pin.ts'
@@ -226,11 +226,7 @@ const connectTls = async (profile: Profile): Promise<TLSSocket> => {
 }
 
 const pinOf = (certificate: X509Certificate | undefined): string =>
-  certificate === undefined
-    ? ''
-    : `sha256//${createHash('sha256')
-        .update(certificate.publicKey.export({ type: 'spki', format: 'der' }))
-        .digest('base64')}`
+  certificate === undefined ? '' : certificatePin(certificate)
 
 const unreachableError = (profile: Profile, error: Error): CliError =>
   new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {

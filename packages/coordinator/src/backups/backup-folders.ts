@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import { mkdir, open, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NameSchema } from '@drover/protocol'
+import { syncPath } from '@drover/protocol/node'
 
 /** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
 export type BackupFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
@@ -19,16 +20,6 @@ export const orIfMissing = <T, A>(work: Promise<T>, fallback: A): Promise<T | A>
 /** Creates a folder that only the coordinator can read. */
 export const makePrivateFolder = (path: string): Promise<unknown> =>
   mkdir(path, { recursive: true, mode: 0o700 })
-
-/** Makes the renames in a folder durable. */
-export const syncFolder = async (path: string): Promise<void> => {
-  const folder = await open(path, 'r')
-  try {
-    await folder.sync()
-  } finally {
-    await folder.close()
-  }
-}
 
 const isFolder = async (path: string): Promise<boolean> =>
   (await orIfMissing(stat(path), null))?.isDirectory() === true
@@ -75,7 +66,7 @@ export const claimFolder = async (root: string, cluster: string, uid: string): P
   const partial = join(root, `.${randomUUID()}`)
   await writeFile(partial, `${uid}\n`, { mode: 0o600, flush: true })
   await rename(partial, ownerFile(root, cluster))
-  await syncFolder(root)
+  await syncPath(root)
 }
 
 const describeFolder = async (root: string, name: string): Promise<BackupFolder[]> => {

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs'
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { MAX_BACKUP_HEADER_BYTES, DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
-import { parseBackupHeader } from '@drover/protocol/node'
+import { parseBackupHeader, syncPath } from '@drover/protocol/node'
 import { PARTIAL_UPLOAD_SUFFIX } from '../releases/partial-uploads.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../system/free-space.ts'
 import type { BackupFile } from '../store/backups.ts'
@@ -13,7 +13,6 @@ import {
   listBackupFolders,
   makePrivateFolder,
   folderByName,
-  syncFolder,
   folderByUid,
   orIfMissing,
 } from './backup-folders.ts'
@@ -88,7 +87,7 @@ export const createFolderStore = (
     keep: async (backup) => {
       const complete = await pathOf(backup, 'whole')
       await rename(await pathOf(backup, 'begun'), complete)
-      await syncFolder(dirname(complete))
+      await syncPath(dirname(complete))
     },
     remove: async (backup, stage) => rm(await pathOf(backup, stage), { force: true }),
     removeStaleUploads: (now) => withStorageErrorHints(root, () => clear(root, now)),
@@ -127,7 +126,7 @@ const assign = async (root: string, ...[owner, copies]: Parameters<BackupStore['
     if ((await exists(to)) || !(await exists(from))) continue
     await makePrivateFolder(folder)
     await rename(from, to)
-    for (const changed of [folder, dirname(from), root]) await syncFolder(changed)
+    for (const changed of [folder, dirname(from), root]) await syncPath(changed)
   }
   await claimFolder(root, owner.cluster, owner.uid)
 }

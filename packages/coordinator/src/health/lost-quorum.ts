@@ -1,12 +1,11 @@
-import { type Finding, quorumOf, createMessage } from '@drover/protocol'
+import { type Finding, quorumOf, createMessage, isK3sRunning } from '@drover/protocol'
 import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
 import { isHostOnline, memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
-const runsK3s = ({ facts }: HostRow): boolean =>
-  ['starting', 'active'].includes(facts?.value.facts.k3s?.state ?? '')
+const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
 
 /**
  * Reports a cluster with too few servers left to accept writes, unless a run is active. It doesn't rely on

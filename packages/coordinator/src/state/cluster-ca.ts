@@ -4,6 +4,7 @@ import {
   reportsVoting,
   type ResolvedConfig,
   type ReportedFacts,
+  isK3sRunning,
 } from '@drover/protocol'
 import type { HostRow } from '../store/hosts.ts'
 import { isCloned, isHostOnline, type FleetState } from './fleet-state.ts'
@@ -26,7 +27,7 @@ export type ClusterCa = {
 const isServing = ({ k3s, etcd }: ReportedFacts): boolean => {
   if (k3s?.role !== 'server') return false
   if (k3s.datastore !== 'etcd') return k3s.state === 'active'
-  return reportsVoting(etcd) && (k3s.state === 'active' || k3s.state === 'starting')
+  return reportsVoting(etcd) && isK3sRunning(k3s)
 }
 
 type CaReport = {

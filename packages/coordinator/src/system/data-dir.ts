@@ -1,16 +1,5 @@
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeSync,
-} from 'node:fs'
-import { dirname, join } from 'node:path'
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import * as z from 'zod'
 import { DroverError } from '@drover/protocol'
@@ -20,6 +9,7 @@ import {
   type SigningKey,
   signSuccession,
   toBase64Url,
+  writeDurable,
 } from '@drover/protocol/node'
 import { type Certificate, makeCertificate } from './tls-certificate.ts'
 import { dataFileError } from './data-file-error.ts'
@@ -87,19 +77,6 @@ export type Keys = {
   readonly succession: readonly string[]
 }
 
-/** Writes a file that must survive a power cut: temporary name, fsync, rename, fsync of the folder. Mode 0600. */
-export const writeDurably = (path: string, content: string | Uint8Array): void => {
-  const temporary = `${path}.new`
-  const file = openSync(temporary, 'w', 0o600)
-  writeSync(file, typeof content === 'string' ? Buffer.from(content) : content)
-  fsyncSync(file)
-  closeSync(file)
-  renameSync(temporary, path)
-  const folder = openSync(dirname(path), 'r')
-  fsyncSync(folder)
-  closeSync(folder)
-}
-
 /**
  * Creates the data directory's folders and keys if they are missing, and writes the settings. Existing keys
  * are never replaced.
@@ -116,10 +93,10 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
       `${home.kek} is missing, but there is a database: restore the key file from a backup`,
     )
   if (!existsSync(home.signing))
-    writeDurably(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
-  if (!existsSync(home.kek)) writeDurably(home.kek, randomBytes(32).toString('hex'))
+    writeDurable(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
+  if (!existsSync(home.kek)) writeDurable(home.kek, randomBytes(32).toString('hex'))
   await renewCertificate(home, settings)
-  writeDurably(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
+  writeDurable(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
 }
 
 /**
@@ -168,15 +145,15 @@ export const createTlsCertificate = ({ advertise }: Settings, keyPem?: string): 
  * mismatched certificate.
  */
 export const writeTlsFiles = (home: DataDir, { keyPem, certificatePem }: Certificate): void => {
-  writeDurably(home.tlsKey, keyPem)
-  writeDurably(home.tlsCertificate, certificatePem)
+  writeDurable(home.tlsKey, keyPem)
+  writeDurable(home.tlsCertificate, certificatePem)
 }
 
 const renewCertificate = async (home: DataDir, settings: Settings): Promise<void> => {
   const keyPem = existsSync(home.tlsKey) ? readFileSync(home.tlsKey, 'utf8') : undefined
   const made = await createTlsCertificate(settings, keyPem)
-  if (keyPem === undefined) writeDurably(home.tlsKey, made.keyPem)
-  writeDurably(home.tlsCertificate, made.certificatePem)
+  if (keyPem === undefined) writeDurable(home.tlsKey, made.keyPem)
+  writeDurable(home.tlsCertificate, made.certificatePem)
 }
 
 /** Reads the settings. If they are missing or invalid, the error explains how to fix that. */
@@ -245,8 +222,8 @@ export const replaceSigningKey = (home: DataDir, keys: Keys, serial: number): vo
   const next = generateSigningPair()
   const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
   const records = [...keys.succession, signSuccession(record, keys.signing)]
-  writeDurably(home.succession, `${records.join('\n')}\n`)
-  writeDurably(home.signing, Buffer.from(next.secret).toString('hex'))
+  writeDurable(home.succession, `${records.join('\n')}\n`)
+  writeDurable(home.signing, Buffer.from(next.secret).toString('hex'))
 }
 
 const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {

@@ -1,5 +1,4 @@
 import {
-  createHash,
   createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
@@ -7,6 +6,7 @@ import {
   X509Certificate,
 } from 'node:crypto'
 import { isIP } from 'node:net'
+import { certificatePin } from '@drover/protocol/node'
 
 /**
  * The names to certify. `keyPem` reuses an existing key, otherwise a new one is generated. `now` is Unix time
@@ -57,10 +57,7 @@ export const makeCertificate = async (request: CertificateRequest): Promise<Cert
 }
 
 /** Returns a certificate's pin in curl's format: `sha256//` and the base64 SHA-256 of its public key info. */
-export const pinOf = (certificatePem: string): string => {
-  const info = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' })
-  return `sha256//${createHash('sha256').update(info).digest('base64')}`
-}
+export const pinOf = (certificatePem: string): string => certificatePin(new X509Certificate(certificatePem))
 
 const newKeyPem = (): string =>
   generateKeyPairSync('ec', { namedCurve: 'P-256' })

@@ -66,3 +66,7 @@ export const k3sFact = defineFactWithView({
   bare: null,
   view: (reported) => (reported === null ? null : toPlannerView(reported)),
 })
+
+/** Returns true if k3s is starting or active. */
+export const isK3sRunning = (k3s: { readonly state: string } | null | undefined): boolean =>
+  k3s?.state === 'starting' || k3s?.state === 'active'

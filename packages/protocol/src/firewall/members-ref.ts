@@ -13,7 +13,7 @@ import {
  * Refers to a firewall member list by its digest and size. Approved plans store this instead of the full
  * list.
  */
-export const MembersRefSchema = z.strictObject({
+const MembersRefSchema = z.strictObject({
   digest: Sha256Schema,
   nodes: z.int().min(0),
   servers: z.int().min(0),

@@ -114,7 +114,7 @@ const dependsOnMembers = ({ vrrp }: FirewallRules, admit: readonly AllowRule[]):
   vrrp === true || admit.some(({ from }) => from === 'nodes' || from === 'servers')
 
 /** Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped. */
-export const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
+const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
   const admit = canonicalAllowRules(ruleset)
   const outside = sorted(ruleset.outside ?? [])
   return {

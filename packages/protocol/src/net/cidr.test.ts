@@ -11,6 +11,7 @@ describe('parseAddress', () => {
     ['2001:db8::a:b', 0x2001_0db8_0000_0000_0000_0000_000a_000bn],
     ['::ffff:10.0.0.1', 0xffff_0a00_0001n],
     ['1:2:3:4:5:6:7:8', 0x0001_0002_0003_0004_0005_0006_0007_0008n],
+    ['::10.0.0.1', 0x0a00_0001n],
   ])('parses the address %s', (text, value) => expect(parseAddress(text)?.value).toBe(value))
 
   it.each([
@@ -26,6 +27,10 @@ describe('parseAddress', () => {
     '1:2:3:4:5:6:7::8:9',
     'g::',
     '::10.0.0.300',
+    '0x0a.0.0.1',
+    '167772161',
+    'fe80::1%eth0',
+    '::ffff:010.0.0.1',
   ])('rejects the invalid address %s', (text) => expect(parseAddress(text)).toBeNull())
 })
 

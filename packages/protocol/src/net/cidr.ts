@@ -1,3 +1,5 @@
+// Addresses are parsed here because ipaddr.js would push the web page over its 60 kB budget.
+
 /** A parsed CIDR: the IP family, the first address as a number, and the prefix length. */
 export type Cidr = {
   readonly family: 4 | 6

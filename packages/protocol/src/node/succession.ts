@@ -22,7 +22,7 @@ export const signSuccession = (record: SuccessionRecord, key: SigningKey): strin
 }
 
 /** Returns the succession record, or null if it is malformed or not signed by this key. */
-export const verifySuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
+const verifySuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
   const all = fromBase64Url(blob)
   if (all === null) return null
   const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]

@@ -53,4 +53,3 @@ export const FirewallSpecSchema = z.strictObject({
     .default(60)
     .describe('seconds until new rules roll back if no test confirms them'),
 })
-export type FirewallSpec = z.infer<typeof FirewallSpecSchema>

@@ -31,7 +31,7 @@ export const SearchLogsSchema = z.strictObject({
  * One log line. `sure`: the component wrote it. `maybe`: another component with the same source file may have
  * written it. `gap`: the system reports missing lines here.
  */
-export const LogLineSchema = z.strictObject({
+const LogLineSchema = z.strictObject({
   at: z.int().min(0),
   text: z.string().max(4096),
   kind: z.enum(['sure', 'maybe', 'gap']),
@@ -42,7 +42,7 @@ export type LogLine = z.infer<typeof LogLineSchema>
  * The start of a log, if it is later than the requested time, and the reason. `boot`: the journal is lost at
  * each boot. `age`: older lines never existed or were removed. `file`: older lines are in another file.
  */
-export const LogStartSchema = z.strictObject({
+const LogStartSchema = z.strictObject({
   at: z.int().min(0),
   why: z.enum(['boot', 'age', 'file']),
 })

@@ -56,7 +56,7 @@ export const SuccessionSchema = z.strictObject({ succession: z.array(base64UrlUp
  * Hashes that distinguish machines without revealing their identifiers. A value is null if the host doesn't
  * have it.
  */
-export const machineIdentitySchema = z.strictObject({
+const machineIdentitySchema = z.strictObject({
   machineId: sha256HexSchema.nullable(),
   productUuid: sha256HexSchema.nullable(),
   macs: sha256HexSchema.nullable(),
@@ -100,7 +100,7 @@ export const helloBodySchema = z.strictObject({
 export type HelloBody = z.infer<typeof helloBodySchema>
 
 /** A host's admission state. A pending host is connected but receives no orders. */
-export const nodeStateSchema = z.enum(['pending', 'active', 'suspended', 'retiring'])
+const nodeStateSchema = z.enum(['pending', 'active', 'suspended', 'retiring'])
 export type NodeState = z.infer<typeof nodeStateSchema>
 
 /** Body of ACCEPT, signed by the coordinator together with the transcript. */
@@ -132,7 +132,7 @@ export const acceptSchema = z.strictObject({
 export type AcceptMessage = z.infer<typeof acceptSchema>
 
 /** The reason for a signed REFUSE. Only `revoked` is permanent for the host's key. */
-export const refuseCodeSchema = z.enum([
+const refuseCodeSchema = z.enum([
   'token-refused',
   'unknown-node',
   'revoked',

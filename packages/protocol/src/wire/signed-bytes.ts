@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { base64UrlUpTo, base64UrlOfLength } from './encoded-schemas.ts'
 
 /** An order on the wire: its exact JSON bytes and the coordinator's signature under the order domain. */
-export const signedOrderSchema = z.strictObject({
+const signedOrderSchema = z.strictObject({
   order: base64UrlUpTo(46_500),
   signature: base64UrlOfLength(64),
 })

@@ -1,3 +1,5 @@
+import { parseJson } from '../parse/json.ts'
+
 /** The source of a line in k3s's systemd journal: a k3s server or agent, systemd, or journald itself. */
 export type JournalWriter = 'server' | 'agent' | 'systemd' | 'journal'
 
@@ -16,12 +18,8 @@ export const parseJournalEntry = (line: string): JournalEntry | null => {
 }
 
 const parse = (line: string): Readonly<Record<string, unknown>> => {
-  try {
-    const value: unknown = JSON.parse(line)
-    return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {}
-  } catch {
-    return {}
-  }
+  const value = parseJson(line)
+  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {}
 }
 
 /** journalctl prints a message as a byte array if it contains terminal escapes or invalid text. */

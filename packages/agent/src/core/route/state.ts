@@ -1,4 +1,4 @@
-import { type HostFacts, FALLBACK_ROUTE } from '@drover/protocol'
+import { type HostFacts, FALLBACK_ROUTE, parseAddress, renderAddress } from '@drover/protocol'
 import type { ProcRoute } from '../parse/linux/proc-route.ts'
 
 const isDefault = (route: ProcRoute): boolean => route.mask === 0
@@ -8,7 +8,7 @@ export const isDummyDefaultRoute = (route: ProcRoute): boolean =>
   isDefault(route) && route.iface === FALLBACK_ROUTE.link
 
 /** Returns true for any default route that Drover didn't create, including tunnel and reject routes. */
-export const isRealDefaultRoute = (route: ProcRoute): boolean =>
+const isRealDefaultRoute = (route: ProcRoute): boolean =>
   isDefault(route) && route.iface !== FALLBACK_ROUTE.link
 
 /** Computes the host's `route` fact: whether its default route is real, Drover's or missing. */
@@ -21,20 +21,16 @@ export const defaultRouteState = (routes: readonly ProcRoute[]): HostFacts['rout
 export const isDroverServiceRoute = (route: ProcRoute): boolean =>
   !isDefault(route) && route.iface !== FALLBACK_ROUTE.link && route.metric === FALLBACK_ROUTE.metric
 
-const number = (ip: string): number => ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
-
 /** Formats a route's destination as a CIDR. */
-export const routeCidr = ({ base, mask }: ProcRoute): string => {
-  const parts = [24, 16, 8, 0].map((shift) => Math.floor(base / 2 ** shift) % 256)
-  return `${parts.join('.')}/${String(mask.toString(2).replaceAll('0', '').length)}`
-}
+export const routeCidr = ({ base, mask }: ProcRoute): string =>
+  `${renderAddress(4, BigInt(base))}/${String(mask.toString(2).replaceAll('0', '').length)}`
 
 /**
  * Describes the first existing route that overlaps the addresses of Drover's dummy interface, or returns
  * null.
  */
 export const findConflictingRoute = (routes: readonly ProcRoute[]): string | null => {
-  const ours = number(FALLBACK_ROUTE.gateway)
+  const ours = Number(parseAddress(FALLBACK_ROUTE.gateway)?.value)
   const found = routes.find(
     (route) =>
       !isDefault(route) && route.iface !== FALLBACK_ROUTE.link && (ours & route.mask) >>> 0 === route.base,

@@ -34,7 +34,7 @@ const JOB_STEP_KINDS = {
 export const TIDY_RETENTION = { keep: 3, days: 7 } as const
 
 /** Returns the name of the snapshot that a schedule takes for a planned time. */
-export const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): string =>
+const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): string =>
   `${job.schedule}-${formatCompactTime(job.at)}`
 
 const paramsOf = (
@@ -129,6 +129,6 @@ export const checkJobClaim = (
     return null
   return {
     code: 'order.claim',
-    message: `this host no longer belongs to cluster ${order.cluster}, incarnation ${String(order.incarnation)}`,
+    message: `this host has left cluster ${order.cluster}, or the cluster has been restored since`,
   }
 }

@@ -1,17 +1,14 @@
 import { isRestorableSnapshot, type Snapshot, type SnapshotFact, SnapshotSchema } from '@drover/protocol'
+import { parseJsonAs } from '../parse/json.ts'
 
-/** Counts the Kubernetes objects in a kine datastore: the keys whose newest row isn't a deletion. */
-export const COUNT_KINE_OBJECTS_SQL = `SELECT count(*) FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
+/** The Kubernetes objects in a kine datastore: the keys whose newest row isn't a deletion. */
+const KINE_OBJECTS = `kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
   AND k.id = (SELECT max(id) FROM kine WHERE name = k.name)`
+export const COUNT_KINE_OBJECTS_SQL = `SELECT count(*) FROM ${KINE_OBJECTS}`
+export const KINE_OBJECT_KEYS_SQL = `SELECT k.name FROM ${KINE_OBJECTS} ORDER BY k.id`
 
 /** Parses a snapshot's meta.json. Returns null if it is corrupt. */
-export const parseSnapshotMeta = (text: string): Snapshot | null => {
-  try {
-    return SnapshotSchema.parse(JSON.parse(text))
-  } catch {
-    return null
-  }
-}
+export const parseSnapshotMeta = (text: string): Snapshot | null => parseJsonAs(SnapshotSchema, text)
 
 /** Serializes a snapshot's meta.json. */
 export const renderSnapshotMeta = (snapshot: Snapshot): string => `${JSON.stringify(snapshot)}\n`

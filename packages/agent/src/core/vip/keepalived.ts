@@ -1,4 +1,4 @@
-import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
+import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig, parseAddress } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 
 const TLS = `${K3S_LAYOUT.data}/server/tls`
@@ -16,19 +16,17 @@ const HEALTH_CHECK_COMMAND = [
   'https://127.0.0.1:6443/livez?exclude=etcd',
 ].join(' ')
 
-const octetsOf = (ip: string): readonly number[] => ip.split('.').map(Number)
-
-const number = (ip: string): number => octetsOf(ip).reduce((sum, vip) => sum * 256 + vip, 0)
+const valueOf = (ip: string): number => Number(parseAddress(ip)?.value)
 
 /**
  * Uses the virtual IP's last octet as the VRRP router ID, by convention, so that two clusters on one network
  * differ.
  */
-const routerIdOf = (address: string): number => octetsOf(address)[3] || 255
+const routerIdOf = (address: string): number => valueOf(address) % 256 || 255
 
 /** Gives each server a distinct priority, so that two never take the virtual IP at the same time. */
 const priorityOf = ({ self, peers }: VipConfig): number =>
-  250 - 16 * peers.filter((ip) => number(ip) < number(self)).length
+  250 - 16 * peers.filter((ip) => valueOf(ip) < valueOf(self)).length
 
 /**
  * Renders the keepalived config. A server keeps the virtual IP while its API responds, without preemption by

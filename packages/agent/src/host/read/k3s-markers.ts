@@ -76,10 +76,7 @@ export const recordedBinaryHash = (installed: InstalledMarker | null, stat: File
     : null
 
 /** Returns the SHA-256 of the binary that k3s will use at its next start. */
-export const binaryHash = async (
-  host: HostReader,
-  installed: InstalledMarker | null,
-): Promise<string | null> => {
+const binaryHash = async (host: HostReader, installed: InstalledMarker | null): Promise<string | null> => {
   const path = await latestBinaryPath(host)
   const stat = await host.files.stat(path)
   return stat === null ? null : (recordedBinaryHash(installed, stat) ?? host.files.sha256(path))

@@ -51,7 +51,7 @@ export const currentTokenFingerprint = async (host: HostReader): Promise<string>
  * Returns the fingerprints of the current and previous server tokens that can decrypt this cluster's
  * snapshots.
  */
-export const knownTokenFingerprints = async (host: HostReader): Promise<readonly string[]> => [
+const knownTokenFingerprints = async (host: HostReader): Promise<readonly string[]> => [
   await currentTokenFingerprint(host),
   ...(await readCredentialsMarker(host)).earlier,
 ]

@@ -93,7 +93,7 @@ describe('copyDatabase', () => {
     live = new DatabaseSync(':memory:')
     await expect(copy()).rejects.toMatchObject({
       code: 'snapshot.damaged',
-      message: expect.stringContaining('SQLite finds a fault in the copy') as string,
+      message: expect.stringContaining('SQLite reports a fault in the copied database') as string,
     })
   })
 

@@ -2,9 +2,10 @@ import { chmod, open, unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { DroverError } from '@drover/protocol'
+import { syncPath } from '@drover/protocol/node'
 import type { DatabaseCopy } from '../sqlite.ts'
+import { KINE_OBJECT_KEYS_SQL } from '../../core/snapshots/meta.ts'
 import { nullIfMissing } from './errno.ts'
-import { syncFolder } from './write-files.ts'
 
 /** The pages to copy before yielding to other work: 4 MiB with 4 KiB pages. */
 const PAGES_PER_STEP = 1024
@@ -24,8 +25,8 @@ export const copyDatabase = async (root: string, { from, to, count }: DatabaseCo
     await backUp(sqlite, `${root}${from}`, target)
     const counted = verifyAndCount(sqlite, target, count)
     await chmod(target, 0o600)
-    await syncFolder(target)
-    await syncFolder(dirname(target))
+    await syncPath(target)
+    await syncPath(dirname(target))
     return counted
   } catch (error) {
     throw toDroverError(error, from)
@@ -54,15 +55,15 @@ const verifyAndCount = (sqlite: Sqlite, path: string, count: string): number => 
     copy.exec('PRAGMA journal_mode = DELETE')
     const [result] = values(copy, 'PRAGMA quick_check(1)')
     if (result !== 'ok')
-      throw new DroverError('snapshot.damaged', `SQLite finds a fault in the copy: ${String(result)}`)
+      throw new DroverError(
+        'snapshot.damaged',
+        `SQLite reports a fault in the copied database: ${String(result)}`,
+      )
     return Number(values(copy, count)[0])
   } finally {
     copy.close()
   }
 }
-
-const OBJECT_KEYS_SQL = `SELECT k.name FROM kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'
-  AND k.id = (SELECT max(id) FROM kine WHERE name = k.name) ORDER BY k.id`
 
 /**
  * Returns the object keys in an idle kine database, oldest first. `root` is prefixed to the path. Throws
@@ -73,7 +74,7 @@ export const readKineObjectKeys = async (root: string, path: string): Promise<re
   try {
     const database = new sqlite.DatabaseSync(`${root}${path}`, { readOnly: true })
     try {
-      return Array.from(database.prepare(OBJECT_KEYS_SQL).iterate(), (row) => String(row['name']))
+      return Array.from(database.prepare(KINE_OBJECT_KEYS_SQL).iterate(), (row) => String(row['name']))
     } finally {
       database.close()
     }

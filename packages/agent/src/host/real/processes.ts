@@ -1,6 +1,7 @@
 import { readdir, readFile, readlink } from 'node:fs/promises'
 import process from 'node:process'
 import type { HostProcess } from '../kernel.ts'
+import { unescapeOctal } from '../../core/parse/linux/mount-info.ts'
 
 const orEmpty = async (promise: Promise<string>): Promise<string> => {
   try {
@@ -45,9 +46,6 @@ export const killProcess = async (pid: number): Promise<void> => {
     // The process has already exited.
   }
 }
-
-const unescapeOctal = (text: string): string =>
-  text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)))
 
 /** Mount points of this mount namespace, in the order in which they were mounted. */
 export const readMounts = async (): Promise<readonly string[]> => {

@@ -4,13 +4,13 @@ import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { dirname } from 'node:path'
 import { DroverError } from '@drover/protocol'
+import { syncPath } from '@drover/protocol/node'
 import { etcdErrorMessage } from '../../core/parse/etcd/gateway.ts'
 import { parseSnapshotLine } from '../../core/parse/etcd/snapshot-line.ts'
 import type { EtcdSnapshotRequest } from '../etcd.ts'
 import type { LoopbackRequest } from '../loopback.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
 import { ipv6FallbackUrl, readCertificates } from './loopback.ts'
-import { syncFolder } from './write-files.ts'
 
 /** The snapshot fails if etcd sends nothing for this long. */
 const IDLE_TIMEOUT_MS = 60_000
@@ -22,7 +22,7 @@ const CHECKSUM_BYTES = 32
 const PAGE_BYTES = 512
 
 const incompleteError = (message: string): DroverError =>
-  new DroverError('etcd.copy', `etcd on this host didn't deliver a complete copy: ${message}`)
+  new DroverError('etcd.copy', `etcd on this host didn't deliver a complete snapshot: ${message}`)
 
 /**
  * Streams a snapshot of this host's etcd member to a new, durable file (0600) and verifies its checksum.
@@ -38,7 +38,7 @@ export const saveEtcdSnapshot = async (
   try {
     const bytes = await receive(await sendRequest(request, signal), file, onBytes)
     await file.sync()
-    await syncFolder(dirname(to))
+    await syncPath(dirname(to))
     return bytes
   } catch (error) {
     throw toDroverError(error, to)
@@ -93,7 +93,7 @@ const receive = async (
   if (bytes % PAGE_BYTES !== CHECKSUM_BYTES || !checksum.matches())
     throw new DroverError(
       'snapshot.damaged',
-      `the copy from etcd (${String(bytes)} bytes) doesn't match the SHA-256 at its end`,
+      `the snapshot from etcd (${String(bytes)} bytes) doesn't match the SHA-256 at its end`,
     )
   return bytes
 }

@@ -13,6 +13,7 @@ import {
 } from '@drover/protocol'
 import { type BackupEncryptor, freeBytes } from '@drover/protocol/node'
 import type { UploadRequest, UploadTarget } from '../net.ts'
+import { parseJson } from '../../core/parse/json.ts'
 import { connectPinned } from './pinned-tls.ts'
 
 /** The number of consecutive attempts allowed without any progress. */
@@ -38,7 +39,7 @@ const openRequest = async (
 ): Promise<ClientRequest> => {
   const url = new URL(target.url)
   if (url.protocol !== 'https:' || target.pin === null)
-    throw unreachableError(target, "its key isn't known, and copies only go to the coordinator")
+    throw unreachableError(target, "its key isn't known, and backups only go to the coordinator")
   const socket = await connectPinned(url, target.pin).catch((error: unknown) => {
     throw unreachableError(target, error instanceof Error ? error.message : String(error))
   })
@@ -66,20 +67,12 @@ const readResponse = async (target: UploadTarget, response: IncomingMessage): Pr
     if (size > MAX_RESPONSE_BYTES) throw unreachableError(target, 'its answer is larger than 64 KiB')
     chunks.push(chunk)
   }
-  const body = parseJsonOrNull(Buffer.concat(chunks).toString('utf8'))
+  const body = parseJson(Buffer.concat(chunks).toString('utf8'))
   const status = BackupUploadStatusSchema.safeParse(body)
   if (response.statusCode === 200 && status.success) return status.data
   const problem = ProblemSchema.safeParse(body)
   if (problem.success) throw new DroverError(problem.data.code, problem.data.message)
   throw unreachableError(target, `it returned ${String(response.statusCode)}`)
-}
-
-const parseJsonOrNull = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }
 
 /** Waits for the response to a request. Connection errors become copy.unreached. */

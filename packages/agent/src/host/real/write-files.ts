@@ -14,27 +14,16 @@ import {
   unlink,
   utimes,
 } from 'node:fs/promises'
+import { syncPath } from '@drover/protocol/node'
 import type { FilesReader, FilesWriter } from '../files.ts'
 import { type AbsolutePath, parentFolderOf } from '../path.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
-
-/** Fsyncs a folder, so that changes to its entries are durable. */
-export const syncFolder = async (path: string): Promise<void> => {
-  const folder = await open(path, 'r')
-  try {
-    await folder.sync()
-  } finally {
-    await folder.close()
-  }
-}
-
-const syncFile = syncFolder
 
 /**
  * Returns the temporary path used while writing a file. Each target has one fixed name, so a crash's leftover
  * gets overwritten.
  */
-export const temporaryPathOf = (path: string): string => {
+const temporaryPathOf = (path: string): string => {
   const cut = path.lastIndexOf('/')
   return `${path.slice(0, cut)}/.${path.slice(cut + 1)}.drover-tmp`
 }
@@ -72,7 +61,7 @@ const copyWithMetadata = async (from: string, to: string): Promise<void> => {
   await chown(to, stats.uid, stats.gid)
   await chmod(to, stats.mode & 0o7777)
   await utimes(to, stats.atime, stats.mtime)
-  await syncFile(to)
+  await syncPath(to)
 }
 
 /**
@@ -140,12 +129,12 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     if (path !== '/') await makeFolder(parentFolderOf(path), 0o755)
     await mkdir(at(path), { mode })
     await chmod(at(path), mode)
-    await syncFolder(at(parentFolderOf(path)))
+    await syncPath(at(parentFolderOf(path)))
   }
   const changeDurably = async (path: AbsolutePath, change: () => Promise<unknown>): Promise<void> => {
     await makeFolder(parentFolderOf(path), 0o755)
     await change()
-    await syncFolder(at(parentFolderOf(path)))
+    await syncPath(at(parentFolderOf(path)))
   }
   const replace = (path: AbsolutePath, make: (name: string) => Promise<void>): Promise<void> =>
     changeDurably(path, () =>
@@ -176,7 +165,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     rename: (from, to) =>
       changeDurably(to, async () => {
         await rename(at(from), at(to))
-        await syncFolder(at(parentFolderOf(from)))
+        await syncPath(at(parentFolderOf(from)))
       }),
     symlink: (target, path) => replace(path, (name) => symlink(target, name)),
     setMode: (path, mode) => changeDurably(path, () => chmod(at(path), mode)),

@@ -10,7 +10,7 @@ type Result = ToCoordinatorBody<'probed'>['results'][number]
  * The timeout of one attempt and the pause between attempts (ms), the max number of timed-out attempts, and
  * the number of targets dialled in parallel.
  */
-export const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 } as const
+const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 } as const
 
 const RANKS: Readonly<Record<Result['outcome'], number>> = { open: 0, refused: 1, unreachable: 2, timeout: 3 }
 

@@ -7,7 +7,7 @@ import { withTimeout } from '../shared/with-timeout.ts'
  * In ms: the idle polling interval, the longest gap between reports when nothing changes, and the timeout of
  * one read.
  */
-export const FACTS_TIMING = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as const
+const FACTS_TIMING = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as const
 
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {

@@ -1,9 +1,32 @@
 import { hostname } from 'node:os'
+import { createHash } from 'node:crypto'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { AGENT_CAPABILITY, capabilityEntry, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import type { BootInfo } from '../state/boot-count.ts'
-import { fileDigest } from '../shared/file-digest.ts'
 import { readMachineHashes } from './machine-hashes.ts'
+
+const CHUNK_BYTES = 65_536
+
+/**
+ * Returns a file's SHA-256 as hex, or null if it can't be read. Reads in small chunks to avoid creating
+ * garbage.
+ */
+const fileDigest = (path: string): string | null => {
+  const hash = createHash('sha256')
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
+  let file = -1
+  try {
+    file = openSync(path, 'r')
+    for (let read = readSync(file, buffer); read > 0; read = readSync(file, buffer))
+      hash.update(buffer.subarray(0, read))
+    return hash.digest('hex')
+  } catch {
+    return null
+  } finally {
+    if (file >= 0) closeSync(file)
+  }
+}
 
 /** Inputs of the HELLO message: values fixed for the life of the process, and getters for the rest. */
 export type HelloSources = {

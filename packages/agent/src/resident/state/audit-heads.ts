@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from '@drover/protocol'
+import { writeDurable } from '@drover/protocol/node'
 import { readJsonFile } from './read-json-file.ts'
 import { readOrQuarantine } from './quarantine.ts'
-import { writeDurable } from './write-durable.ts'
 
 const DAY_MS = 86_400_000
 
@@ -41,7 +41,7 @@ export const openAuditHeadStore = (
       () => readJsonFile(path, StoredHeadsSchema, { maxBytes: 131_072, secret: false }).heads,
       {
         log,
-        instead: 'heads of the audit log are kept from now on',
+        instead: 'audit log heads are recorded again from now on',
       },
     ) ?? []
   return {

@@ -1,10 +1,10 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
+import { writeDurable } from '@drover/protocol/node'
 import { counterRestartValue } from '../../runner/counter-restart.ts'
 import { readJsonFile } from './read-json-file.ts'
 import { isQuarantined, readOrQuarantine } from './quarantine.ts'
-import { makeFolder, writeDurable } from './write-durable.ts'
 
 const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().min(1) })
 /**
@@ -36,7 +36,7 @@ export const countBoot = (paths: BootPaths, log: (line: string) => void = () => 
 const saveBootCount = (paths: BootPaths, boot: BootInfo): void => {
   try {
     writeDurable(paths.count, `${JSON.stringify(boot)}\n`, 0o600)
-    makeFolder(dirname(paths.marker), 0o755)
+    mkdirSync(dirname(paths.marker), { recursive: true, mode: 0o755 })
     writeFileSync(paths.marker, '')
   } catch {
     // The marker is still missing, so the next start retries.

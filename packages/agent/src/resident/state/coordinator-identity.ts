@@ -6,12 +6,12 @@ import {
   followSuccession,
   type PinnedIdentity,
   type VerifyKey,
+  writeDurable,
 } from '@drover/protocol/node'
 import * as z from 'zod'
 import { readJsonFile } from './read-json-file.ts'
 import { readOrQuarantine } from './quarantine.ts'
 import { StateFileError } from './state-file-error.ts'
-import { writeDurable } from './write-durable.ts'
 
 /** `pin` is stored for steps, which read it without verifying the signatures again. */
 const StoredSchema = z.strictObject({ pin: tlsPinSchema, succession: z.array(base64UrlUpTo(1_024)).max(64) })
@@ -61,7 +61,7 @@ export const openCoordinatorIdentity = (
   { key, pin, epoch, log }: IdentityStoreOptions,
 ): CoordinatorIdentityStore => {
   const first: PinnedIdentity = { key, pin, serial: 0 }
-  const instead = 'the coordinator is asked for it again'
+  const instead = 'it will be fetched from the coordinator again'
   const stored = readOrQuarantine(file, () => read(file), { log, instead })
   let all = allSuccessors(first, stored?.succession ?? [])
   const current = (): PinnedIdentity => all.at(-1) ?? first

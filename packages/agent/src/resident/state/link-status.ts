@@ -5,10 +5,10 @@ import type { AgentStatus } from './status-file.ts'
 
 const REFUSAL_MESSAGES: Readonly<Record<RefuseCode, string>> = {
   'token-refused':
-    'the join token is unknown, used up, expired or revoked: create a new install line with drover install-line',
+    'the join token is unknown, used up, expired or revoked: create a new join command with drover join-command',
   'unknown-node':
-    "the coordinator doesn't know this host: install again with a new install line, and --re-enrol at its end",
-  revoked: 'this host has been removed: install again with a new install line, and --re-enrol at its end',
+    "the coordinator doesn't know this host: install again with a new join command, and --re-enrol at its end",
+  revoked: 'this host has been removed: install again with a new join command, and --re-enrol at its end',
   suspended: 'this host has been suspended on the coordinator',
   'tls-intercepted': 'something between this host and the coordinator intercepts the TLS connection',
   version: 'the Drover agent and the coordinator have no protocol version in common: upgrade the older one',
@@ -27,7 +27,7 @@ export const toAgentStatus = (link: LinkState, proxies: () => ProxySettings): Ag
       return link.state === 'pending'
         ? {
             state: 'pending',
-            message: `this host is waiting to be let in: run drover approve host ${link.nodeId}`,
+            message: `this host is waiting for approval: run drover approve host ${link.nodeId}`,
             id: link.nodeId,
           }
         : {
@@ -46,7 +46,7 @@ const statusOfCause = (cause: DisconnectCause): AgentStatus => {
   if (cause.code === 'not-enrolled')
     return {
       state: 'refused',
-      message: 'there is no join token: install with a line from drover install-line',
+      message: 'there is no join token: run the command that drover join-command prints',
     }
   if (cause.code !== 'refused') return { state: 'connecting', message: `${cause.code}: ${cause.detail}` }
   return {

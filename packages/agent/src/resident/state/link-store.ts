@@ -1,14 +1,13 @@
 import { existsSync, rmSync } from 'node:fs'
 import * as z from 'zod'
 import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
-import { verifyEnrolment, parseToken, type TokenParts } from '@drover/protocol/node'
+import { verifyEnrolment, parseToken, type TokenParts, writeDurable } from '@drover/protocol/node'
 import type { AcceptedEnrolment, LinkStore } from '../../link/index.ts'
 import type { OrderKeys } from '../../runner/accept-order.ts'
 import { readTrustedFile } from './read-trusted-file.ts'
 import { readJsonFile } from './read-json-file.ts'
 import { isQuarantined, readOrQuarantine } from './quarantine.ts'
 import { StateFileError } from './state-file-error.ts'
-import { writeDurable } from './write-durable.ts'
 
 const StoredSchema = z.strictObject({
   nodeId: z.string().max(64),
@@ -74,14 +73,14 @@ const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored =>
  */
 const readStored = (options: LinkStoreOptions): Stored | null => {
   const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
-  const instead = 'the coordinator is asked for a new one'
+  const instead = 'the coordinator will issue a new one'
   const stored = readOrQuarantine(options.record, read, { log: options.log ?? (() => undefined), instead })
   if (stored === null) return null
   if (isSignedByAny(stored.enrolment, options.coordinator)) return stored
   if (existsSync(options.token)) return null
   throw new StateFileError(
     options.record,
-    'is signed by another coordinator than the one in agent.json; install again with a new install line',
+    'is signed by another coordinator than the one in agent.json; install again with a new join command',
   )
 }
 
@@ -94,7 +93,7 @@ const readToken = (path: string): TokenParts | null => {
   if (!read.ok)
     throw new StateFileError(
       path,
-      `isn't a join token (${read.fault}); install again with a new install line`,
+      `isn't a join token (${read.fault}); install again with a new join command`,
     )
   return read.token
 }

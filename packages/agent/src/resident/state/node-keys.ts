@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { chmodSync, readdirSync, rmSync, statSync, mkdirSync } from 'node:fs'
 import * as z from 'zod'
 import { base64UrlOfLength } from '@drover/protocol/wire'
 import {
@@ -13,10 +13,10 @@ import {
   toBase64Url,
   type RawKeyPair,
   type SigningKey,
+  createDurable,
 } from '@drover/protocol/node'
 import { readJsonFile } from './read-json-file.ts'
 import { StateFileError } from './state-file-error.ts'
-import { createDurable, makeFolder } from './write-durable.ts'
 
 /** A host's two keys: the signing key, which is its identity, and the key that secrets are sealed to. */
 export type NodeKeys = { readonly node: SigningKey; readonly seal: RawKeyPair }
@@ -72,7 +72,7 @@ export const readNodeKeys = (folder: string): NodeKeys => {
 }
 
 const prepare = (folder: string): void => {
-  makeFolder(folder, 0o700)
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
   const mode = statSync(folder).mode & 0o777
   if ((mode & 0o077) !== 0)
     throw new StateFileError(folder, `has mode 0${mode.toString(8)}; it must be 0700 or stricter`)

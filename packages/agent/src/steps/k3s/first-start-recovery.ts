@@ -53,7 +53,7 @@ export const canResetFirstStart = async (
  * a power cut it may have started at boot on half-moved data.
  */
 export const resetFirstStart = async (host: HostWriter, context: Context): Promise<void> => {
-  context.reportProgress('the first start was interrupted; setting its empty data aside')
+  context.reportProgress('the first start was interrupted; moving its empty data directory away')
   await host.units.stop(k3sUnitOf(context.params.role))
   await moveAway(host, context, 'db')
   await moveAway(host, context, 'tls')

@@ -5,6 +5,7 @@ import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { listNetworkLinks } from './k3s-leftovers.ts'
 import { removePodRoutes } from '../network/pod-routes.ts'
+import { poll } from '../../host/poll.ts'
 
 const NET_CONF_FILE = absolutePath(`${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`)
 
@@ -47,11 +48,8 @@ export const cleanUpOldFlannelBackend = async (
   host: HostWriter,
   isChangeExpected: boolean,
 ): Promise<void> => {
-  let backend = await readActiveBackend(host)
-  for (let polls = 0; backend === null && isChangeExpected && polls < MAX_POLLS; polls += 1) {
-    await host.pause(500)
-    backend = await readActiveBackend(host)
-  }
+  const retries = isChangeExpected ? MAX_POLLS : 0
+  const backend = await poll(host, { intervalMs: 500, retries }, () => readActiveBackend(host))
   if (backend === null) return
   for (const name of staleFlannelLinks(backend, await listNetworkLinks(host)))
     await host.tools.change('ip', ['link', 'delete', name])

@@ -75,7 +75,10 @@ export const finishMigrationBackup = async (host: HostWriter, backupDir: Absolut
  */
 export const restoreMigrationBackup = async (host: HostWriter, backupDir: AbsolutePath): Promise<void> => {
   if (!(await hasMigrationBackup(host, backupDir)))
-    throw new DroverError('k3s.to-etcd', `the copy ${backupDir} no longer exists, so nothing was removed`)
+    throw new DroverError(
+      'k3s.to-etcd',
+      `the rollback copy ${backupDir} no longer exists, so nothing was removed`,
+    )
   for (const suffix of ['-wal', '-shm'])
     await host.files.remove(absolutePath(`${DATASTORE_PATHS.sqlite}${suffix}`))
   await host.files.copy(migrationBackupDatabase(backupDir), DATASTORE_PATHS.sqlite)

@@ -2,6 +2,7 @@ import { DroverError, type ErrorCode, K3S_LAYOUT } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { runAsUnit } from '../../host/run-as-unit.ts'
 import { isUnitStopped } from '../../host/units.ts'
+import { poll } from '../../host/poll.ts'
 
 const TIMEOUT_SECONDS = 100
 const MAX_POLLS = 240
@@ -15,8 +16,9 @@ export type K3sCommand = {
 
 /** The command of an earlier attempt may still be running. */
 const waitForEarlierRun = async (host: HostWriter, unit: string): Promise<void> => {
-  for (let polls = 0; polls < MAX_POLLS && !isUnitStopped(await host.units.state(unit)); polls += 1)
-    await host.pause(500)
+  await poll(host, { intervalMs: 500, retries: MAX_POLLS }, async () =>
+    isUnitStopped(await host.units.state(unit)),
+  )
 }
 
 /**

@@ -7,7 +7,7 @@ import {
   type StartedMarker,
 } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import type { UnitState } from '../../host/units.ts'
+import { isUnitRunning } from '../../host/units.ts'
 import {
   HOST_PATHS,
   latestBinaryPath,
@@ -20,10 +20,6 @@ import { activatePreUnpacked } from './pre-unpack.ts'
 
 /** The role to start, the order that starts it, and the revisions of settings that aren't on disk. */
 export type K3sStartOptions = RequiredRevisions & { readonly role: Role; readonly order: OrderId }
-
-/** True if the unit is active, starting or reloading. */
-export const isUnitRunning = (unit: UnitState): boolean =>
-  unit.active === 'active' || unit.active === 'activating' || unit.active === 'reloading'
 
 /** The binary's version, if Drover installed it. */
 const installedVersion = async (host: HostReader): Promise<{ version?: string }> => {

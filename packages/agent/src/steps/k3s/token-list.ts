@@ -5,6 +5,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import { absolutePath } from '../../host/path.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { poll } from '../../host/poll.ts'
 
 const CRED_DIR = `${K3S_LAYOUT.data}/server/cred/`
 /** k3s rewrites this token list when it starts with changed tokens. The datastore holds a copy. */
@@ -41,11 +42,11 @@ const requestTokenChange = async (
  */
 export const saveServerToken = async (host: HostWriter, newToken: string): Promise<void> => {
   const token = await readServerToken(host)
-  let response = await requestTokenChange(host, token, newToken)
-  for (let attempts = 1; response?.status !== 200 && attempts < MAX_ATTEMPTS; attempts += 1) {
-    await host.pause(1000)
-    response = await requestTokenChange(host, token, newToken)
-  }
+  const response = await poll(
+    host,
+    { intervalMs: 1000, retries: MAX_ATTEMPTS - 1, until: (last) => last?.status === 200 },
+    () => requestTokenChange(host, token, newToken),
+  )
   if (response?.status === 200) return
   throw new DroverError('k3s.token', "k3s doesn't save its tokens in the datastore", {
     evidence: response === null ? 'no answer' : `${String(response.status)} ${response.body}`,

@@ -8,6 +8,7 @@ import {
   isPersistentKey,
 } from '../../core/k3s/etcd/object-counts.ts'
 import type { HostReader } from '../../host/host.ts'
+import { poll } from '../../host/poll.ts'
 
 /** The number of objects and resource types that were compared. */
 export type MigrationCounts = { readonly objects: number; readonly resources: number }
@@ -29,12 +30,13 @@ const readMigrationRevision = async (host: HostReader, keys: readonly string[]):
 const MAX_ATTEMPTS = 20
 
 const countInEtcd = async (host: HostReader, resource: string, revision: number): Promise<number> => {
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-    const count = await host.etcd.count(`${REGISTRY_PREFIX}${resource}/`, revision)
-    if (count !== null) return count
-    await host.pause(500)
-  }
-  throw new DroverError('k3s.objects', `etcd doesn't say how many ${resource} it has`)
+  const count = await poll(
+    host,
+    { intervalMs: 500, retries: MAX_ATTEMPTS - 1, until: (last) => last !== null },
+    () => host.etcd.count(`${REGISTRY_PREFIX}${resource}/`, revision),
+  )
+  if (count !== null) return count
+  throw new DroverError('k3s.objects', `etcd doesn't report the number of ${resource}`)
 }
 
 /**

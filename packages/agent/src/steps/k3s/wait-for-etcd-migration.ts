@@ -8,6 +8,7 @@ import { readDatastore } from '../../host/read/datastore.ts'
 import { readStartedMarker } from '../../host/read/k3s-markers.ts'
 import { openStartLog } from './wait-until-up.ts'
 import type { StepContext } from '../shared/step.ts'
+import { poll, skipRepeats } from '../../host/poll.ts'
 
 const UNIT = k3sUnitOf('server')
 const POLL_INTERVAL_MS = 300
@@ -44,14 +45,15 @@ export const waitForEtcdMigration = async (
 ): Promise<void> => {
   const { cursor, before } = (await readStartedMarker(host)) ?? { cursor: '', before: '' }
   const log = openStartLog(host, UNIT, cursor)
-  for (let lastMessage = ''; ; await host.pause(POLL_INTERVAL_MS)) {
+  const report = skipRepeats(context.reportProgress)
+  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const unit = await host.units.state(UNIT)
-    if (unit.active === 'active' || context.signal.aborted) break
+    if (unit.active === 'active' || context.signal.aborted) return true
     await log.poll(unit)
     if (hasExited(unit, before)) throw exitError(unit, log.lines)
-    if (progressMessage(log.lines) !== lastMessage) context.reportProgress(progressMessage(log.lines))
-    lastMessage = progressMessage(log.lines)
-  }
+    report(progressMessage(log.lines))
+    return false
+  })
   const { sqlite } = await readDatastore(host)
   if (sqlite) throw new DroverError('k3s.to-etcd', "k3s didn't move all objects to etcd")
 }

@@ -5,6 +5,7 @@ import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import type { StepContext } from '../shared/step.ts'
+import { poll, skipRepeats } from '../../host/poll.ts'
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
 export type StartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
@@ -63,19 +64,16 @@ export const waitUntilK3sUp = async (
 ): Promise<void> => {
   const name = k3sUnitOf(from.role)
   const log = openStartLog(host, name, from.cursor)
-  let before = ''
-  for (let polls = 0; ; polls += 1) {
+  const report = skipRepeats(context.reportProgress)
+  await poll(host, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
     const unit = await host.units.state(name)
-    if (await isK3sUp(host, from.role, unit)) return
+    if (await isK3sUp(host, from.role, unit)) return true
     if (polls % 2 === 0 || isGone(unit)) await log.poll(unit)
     if (isGone(unit))
       throw new DroverError('k3s.start', `its service is ${unit.load}, ${unit.active}`, {
         evidence: log.lines.slice(-40).join('\n'),
       })
-    const text = progressMessage(unit, unit.restarts - from.restarts, log.lines)
-    if (text !== before) context.reportProgress(text)
-    before = text
-    if (context.signal.aborted) return
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    report(progressMessage(unit, unit.restarts - from.restarts, log.lines))
+    return false
+  })
 }

@@ -6,7 +6,7 @@ import { SavedFilesSchema, restoreFiles, saveFiles } from '../shared/rollback-co
 import { FIREWALL_PATHS } from '../../host/firewall/paths.ts'
 
 /** The firewall's boot configuration before a step: its files and the state of its unit. */
-export const FirewallBootStateSchema = z.strictObject({
+const FirewallBootStateSchema = z.strictObject({
   files: SavedFilesSchema,
   enabled: z.boolean(),
   active: z.boolean(),

@@ -6,6 +6,7 @@ import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { LONGHORN_API, readLonghorn } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../shared/step.ts'
+import { poll } from '../../host/poll.ts'
 
 const TIMEOUT_MS = 20_000
 const POLL_MS = 5_000
@@ -125,12 +126,12 @@ export const evictLonghornReplicas = async (
   context: StepContext<'node.drain'>,
   deadline: number,
 ): Promise<void> => {
-  for (;;) {
+  await poll(host, { intervalMs: POLL_MS }, async () => {
     const obstacle = await tryEviction(host, context.params.node)
-    if (obstacle === null) return
+    if (obstacle === null) return true
     if (context.signal.aborted || context.elapsed() >= deadline)
       throw new DroverError('node.last-replica', `${obstacle.reason}${obstacle.hint}`)
     context.reportProgress(obstacle.reason)
-    await host.pause(POLL_MS)
-  }
+    return false
+  })
 }

@@ -8,7 +8,7 @@ export type ExpectedClaim = { readonly cluster: ClusterName; readonly incarnatio
 const claimMismatch = (claim: Claim, { cluster, incarnation }: ExpectedClaim): string | null => {
   if (claim.cluster !== cluster) return `this host belongs to cluster ${claim.cluster}`
   if (claim.incarnation === incarnation) return null
-  return `this host is on incarnation ${String(claim.incarnation)}, but the order is for ${String(incarnation)}`
+  return `this host has generation ${String(claim.incarnation)} of the cluster data, but the order is for generation ${String(incarnation)}`
 }
 
 /** Returns the host's claim if it matches the order's cluster and incarnation, otherwise an error message. */
@@ -30,6 +30,6 @@ export const matchClaimOrEarlier = async (
   if (claim === null || claim === 'damaged') return `claim.json is ${claim ?? 'missing'}`
   if (claim.cluster !== cluster) return `this host belongs to cluster ${claim.cluster}`
   return claim.incarnation > incarnation
-    ? `this host is on incarnation ${String(claim.incarnation)}, later than ${String(incarnation)}`
+    ? `this host has generation ${String(claim.incarnation)} of the cluster data, which is newer than generation ${String(incarnation)}`
     : claim
 }

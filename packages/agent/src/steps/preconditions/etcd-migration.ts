@@ -10,5 +10,5 @@ export const checkUnplannedEtcdMigration = async (
   keys: readonly string[],
 ): Promise<string | null> =>
   keys.includes('cluster-init') && (await host.files.has(DATASTORE_PATHS.sqlite))
-    ? `${DATASTORE_PATHS.sqlite} exists: k3s would move it to etcd, and there is no copy of it`
+    ? `${DATASTORE_PATHS.sqlite} exists: k3s would move it to etcd, and there is no rollback copy of it`
     : null

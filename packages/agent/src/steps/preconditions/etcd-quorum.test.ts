@@ -24,10 +24,10 @@ it.each(['up', 'up up', 'up up up', 'up up up up down'])(
 
 it('refuses a restart that would lose quorum, and reports the voter counts', async () => {
   expect(await refusalFor('up up down learner')).toBe(
-    'its restart would leave 1 of 3 etcd voters, and it takes 2 (silent: s2)',
+    'its restart would leave 1 of 3 etcd voters, and quorum needs 2 (unreachable: s2)',
   )
   expect(await refusalFor('up down up down up')).toContain(
-    '2 of 5 etcd voters, and it takes 3 (silent: s1, s3)',
+    '2 of 5 etcd voters, and quorum needs 3 (unreachable: s1, s3)',
   )
 })
 

@@ -24,6 +24,6 @@ export const checkQuorumForRestart = async ({
     ? null
     : blocked(
         'k3s.vote-needed',
-        `its restart would leave ${String(left)} of ${String(voters.length)} etcd voters, and it takes ${String(quorum)} (silent: ${unreachable.join(', ')})`,
+        `its restart would leave ${String(left)} of ${String(voters.length)} etcd voters, and quorum needs ${String(quorum)} (unreachable: ${unreachable.join(', ')})`,
       )
 }

@@ -10,6 +10,7 @@ import { HOST_PATHS, latestBinaryPath } from '../../host/read/k3s-markers.ts'
 import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
+import { poll, skipRepeats } from '../../host/poll.ts'
 import { stopAndDisableServer } from './server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
@@ -18,8 +19,7 @@ type Context = StepContext<'k3s.restore'>
  * The unit that runs `k3s server --cluster-reset` to create a one-member cluster from a snapshot. It outlives
  * the agent.
  */
-export const clusterResetUnitName = ({ params }: Context): string =>
-  `drover-k3s-reset-${String(params.incarnation)}`
+const clusterResetUnitName = ({ params }: Context): string => `drover-k3s-reset-${String(params.incarnation)}`
 
 /** Long enough for a few GB. k3s has no limit of its own. */
 const TIMEOUT_SECONDS = 1500
@@ -108,19 +108,17 @@ const failure = (lines: readonly string[]): DroverError => {
 }
 
 const waitForReset = async (host: HostReader, context: Context): Promise<void> => {
-  let before = ''
-  for (;;) {
+  const report = skipRepeats(context.reportProgress)
+  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const reset = await readResetStatus(host, context)
     const { lines } = await host.units.log(clusterResetUnitName(context), '')
-    if (reset === 'done') return
+    if (reset === 'done') return true
     if (reset !== 'running') throw failure(lines)
-    const message = withStartProgress('k3s is creating a one-member cluster from the snapshot', lines)
-    if (message !== before) context.reportProgress(message)
-    before = message
+    report(withStartProgress('k3s is creating a one-member cluster from the snapshot', lines))
     if (context.signal.aborted)
       throw new DroverError('step.timeout', withStartProgress("k3s hasn't finished", lines))
-    await host.pause(POLL_INTERVAL_MS)
-  }
+    return false
+  })
 }
 
 /**

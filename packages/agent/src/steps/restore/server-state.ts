@@ -5,6 +5,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import type { Claim } from '@drover/protocol'
+import { poll } from '../../host/poll.ts'
 
 const UNIT = k3sUnitOf('server')
 
@@ -68,6 +69,9 @@ export const restoreServerState = async (
   if (!before.active || !isUnitStopped(unit)) return
   reportProgress('starting k3s again with the data it had')
   await host.units.start(UNIT)
-  for (let polls = 0; polls < MAX_POLLS && (await host.units.state(UNIT)).active !== 'active'; polls += 1)
-    await host.pause(1000)
+  await poll(
+    host,
+    { intervalMs: 1000, retries: MAX_POLLS },
+    async () => (await host.units.state(UNIT)).active === 'active',
+  )
 }

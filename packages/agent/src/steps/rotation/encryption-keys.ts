@@ -5,6 +5,7 @@ import type { HostWriter } from '../../host/host.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import type { StepContext } from '../shared/step.ts'
 import { readServerToken } from '../k3s/token-list.ts'
+import { poll } from '../../host/poll.ts'
 
 /** The three stages of k3s's key rotation: the value to request, and the reported stages that mean it is done. */
 const ROTATION_STAGES = [
@@ -27,22 +28,25 @@ const describeResponse = (answer: LoopbackResponse | null): string =>
  */
 export const advanceEncryptionKeyRotation = async (
   host: HostWriter,
-  { signal, reportProgress: say }: Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>,
+  { signal, reportProgress }: Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>,
   to: number,
 ): Promise<void> => {
   const { stage, done } = ROTATION_STAGES[(to - 1) % KEY_ROTATION_STAGES] ?? ROTATION_STAGES[0]
   const token = await readServerToken(host)
   let last = ''
-  while (!signal.aborted) {
+  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
+    if (signal.aborted)
+      throw new DroverError('k3s.keys', `k3s doesn't change its encryption keys: ${stage}`, {
+        evidence: last,
+      })
     const answer = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
     const status = parseJsonAs(StatusSchema, answer?.body ?? '') ?? UNKNOWN_STATUS
-    if (done.some((one) => one === status.stage)) return
+    if (done.some((one) => one === status.stage)) return true
     if (status.hashmatch && status.stage !== 'reencrypt_active')
       last = describeResponse(
         await host.kube.changeShared({ path: '/v1-k3s/encrypt/config', body: { stage }, token }),
       )
-    say(`k3s is at ${status.stage}`)
-    await host.pause(POLL_INTERVAL_MS)
-  }
-  throw new DroverError('k3s.keys', `k3s doesn't change its encryption keys: ${stage}`, { evidence: last })
+    reportProgress(`k3s is at ${status.stage}`)
+    return false
+  })
 }

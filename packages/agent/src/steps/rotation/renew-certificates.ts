@@ -34,6 +34,6 @@ export const renewCertificates = async (
   await runK3sCommand(host, {
     unit: 'drover-k3s-certificates',
     args: ['certificate', 'rotate', ...(role === 'agent' ? AGENT_SERVICE_FLAGS : [])],
-    fails: { code: 'step.tool', message: "k3s couldn't set its certificates aside" },
+    fails: { code: 'step.tool', message: "k3s couldn't move its old certificates away" },
   })
 }

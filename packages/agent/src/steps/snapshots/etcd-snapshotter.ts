@@ -18,7 +18,9 @@ const unavailableReason = async (host: HostReader): Promise<string | null> => {
   if (!(await host.files.has(DATASTORE_PATHS.member))) return 'this host has no etcd member'
   const fact = await readEtcd(host)
   if (fact === null) return "its etcd member isn't responding"
-  return fact.member === 'learner' ? "its etcd member is a learner, and learners can't be copied" : null
+  return fact.member === 'learner'
+    ? "its etcd member is a learner, and a learner can't take a snapshot"
+    : null
 }
 
 /**
@@ -61,9 +63,11 @@ const describeSnapshot = async (
 export const etcdSnapshotter: Snapshotter = {
   unavailableReason,
   bytes: async (host) => (await host.files.stat(ETCD_DB_FILE))?.bytes ?? 0,
-  copy: async (host, to, say) => {
+  copy: async (host, to, reportProgress) => {
     const before = await readStateBefore(host)
-    const onBytes = throttleProgress((bytes) => say(`${String(Math.floor(bytes / MIB))} MiB copied`))
+    const onBytes = throttleProgress((bytes) =>
+      reportProgress(`${String(Math.floor(bytes / MIB))} MiB copied`),
+    )
     await host.etcd.copy({ to, onBytes })
     return describeSnapshot(host, before)
   },

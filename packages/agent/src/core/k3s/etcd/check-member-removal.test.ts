@@ -25,7 +25,7 @@ it.each([
     'a voter beside one that never started',
     [member('1'), member('2', { name: '' }), member('3')],
     { id: '3', self: '1', only: 'any' },
-    'that would leave 1 of 2 voters running, and it takes 2',
+    'that would leave 1 of 2 voters running, and quorum needs 2',
   ],
   ['nobody', THREE, { id: '9', self: '1', only: 'any' }, null],
 ] as const)('decides whether an etcd member may be removed: %s', (...[, members, removal, message]) => {

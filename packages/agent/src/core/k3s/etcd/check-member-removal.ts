@@ -21,5 +21,5 @@ export const checkMemberRemoval = (
   const quorum = quorumOf(rest.length)
   return started >= quorum
     ? null
-    : `that would leave ${String(started)} of ${String(rest.length)} voters running, and it takes ${String(quorum)}`
+    : `that would leave ${String(started)} of ${String(rest.length)} voters running, and quorum needs ${String(quorum)}`
 }

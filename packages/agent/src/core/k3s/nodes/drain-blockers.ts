@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { parseJsonAs } from '../../parse/json.ts'
 
 /** Builds a kubectl jsonpath that prints one line per item, with tab-separated fields. */
 const tabularJsonPath = (...fields: readonly string[]): string =>
@@ -86,13 +87,7 @@ const rowsOf = (text: string): readonly (readonly string[])[] =>
 
 const wordsOf = (text = ''): readonly string[] => text.split(' ').filter((word) => word !== '')
 
-const jsonOf = <T>(schema: z.ZodType<T>, text = ''): T | null => {
-  try {
-    return schema.safeParse(JSON.parse(text === '' ? '{}' : text)).data ?? null
-  } catch {
-    return null
-  }
-}
+const jsonOf = <T>(schema: z.ZodType<T>, text = ''): T | null => parseJsonAs(schema, text || '{}')
 
 /** Maps each PersistentVolumeClaim to its volume, for volumes on a host's local disk. */
 const localVolumes = (text: string): ReadonlyMap<string, string> =>

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { parseJsonAs } from '../json.ts'
 
 const Hop = z.object({
   gateway: z.string().optional(),
@@ -90,12 +91,8 @@ const RouteGetSchema = z
 export const parseRouteGet = (
   text: string,
 ): { readonly dev: string; readonly table: string | null } | null => {
-  try {
-    const [first] = RouteGetSchema.parse(JSON.parse(text))
-    return first === undefined
-      ? null
-      : { dev: first.dev, table: first.table === undefined ? null : String(first.table) }
-  } catch {
-    return null
-  }
+  const [first] = parseJsonAs(RouteGetSchema, text) ?? []
+  return first === undefined
+    ? null
+    : { dev: first.dev, table: first.table === undefined ? null : String(first.table) }
 }

@@ -25,5 +25,6 @@ export const findMountOfPath = (mountinfo: string, path: string): Mount | null =
 const containsPath = (point: string, path: string): boolean =>
   point === '/' || path === point || path.startsWith(`${point}/`)
 
-const unescapeOctal = (text: string): string =>
+/** Decodes the octal escapes that the kernel writes for white space in a path. */
+export const unescapeOctal = (text: string): string =>
   text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) => String.fromCodePoint(Number.parseInt(digits, 8)))

@@ -21,7 +21,7 @@ const unquote = (word: string): string =>
   [...word.matchAll(PART)].map((match) => match.slice(1).join('').replaceAll(/\\(.)/g, '$1')).join('')
 
 /** Splits the value of `ExecStart=` or `Environment=` into words, without their quotes. */
-export const splitUnitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)
+const splitUnitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)
 
 const assignments = (lines: readonly string[]): readonly (readonly [string, string])[] =>
   lines.flatMap((line) => {

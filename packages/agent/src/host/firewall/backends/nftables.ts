@@ -64,7 +64,7 @@ const readSaved = async (host: BaseHostReader): Promise<Ruleset | null> => {
 const load = async (host: BaseHostWriter, path: string): Promise<void> => {
   const ran = await host.tools.change('nft', ['-j', '-f', path])
   if (ran.code !== 0)
-    throw new DroverError('step.tool', 'nft rejects the rules; none of them are in force', {
+    throw new DroverError('step.tool', 'nft rejects the rules; none of them are active', {
       evidence: ran.stderr,
     })
 }
@@ -148,7 +148,7 @@ const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promi
   for (let tries = 1; ; tries += 1) {
     const { active } = await read(host)
     if (active === null || active.ruleset === null)
-      throw new DroverError('firewall.other-rules', 'no firewall rules from Drover are in force')
+      throw new DroverError('firewall.other-rules', 'no firewall rules from Drover are active')
     const ruleset = canonicalRuleset({ ...active.ruleset, ...wanted })
     await persist(host, ruleset)
     const current = canonicalMembers(active.ruleset)

@@ -8,6 +8,7 @@ import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
 import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
+import { isUnitRunning } from '../../units.ts'
 
 const NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
 /**
@@ -65,10 +66,7 @@ export const firewalld: FirewallFrontEnd = {
   name: 'firewalld',
   enabledEvidence: async (host) => {
     if ((await host.tools.which('firewall-cmd')) === null) return null
-    const { active } = await host.units.state('firewalld')
-    return active === 'active' || active === 'activating' || active === 'reloading'
-      ? 'its service is active'
-      : null
+    return isUnitRunning(await host.units.state('firewalld')) ? 'its service is active' : null
   },
   rulePattern: /^firewalld|\bINPUT_ZONES\b/,
   compare: async (host, allowances) => {

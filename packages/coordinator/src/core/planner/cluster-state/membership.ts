@@ -4,6 +4,7 @@ import {
   type PlannerInput,
   STALE_AFTER_MS,
   isVotingMember,
+  isK3sRunning,
 } from '@drover/protocol'
 
 /** A server's status in the cluster's datastore. */
@@ -52,8 +53,7 @@ const isInCurrentIncarnation = (
   return (own.claim?.incarnation ?? current) >= current
 }
 
-const isRunning = ({ own: { k3s } }: HostView): boolean =>
-  k3s !== null && (k3s.state === 'starting' || k3s.state === 'active')
+const isRunning = ({ own: { k3s } }: HostView): boolean => isK3sRunning(k3s)
 
 /** True if the server's own report shows that it votes. On SQLite, the single server votes whenever k3s is up. */
 const reportsOwnVote = (observation: MembershipObservation, host: HostView): boolean => {

@@ -6,6 +6,7 @@ import {
   createMessage,
   isVotingMember,
   type Wait,
+  isK3sRunning,
 } from '@drover/protocol'
 import { removeEtcdMemberAction } from './removal-actions.ts'
 import { promoteAction } from './promote-action.ts'
@@ -65,7 +66,7 @@ const join = (input: PlannerInput, joiner: Member): RuleResult => {
     : started
 }
 
-const hasStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
+const hasStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
 /**
  * Picks the next server to join. One whose start was interrupted comes first, because its learner may already

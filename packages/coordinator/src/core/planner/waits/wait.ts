@@ -10,6 +10,7 @@ import {
   type Time,
   type ViewPatch,
   type Wait,
+  isK3sRunning,
 } from '@drover/protocol'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -145,7 +146,7 @@ const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
   k3s?.state === 'starting' ? { k3s: { ...k3s, state: 'active' } } : {}
 
 /** Only a k3s that was started can come up. Until then, other waits and actions come first. */
-const isStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
+const isStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
 /** Waits until the API server responds. */
 export const waitApi = (member: Member): Wait => ({

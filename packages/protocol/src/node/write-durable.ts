@@ -3,7 +3,6 @@ import {
   constants,
   fsyncSync,
   linkSync,
-  mkdirSync,
   openSync,
   renameSync,
   rmSync,
@@ -11,12 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
+import { open } from 'node:fs/promises'
 
 /** Replaces a file atomically: a power cut leaves either the old or the new content. */
-export const writeDurable = (path: string, text: string, mode: number): void => {
+export const writeDurable = (path: string, text: string, mode = 0o600): void => {
   const tempPath = writeTempFile(path, text, mode)
   renameSync(tempPath, path)
-  syncFolder(dirname(path))
+  syncFolderSync(dirname(path))
 }
 
 /**
@@ -29,13 +29,8 @@ export const createDurable = (path: string, text: string, mode: number): void =>
     linkSync(tempPath, path)
   } finally {
     unlinkSync(tempPath)
-    syncFolder(dirname(path))
+    syncFolderSync(dirname(path))
   }
-}
-
-/** Creates a directory with the given mode. An existing one is left unchanged. */
-export const makeFolder = (path: string, mode: number): void => {
-  mkdirSync(path, { recursive: true, mode })
 }
 
 const writeTempFile = (path: string, text: string, mode: number): string => {
@@ -59,11 +54,22 @@ const writeTempFile = (path: string, text: string, mode: number): string => {
   return tempPath
 }
 
-const syncFolder = (path: string): void => {
+/** Makes changes to the entries of a folder durable. */
+export const syncFolderSync = (path: string): void => {
   const folder = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
     fsyncSync(folder)
   } finally {
     closeSync(folder)
+  }
+}
+
+/** Makes the content of a file, or the entries of a folder, durable. */
+export const syncPath = async (path: string): Promise<void> => {
+  const handle = await open(path, 'r')
+  try {
+    await handle.sync()
+  } finally {
+    await handle.close()
   }
 }

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
+import { createHash, type X509Certificate } from 'node:crypto'
 import { isIP, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
-import type { ProxySettings } from '@drover/protocol'
-import { tunnelIfProxied } from '@drover/protocol/node'
+import type { ProxySettings } from '../net/proxy.ts'
+import { tunnelIfProxied } from './tunnel.ts'
 
 /**
  * A TLS connection whose certificate matches the pin, or the cause of the failure. No application data is
@@ -10,7 +10,7 @@ import { tunnelIfProxied } from '@drover/protocol/node'
  */
 export type PinnedSocketResult =
   | { ok: true; socket: TLSSocket }
-  | { ok: false; code: 'unreachable' | 'pin-mismatch' | 'timeout'; detail: string }
+  | { ok: false; code: 'unreachable' | 'pin-mismatch' | 'timeout'; detail: string; isProxyError?: true }
 
 export type PinnedSocketOptions = {
   url: URL
@@ -28,7 +28,8 @@ export const openPinnedSocket = async (target: PinnedSocketOptions): Promise<Pin
   try {
     return await connectAndVerifyPin(target, await tunnel(target))
   } catch (error) {
-    return { ok: false, code: 'unreachable', detail: error instanceof Error ? error.message : String(error) }
+    const detail = error instanceof Error ? error.message : String(error)
+    return { ok: false, code: 'unreachable', detail, isProxyError: true }
   }
 }
 
@@ -64,7 +65,8 @@ const connectAndVerifyPin = (
     const failed = (error: Error): void => settle({ ok: false, code: 'unreachable', detail: error.message })
     const abort = (): void => settle({ ok: false, code: 'unreachable', detail: 'cancelled' })
     const secured = (): void => {
-      const seen = pinOfPeer(socket)
+      const certificate = socket.getPeerX509Certificate()
+      const seen = certificate && certificatePin(certificate)
       settle(
         seen === pin
           ? { ok: true, socket }
@@ -82,7 +84,8 @@ const connectAndVerifyPin = (
   })
 }
 
-const pinOfPeer = (socket: TLSSocket): string | null => {
-  const info = socket.getPeerX509Certificate()?.publicKey.export({ type: 'spki', format: 'der' })
-  return info === undefined ? null : `sha256//${createHash('sha256').update(info).digest('base64')}`
+/** Returns a certificate's pin in curl's format: `sha256//` and the base64 SHA-256 of its public key info. */
+export const certificatePin = ({ publicKey }: X509Certificate): string => {
+  const info = publicKey.export({ type: 'spki', format: 'der' })
+  return `sha256//${createHash('sha256').update(info).digest('base64')}`
 }

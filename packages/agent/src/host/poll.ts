@@ -1,0 +1,36 @@
+import type { HostReader } from './host.ts'
+
+type PollOptions<T> = {
+  readonly intervalMs: number
+  /** How many times to try again after the first attempt. Unlimited by default. */
+  readonly retries?: number
+  /** Returns true for a result that ends the wait. By default, any truthy result does. */
+  readonly until?: (result: T) => boolean
+  /** Ends the wait after the current attempt. */
+  readonly signal?: AbortSignal
+}
+
+/**
+ * Repeats an attempt until its result is accepted, the retries run out or the signal is aborted. Returns the
+ * last result in all three cases, so the caller decides whether giving up is an error.
+ */
+export const poll = async <T>(
+  host: Pick<HostReader, 'pause'>,
+  { intervalMs, retries = Infinity, until = Boolean, signal }: PollOptions<T>,
+  attempt: (count: number) => Promise<T>,
+): Promise<T> => {
+  for (let count = 0; ; count += 1) {
+    const result = await attempt(count)
+    if (until(result) || count >= retries || signal?.aborted === true) return result
+    await host.pause(intervalMs)
+  }
+}
+
+/** Wraps a progress reporter so that it skips a message equal to the previous one. */
+export const skipRepeats = (report: (message: string) => void): ((message: string) => void) => {
+  let previous = ''
+  return (message) => {
+    if (message !== previous) report(message)
+    previous = message
+  }
+}
