@@ -3,7 +3,7 @@ import type { Host } from '../host.ts'
 /**
  * A host's state, one item per line: files with checksums, units, links, addresses, routes, mounts,
  * processes, iptables and nftables rules, and network sysctls. Short-lived processes and the Drover agent's
- * subprocesses are excluded.
+ * subprocesses are excluded, also those that it starts in a transient `run-*` unit.
  */
 export type HostFingerprint = readonly string[]
 
@@ -59,7 +59,7 @@ nft list ruleset 2>/dev/null | sed -E 's/(packets|bytes|expires) [0-9a-z]+//g' |
 nft list tables 2>/dev/null | grep -vE 'table ip6? (filter|nat|mangle)$' | sed 's/^/nft /' || true
 grep -rs . /proc/sys/net | grep -vE '${IGNORED_SYSCTLS}' | sed 's/^/sysctl /' || true
 agent=$(systemctl show -p MainPID --value drover-agent)
-ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
+ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service|run-[a-z0-9-]+[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
 `
 
 /** Captures the state of an idle host, excluding the paths in `without`. */
