@@ -403,12 +403,6 @@ importers:
       '@peculiar/x509':
         specifier: 'catalog:'
         version: 2.2.0
-      better-sqlite3:
-        specifier: 'catalog:'
-        version: 13.2.0
-      fastify:
-        specifier: 'catalog:'
-        version: 5.12.8
       kysely:
         specifier: 'catalog:'
         version: 0.29.9
@@ -431,9 +425,6 @@ importers:
       '@redocly/openapi-core':
         specifier: 'catalog:'
         version: 1.34.25
-      '@types/better-sqlite3':
-        specifier: 'catalog:'
-        version: 9.6.0
       '@types/node':
         specifier: 'catalog:'
         version: 24.19.2

@@ -9,7 +9,7 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
       (path) =>
         path.endsWith('.ts') &&
         !path.endsWith('.test.ts') &&
-        !/^messages\/(?:catalog\/|remedies\.ts)/.test(path),
+        !/^messages\/(?:catalog\/|(?:remedies|informational-findings)\.ts)/.test(path),
     )
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )
