@@ -97,7 +97,7 @@ const measureProvider = (provider: string, without: number): Promise<readonly Be
  * IP dies.
  */
 export const measureVip = async (): Promise<readonly BenchRow[]> => {
-  const name = '3 servers without a shared address'
+  const name = '3 servers without a virtual IP'
   let without = 0
   const rows = [
     ...(await measureOnSite(name, { name: 'bench-vip', hosts: SERVERS }, async (site) => {

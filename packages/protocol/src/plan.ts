@@ -307,7 +307,9 @@ export type RunState =
   | { readonly kind: 'running' | 'waiting' }
   /** `left` lists the agents that were unreachable. They catch up when they reconnect. Omitted when empty. */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
-  | { readonly kind: 'asking' | 'failed' | 'paused'; readonly said: Message }
+  | { readonly kind: 'asking' | 'failed'; readonly said: Message }
+  /** `cause` is omitted if a user paused the run. */
+  | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' }
   | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }
 /** The execution of an approved plan. */
 export type Run = {

@@ -81,7 +81,7 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
     const line = await drover.must(['install-line', '--quiet', ...args])
     const done = await drover.enrol(host, line.trim())
     if (done.code !== 0)
-      throw new Error(`the install line failed on ${host.name}: ${done.stdout}${done.stderr}`)
+      throw new Error(`the join command failed on ${host.name}: ${done.stdout}${done.stderr}`)
     return done
   },
   inventory: (host) =>

@@ -1,14 +1,11 @@
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import type { Changes } from '../store/changes.ts'
 import { backupKey } from '../store/backups.ts'
 import { readSetting } from '../store/settings.ts'
 import { removeBackup } from './remove-backup.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /** The name of the task that runs {@link deleteQueuedBackups}. */
 export const DELETE_BACKUPS_TASK = 'delete-backups'

@@ -1,14 +1,11 @@
 import { DroverError, type HostId, createMessage, type Snapshot } from '@drover/protocol'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { backupDecryptionKeys } from './backup-keys.ts'
 import { verifyBackupContent } from './decrypt-backup.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'uploads' | 'now' | 'withLock' | 'wake' | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads'>
 
 /**
  * Verifies a fully received upload and stores it as a backup. A damaged upload is removed. After any other

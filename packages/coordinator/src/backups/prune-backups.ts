@@ -1,4 +1,4 @@
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import {
   DEFAULT_BACKUPS_KEPT,
   type CachedBackup,
@@ -10,10 +10,7 @@ import { backupsOfCluster } from '../state/backups.ts'
 import { openRequests } from '../state/fleet-state.ts'
 import { removeBackup } from './remove-backup.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /** The name of the task that runs {@link pruneBackups}. */
 export const PRUNE_BACKUPS_TASK = 'prune-backups'

@@ -1,15 +1,12 @@
 import { DroverError } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import type { BackupFile } from '../store/backups.ts'
 import { damageReasonOf, recordBackupCheck } from './verify-backups.ts'
 import { backupDecryptionKeys } from './backup-keys.ts'
 import { decryptBackupFrames } from './decrypt-backup.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'now' | 'withLock' | 'wake' | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups'>
 
 /**
  * Yields the decrypted frames of a stored backup. Damage found while reading is recorded and thrown as

@@ -8,14 +8,11 @@ import {
   type Snapshot,
 } from '@drover/protocol'
 import { encodeBackupHeader } from '@drover/protocol/node'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { intactBackupOf } from '../state/backups.ts'
 import { finalizeBackupUpload } from './finalize-upload.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'uploads' | 'now' | 'withLock' | 'wake' | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads'>
 
 /** Returns the size of a snapshot's encrypted backup, in bytes. */
 export const encryptedSizeOf = (snapshot: Snapshot): number =>

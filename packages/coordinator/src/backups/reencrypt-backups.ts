@@ -1,6 +1,6 @@
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { type BackupFile, backupKey } from '../store/backups.ts'
 import { readSecretIds, secretId, LEGACY_BACKUP_KEY_NAME } from '../store/secrets.ts'
 import { readSetting } from '../store/settings.ts'
@@ -8,21 +8,7 @@ import { deriveBackupKey, backupDecryptionKeys } from './backup-keys.ts'
 import { decryptBackupFrames, verifyBackupContent } from './decrypt-backup.ts'
 import { hasCompleteBackup } from './receive-upload.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'uploads'
-  | 'log'
-  | 'now'
-  | 'wallTime'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log' | 'wallTime'>
 
 const DONE_SETTING_KEY = 'copies-have-own-keys'
 const START_SETTING_KEY = 'copies-reencrypt-after'

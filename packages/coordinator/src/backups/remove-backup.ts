@@ -1,14 +1,11 @@
 import { createMessage } from '@drover/protocol'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import { currentBackupEntry } from '../state/backups.ts'
 import { patchState } from '../state/patch-state.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /** `mayDrop` is checked under the global lock, just before the backup is withdrawn. It may throw. */
 type RemoveOptions = { readonly why: string; readonly mayDrop?: () => boolean }

@@ -1,12 +1,9 @@
 import { createMessage } from '@drover/protocol'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /**
  * Deletes a backup of an earlier cluster with the same name. The event has no cluster, because it isn't part

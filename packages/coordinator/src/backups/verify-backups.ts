@@ -1,6 +1,6 @@
 import { DroverError, createMessage } from '@drover/protocol'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import { currentBackupEntry } from '../state/backups.ts'
 import { patchState } from '../state/patch-state.ts'
@@ -8,10 +8,7 @@ import { backupDecryptionKeys } from './backup-keys.ts'
 import { verifyBackupContent } from './decrypt-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'backups' | 'now' | 'withLock' | 'wake' | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups'>
 
 const HOUR_MS = 3_600_000
 const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const

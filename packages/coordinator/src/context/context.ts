@@ -74,3 +74,15 @@ export type Context = {
   /** Calls back for each new event until the returned function is called. */
   readonly listen: (listener: (event: Event) => void) => () => void
 }
+
+/** The dependencies for committing a change while the caller holds the lock. */
+export type CommitDeps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
+
+/** The dependencies for taking the lock, committing a change and waking the reconciler. */
+export type ChangeDeps = CommitDeps & Pick<Context, 'withLock' | 'wake'>
+
+/** The dependencies for resolving a spec and planning a cluster. */
+export type PlanningDeps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'
+>

@@ -15,7 +15,7 @@ import type {
   ResumeHello,
 } from '@drover/protocol/node'
 import { commit, commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { hostIdOf } from '../system/ids.ts'
 import { canIssueJoinTokens } from '../store/api-tokens.ts'
 import type { Changes } from '../store/changes.ts'
@@ -29,21 +29,7 @@ import { BlockList, isIPv6 } from 'node:net'
 import { unmapIpv4 } from '../system/unmap-ipv4.ts'
 import { hasCondition } from '../state/host-conditions.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'epoch'
-  | 'startedAt'
-  | 'log'
-  | 'now'
-  | 'wallTime'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 
 const refused = (
   code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended',

@@ -1,14 +1,11 @@
 import type { HelloBody } from '@drover/protocol/wire'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import { beginRestoreHold, saveRestoreRecord } from '../operations/database-restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'epoch' | 'startedAt' | 'log' | 'now' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'epoch' | 'startedAt' | 'log'>
 
 /** A counter that is further ahead than this was reset or forged, so it isn't evidence of an older database. */
 const MAX_LEAD = 1_000_000

@@ -1,6 +1,6 @@
 import { DroverError, type HostId, type Message, createMessage, type Time } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../core/run/run.ts'
 import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -10,22 +10,7 @@ import { hostByName } from '../state/fleet-state.ts'
 import { requestInventoryRefresh } from '../orders/request-inventory.ts'
 import { supersedeQueuedOrders } from '../orders/supersede-orders.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 /** Cancels a run. Steps already running on hosts finish, and nothing new is sent. */
 export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<RunRow> =>

@@ -1,6 +1,6 @@
 import { createMessage } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import { isDisruptive } from '../core/planner/actions/action.ts'
 import { orderDeadline } from '../core/run/order-deadline.ts'
 import type { Changes } from '../store/changes.ts'
@@ -10,7 +10,7 @@ import { IS_BACKUP_SETTING } from '../store/sqlite/backup.ts'
 import { summarizeHost } from '../state/host-summary.ts'
 import { RESTORE_SETTING, type RestoreRecord } from '../state/recovery.ts'
 
-type HoldContext = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent' | 'now' | 'log'>
+type HoldContext = CommitDeps & Pick<Context, 'log'>
 
 /** Commits the database restore record together with other changes. Call it while holding the lock. */
 export const saveRestoreRecord = async (
@@ -39,7 +39,10 @@ const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs
       order.endedAt === null && state.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
   )
   return {
-    runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said: message } })),
+    runs: runs.map((run) => ({
+      ...run,
+      state: { kind: 'paused', said: message, cause: 'database-restore' },
+    })),
     orders: orders.map((order) => ({
       ...order,
       state: { kind: 'superseded', at, by: order.run ?? 'restore' },

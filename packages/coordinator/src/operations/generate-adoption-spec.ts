@@ -1,5 +1,5 @@
 import { Capability, DroverError, type HostId } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { Context, PlanningDeps } from '../context/context.ts'
 import type { AdoptableHost } from '../core/adoption/adoptable-host.ts'
 import { writeAdoptedSpec } from '../core/adoption/write-spec.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -9,10 +9,7 @@ import { binaryHashFromChecksums } from '../releases/find-artifacts.ts'
 import { refreshInventories } from './plans/refresh-inventory.ts'
 import { requireHost } from '../context/require-host.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
->
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
   const host = requireHost(state, name)
@@ -27,7 +24,7 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
   if (host.capability < Capability.exactAdoption)
     throw new DroverError(
       'k3s.adopt',
-      `the Drover agent on ${name} is too old to read the settings of k3s correctly: run drover install-line, then run the command that it prints on ${name}`,
+      `the Drover agent on ${name} is too old to read the settings of k3s correctly: run drover join-command, then run the command that it prints on ${name}`,
     )
   return host
 }

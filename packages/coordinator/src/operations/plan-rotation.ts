@@ -1,5 +1,5 @@
 import type { Rotation, ResolvedConfig } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { requireNoRunningOrders } from '../orders/wait-for-orders.ts'
@@ -11,23 +11,7 @@ import { buildPlannerInput } from '../context/planner-input.ts'
 import { storeAndPlanRequest } from './requests/plan-request.ts'
 import { assertNoActiveRun } from './requests/requests.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 
 /** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
 export type RotationOptions = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import { replaceHostInSpec } from '../core/spec/replace-host-in-spec.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -13,24 +13,7 @@ import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { assertNoActiveRun } from './requests/requests.ts'
 import { livenessSeenByCluster } from '../state/peer-liveness.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
 export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {

@@ -8,7 +8,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { sealSecret, signOrder, toBase64Url, fromBase64Url, utf8 } from '@drover/protocol/node'
-import type { Context } from '../context/context.ts'
+import type { Context, PlanningDeps } from '../context/context.ts'
 import { stepDefinitionOf } from '../core/planner/step-of.ts'
 import { withLostHosts } from '../core/planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../core/planner/cluster-state/without-removed-hosts.ts'
@@ -24,7 +24,7 @@ import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../system/string-field.ts'
 import { buildPlannerView } from '../state/planner-view.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'epoch' | 'releases' | 'specThread' | 'location' | 'now'>
+type Deps = PlanningDeps & Pick<Context, 'epoch'>
 
 /** Agents of version 0.1.0 require `ttlMs` in every order, although no agent uses it. */
 const LEGACY_TTL_MS = 7_200_000

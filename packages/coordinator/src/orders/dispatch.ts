@@ -1,6 +1,6 @@
 import { type Action, type ToAgentBody, createMessage } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import { isOrderStarted, transitionOrder } from '../core/run/order.ts'
 import type { HubSession } from '../hub/index.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -16,21 +16,7 @@ import { createOrder, encodeOrder } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
 import { supersedeOrder } from './supersede-orders.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'hub'
-  | 'publishEvent'
->
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 /**
  * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during

@@ -1,6 +1,6 @@
 import { type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { isDisruptive } from '../core/planner/actions/action.ts'
 import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../core/planner/requests.ts'
 import { hostsSkippedByRestore } from '../core/planner/cluster-state/old-members.ts'
@@ -11,23 +11,7 @@ import { hostNameOf } from '../state/host-name.ts'
 import { openRequests, type FleetState } from '../state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 /** An upload or a request waits this long for an unreachable host. Then another server may take it over. */
 const UNREACHABLE_MS = 60_000

@@ -1,6 +1,6 @@
 import { type Message, createMessage, type Time } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { RoundDecision } from '../core/reconciler/decide-round.ts'
 import { compactRun, agentsSkippedBy } from '../core/run/run.ts'
 import type { Changes } from '../store/changes.ts'
@@ -17,26 +17,12 @@ import {
   requestsClosedByRun,
 } from './finish-requests.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'backups'
-  | 'uploads'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = CommitDeps &
+  PlanningDeps &
+  Pick<
+    Context,
+    'epoch' | 'backups' | 'uploads' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'emitEvent'
+  >
 
 /** A cluster's decided round, and its run as it was before the round. */
 export type DecidedRound = {

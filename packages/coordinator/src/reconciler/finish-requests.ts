@@ -1,5 +1,5 @@
 import { type HostId, formatMessage, type Message, createMessage } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import { DELETE_BACKUPS_TASK, queueBackupDeletions } from '../backups/deletion-queue.ts'
 import type { RunCompletion } from '../core/reconciler/decide-round.ts'
 import { defaultPostRestoreName } from '../core/planner/requests.ts'
@@ -11,23 +11,9 @@ import { openRequests } from '../state/fleet-state.ts'
 import { requestInventoryRefresh } from '../orders/request-inventory.ts'
 import { closeRequest, type ClosedRequest } from '../store/requests.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'uploads'
-  | 'releases'
-  | 'specThread'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'publishEvent'
->
+type Deps = CommitDeps &
+  PlanningDeps &
+  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'hub' | 'withLock'>
 
 /**
  * Returns the requests that end with a run: those that it executed and, if the cluster was deleted, all

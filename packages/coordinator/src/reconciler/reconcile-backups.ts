@@ -1,6 +1,6 @@
 import { type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import {
   type BackupSelectionInput,
   type HostSnapshot,
@@ -19,24 +19,9 @@ import { countServersWithSnapshot, reportedSnapshotsOf } from '../state/reported
 import { isBackupUploadOrder, type FleetState } from '../state/fleet-state.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'backups'
-  | 'uploads'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'publishEvent'
->
+type Deps = CommitDeps &
+  PlanningDeps &
+  Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'hub' | 'withLock'>
 
 /**
  * A host that has refused uploads is skipped until its backoff ends, because another server may have the same

@@ -1,5 +1,5 @@
 import type { Plan, PlannerInput } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { decideRound } from '../core/reconciler/decide-round.ts'
 import { planRound } from '../core/planner/plan-round.ts'
 import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
@@ -23,28 +23,9 @@ import { withdrawUnansweredRequests } from './withdraw-requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrictRoundAfterRestore } from './restrict-round.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'backups'
-  | 'uploads'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'dial'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'dial' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
 
 /** Runs one round for a cluster: reads the state, decides, commits and sends orders. */
 export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {

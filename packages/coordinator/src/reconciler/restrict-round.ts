@@ -1,5 +1,5 @@
 import { type Action, type Finding, createMessage } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { RoundDecision } from '../core/reconciler/decide-round.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -8,21 +8,7 @@ import { canReportTokens, type TokenHolder, tokenHolders } from '../state/token-
 import { dispatchOrders } from '../orders/dispatch.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../orders/secrets/missing-tokens.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'hub'
-  | 'publishEvent'
->
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
 const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']

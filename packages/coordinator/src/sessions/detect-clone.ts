@@ -1,28 +1,13 @@
 import { DroverError, type HostId, createMessage, type Time } from '@drover/protocol'
 import { commit, commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../state/fleet-state.ts'
 import { findingsWithout } from '../state/host-conditions.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'hub'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub' | 'wake'>
 
 /** The recent boot ids seen for one host key, newest last, and when the newest one took over. */
 type BootHistory = { readonly seen: readonly string[]; readonly at: Time }

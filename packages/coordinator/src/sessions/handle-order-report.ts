@@ -7,7 +7,7 @@ import {
   type Message,
 } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { needsApproval } from '../core/planner/requests.ts'
 import { isOrderEnded, transitionOrder } from '../core/run/order.ts'
 import { transitionRun } from '../core/run/run.ts'
@@ -25,10 +25,7 @@ import { isBackupUploadOrder } from '../state/fleet-state.ts'
 import { retrySnapshotOnOtherServer } from './retry-snapshot.ts'
 import { recordScheduledJob } from './record-scheduled-job.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'log' | 'now' | 'withLock' | 'wake' | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 
 /**
  * Applies an agent's report on an order. It returns only after a final result is committed, because the agent

@@ -7,7 +7,7 @@ import {
   type TO_COORDINATOR_SCHEMAS,
   type ToCoordinatorName,
 } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { MessageArrival, HubHandlers, HubSession } from '../hub/index.ts'
 import { bootIdOf } from '../orders/dispatch.ts'
 import { handleAddressProbeResult } from '../operations/plans/find-address-conflicts.ts'
@@ -21,26 +21,9 @@ import { handleQueryResponse } from './query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from './node-list-assembler.ts'
 import { handleOrderReport } from './handle-order-report.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'questions'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'wallTime'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'questions' | 'log' | 'hostWaitTimeoutMs' | 'wallTime' | 'hub' | 'emitEvent'>
 
 /** The node list that each session has reported. An entry is dropped with its session. */
 type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>

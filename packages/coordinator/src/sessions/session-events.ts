@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { type HostId, createMessage } from '@drover/protocol'
 import { CLOSE_CODES } from '@drover/protocol/wire'
 import { commitHostReport } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { recordNewerEpoch } from '../enrolment/record-newer-epoch.ts'
 import type { HubEvents, HubSession } from '../hub/index.ts'
 import { bootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
@@ -12,24 +12,7 @@ import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { recordBoot } from './detect-clone.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'wallTime'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub'>
 
 /** Creates the handlers for hosts connecting and disconnecting. */
 export const createSessionEvents = (context: Deps): HubEvents => {

@@ -1,7 +1,7 @@
 import type { Finding } from '@drover/protocol'
 import { findCoordinatorFindings } from '../health/coordinator-findings.ts'
 import { commit } from '../context/commit.ts'
-import type { Context } from '../context/context.ts'
+import type { CommitDeps, Context } from '../context/context.ts'
 import { mapYielding } from '../system/map-yielding.ts'
 import { recordHostFreeSpace } from './record-free-space.ts'
 import { etcdView } from '../views/etcd.ts'
@@ -12,10 +12,7 @@ import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
 import { addonsView } from '../views/addons.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'keys' | 'wallTime' | 'withLock'>
 
 /** Key of the setting that lists the warnings that were already emitted and still apply. */
 const EMITTED_SETTING_KEY = 'foretold'

@@ -1,4 +1,4 @@
-import type { Context } from '../context/context.ts'
+import type { ChangeDeps, Context } from '../context/context.ts'
 import { reencryptLegacyBackups } from '../backups/reencrypt-backups.ts'
 import { createEarlyWarningTask } from './emit-early-warnings.ts'
 import { createAuditHeadSender } from '../sessions/audit-witnesses.ts'
@@ -12,25 +12,11 @@ import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import type { Task } from './task.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'dataDir'
-  | 'questions'
-  | 'backups'
-  | 'uploads'
-  | 'freeBytes'
-  | 'log'
-  | 'now'
-  | 'wallTime'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  Pick<
+    Context,
+    'keys' | 'dataDir' | 'questions' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
+  >
 
 const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 

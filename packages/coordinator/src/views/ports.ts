@@ -105,7 +105,7 @@ const openingsIn = (
 /** Counts the network check paths to these hosts on which the ports were reached. Omitted if none was tested. */
 const measuredOf = (
   paths: readonly NetworkPath[],
-  { from, proto, ports, why }: PortOpening,
+  { from, proto, ports, isPodNetwork }: PortOpening,
   hosts: ReadonlySet<string>,
 ): Pick<OpeningResponse, 'measured'> => {
   if (from !== 'nodes' && from !== 'servers') return {}
@@ -114,7 +114,7 @@ const measuredOf = (
     .flatMap((path) => {
       const own = path.ports.filter((one) => one.proto === proto && ports.includes(one.port))
       if (own.length > 0) return [own.every(({ state }) => state === 'open' || state === 'reached')]
-      return why.code === 'port.overlay' && path.overlay !== null ? [path.overlay.pathMtu > 0] : []
+      return isPodNetwork === true && path.overlay !== null ? [path.overlay.pathMtu > 0] : []
     })
   return results.length === 0
     ? {}

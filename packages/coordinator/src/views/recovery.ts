@@ -45,7 +45,7 @@ export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>)
     detectedBy,
     confirmed,
     pausedRuns: [...state.runs.values()]
-      .filter(({ state }) => state.kind === 'paused' && state.said.code === 'run.paused.restore')
+      .filter(({ state }) => state.kind === 'paused' && state.cause === 'database-restore')
       .map(({ id, cluster }) => ({ id, cluster })),
     ...comparison,
     needsPromotion: epochSeen >= epoch,

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import { generateToken, type TokenParts, formatToken } from '@drover/protocol/node'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import { loginDetailsOf } from '../../system/login-details.ts'
 import { type ApiTokenRow, type Principal, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import { tokenDigest } from '../middleware/authenticate.ts'
@@ -18,10 +18,7 @@ import { requireCluster } from './helpers/lookups.ts'
 import { revokeOwnToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'settings' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withLock'>
 
 const DEFAULT_LIFETIME_MS = 30 * 86_400_000
 

@@ -1,11 +1,11 @@
 import { API_LEVEL, type ApiLevels, DroverError, createMessage } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import { defaultApiLevelSetting, readDefaultApiLevel } from '../../store/api-level.ts'
 import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import type { Handlers } from '../types.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'>
+type Deps = CommitDeps & Pick<Context, 'wallTime' | 'withLock'>
 
 const readLevels = async ({ db, wallTime }: Deps): Promise<ApiLevels> => ({
   newest: API_LEVEL,

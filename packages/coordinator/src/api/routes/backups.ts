@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import { DroverError } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context } from '../../context/context.ts'
 import { removeEarlierClusterBackup } from '../../backups/remove-earlier-cluster-backup.ts'
 import { readBackup } from '../../backups/read-backup.ts'
 import { receiveBackupUpload, uploadProgressOf } from '../../backups/receive-upload.ts'
@@ -10,20 +10,7 @@ import { deleteBackup } from '../../operations/snapshots/delete-backup.ts'
 import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../../state/find-backup.ts'
 import type { RouteRequest, Handlers } from '../types.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'uploads'
-  | 'log'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log'>
 
 /**
  * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or

@@ -1,5 +1,5 @@
 import { DroverError } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { checkNetwork, findBlockedJoins } from '../../sessions/check-network.ts'
 import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../sessions/search-logs.ts'
@@ -35,26 +35,9 @@ import { versionsView } from '../../views/versions.ts'
 import { certificatesView } from '../../views/certificates.ts'
 import { readRequest } from '../../store/requests.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'questions'
-  | 'backups'
-  | 'releases'
-  | 'channels'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'questions' | 'backups' | 'channels' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {

@@ -1,6 +1,6 @@
 import { DroverError, createMessage } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { asRemovedHost, disconnectRemovedHost } from '../../enrolment/remove-host.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { clearCloneFlag } from '../../sessions/detect-clone.ts'
@@ -19,26 +19,9 @@ import type { Handlers } from '../types.ts'
 import { requireHost } from '../../context/require-host.ts'
 import { findingsWithout } from '../../state/host-conditions.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'epoch'
-  | 'questions'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'epoch' | 'questions' | 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {

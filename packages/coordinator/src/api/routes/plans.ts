@@ -1,5 +1,5 @@
 import { DroverError, type Plan } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { approvePlan, discardPlan } from '../../operations/plans/approve-plan.ts'
 import { hostsInPlan } from '../../operations/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
@@ -11,21 +11,7 @@ import { clusterOfHost } from '../../state/fleet-state.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 
 const MAX_LIMIT = 100
 

@@ -1,5 +1,5 @@
 import { type ApiRole, DroverError } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../reconciler/firewall/handle-probe-result.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun } from '../../operations/control-run.ts'
@@ -8,23 +8,7 @@ import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
 
 /** Handlers for runs: list, read, cancel, pause, resume, retry, and receive the CLI's probe results. */
 export const runHandlers: Handlers<'run'> = {

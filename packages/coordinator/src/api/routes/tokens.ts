@@ -1,6 +1,6 @@
 import { DroverError, type JoinTokenBody, type TokenResponse } from '@drover/protocol'
 import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
 import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../../store/join-tokens.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
@@ -9,10 +9,7 @@ import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../context/require-host.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'settings' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withLock'>
 
 const MAX_NON_ADMIN_USES = 50
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type Plan, type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
 import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
@@ -23,21 +23,7 @@ import { buildPlannerInput } from '../../context/planner-input.ts'
 import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
 import { generateSecret } from '../../orders/secrets/order-secret.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 
 type Approval = {
   readonly row: PlanRow

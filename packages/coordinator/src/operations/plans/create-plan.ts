@@ -13,7 +13,7 @@ import {
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { PlanningDeps } from '../../context/context.ts'
 import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
@@ -31,7 +31,7 @@ import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+type Deps = PlanningDeps
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }

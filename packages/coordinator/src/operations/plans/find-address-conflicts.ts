@@ -8,7 +8,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context, PlanningDeps } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import {
   type AnnouncedAddresses,
@@ -20,10 +20,7 @@ import {
 import { type HostScope, previewConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
->
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 type Results = ToCoordinatorBody<'probed'>['results']
 /** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */

@@ -6,15 +6,12 @@ import {
   type HostId,
   type ResolvedConfig,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context, PlanningDeps } from '../../context/context.ts'
 import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-set.ts'
 import { type HostScope, previewConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
->
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 /** SSH is open nearly everywhere, and a closed port responds just as quickly. */
 const PORTS = [22, 6_443] as const

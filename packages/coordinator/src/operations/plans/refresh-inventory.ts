@@ -1,14 +1,11 @@
 import type { ClusterSpec, HostId } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context, PlanningDeps } from '../../context/context.ts'
 import { type HostScope, previewConfig, previewNewMembers } from './create-plan.ts'
 import { refreshServerFacts } from './refresh-server-facts.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 import { sendRefresh } from '../../orders/request-inventory.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'hostWaitTimeoutMs' | 'now' | 'hub'
->
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 /**
  * Requests a fresh inventory from those hosts that are connected, and waits a few seconds at most. A host

@@ -1,27 +1,12 @@
 import { type Plan, formatMessage, type Message } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isHeldAfterRestore } from '../../state/recovery.ts'
 import { policyFailure, type PolicyTask } from '../../state/tasks.ts'
 import { approvePlan } from '../plans/approve-plan.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'emitEvent'>
 
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {

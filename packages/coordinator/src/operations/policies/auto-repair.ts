@@ -1,5 +1,5 @@
 import { type HostId, createMessage } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { flapTimesOf } from '../../state/flapping.ts'
@@ -8,25 +8,9 @@ import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { planHostReplacement } from '../replace-host.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'

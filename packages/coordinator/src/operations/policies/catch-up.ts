@@ -1,6 +1,6 @@
 import { type Plan, type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
@@ -10,23 +10,7 @@ import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /** A catch-up needs no new approval, because it is the remainder of an approved plan. */
 const APPROVER = 'catch-up'

@@ -1,5 +1,5 @@
 import { type HostId, createMessage } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { isWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -9,24 +9,7 @@ import { isHostOnline } from '../../state/fleet-state.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
 import { planRotation } from '../plan-rotation.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const APPROVER = 'upgrade.window in the spec'

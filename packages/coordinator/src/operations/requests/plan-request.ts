@@ -6,17 +6,14 @@ import {
   type RequestParams,
 } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
 import { openRequests } from '../../state/fleet-state.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { newRequest } from './requests.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'keys' | 'releases' | 'specThread' | 'location' | 'now' | 'publishEvent'
->
+type Deps = CommitDeps & PlanningDeps
 
 /** A request, its author and the findings to add to its plan. `hosts` is as in RequestPlanOptions. */
 export type RequestToPlan<K extends RequestKind> = {

@@ -10,7 +10,7 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { newId } from '../../system/ids.ts'
@@ -21,23 +21,7 @@ import { hostByName, openRequests } from '../../state/fleet-state.ts'
 import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 
 /**
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point

@@ -1,5 +1,5 @@
 import { DroverError } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import { removeBackup } from '../../backups/remove-backup.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -8,10 +8,7 @@ import { reportedSnapshotsOf } from '../../state/reported-snapshots.ts'
 import { openRequests } from '../../state/fleet-state.ts'
 import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
 
-type Deps = Pick<
-  Context,
-  'db' | 'state' | 'removals' | 'backups' | 'uploads' | 'now' | 'withLock' | 'publishEvent'
->
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /**
  * A snapshot that a server still has must be deleted there, through an approved plan. That deletes its backup

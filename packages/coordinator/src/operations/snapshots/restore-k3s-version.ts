@@ -7,12 +7,12 @@ import {
   type ResolvedConfig,
   type Snapshot,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { PlanningDeps } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+type Deps = PlanningDeps
 
 /** A cluster's spec and resolved config for another k3s version. */
 export type K3sVersionChange = {

@@ -8,7 +8,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { PlanningDeps } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
@@ -18,7 +18,7 @@ import { currentDatastoreOf } from '../../backups/restore-candidates.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 import { requireHost } from '../../context/require-host.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'>
+type Deps = PlanningDeps
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
 export type RestoreOntoResult = {

@@ -1,6 +1,6 @@
 import { DroverError, type Finding, type HostId, createMessage, type Snapshot } from '@drover/protocol'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -18,23 +18,7 @@ import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'keys'
-  | 'backups'
-  | 'releases'
-  | 'specThread'
-  | 'log'
-  | 'location'
-  | 'hostWaitTimeoutMs'
-  | 'now'
-  | 'withLock'
-  | 'wake'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 
 /** Stores a request for a snapshot. The next round serves it, without approval. */
 export const requestSnapshot = (context: Deps, cluster: ClusterRow, by: string): Promise<RequestRow> =>

@@ -2,7 +2,7 @@ import { CredentialGenerationsSchema, createMessage } from '@drover/protocol'
 import { fromUtf8, utf8 } from '@drover/protocol/node'
 import * as z from 'zod'
 import { commit } from '../../context/commit.ts'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../store/secrets.ts'
@@ -11,7 +11,7 @@ import { unsealReportedTokens } from './adopted-tokens.ts'
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'keys' | 'log' | 'now' | 'publishEvent'>
+type Deps = CommitDeps & Pick<Context, 'keys' | 'log'>
 
 const ResultSchema = z.object({ held: CredentialGenerationsSchema })
 

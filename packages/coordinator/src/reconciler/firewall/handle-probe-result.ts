@@ -1,10 +1,10 @@
 import type { ToCoordinatorBody, HostId, Prober } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../context/context.ts'
 import type { TrialProbe, FirewallTrial } from '../../state/firewall-trial.ts'
 import { recordRoundTrips } from '../record-round-trips.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wake' | 'emitEvent' | 'publishEvent'>
+type Deps = CommitDeps & Pick<Context, 'wake' | 'emitEvent'>
 
 type ProbeReport = ToCoordinatorBody<'probed'>
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { rulesetAllows, type HostId, type PlannerInput, type Prober } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { ChangeDeps, Context } from '../../context/context.ts'
 import { portsToProbe } from '../../core/planner/firewall/ports-to-probe.ts'
 import type { DesiredFirewall } from '../../core/planner/firewall/ruleset.ts'
 import {
@@ -15,21 +15,7 @@ import { isCloned } from '../../state/fleet-state.ts'
 import { handleFirewallProbeResult } from './handle-probe-result.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
-type Deps = Pick<
-  Context,
-  | 'db'
-  | 'state'
-  | 'removals'
-  | 'log'
-  | 'location'
-  | 'dial'
-  | 'now'
-  | 'hub'
-  | 'withLock'
-  | 'wake'
-  | 'emitEvent'
-  | 'publishEvent'
->
+type Deps = ChangeDeps & Pick<Context, 'log' | 'location' | 'dial' | 'hub' | 'emitEvent'>
 
 /**
  * Has probers connect to each host whose new firewall rules are on trial. Up to three probe at a time, chosen

@@ -1,11 +1,11 @@
 import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@drover/protocol'
 import { commit } from '../../../context/commit.ts'
-import type { Context } from '../../../context/context.ts'
+import type { CommitDeps, Context } from '../../../context/context.ts'
 import { revokeApiTokens } from '../../../context/revoke-api-tokens.ts'
 import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../../../store/api-tokens.ts'
 import { readJoinToken, revokeJoinToken } from '../../../store/join-tokens.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'wallTime' | 'withLock' | 'publishEvent'>
+type Deps = CommitDeps & Pick<Context, 'wallTime' | 'withLock'>
 
 const rejectHigherRole = ({ role }: Principal, needed: ApiRole, token: string): void => {
   if (!canGrantRole(role, needed))

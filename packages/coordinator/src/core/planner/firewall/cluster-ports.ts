@@ -12,7 +12,7 @@ import { k3sOptionsFor } from '../../spec/options/options.ts'
 import { podNetworkOf } from '../../spec/pod-network.ts'
 
 /** Ports that the firewall allows, with their purpose. */
-export type PortOpening = AllowRule & { readonly why: Message }
+export type PortOpening = AllowRule & { readonly why: Message; readonly isPodNetwork?: true }
 
 const KUBELET_PORT = 10_250
 const API_PORT = 6_443
@@ -58,7 +58,10 @@ export const clusterPorts = (spec: ClusterSpec, role: Role): readonly PortOpenin
       : []),
     ...toNodes('tcp', role === 'server' || registry ? [API_PORT] : [], createMessage('port.api')),
     ...toNodes('tcp', [KUBELET_PORT], createMessage('port.kubelet')),
-    ...toNodes('udp', overlay, createMessage('port.overlay', { backend })),
+    ...toNodes('udp', overlay, createMessage('port.overlay', { backend })).map((opening) => ({
+      ...opening,
+      isPodNetwork: true as const,
+    })),
     ...toNodes('tcp', registry ? [REGISTRY_PORT] : [], createMessage('port.registry')),
     ...addonPorts(spec),
   ]
