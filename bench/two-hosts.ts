@@ -48,7 +48,11 @@ const measure = async (site: Site): Promise<readonly BenchRow[]> => {
       k3s,
     },
     { name: 'two hosts to Ready, hand script', value: `${hand.toFixed(1)} s`, ratio: '1', k3s },
-    { name: 'before that: from two join commands to their inventory', value: `${enrolling.toFixed(1)} s`, k3s },
+    {
+      name: 'before that: from two join commands to their inventory',
+      value: `${enrolling.toFixed(1)} s`,
+      k3s,
+    },
   ]
 }
 

@@ -299,7 +299,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { line: (): string => LINE(), stdin: 'hello' },
       ],
       [
-        'a key that is not whole',
+        'a truncated key',
         { code: 2, said: 'incomplete' },
         { line: (): string => LINE().slice(0, -1), stdin: token('good') },
       ],
@@ -324,7 +324,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { line: (): string => `${LINE()} --pin sha256//${'A'.repeat(43)}=`, stdin: token('good') },
       ],
       [
-        'nobody there',
+        'an address where nothing listens',
         { code: 1, said: 'could not be downloaded' },
         { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
       ],

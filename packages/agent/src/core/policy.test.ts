@@ -35,7 +35,7 @@ describe('evaluatePolicy', () => {
     ['deny_types', { version: 1, deny_types: ['k3s.start'] }],
     ['allow_types that lack it', { version: 1, allow_types: ['k3s.config'] }],
     ['its class', { version: 1, classes: { disrupt: 'deny' } }],
-    ['a consent that nobody can give yet', { version: 1, classes: { disrupt: 'confirm' } }],
+    ["a consent level that isn't supported", { version: 1, classes: { disrupt: 'confirm' } }],
     ['a value that does not exist', { version: 1, classes: { disrupt: 'alow' } }],
   ])('denies a step because of %s', (_name, policy) => {
     expect(evaluatePolicy({ ...start, file: parseHostPolicy(policy) })?.code).toBe('order.policy')

@@ -5,7 +5,7 @@ const HASH = '4afca6260bbe3f4131412d6df1a9f4928a3c2801de314290c2e1bb82a2f1a9d3'
 
 describe('redactSecrets', () => {
   it.each([
-    ['a whole server token', `token K10${HASH}::server:secret-word given`, 'token [secret] given'],
+    ['a complete server token', `token K10${HASH}::server:secret-word given`, 'token [secret] given'],
     ['a bootstrap token', 'use abcdef.0123456789abcdef now', 'use [secret] now'],
     ["a token of Drover's", 'drvj1_abcdefghij_klmnopqrst_abcd', '[secret]'],
     ['a PEM block', 'x -----BEGIN EC PRIVATE KEY-----\nMHc\n-----END EC PRIVATE KEY----- y', 'x [secret] y'],

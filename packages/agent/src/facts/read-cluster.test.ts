@@ -156,14 +156,14 @@ describe('createReadCluster', () => {
   })
 
   it.each<[string, Handler]>([
-    ['says no', (response) => void response.writeHead(403).end('{}')],
-    ['says something else', ok('<html>')],
+    ['is refused', (response) => void response.writeHead(403).end('{}')],
+    ["returns something that isn't a Node list", ok('<html>')],
     [
       'breaks off',
       (response) =>
         void response.writeHead(200, { 'content-length': '100' }).write('{', () => response.destroy()),
     ],
-    ['says too much', (response) => void response.end('x'.repeat(9_000_000))],
+    ['returns too much data', (response) => void response.end('x'.repeat(9_000_000))],
   ])('reports Nodes as unknown when the list request %s', async (_, answer) => {
     handlers[NODES_PATH] = answer
     expect(await read()).toEqual({ ready: true, nodes: null })

@@ -246,7 +246,7 @@ describe('createScheduler', () => {
 
   it.each([
     ['until k3s is up, as after a boot', () => (setK3sState('active'), void (current().now += 10))],
-    ['but not for good', () => void (current().now += 600_000)],
+    ['but not forever', () => void (current().now += 600_000)],
   ])('defers a scheduled job %s', async (_name, then) => {
     setK3sState('inactive')
     schedules()

@@ -78,7 +78,7 @@ describe('k3s.config', () => {
   it.each([
     ['another cluster', { ...P.claim, cluster: ClusterNameSchema.parse('other') }],
     ['a later incarnation', { ...P.claim, incarnation: 7 }],
-    ['another seed', { ...P.claim, seed: 'h-bbbbbbbbbbbbbbbb' }],
+    ['another first server', { ...P.claim, seed: 'h-bbbbbbbbbbbbbbbb' }],
   ])("refuses an order when the host's claim names %s", async (_name, claim) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))

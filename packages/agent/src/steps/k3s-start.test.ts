@@ -27,7 +27,7 @@ const writeDropIn = (root: string, text: string): void =>
 describe('k3s.start', () => {
   it.each([
     ['is of another incarnation', { incarnation: 2 }, 'order.claim'],
-    ['would initialise although the order says that it joins', { initialises: false }, 'k3s.seed'],
+    ['would initialise a cluster although it was ordered to join one', { initialises: false }, 'k3s.seed'],
   ] as const)('refuses to start a k3s that %s', async (_name, change, code) => {
     const root = await fresh('k3s.start')
     expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({

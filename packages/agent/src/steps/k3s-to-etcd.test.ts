@@ -238,16 +238,19 @@ describe('k3s.to-etcd', () => {
   })
 
   it.each<[string, (name: HostMutationName, what: string) => boolean]>([
-    ['before the copy is whole', (name, what) => name === 'sqlite.copy' && what.includes('.copying')],
-    ['once the copy is whole', (name, what) => name === 'files.rename' && what.endsWith('.copying')],
-    ['once the settings are written', (name, what) => name === 'files.write' && what === DROP_IN],
     [
-      'before it is told to start',
-      (name, what) => name === 'files.write' && what.endsWith('k3s-started.json'),
+      'before the rollback copy is complete',
+      (name, what) => name === 'sqlite.copy' && what.includes('.copying'),
     ],
+    [
+      'once the rollback copy is complete',
+      (name, what) => name === 'files.rename' && what.endsWith('.copying'),
+    ],
+    ['once the settings are written', (name, what) => name === 'files.write' && what === DROP_IN],
+    ['before k3s is started', (name, what) => name === 'files.write' && what.endsWith('k3s-started.json')],
     ['once it is held down', (name) => name === 'units.reload'],
     ['once it is not enabled', (name) => name === 'units.disable'],
-    ['once it may start by itself again', (name) => name === 'units.enable'],
+    ['once k3s is enabled again', (name) => name === 'units.enable'],
   ])('migrates exactly once after a power cut %s', async (_what, at) => {
     const root = await fresh('k3s.to-etcd')
     const { end } = await cutPowerAt(root, at)

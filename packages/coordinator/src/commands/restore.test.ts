@@ -132,7 +132,7 @@ describe('restore', () => {
   const cut = (): void => writeFileSync(fixture.copy, readFileSync(fixture.copy).subarray(0, 20_000))
   it.each([
     ['a file that is no database', () => writeFileSync(fixture.copy, 'text'), "isn't a complete database"],
-    ['half a copy', cut, 'Nothing was changed'],
+    ['a truncated backup', cut, 'Nothing was changed'],
     [
       'a database of something else',
       () => edit('drop table host'),

@@ -59,7 +59,7 @@ describe("a host's etcd membership", () => {
   })
 
   it.each([
-    ['has ended since the list was told', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
+    ['finished after the list was reported', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
     ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
     ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
   ] as const)('accounts for a promotion that %s', (_what, order, value) => {
@@ -69,7 +69,7 @@ describe("a host's etcd membership", () => {
   })
 
   it.each([
-    ['is away', etcd(), false],
+    ['is offline', etcd(), false],
     ['is a learner', etcd({ member: 'learner', members: null }), true],
     ['knows no leader', etcd({ leader: null }), true],
     ['has no etcd', null, true],

@@ -45,25 +45,25 @@ const viewOf = (reports: readonly MemberReport[]) => {
 const unreachable: MemberReport = { peers: null, online: false }
 
 it.each<[string, readonly MemberReport[], [healthy: number, tolerates: number]]>([
-  ['all are heard', [1, 2, 3].map(() => ({ peers: ['1', '2', '3'], online: true })), [3, 1]],
+  ['all hosts are online', [1, 2, 3].map(() => ({ peers: ['1', '2', '3'], online: true })), [3, 1]],
   [
-    'the other two are silent, and answer the one that is heard',
+    'the other two are unreachable, but answer the online one',
     [{ peers: ['1', '2', '3'], online: true }, unreachable, unreachable],
     [3, 1],
   ],
   ['one of them answers', [{ peers: ['1', '3'], online: true }, unreachable, unreachable], [2, 0]],
   [
-    'a Drover agent is too old to say who answers',
+    'a Drover agent is too old to report which peers answer',
     [{ peers: null, online: true }, unreachable, unreachable],
     [2, 0],
   ],
   [
-    'the one that is heard knows no leader',
+    'the online host knows no leader',
     [{ peers: ['1', '2'], online: true, leader: null }, unreachable, unreachable],
     [0, 0],
   ],
   ['the member of the last one has ended with its k3s', [unreachable, unreachable], [0, 0]],
-  ['all are silent', [unreachable, unreachable, unreachable], [0, 0]],
+  ['all hosts are unreachable', [unreachable, unreachable, unreachable], [0, 0]],
 ])(
   "doesn't count an unreachable host as a failed member without evidence: %s",
   (_what, reports, [healthy, tolerates]) => {

@@ -16,7 +16,7 @@ it.each<[string, readonly string[], string]>([
   ['leading noughts belong to the name', ['p-08', 'p-09', 'p-10', 'p-11', 'p-12'], 'p-08 to p-12'],
   ['p-9 and p-010 are no row', ['p-8', 'p-9', 'p-010', 'p-011', 'x'], 'p-8, p-9, p-010 and 2 more'],
   [
-    'what is too much is counted',
+    'names beyond the limit are counted',
     ['press-12', 'press-13', 'press-31', 'press-33', 'press-40', 'press-41', 'press-42'],
     'press-12, press-13, press-31 and 4 more',
   ],
@@ -27,7 +27,7 @@ it.each<[string, readonly string[], string]>([
     'fd00::8, fd00::9, fd00::10 and 2 more',
   ],
   ['each once', ['a', 'a'], 'a'],
-  ['nobody', [], ''],
+  ['an empty list', [], ''],
 ])('formats a name list: %s', (_what, names, text) => expect(formatNameList(names)).toBe(text))
 
 it('sorts names like Intl.Collator with numeric ordering', () => {

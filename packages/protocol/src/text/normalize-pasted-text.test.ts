@@ -4,7 +4,7 @@ import { normalizePastedJson, normalizePastedYaml } from './normalize-pasted-tex
 describe('normalizePastedYaml', () => {
   it.each([
     ['spaces that do not break', 'k3s:\n\u00A0\u00A0version:\u00A0v1', 'k3s:\n  version: v1'],
-    ['characters that nobody sees', '\uFEFFclu\u200Bster: home\u200E', 'cluster: home'],
+    ['invisible characters', '\uFEFFclu\u200Bster: home\u200E', 'cluster: home'],
     ['line ends of Windows and of an old Mac', 'a: 1\r\nb: 2\rc: 3', 'a: 1\nb: 2\nc: 3'],
     ['curly quotes', 'a: “600”\nb: ‘x’\nc: [„y“, «z»]', 'a: "600"\nb: \'x\'\nc: ["y", "z"]'],
     ['a quote that is curly at one end', 'a: "600”', 'a: "600"'],

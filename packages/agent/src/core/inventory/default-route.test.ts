@@ -100,7 +100,7 @@ describe('chooseDefaultRoute', () => {
   it.each([
     ['none at all', []],
     ['one in another table', [route('eth0', { table: '100' })]],
-    ['one that is dead', [route('eth0', { alive: false })]],
+    ['a single dead route', [route('eth0', { alive: false })]],
     ['one of a link that is gone', [route('eth9')]],
     ['one without a link', [route('eth0', { dev: null })]],
   ])('returns null when the default routes are: %s', (_, routes) => {

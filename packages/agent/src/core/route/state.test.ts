@@ -29,7 +29,7 @@ describe('defaultRouteState', () => {
 describe('findConflictingRoute', () => {
   const doc = 0xcb00_7100
   it.each<[string, ProcRoute, string | null]>([
-    ['the whole network', route('eth0', { base: doc, mask: 0xffff_ff00 }), '203.0.113.0/24 dev eth0'],
+    ['the entire network', route('eth0', { base: doc, mask: 0xffff_ff00 }), '203.0.113.0/24 dev eth0'],
     [
       'one of the two addresses',
       route('eth1', { base: doc + 255, mask: 0xffff_ffff }),

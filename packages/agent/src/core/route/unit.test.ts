@@ -33,7 +33,7 @@ describe('dummy route unit', () => {
     ['our own', 'drover-route\t00000000\tFF7100CB\t0003\t0\t0\t2031130\t00000000\n', 0],
     ['half of all addresses, as a tunnel may have', 'wg0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\n', 0],
     ['one of the host', 'eth0\t00000000\t0100000A\t0003\t0\t0\t1024\t00000000\n', 1],
-    ['one that refuses', '*\t00000000\t00000000\t0001\t0\t0\t0\t00000000\n', 1],
+    ['only an unreachable route', '*\t00000000\t00000000\t0001\t0\t0\t0\t00000000\n', 1],
   ])('runs only without a real default route, given %s', (_name, table, code) =>
     expect(condition(table)).toBe(code),
   )

@@ -34,7 +34,7 @@ describe('snapshot meta.json', () => {
     ['an id that is a number', { etcd: { ...ETCD.etcd, member: 8_176_878 } }],
     ['no revision', { etcd: { ...ETCD.etcd, revision: null } }],
     ['more members than there are', { etcd: { ...ETCD.etcd, members: Array.from({ length: 17 }, String) } }],
-    ['what nobody knows', { place: 'etcd' }],
+    ['an unknown field', { place: 'etcd' }],
   ])('rejects snapshot metadata with %s', (_what, change) => {
     expect(parseSnapshotMeta(JSON.stringify({ ...ETCD, ...change }))).toBeNull()
   })

@@ -44,7 +44,7 @@ it('reports an etcd learner without a member list', async () => {
 
 it.each([
   [
-    'health says that it is not',
+    'its health endpoint returns false',
     ':2381/',
     { status: 503, body: '{"health":"false","reason":"RAFT NO LEADER"}' },
   ],

@@ -36,7 +36,7 @@ it('reaches an etcd peer using the peer client certificate', async () =>
   expect(await probeEtcdPeer(`https://127.0.0.1:${String(fixture.port)}`, folder)).toBe(true))
 
 it.each([
-  ['nobody is there', 'https://127.0.0.1:1'],
+  ['nothing listens at its address', 'https://127.0.0.1:1'],
   ['it is no URL', 'nowhere'],
   ['it speaks without TLS', 'http://127.0.0.1:1'],
 ])('reports an etcd peer as unreachable when %s', async (_what, peer) =>

@@ -85,7 +85,7 @@ describe('openNodeKeys', () => {
       /keys: has mode 0755; it must be 0700/,
     ],
     [
-      'beside a copy',
+      'next to a stray backup file',
       () => copyFileSync(path('node.json'), path('node.json.bak')),
       /node\.json\.bak: isn't a Drover file/,
     ],

@@ -56,7 +56,7 @@ describe('k3s.config on a running server', () => {
 
   it.each([
     ['for a snapshot restore', 2, []],
-    ['after its data was set aside', 1, [DROVER_LAYOUT.wasActive]],
+    ['after its data was moved to a rollback copy', 1, [DROVER_LAYOUT.wasActive]],
   ])('accepts an earlier token %s', async (_, incarnation, removed) => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     writeK3sTokenFiles(host.root)

@@ -77,6 +77,6 @@ describe('plan summary', () => {
       'ERROR  node-1 to node-6: each has 100 MB free for k3s and needs 2048 MB; on a full disk pods are evicted',
       '       next: free up space under /var/lib/rancher on node-1, or choose another host; likewise for the others',
     ])
-    expect(text).not.toContain('the run asks you')
+    expect(text).not.toContain('A failed step is undone')
   })
 })

@@ -39,7 +39,7 @@ it("closes a response that the client doesn't read, and releases its file", asyn
 
 it.each([
   ['moves', { isBlocked: true, bytes: 0 }, { isBlocked: true, bytes: 30_000 }],
-  ['has nothing to say', { isBlocked: false, bytes: 0 }, { isBlocked: false, bytes: 8 }],
+  ['has no data to send', { isBlocked: false, bytes: 0 }, { isBlocked: false, bytes: 8 }],
   ['only now waits', { isBlocked: false, bytes: 0 }, { isBlocked: true, bytes: 8 }],
   ['waited, and was taken', { isBlocked: true, bytes: 0 }, { isBlocked: false, bytes: 8 }],
 ])('keeps a response open that %s', (_, before, now) => {

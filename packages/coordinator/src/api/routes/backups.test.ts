@@ -271,7 +271,7 @@ describe('backup tickets', () => {
 
 describe('invalid uploads', () => {
   it.each<[string, () => Put]>([
-    ['a range behind what is there', () => ({ from: 10 })],
+    ['a range that starts after the stored bytes', () => ({ from: 10 })],
     ['a range of another length', () => ({ range: formatContentRange(0, fixture.sealed.length + 1) })],
     [
       'a range that ends early',

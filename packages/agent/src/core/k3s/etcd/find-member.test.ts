@@ -32,7 +32,7 @@ it('matches an IPv6 peer address in any notation', () => {
 })
 
 it.each([
-  ['nobody is there', [ONE], 'there is no etcd member at 10.0.0.12 yet'],
+  ['no member has its address', [ONE], 'there is no etcd member at 10.0.0.12 yet'],
   [
     'the address only begins like it',
     [member('2', 'two-f4edddc2', '10.0.0.120')],

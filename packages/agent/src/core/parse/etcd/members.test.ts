@@ -43,7 +43,7 @@ it.each([
   ['a bare number among the ids', list(one, two).replace('"14335973555231798580"', '14335973555231798580')],
   ['a member without an id', list({ name: 'one' })],
   [
-    'more members than can be told',
+    'more members than a report can hold',
     list(...Array.from({ length: 17 }, (_, at) => ({ ...one, ID: String(at + 1) }))),
   ],
   ['no member at all', list()],

@@ -128,14 +128,14 @@ describe('serverBeingChanged', () => {
       false,
     ],
     ['until its order has ended where it was up before, and votes', withSecondServer({}, 0, [order]), true],
-    ['while it is away for a moment', withSecondServer({ ...bare, k3s: starting }, 10_000, [order]), true],
+    ['while it is briefly offline', withSecondServer({ ...bare, k3s: starting }, 10_000, [order]), true],
     [
-      'until it has been away for a minute and is no member',
+      "until it has been offline for a minute and isn't an etcd member",
       withSecondServer({ ...bare, k3s: starting }, 70_000, [order]),
       false,
     ],
     [
-      'also while one that votes is taken out',
+      'also while a voting member is removed',
       withSecondServer({}, 0, [{ ...order, key: `etcd.remove@${TWO}#{}` }]),
       true,
     ],

@@ -15,7 +15,7 @@ const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 
 const converged = convergedInput(buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) }).input)
 
 it.each<[string, readonly HostId[], readonly string[]]>([
-  ['nobody', [], []],
+  ['no host', [], []],
   ['one of three', [TWO], []],
   ['two of three', [TWO, THREE], ['lost-quorum two,three']],
   ['all', [ONE, TWO, THREE], ['lost-quorum one,two,three']],

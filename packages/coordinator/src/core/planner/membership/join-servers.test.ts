@@ -141,7 +141,7 @@ describe('joining servers', () => {
   it.each<[string, PlannerInput, readonly string[]]>([
     ['the API is down', withFacts(first, {}, 'down'), ['api one']],
     ['etcd takes no new data', withFacts(first, { [ONE]: { etcd: 'full' } }), ['member one']],
-    ['the seed does not vote yet', withFacts(first, { [ONE]: { etcd: 'unhealthy' } }), ['member one']],
+    ["the first server doesn't vote yet", withFacts(first, { [ONE]: { etcd: 'unhealthy' } }), ['member one']],
     [
       'the next one is not prepared',
       withFacts(first, { [TWO]: { ...prepared(TWO), binary: null } }),

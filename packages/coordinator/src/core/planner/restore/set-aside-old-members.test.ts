@@ -176,9 +176,9 @@ describe('restore invariants', () => {
     expect(violationsOf(input, setAside(TWO))).toEqual([]))
 
   it.each<[string, PlannerInput, HostId]>([
-    ['the data of the seed', input, ONE],
+    ["the first server's data", input, ONE],
     ['data of this incarnation', withFacts(input, { [TWO]: alreadySetAside }), TWO],
-    ['anything before the seed has a snapshot in its place', requested, TWO],
+    ['any data before the first server has restored the snapshot', requested, TWO],
   ])('rejects setting aside %s', (_what, of, host) =>
     expect(violationsOf(of, setAside(host))).toEqual(['finding.wrong-aside']),
   )

@@ -37,7 +37,7 @@ describe('checkRotation', () => {
   })
 
   it.each<readonly [why: string, now: PlannerInput, found: readonly [code: string, hosts: string]]>([
-    ['a server is away', withOffline(converged, TWO), ['finding.rotate-away', 'two']],
+    ['a server is offline', withOffline(converged, TWO), ['finding.rotate-away', 'two']],
     ['k3s is down on a server', withK3s(TWO, { state: 'failed' }), ['finding.rotate-away', 'two']],
     ['a restart is due', withK3s(FOUR, { current: false }), ['finding.rotate-changing', 'four']],
     [
