@@ -10,7 +10,8 @@ const ofPackage = (name: string) => ({
   test: { name, include: [`packages/${name}/**/*.test.ts`], exclude: notQuick },
 })
 
-// Real hosts, which need root. Each file has its own process and its own networks.
+// Settings for tests on lab hosts (systemd containers), which need root. Each file has its own process and
+// its own networks.
 const onLabHosts = {
   isolate: true,
   globalSetup: ['test/lab/run-folder.ts'],

@@ -93,7 +93,8 @@ for (const [path, operations] of Object.entries(document.paths))
       routes.set(`${method.toUpperCase()} ${path.replaceAll(/\{\w+\}/g, '*')}`, shapeOf(schema))
   }
 
-// OpenAPI doesn't describe the events of a stream.
+// Adds by hand the shapes that the loop above doesn't find: the error body, and the events of streams, which
+// OpenAPI doesn't describe.
 ref('Problem')
 routes.set('GET /api/v1/events', ref('Event'))
 if (schemas.has('Live'))

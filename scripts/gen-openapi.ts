@@ -2,7 +2,7 @@
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { writeGenerated } from './generated.ts'
 
-/** This is a placeholder, because each coordinator serves the description with its own addresses. */
+/** A placeholder server URL. A running coordinator serves the OpenAPI document with its own addresses. */
 const servers = [{ url: 'https://{host}:8443', variables: { host: { default: 'localhost' } } }]
 
 const coordinator = await startTestCoordinator()

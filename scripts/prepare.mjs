@@ -40,7 +40,8 @@ const build = () => {
 
 if (!isClone) build()
 else {
-  // npm calls this script twice, and exits before it has finished deleting a large clone.
+  // Builds only once, because npm calls this script twice. The tools are deleted afterwards, because npm
+  // would exit before it had finished deleting a large clone.
   if (!existsSync(`${root}dist/npm`)) {
     build()
     for (const tools of ['node_modules', 'toolchain/node_modules']) rmSync(root + tools, { recursive: true })

@@ -58,9 +58,11 @@ unlessDone('toolchain/node_modules/.stamp', ['toolchain/package.json', 'toolchai
   if (!existsSync(pnpm)) fail(`npm ci did not bring ${pnpm}; try again, or look at the log that npm names`)
 })
 
-// After changing dependencies, run `node scripts/run.mjs install` manually, which also updates the lock file.
+// Installs dependencies from the frozen lock file, unless the command is `install`. Run `node scripts/run.mjs
+// install` after changing dependencies, to update the lock file.
 if (process.argv[2] !== 'install') {
-  // This file means that `npm install` was run here, which removes the packages that pnpm installed.
+  // This file means that `npm install` was run here and removed pnpm's packages, so delete the stamp to force
+  // a reinstall.
   if (existsSync(`${root}node_modules/.package-lock.json`)) {
     for (const name of ['.package-lock.json', '.stamp'])
       rmSync(`${root}node_modules/${name}`, { force: true })
@@ -69,8 +71,8 @@ if (process.argv[2] !== 'install') {
   const inputs = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...others, ...manifests]
   unlessDone('node_modules/.stamp', inputs, () => {
     run(pnpm, ['install', '--frozen-lockfile', ...(isForNpm ? forNpm : [])], root)
-    // pnpm ignores a failed download of an optional dependency, and everything would then run on the wrong
-    // Node.
+    // Check that Node was installed: pnpm ignores a failed download of an optional dependency, and everything
+    // would then run on the wrong Node.
     if (!existsSync(node))
       fail(`pnpm install did not bring ${node}; try again, or look at what pnpm said above`)
   })

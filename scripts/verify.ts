@@ -32,9 +32,11 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
 }
 
 const env = {
-  // The compiler and the linter are Go programs. They keep most of what they allocate, so collect less often.
+  // Makes Go collect garbage less often. The compiler and the linter are Go programs that keep most of what
+  // they allocate.
   GOGC: '300',
-  // The linter starts a type checker for each thread, and each checker infers the zod schemas again.
+  // Use one thread, because the linter starts a type checker for each thread, and each checker infers the zod
+  // schemas again.
   GOMAXPROCS: '1',
   NODE_COMPILE_CACHE: `${root}node_modules/.cache/node-compile`,
   ...process.env,

@@ -46,11 +46,13 @@ const commonjs: BuildOptions = {
 }
 const COMMONJS_BANNER = "const __metaUrl = require('node:url').pathToFileURL(__filename).href;"
 
-// The global `performance` loads ten Node modules, which would stay in the resident agent's memory.
+// Defines a replacement for `performance.now` in the agent bundle. The global `performance` loads ten Node
+// modules, which would stay in the agent's memory.
 const AGENT_BANNER = `${COMMONJS_BANNER} const __monotonic = () => Number(process.hrtime.bigint()) / 1e6;`
 const AGENT_DEFINE = { 'performance.now': '__monotonic' }
 
-// The coordinator's dependencies call require and read __filename, which an ES module does not have.
+// The coordinator is bundled as an ES module. Its dependencies use `require` and `__filename`, so the banner
+// below defines them.
 const esm: BuildOptions = { format: 'esm' }
 const ESM_BANNER =
   "import { createRequire as __createRequire } from 'node:module'; import { fileURLToPath as __toPath } from 'node:url'; " +
@@ -85,8 +87,8 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     ...shape,
     ...(stdin === undefined ? { entryPoints: [entryPointOf(program)] } : { stdin }),
     outfile: outFile,
-    // Set at startup instead of with `define`, which doesn't reach code that imports `process` from
-    // node:process.
+    // Sets the version at startup instead of with esbuild's `define`, which doesn't reach code that imports
+    // `process` from node:process.
     banner: { js: `${head} process.env.DROVER_VERSION = ${JSON.stringify(version)};` },
     bundle: true,
     platform: 'node',
@@ -94,7 +96,8 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     minify: true,
     keepNames: program !== 'agent', // class names appear in error messages, but the agent must stay small
     plugins: program === 'agent' ? [lazyBuiltins] : [],
-    // `debug` imports this package if it is present, which depends on how the workspace was installed.
+    // Keeps supports-color out of the bundle. `debug` imports it if it is present, which depends on how the
+    // workspace was installed.
     external: ['supports-color'],
     legalComments: 'none',
     logLevel: 'error',

@@ -29,8 +29,8 @@ export interface AgentArchiveInputs {
 }
 
 /**
- * Releases use the best compression. `npm` is for a user who is waiting (2 % larger, in a fifth of the time),
- * and `fast` is for tests and the demo.
+ * The compression settings for agent archives. Releases use the best compression. `npm` is for builds during
+ * `npm install` (2 % larger, in a fifth of the time), and `fast` is for tests and the demo.
  */
 export const AGENT_COMPRESSION_PRESETS = {
   xz: { compression: 'xz', amd64: 'xz-x86', arm64: 'xz', text: 'xz' },

@@ -12,8 +12,8 @@ export type CompressionMethod = 'gzip-0' | 'gzip-1' | 'gzip-6' | 'gzip-9' | 'xz'
 
 const MIN_CACHED_BYTES = 8_000_000
 
-// xz also has an arm64 filter, but versions before 5.4 (Debian 11, Ubuntu 22.04) can't read it. The x86
-// filter is as old as the format.
+// The xz arguments for each method. The arm64 filter isn't used, because xz before 5.4 (Debian 11, Ubuntu
+// 22.04) can't read it. Every version can read the x86 filter.
 const XZ_ARGS: Readonly<Record<'xz' | 'xz-x86', readonly string[]>> = {
   xz: ['--lzma2=preset=9e'],
   'xz-x86': ['--x86', '--lzma2=preset=9e'],

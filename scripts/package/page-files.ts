@@ -17,8 +17,8 @@ const CALLS = Object.entries<Route>(ROUTES)
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**
- * These messages would push the page over its 60 kB budget. For them, the page shows the text from the API
- * response.
+ * The message templates left out of the web page's bundle to keep it under 60 kB. For these, the page shows
+ * the text from the API response.
  */
 const EXCLUDED_MESSAGES = {
   ...ADOPTION_MESSAGES,

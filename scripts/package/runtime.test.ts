@@ -43,7 +43,8 @@ describe('nodeRuntimeFor', () => {
     const [bin, cache] = [join(folder, 'bin'), join(folder, 'shared-cache')]
     const { version } = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), nativeArch())
     const name = `node-${version}-${nativeArch()}`
-    // The other process finishes while this one runs strip.
+    // A fake `strip` fills the cache, which simulates another process finishing while this one is still
+    // working.
     mkdirSync(bin)
     const strip = `#!/bin/sh\nmkdir ${cache}/${name} && echo theirs >${cache}/${name}/node\n`
     writeFileSync(join(bin, 'strip'), strip, { mode: 0o755 })

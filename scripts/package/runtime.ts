@@ -125,8 +125,8 @@ const downloadNode = ({ arch, version, integrity, work }: DownloadOptions): stri
   return join(work, 'package')
 }
 
-// The native binutils handle only their own architecture. Without a matching `strip`, the binary stays 18 MB
-// larger.
+// Finds a `strip` program for the architecture, because the native one handles only its own. Without one, the
+// Node binary stays 18 MB larger.
 const findStripCommand = (arch: Arch): string | undefined => {
   const names = arch === nativeArch() ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
   return names.find((name) =>

@@ -48,7 +48,7 @@ const PROGRAM =
 /** Punctuation, a shell operator or a column gap ends a command. */
 const END = /[,;.:)]+(?:\s|$)|[,;.:)]*[`'"]|\n| {2}| [(|&<>]/
 
-/** So does one of these words, with which the surrounding sentence continues. */
+/** Words that end a command found in a text, because they continue the surrounding sentence. */
 const PROSE = new Set(
   `after again and as at before but command does ends first for from gives has if in instead is lists looks makes names on once only or
   prints says shows so takes tells tests that then there to until when which while will with would wrote`.split(

@@ -25,7 +25,8 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
         )
     }
   }
-  // Only some lists take a cluster, so `get VALUE CLUSTER` is checked as one of those.
+  // Only some resource types of `drover get` take a cluster, so `get VALUE CLUSTER` is checked as `get ports
+  // CLUSTER`.
   const words =
     args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
   await program.parseAsync([...words], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
@@ -34,7 +35,10 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
   })
 }
 
-/** `install` passes its arguments on to the installer, whose options are the arms of a `case`. */
+/**
+ * Checks the options of `drover-coordinator install` against the `case` arms of install-coordinator.sh, to
+ * which it passes them.
+ */
 const parseInstall = (args: readonly string[]): void => {
   const unknown = args.find((arg) => !read('deploy/install-coordinator.sh').includes(` ${arg}) `))
   if (unknown !== undefined) throw new Error(`unknown option ${unknown}`)

@@ -27,8 +27,8 @@ const runLane = async (name: string, [command, ...args]: Lanes[string], print: P
 }
 
 /**
- * Runs the stages in sequence and each stage's lanes in parallel, then prints the totals. A failure doesn't
- * stop the other lanes. Returns true if all passed.
+ * Runs the stages in sequence and each stage's commands in parallel, then prints the test totals. A failure
+ * doesn't stop the other commands. Returns true if all passed.
  */
 export const runLanes = async (stages: readonly Lanes[], print: Print): Promise<boolean> => {
   const results: Result[] = []

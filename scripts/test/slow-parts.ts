@@ -21,10 +21,13 @@ export const SLOW_PARTS: Readonly<Record<string, readonly string[]>> = {
   addons: ['test/lab/{addons,bundle,image-proxy,packages,two-vms,two-vps}'],
 }
 
-/** Lab files that cut a host's power at an exact moment, and have failed while other labs ran beside them. */
+/**
+ * Lab test files that must not run in parallel with others. They cut a host's power at an exact moment, and
+ * fail when other lab tests run at the same time.
+ */
 export const RUN_ALONE = ['ha-kills', 'restore-onto', 'rotate'].map((name) => `test/lab/${name}.slow.test.ts`)
 
-/** The test files that match the patterns of a part, relative to the repository's root. */
+/** Returns the slow test files that match the patterns, relative to the repository's root. */
 export const slowFiles = (patterns: readonly string[]): string[] =>
   globSync(
     patterns.map((pattern) => `${pattern}.slow.test.ts`),

@@ -64,7 +64,10 @@ const idleStatus = ({ cluster, others }: HostOverview): string => {
   return others.node === 'ready' ? 'Ready' : 'idle'
 }
 
-/** Describes the step that is running on the host, or else its current wait, or else its idle state. */
+/**
+ * Returns a host's status: the step that is running on it, or else what the coordinator is waiting for on it,
+ * or else an idle status such as `free` or `Ready`.
+ */
 export const hostStatusLabel = (
   host: HostOverview,
   waits: ClusterOverview['waits'],

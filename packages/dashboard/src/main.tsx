@@ -35,8 +35,8 @@ addEventListener('click', (event) => {
   go(path)
 })
 
-// Deferred to a microtask because, with DevTools open, Chromium re-parses the whole script to find the origin
-// of a request made at top level.
+// Starts the page in a microtask. If an API request is made from top-level code while DevTools is open,
+// Chromium re-parses the whole script to find the caller.
 queueMicrotask(() => {
   const connection = connect(store, link, (url) => {
     history.replaceState(null, '', url)

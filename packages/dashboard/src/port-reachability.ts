@@ -10,8 +10,8 @@ export const SOURCE_LABELS = {
 } as const
 
 /**
- * Returns whether the ruleset lets an address reach a port (`6443`, `8472/udp`), with an explanation. Returns
- * null while either input is incomplete.
+ * Returns whether the firewall rules let an address reach a port (`6443`, `8472/udp`), with an explanation.
+ * Returns null if the typed address or port isn't valid yet.
  */
 export const checkReachability = (
   ruleset: Ruleset,

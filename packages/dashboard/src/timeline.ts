@@ -1,7 +1,7 @@
 import type { RunResponse } from '@drover/protocol'
 import { isUnsuccessful, compareNames, formatMessage } from '@drover/protocol/summary'
 
-/** One step or wait on a host's timeline. */
+/** One bar on a host's timeline: a step that ran on the host, or a period of waiting. */
 export type TimelineBar = {
   readonly id: string
   readonly text: string
@@ -12,16 +12,19 @@ export type TimelineBar = {
   readonly is: 'now' | 'done' | 'failed' | 'wait'
 }
 
-/** One host's steps during a run. */
+/** One row of the timeline: the steps that one host ran while a plan was executed. */
 export type TimelineLane = { readonly host: string; readonly bars: readonly TimelineBar[] }
 
-/** Busy hosts get a lane first, then the hosts that ran the most steps. */
+/**
+ * The maximum number of hosts on the timeline. Busy hosts are chosen first, then the hosts that ran the most
+ * steps.
+ */
 const MAX_LANES = 12
 
 const activityScore = ({ bars }: TimelineLane): number =>
   bars.length + (bars.some(({ is }) => is !== 'done') ? 1_000 : 0)
 
-/** Appends the host's current wait to its lane. Past waits are not recorded. */
+/** Appends a bar for what the host is waiting for now. Earlier waits aren't recorded, so they get no bar. */
 const withWait = (lane: TimelineLane, waits: RunResponse['waits'], now: number): TimelineLane => {
   const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
   if (wait === undefined || last === undefined || last.is === 'now') return lane

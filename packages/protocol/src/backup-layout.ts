@@ -1,6 +1,9 @@
 import * as z from 'zod'
 
-/** The plaintext size of every backup frame except the last, which holds the remainder. */
+/**
+ * Backups are encrypted in chunks called frames. This is the plaintext size of every frame except the last,
+ * which holds the remainder.
+ */
 export const BACKUP_FRAME_BYTES = 1_048_576
 /** The size of the authentication tag that encryption adds to each frame. */
 export const BACKUP_TAG_BYTES = 16

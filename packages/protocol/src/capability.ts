@@ -4,33 +4,57 @@
  * never change: a new step, parameter or fact gets a new name with the next release's value.
  */
 export const Capability = {
-  /** 1 (0.1.0, commit 0d90f54): clusters on SQLite and etcd, snapshots, restore and the firewall. */
+  /**
+   * Level 1 (0.1.0, commit 0d90f54): supports clusters on SQLite and etcd, snapshots, restore and the
+   * firewall.
+   */
   base: 1,
 
-  /** 2 (0.1.0, commit 3312bca9): adopts a running k3s, and releases it again. */
+  /**
+   * From level 2 (0.1.0, commit 3312bca9), the Drover agent can take over a running k3s, and stop managing it
+   * again.
+   */
   adoption: 2,
-  /** 2: rotates k3s tokens, certificates and keys, and follows a rotation of the coordinator's keys. */
+  /**
+   * From level 2, the Drover agent can rotate k3s tokens, certificates and keys, and accepts rotated
+   * coordinator keys.
+   */
   rotation: 2,
-  /** 2: pins the cluster's CA in the token of a joining node. */
+  /** From level 2, the Drover agent pins the cluster's CA in the token of a joining node. */
   caPinning: 2,
-  /** 2: records which revision of its servers' settings a k3s agent was started with. */
+  /**
+   * From level 2, the Drover agent records which revision of the servers' settings a k3s agent was started
+   * with.
+   */
   sharedSettings: 2,
-  /** 2: changes labels and taints of Nodes without a restart of k3s. */
+  /** From level 2, the Drover agent can change a Node's labels and taints without restarting k3s. */
   nodeLabels: 2,
-  /** 2: drains a Node for an upgrade or by force, and uncordons it. */
+  /** From level 2, the Drover agent can drain a Node for an upgrade or by force, and uncordon it. */
   upgradeDrain: 2,
-  /** 2: leaves etcd when the server's address has changed. */
+  /** From level 2, the Drover agent can take a server out of etcd after the server's address has changed. */
   addressChange: 2,
-  /** 2: manifests, the packages that add-ons need, and the virtual IP. */
+  /**
+   * From level 2, the Drover agent can install manifests, the OS packages that add-ons need, and the virtual
+   * IP.
+   */
   addons: 2,
-  /** 2: firewall rules that differ by interface, and replacing ufw or firewalld. */
+  /**
+   * From level 2, the Drover agent supports firewall rules that differ by interface, and can replace ufw or
+   * firewalld.
+   */
   firewallInterfaces: 2,
 
-  /** 3 (0.2.0): reports this number. */
+  /** From level 3 (0.2.0), the Drover agent reports its capability level. */
   reportsCapability: 3,
-  /** 3: reports the tokens of a running server, and refuses to replace a token that works. */
+  /**
+   * From level 3, the Drover agent reports a running server's k3s tokens, and refuses to replace a token that
+   * works.
+   */
   tokenRecovery: 3,
-  /** 3: parses the flags of k3s as k3s does, and finds and repairs what an earlier adoption damaged. */
+  /**
+   * From level 3, the Drover agent parses k3s flags exactly as k3s does, and repairs settings that were
+   * damaged when an earlier version took over the host's k3s.
+   */
   exactAdoption: 3,
 } as const
 
@@ -40,14 +64,15 @@ export const AGENT_CAPABILITY: number = Math.max(...Object.values(Capability))
 const ENTRY = /^capability\.([1-9]\d{0,5})$/
 
 /**
- * Encodes the capability level as an entry of HELLO's `takes` list. The coordinator of commit 3312bca9 parses
- * HELLO strictly and would reject a new field, but it ignores unknown list entries.
+ * Encodes the capability level as an entry for the `takes` list in the agent's HELLO handshake message. It
+ * can't be a field of its own, because the coordinator of commit 3312bca9 rejects unknown fields but ignores
+ * unknown list entries.
  */
 export const capabilityEntry = (capability: number): string => `capability.${String(capability)}`
 
 /**
- * Reads the capability level from a HELLO. Agents before 0.2.0 don't report one: they are level 2 if they
- * send `takes`, otherwise level 1.
+ * Reads a Drover agent's capability level from its HELLO handshake message. Agents before 0.2.0 don't report
+ * one: they are level 2 if they send `takes`, otherwise level 1.
  */
 export const capabilityOf = ({ takes }: { readonly takes?: readonly string[] | undefined }): number => {
   if (takes === undefined) return 1

@@ -2,9 +2,9 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema } from './ids.ts'
 
 /**
- * A host's record of the cluster that it belongs to, the cluster's incarnation, and the only host allowed to
- * initialise it. The claim is fsynced before k3s starts, and a host refuses to initialise a cluster unless
- * its claim names it as the first server.
+ * A host's cluster membership record (claim): the cluster's name, its restore generation (`incarnation`), and
+ * the first server (`seed`). It is fsynced before k3s starts, and a host refuses to initialise a cluster
+ * unless this record names it as the first server.
  */
 export const ClaimSchema = z.strictObject({
   cluster: ClusterNameSchema,

@@ -7,8 +7,8 @@ import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 
 /**
- * All error codes, for REST problems, rejected orders and failed steps. The error reference page is generated
- * from this table.
+ * All error codes: for failed API requests, steps that a host rejects, and steps that fail. The error
+ * reference page is generated from this table.
  */
 export const ERRORS = {
   ...API_ERRORS,

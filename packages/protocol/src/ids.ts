@@ -31,8 +31,8 @@ const prefixedIdSchema = (prefix: string): z.ZodString =>
 export const RunIdSchema = prefixedIdSchema('run').brand<'RunId'>()
 export type RunId = z.infer<typeof RunIdSchema>
 /**
- * An order id: `ord-…` for orders from the coordinator, and `sched-NAME-TIME`, `prune-…` or `tidy-…` for a
- * host's scheduled jobs.
+ * The id of one step execution on a host (an order): `ord-…` if the coordinator sent it, and
+ * `sched-NAME-TIME`, `prune-…` or `tidy-…` for the host's own scheduled jobs.
  */
 export const OrderIdSchema = z
   .string()
@@ -44,7 +44,7 @@ export type RequestId = z.infer<typeof RequestIdSchema>
 export const PlanIdSchema = prefixedIdSchema('fc').brand<'ForecastId'>()
 export type PlanId = z.infer<typeof PlanIdSchema>
 
-/** SHA-256 as 64 lower-case hex digits; always computed outside core. */
+/** A SHA-256 as 64 lower-case hex digits. The core package never computes these itself. */
 export const Sha256Schema = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 lower-case hex digits')
 /** SHA-256 as 64 lower-case hex digits. */
 export type Hash = z.infer<typeof Sha256Schema>

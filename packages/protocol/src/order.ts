@@ -42,7 +42,7 @@ export const OrderSchema = z.strictObject({
 })
 export type Order = z.infer<typeof OrderSchema>
 
-/** An order whose kind is known and whose params have been validated. */
+/** A step sent to a host (an order), after its kind and params have been validated. */
 export type TypedOrder<K extends StepKind = StepKind> = {
   [S in K]: Omit<Order, 'kind' | 'params'> & { kind: S; params: StepParams<S> }
 }[K]

@@ -9,7 +9,7 @@ import type { Role, View, ViewPatch } from './view.ts'
 import type { ClusterSpec } from './resources/cluster-spec.ts'
 
 /**
- * Identifies an action as `kind@host#` plus the canonical JSON of its params, so replanning the same
+ * Identifies a planned step as `kind@host#` plus the canonical JSON of its params, so replanning the same
  * situation gives the same key.
  */
 export type ActionKey = string
@@ -17,19 +17,31 @@ export type ActionKey = string
 /** Matches the steps of one kind whose params have the given values. */
 type StepPattern = { readonly kind: StepKind; readonly params?: Readonly<Record<string, string | number>> }
 
-/** What permits an action that the approved plan doesn't list. The approval gate checks each kind's limits. */
+/**
+ * The reason that a step may run although the approved plan doesn't list it. Before the step is sent, the
+ * approval check verifies that the reason covers it.
+ */
 type Authority =
-  /** It serves a user's request. Without a plan, this covers only steps that disrupt nothing. */
+  /**
+   * The step serves a user's one-time request. Without an approved plan, only steps that disrupt nothing are
+   * allowed.
+   */
   | { readonly kind: 'request' }
-  /** It removes the cluster from a host that was declared permanently lost. */
+  /** The step removes the cluster from a host that was declared permanently lost. */
   | { readonly kind: 'cleanup' }
-  /** It undoes a run's temporary change to a host, even long after the run. */
+  /** The step undoes a temporary change that an earlier plan made to a host, even long afterwards. */
   | { readonly kind: 'undo' }
-  /** It restores what the approved spec states, which a user or a restore may have changed since. */
+  /**
+   * The step restores a setting of the approved spec that a user or a snapshot restore may have changed
+   * since.
+   */
   | { readonly kind: 'spec' }
-  /** It removes a stuck etcd learner, if the plan's failure policy allows that. */
+  /** The step removes a stuck etcd learner, if the plan's failure policy allows that. */
   | { readonly kind: 'compensation' }
-  /** It completes an approved step that matches one of `after`. Its params weren't known in advance. */
+  /**
+   * The step completes an approved step that matches one of `after`. The plan couldn't list it because its
+   * params weren't known yet.
+   */
   | { readonly kind: 'follow-up'; readonly after: readonly StepPattern[] }
 
 /** A step of one kind for one host. */
@@ -40,15 +52,21 @@ export type ActionOf<K extends StepKind> = {
   readonly params: StepParams<K>
   readonly class: StepClass
   readonly why: Message
-  /** Groups the actions that form one change to the servers: they all name the same host here. */
+  /**
+   * Groups the steps that make up one change to the cluster's servers: all of them have the same host id
+   * here.
+   */
   readonly change: HostId | null
-  /** Omitted if only the approved plan can permit the action, and in the lines of a plan. */
+  /**
+   * Why the step may run without being in the approved plan. Omitted if it must be in the plan, and on the
+   * steps that a plan itself lists.
+   */
   readonly authority?: Authority
 }
-/** A step that a rule wants to run next on one host. `kind` determines the type of `params`. */
+/** A step that the planner wants to run next on one host. `kind` determines the type of `params`. */
 export type Action = { readonly [K in StepKind]: ActionOf<K> }[StepKind]
 
-/** What a wait is for. Code decides by this, never by a wait's key or message. */
+/** What the planner is waiting for. Code must branch on this kind, never on the wait's key or message. */
 type WaitKind =
   | 'api'
   | 'ca'
@@ -78,22 +96,26 @@ type WaitKind =
   | 'vip'
   | 'window'
 
-/** Explains why a rule can't act yet: what it is waiting for, what ends the wait, and when it times out. */
+/**
+ * Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out.
+ */
 export type Wait = {
   readonly kind: WaitKind
-  /** Identifies the wait across rounds. Its start time is stored under this key. */
+  /** Identifies the same wait from one planner pass to the next. Its start time is stored under this key. */
   readonly key: string
   readonly reason: Message
   readonly on: readonly HostId[]
   readonly endsWhen: Message
   readonly limit: Ms
-  /** The state that a plan assumes once the wait has ended. */
+  /**
+   * The state changes to assume once the wait has ended, so that a plan can predict the steps that follow.
+   */
   readonly assume: ViewPatch
 }
 
 /**
- * A problem found by preflight or invariant checks. `fatal` blocks dispatch, `asks` needs the operator's
- * attention, and `note` is informational.
+ * A problem found by preflight or invariant checks. `fatal` stops steps from being sent to hosts, `asks`
+ * needs the operator's attention, and `note` is informational.
  */
 export type Finding = {
   readonly level: 'fatal' | 'asks' | 'note'
@@ -108,7 +130,10 @@ export type Round = {
   readonly findings: readonly Finding[]
 }
 
-/** An order in flight. A finished order still counts as open until its host reports newer facts. */
+/**
+ * A step that has been sent to a host and is still in flight. A finished step stays in flight until its host
+ * reports its state again.
+ */
 export type OpenOrder = {
   readonly key: ActionKey
   readonly host: HostId
@@ -117,7 +142,10 @@ export type OpenOrder = {
   readonly endedAt: Time | null
 } & OrderedStep
 
-/** An order's step. A host's scheduled jobs are recorded without params. */
+/**
+ * The kind and params of a step in flight. The params are partial because a host's scheduled jobs are
+ * recorded without them.
+ */
 type OrderedStep = {
   readonly [K in StepKind]: { readonly kind: K; readonly params: Partial<StepParams<K>> }
 }[StepKind]
@@ -134,13 +162,13 @@ export type ResolvedConfig = {
   readonly seed: HostId
   readonly roles: Readonly<Record<HostId, Role>>
   /**
-   * Members that the spec no longer selects. They are removed, and dropped from this list once nothing of the
-   * cluster remains on them. Omitted when empty.
+   * Hosts that the spec no longer selects and that are being removed from the cluster. A host is dropped from
+   * this list once nothing of the cluster remains on it. Omitted when empty.
    */
   readonly leaving?: readonly HostId[]
   /**
-   * Hosts declared permanently lost, with their former roles. Runs don't wait for them, and if one returns,
-   * the cluster is removed from it. Omitted when empty.
+   * Hosts declared permanently lost, with their former roles. Drover doesn't wait for them, and if one
+   * returns, removes the cluster from it. Omitted when empty.
    */
   readonly lost?: Readonly<Record<HostId, LostHost>>
   /**
@@ -187,19 +215,20 @@ export type ResolvedConfig = {
   readonly why: readonly Message[]
 }
 /**
- * The party that connects from outside to verify new firewall rules during a trial: a host, the coordinator,
- * or the CLI that follows the run.
+ * Who tests new firewall rules by connecting from outside before they are made permanent: another host, the
+ * coordinator, or the operator's CLI.
  */
 export type Prober = HostId | 'coordinator' | 'operator'
 /**
- * The resolved firewall settings: the guarded interfaces of each host, and the probers available besides
- * cluster members.
+ * The firewall settings chosen for a plan: the interfaces to filter on each host, and who besides cluster
+ * members can test new rules from outside.
  */
 export type ResolvedFirewall = {
   /**
-   * `coordinator` is the coordinator's port if it runs on this host, else null. `outside` lists guarded
-   * interfaces on which no source is trusted as a node. `isFlushed` means that firewalld is running, whose
-   * reloads flush the rules of k3s. `vpnPort` is the UDP port of the tunnel that carries the node address.
+   * The firewall settings of each host. `coordinator` is the coordinator's port if it runs on this host, else
+   * null. `outside` lists filtered interfaces on which no source is trusted as a node. `isFlushed` means that
+   * firewalld is running, whose reloads flush the rules of k3s. `vpnPort` is the UDP port of the tunnel that
+   * carries the node address.
    */
   readonly hosts: Readonly<
     Record<
@@ -214,7 +243,10 @@ export type ResolvedFirewall = {
     >
   >
   readonly witnesses: readonly Prober[]
-  /** The address that the CLI connects from, if the CLI is the only prober. */
+  /**
+   * The address that the operator's CLI connects from. Set if only the CLI can test the firewall from
+   * outside.
+   */
   readonly operator?: string
 }
 /** The hashes of the k3s binary and image archives for one architecture. */
@@ -223,10 +255,10 @@ export type Artifacts = {
   readonly images: readonly { readonly name: string; readonly sha256: string }[]
 }
 
-/** How many times an action was sent, and the host's error message from its last failure. */
+/** How many times a step was sent to its host, and the host's error message from the last failure. */
 export type ActionHistory = { readonly sent: number; readonly said: string | null }
 
-/** Everything that `planRound` reads. */
+/** The complete input for one pass of the planner (`planRound`). */
 export type PlannerInput = {
   readonly now: Time
   readonly spec: ClusterSpec
@@ -237,19 +269,22 @@ export type PlannerInput = {
   /** When each wait started, by wait key. */
   readonly waiting: Readonly<Record<string, Time>>
   /**
-   * Set while a run changes etcd membership. Members then report four times a second, and their reports go
-   * stale sooner.
+   * Set while Drover is changing etcd membership. Servers then report their etcd status four times a second,
+   * and those reports count as stale sooner.
    */
   readonly isPaced?: true
   /** The history of actions that were already sent. Omitted when empty. */
   readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
   /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */
   readonly staleNodes?: readonly { readonly host: HostId; readonly node: string; readonly role: Role }[]
-  /** Set when no run is active, so that rules undo the temporary changes that runs make to hosts. */
+  /**
+   * Set when no approved plan is being executed. The planner then undoes any temporary changes that earlier
+   * plans left on hosts.
+   */
   readonly isIdle?: true
   /**
-   * Set for every simulated round of a plan after the first. No measurements have changed, so only the rules
-   * are evaluated.
+   * Set when the planner simulates its later passes to build a plan. Host measurements haven't changed since
+   * the first pass, so only the planner rules are evaluated.
    */
   readonly isPredicted?: true
 }
@@ -259,13 +294,16 @@ export type RuleResult =
   | { readonly kind: 'wait'; readonly waits: readonly Wait[] }
   | { readonly kind: 'act'; readonly actions: readonly Action[]; readonly waits: readonly Wait[] }
 
-/** A planner rule. An `independent` rule runs even when an earlier rule is not done. */
+/**
+ * A planner rule: the part of the planner that handles one concern, such as joining servers. An `independent`
+ * rule runs even while an earlier rule still has work to do.
+ */
 export type Rule = {
   readonly independent: boolean
   readonly decide: (input: PlannerInput) => RuleResult
 }
 
-/** A wait in a plan, where it is only displayed. */
+/** A wait as listed in a plan. It has no `kind`, because it is only displayed. */
 type PlannedWait = Omit<Wait, 'kind'>
 
 /**
@@ -280,11 +318,14 @@ export type PlannedAction = {
   readonly voters: number
   readonly tolerates: number
 }
-/** The actions and waits of one planning round. Their order within the phase has no meaning. */
+/**
+ * The steps and waits that one pass of the planner adds to a plan. Their order within the phase has no
+ * meaning.
+ */
 export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly waits: readonly PlannedWait[] }
 /**
- * A prediction of a complete run, built by repeatedly planning a round and applying its effects until nothing
- * is left to do.
+ * All the steps that would bring a cluster to its spec. It is built by running the planner repeatedly,
+ * applying each step's predicted effect, until nothing is left to do.
  */
 export type Plan = {
   readonly cluster: string
@@ -293,8 +334,8 @@ export type Plan = {
   readonly requests: readonly string[]
   readonly phases: readonly PlanPhase[]
   /**
-   * The failure policy. `removesLearner` lets the run remove an etcd learner that it added if the learner
-   * gets stuck.
+   * What to do if a step fails. `removesLearner` lets Drover remove an etcd learner that this plan added, if
+   * the learner gets stuck.
    */
   readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
   readonly findings: readonly Finding[]

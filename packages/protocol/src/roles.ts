@@ -1,6 +1,6 @@
 /**
- * The permission that a route requires. `public` needs no token, and `ticket` needs an order's ticket instead
- * of a token.
+ * The permission that an API route requires. `public` needs no token. `ticket` needs the credential that a
+ * host receives with a step, instead of an API token.
  */
 export type Permission = 'public' | 'ticket' | 'read' | 'operate' | 'secret' | 'admin'
 

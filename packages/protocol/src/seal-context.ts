@@ -3,8 +3,8 @@ import type { Order } from './order.ts'
 import type { SealContext } from './wire/signed-bytes.ts'
 
 /**
- * The context that a secret in an order is encrypted with. Both sides derive it from the order, so the
- * ciphertext can't be reused for another order or secret.
+ * The encryption context for a secret that is sent to a host with a step (an order). The coordinator and the
+ * host both derive it from the order, so the ciphertext can't be reused for another order or secret.
  */
 export const sealContextOf = (
   order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>,
@@ -18,7 +18,7 @@ export const sealContextOf = (
   sealSerial: 0,
 })
 
-/** The encryption context for the cluster tokens that a host returns in an order's result. */
+/** The encryption context for the cluster tokens that a host returns in a step's result. */
 export const tokensSealContextOf = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
   sealContextOf({ ...order, notAfter: 0 }, 'cluster-tokens')
 

@@ -81,8 +81,8 @@ export const isRestorableSnapshot = (
 export const MAX_REPORTED_SNAPSHOTS = 64
 
 /**
- * The planner's view of a host's snapshots. A `foreign` snapshot can't be decrypted with the host's token,
- * and only matters because its name is taken.
+ * A host's snapshots as the planner sees them. `foreign` marks one that the host's token can't decrypt. It is
+ * listed only so that its name isn't reused.
  */
 export type SnapshotsByName = Readonly<
   Record<string, { readonly cluster: string; readonly incarnation: number; readonly foreign?: true }>

@@ -5,8 +5,8 @@ import type { Message } from './message.ts'
 import type { View, ViewPatch } from './view.ts'
 
 /**
- * Determines which steps may run concurrently. Only one `disrupt`, `membership` or `destroy` change runs on a
- * cluster's servers at a time.
+ * How disruptive a step is, which determines what may run concurrently. Only one `disrupt`, `membership` or
+ * `destroy` change runs on a cluster's servers at a time.
  */
 export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'destroy'
 /**
@@ -22,8 +22,8 @@ export type HostChange = {
 }
 
 /**
- * The side-effect-free definition of a step. The four operations that need a host are implemented in the
- * agent.
+ * The side-effect-free part of a step's definition. The four operations that touch a host are implemented in
+ * the agent package.
  */
 export type StepDefinition<K extends string, P, R> = {
   readonly kind: K
@@ -39,7 +39,10 @@ export type StepDefinition<K extends string, P, R> = {
   /** Describes the step for plans, logs and docs. */
   readonly describe: (params: P) => Message
   readonly touches: (params: P) => readonly HostChange[]
-  /** Predicts the step's effect on the facts that planner rules read. */
+  /**
+   * Predicts how the step changes the cluster's observed state, so that the planner can plan the steps after
+   * it.
+   */
   readonly effect: (view: View, host: HostId, params: P) => ViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
@@ -47,7 +50,7 @@ export type StepDefinition<K extends string, P, R> = {
   readonly undo: 'undoes' | { readonly irreversible: Message }
   /** One sentence for the reference page. */
   readonly summary: string
-  /** A complete, valid example of the params, used by docs, golden frames and contract tests. */
+  /** A complete, valid example of the params, used by the docs, wire-format fixtures and contract tests. */
   readonly example: NoInfer<P>
 }
 

@@ -28,8 +28,8 @@ export type ExternalFacts = {
    */
   readonly listed: 'none' | 'learner' | 'voter'
   /**
-   * The digest of the staged firewall rules under which probers reached the host. The coordinator records
-   * this; the host doesn't report it.
+   * The digest of the uncommitted firewall rules that were active when a connection test from outside reached
+   * the host. The coordinator records this; the host doesn't report it.
    */
   readonly witnessed: string | null
   /**
@@ -39,7 +39,7 @@ export type ExternalFacts = {
   readonly pinned: boolean
 }
 
-/** The host facts that a step's effect can predict. */
+/** Everything about a host's state that the planner can predict a step to change. */
 export type HostFacts = OwnFacts & ExternalFacts
 
 const EXTERNAL_FACT_NAMES = [
@@ -65,7 +65,7 @@ export const splitFacts = (
   }
 }
 
-/** The cluster-wide facts that a step's effect can predict. */
+/** Everything about the cluster-wide state that the planner can predict a step to change. */
 export type ClusterFacts = {
   /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
@@ -73,7 +73,10 @@ export type ClusterFacts = {
   readonly answered: Readonly<Record<string, true>>
   /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null
-  /** A voting server that reports a different CA from the servers before it, or null if they all agree. */
+  /**
+   * A voting server whose CA differs from that of the servers checked before it, or null if all report the
+   * same CA.
+   */
   readonly otherCa: HostId | null
   /**
    * A running server that has not reported its CA yet. Null once any server has reported it, or if none is
@@ -95,17 +98,20 @@ export type HostView = {
   /** The role that the host's join token restricts it to. */
   readonly mayBe: Role | 'any'
   /**
-   * The cluster that an approved plan assigned the host to. It is set even before the host has written its
-   * claim.
+   * The cluster that an approved plan assigned the host to. It is set even before the host has recorded the
+   * membership on its own disk.
    */
   readonly cluster: string | null
   /** Omitted for an active host. Nothing is planned for a host in any other state. */
   readonly state?: 'pending' | 'suspended' | 'revoked'
-  /** Two machines are using this host's key. Neither gets orders until the operator says which one is genuine. */
+  /**
+   * True if two machines are using this host's key. Neither is sent any steps until the operator says which
+   * one is genuine.
+   */
   readonly clone?: boolean
   /**
-   * Set when probers disagree about the firewall rules on trial, so the result can't be trusted. Cleared when
-   * the operator continues the run.
+   * Set when the outside connection tests of new firewall rules disagree, so their result can't be trusted.
+   * Cleared when the operator tells Drover to continue.
    */
   readonly doubt?: Message
   readonly measured?: Fact<HostMeasurements>
@@ -126,14 +132,17 @@ export type View = {
   readonly facts: { readonly [K in keyof ClusterFacts]?: Fact<ClusterFacts[K]> }
 }
 
-/** An update to a view that replaces facts entirely. The new values get the planner input's timestamp. */
+/**
+ * An update to the planner's view of a cluster. Each given fact replaces the old value entirely, and gets the
+ * planner input's timestamp.
+ */
 export type ViewPatch = {
   readonly hosts?: Readonly<Record<string, Partial<HostFacts>>>
   readonly cluster?: Partial<ClusterFacts>
 }
 
 /**
- * The ages at which facts become stale. `etcd` applies to a member's own status during a membership change,
- * when it is reported four times a second.
+ * The ages in ms at which reported state counts as stale. `etcd` applies to a server's etcd status during a
+ * membership change, when servers report four times a second.
  */
 export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

@@ -55,7 +55,10 @@ const throwNoResponse = (): never => {
   throw new RequestError(0, {})
 }
 
-/** `onSignedOut` is called before a request fails because there is no valid session. */
+/**
+ * Creates the page's API client. When a request is rejected because there is no valid session, it calls
+ * `onSignedOut` before throwing.
+ */
 export const createApi = (onSignedOut: () => void): Api => {
   const send = async (
     url: string,

@@ -85,8 +85,8 @@ export const useQuery = <K extends CallableRoute>(
 }
 
 /**
- * Returns a lookup for the remedies of the given findings. Remedies are fetched on demand, because bundling
- * them all would take up an eighth of the page.
+ * Returns a function that looks up the suggested fix for each of the given findings (errors and warnings).
+ * The texts are fetched on demand, because they would make up an eighth of the page's bundle.
  */
 export const useRemedy = (
   all: readonly { readonly said: Message | null }[],

@@ -3,13 +3,13 @@ import { type SharedStream, shareOverviewStream } from './shared-stream.ts'
 import { elapsedMs, readClocks, type Store } from './store.ts'
 
 /**
- * User activity is reported once the session has less than `left` ms to go. A failed report is not retried
- * for `again` ms.
+ * The page reports user activity to extend the session once the session would expire within `left` ms. It
+ * leaves at least `again` ms between reports.
  */
 const ACTIVITY_REPORT_MS = { left: 25 * 60_000, again: 5_000 } as const
 /**
- * The localStorage key for the URL that the user was on when the session ended. It is stored because a
- * sign-in link opens a new tab.
+ * The localStorage key for the URL to return to after signing in again. It is in localStorage because a
+ * sign-in link opens in a new tab.
  */
 const RETURN_URL_KEY = 'drover-back'
 

@@ -4,16 +4,19 @@ import { elapsedMs, STALE_AFTER_MS, readClocks, type Store } from './store.ts'
 import { readStream, type StreamUpdate } from './stream.ts'
 
 const CHANNEL_NAME = 'drover-live'
-/** How long a hidden tab keeps reading the stream. */
+/** How long a hidden browser tab keeps reading the coordinator's stream of live updates. */
 const HIDDEN_TAB_TIMEOUT_MS = 5 * 60_000
 
 /**
- * Gives the first overview time to render before the stream opens. The stream then delivers any missed
- * changes.
+ * The delay before the live update stream opens, which lets the page render its first data. The stream then
+ * delivers any missed changes.
  */
 const FIRST_RENDER_DELAY_MS = 100
 
-/** `ask` requests the current overview from the reading tab. `nudge` tells that tab to retry immediately. */
+/**
+ * A message between browser tabs, only one of which reads the live update stream. `ask` requests the current
+ * overview from that tab, and `nudge` tells it to reconnect immediately.
+ */
 type TabMessage = StreamUpdate | 'ask' | 'nudge'
 
 /** One tab's handle on the overview stream that all tabs share. */

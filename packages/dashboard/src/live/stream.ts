@@ -3,7 +3,7 @@ import { parseOverviewChanges } from '@drover/protocol/summary'
 import { type Api, RequestError } from './api.ts'
 import { elapsedMs, STALE_AFTER_MS, readClocks } from './store.ts'
 
-/** An update that the reading tab publishes to all tabs, including itself. */
+/** An update that the browser tab reading the live stream broadcasts to all tabs, including itself. */
 export type StreamUpdate =
   | { readonly picture: Overview }
   | { readonly change: OverviewChange }
@@ -36,7 +36,7 @@ const readOnce = async (
     if (needsFullReload || seq() === null) tell({ picture: await api.call('live.read', {}) })
     const { body } = await api.follow(seq() ?? 0, AbortSignal.any([signal, silence.signal]))
     const reader = body?.pipeThrough(new TextDecoderStream()).getReader()
-    // Safari can't iterate a stream.
+    // Wraps the reader in an async iterable, because Safari doesn't support `for await` on a ReadableStream.
     const chunks = { [Symbol.asyncIterator]: () => ({ next: () => reader?.read() }) } as AsyncIterable<string>
     for await (const change of parseOverviewChanges(chunks)) {
       lastUpdate = readClocks()

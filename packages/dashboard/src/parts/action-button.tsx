@@ -11,9 +11,15 @@ type Props<K extends CallableRoute> = {
   readonly route: K
   readonly ask: RouteInput<K>
   readonly children: ComponentChildren
-  /** If omitted, the response must be a plan, and the button navigates to it. */
+  /**
+   * Called with the API response. If omitted, the response must be a plan, and the button navigates to that
+   * plan.
+   */
   readonly onDone?: (response: RouteResponse<K>) => void
-  /** Return true if the screen displays the error itself. */
+  /**
+   * Called when the request fails. Return true if the screen displays the error itself, so that the button
+   * doesn't.
+   */
   readonly onRefused?: (refusal: RequestError) => boolean
   /** The reason that the button is disabled, or false if it is enabled. */
   readonly whyNot?: string | false

@@ -32,7 +32,10 @@ export const Headline = ({ mark = null, sentence, lines = [], children }: Props)
   </section>
 )
 
-/** A headline that is shown as a timestamped past state while the overview is stale. */
+/**
+ * A headline for the current status. While the page's data is stale, it appears as a section titled "As of
+ * <time>" instead.
+ */
 export const StatusHeadline = (props: Props) => {
   const { isStale, live } = usePage()
   return isStale ? (

@@ -9,7 +9,10 @@ import { type TableRow, Table } from './table.tsx'
 /** Idle agents are collapsed when the table has more rows than this. */
 const COLLAPSE_THRESHOLD = 12
 const COLUMNS = [['Host'], ['Role'], ['Address'], ['Hardware'], ['Free disk'], ['Status']] as const
-/** A status longer than `from` characters replaces the hardware and disk columns. */
+/**
+ * When a status text is longer than `from` characters, the table uses these columns, which omit hardware and
+ * disk to make room.
+ */
 const LONG_STATUS_LAYOUT = { from: 40, columns: [['Host'], ['Role'], ['Address'], ['Status', 3]] } as const
 
 const rowOf = (

@@ -3,7 +3,10 @@ import { compareNames } from '@drover/protocol/summary'
 import { usePage } from '../live/page-context.ts'
 
 const MAX_RESULTS = 8
-/** Preact's types allow this role only together with a datalist. */
+/**
+ * Spread into the input as an untyped object, because Preact's types allow the combobox role only with a
+ * datalist.
+ */
 const COMBOBOX = { role: 'combobox' }
 
 /** Finds a host or cluster by part of its name or address. */

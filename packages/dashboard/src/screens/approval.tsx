@@ -17,7 +17,7 @@ import { Checkbox, useField } from '../parts/field.tsx'
 import { Findings, useFindingTexts } from '../parts/findings.tsx'
 import { capitalize, formatDateTime } from '../format.ts'
 
-/** A plan that is not approved yet. `again` refetches its state. */
+/** The props for showing a plan that isn't approved yet. `again` refetches the plan's state. */
 export type ApprovalProps = {
   readonly plan: PlanResponse
   readonly outline: PlanOutline

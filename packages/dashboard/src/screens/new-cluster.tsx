@@ -65,7 +65,8 @@ export const NewClusterScreen = () => {
     .map(({ name }) => name)
     .toSorted(compareNames)
   if (id !== null && earlier.value === null) return <LoadingOrError refusal={earlier.refusal} />
-  // The spec of an earlier plan may be for a cluster that exists.
+  // When editing the spec of an earlier plan, its cluster may already exist, so that name is left out of the
+  // taken names.
   const own = earlier.value === null ? null : clusterNameFromSpec(earlier.value.text)
   const taken = live.clusters.map(({ name }) => name).filter((name) => name !== own)
   return (

@@ -82,7 +82,7 @@ const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
   )
 }
 
-/** Step progress is not part of the overview stream, so an active run is also polled at this interval. */
+/** How often a running plan is polled for step progress, which the live update stream doesn't include. */
 const RUN_POLL_INTERVAL_MS = 3_000
 
 const Running = ({

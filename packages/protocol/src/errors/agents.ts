@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Errors for a failed enrolment, or for an order that an agent rejects. */
+/** Errors for a failed host enrolment, or for a step that a Drover agent refuses to run. */
 export const AGENT_ERRORS = {
   'enrol.token': {
     status: 403,

@@ -3,8 +3,8 @@ import { CredentialGenerationsSchema } from '../rotation.ts'
 import { defineFact } from './define-fact.ts'
 
 /**
- * Drover's k3s config drop-in as it is on disk, the keys that later drop-ins override (key to file), and the
- * host's credential generations.
+ * What a host reports about its k3s config: the text of Drover's drop-in, the keys that later drop-ins
+ * override (key to file), and which rotation of each token and key the host has.
  */
 export const configFact = defineFact({
   schema: z.lazy(() =>

@@ -2,9 +2,9 @@ import type * as z from 'zod'
 import type { Frozen } from '../frozen.ts'
 
 /**
- * Defines a fact that an agent reads from its own host. `schema` is the reported shape, and `bare` is the
- * value on a fresh host, also used when an older agent doesn't report the fact. `view` reduces the value to
- * what planner rules see and step effects can predict.
+ * Defines a fact: one part of a host's state that its Drover agent reports. `schema` is the reported shape.
+ * `bare` is the value on a fresh host, also used when an older agent doesn't report the fact. `view` reduces
+ * the value to the part that the planner reads and predicts.
  */
 export type FactDefinition<T, V> = {
   readonly schema: z.ZodType<T>

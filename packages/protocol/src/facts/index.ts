@@ -20,8 +20,8 @@ import { trustFact } from './trust.ts'
 import { vipFact } from './vip.ts'
 
 /**
- * All facts that an agent reads from its own host for the planner. The wire format, views, agent and tests
- * are all derived from this list.
+ * All the parts of a host's state (facts) that its Drover agent reports for the planner. The wire format,
+ * planner input types, agent and tests are derived from this list.
  */
 export const HOST_FACTS = {
   binary: binaryFact,

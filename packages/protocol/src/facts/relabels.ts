@@ -1,5 +1,8 @@
 import * as z from 'zod'
 import { defineFact } from './define-fact.ts'
 
-/** Always true, and sent only for 0.1.0 coordinators. Later versions use `Capability.nodeLabels`. */
+/**
+ * Whether the Drover agent can change Node labels without restarting k3s. Agents always report true, for the
+ * sake of 0.1.0 coordinators. Later coordinators check `Capability.nodeLabels`.
+ */
 export const relabelsFact = defineFact({ schema: z.lazy(() => z.boolean()), bare: false })

@@ -3,7 +3,7 @@ import { canonicalAddress } from '../net/merge-cidrs.ts'
 import { portBounds } from './ports.ts'
 import type { Ruleset, FirewallSource } from './ruleset.ts'
 
-/** A new connection arriving on a guarded interface. */
+/** A new connection arriving on an interface that the firewall filters. */
 export type InboundConnection = {
   readonly from: string
   readonly proto: 'tcp' | 'udp'

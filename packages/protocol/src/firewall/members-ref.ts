@@ -10,8 +10,8 @@ import {
 } from './ruleset.ts'
 
 /**
- * Refers to a firewall member list by its digest and size. Approved plans store this instead of the full
- * list.
+ * Identifies the list of node addresses that the firewall allows, by its digest and size. Approved plans
+ * store this instead of the full list.
  */
 const MembersRefSchema = z.strictObject({
   digest: Sha256Schema,
@@ -21,8 +21,8 @@ const MembersRefSchema = z.strictObject({
 export type MembersRef = z.infer<typeof MembersRefSchema>
 
 /**
- * The step params that identify the firewall members. Plans contain only the digest, and orders add the full
- * list.
+ * The step params for the node addresses that the firewall allows. A plan contains only their digest. The
+ * full list is added when the step is sent to a host.
  */
 export const MEMBER_PARAMS = {
   members: MembersRefSchema.describe('who belongs to the cluster, by digest: what was approved'),
@@ -39,7 +39,7 @@ export const toMembersRef = (members: FirewallMembers): MembersRef => ({
   servers: members.servers.length,
 })
 
-/** Converts a ruleset to the params of a firewall order. */
+/** Converts a ruleset to the params of a firewall step, as sent to a host. */
 export const toRulesetParams = ({
   nodes,
   servers,
@@ -50,8 +50,8 @@ export const toRulesetParams = ({
 }
 
 /**
- * Returns a message if an order's member list is missing or doesn't match the approved digest, otherwise
- * null.
+ * Returns an error message if a firewall step's list of node addresses is missing or doesn't match the
+ * approved digest, otherwise null.
  */
 export const findMemberListProblem = ({ members, list }: MemberParams): string | null => {
   if (list === undefined) return 'the order has no list of members'
@@ -60,7 +60,10 @@ export const findMemberListProblem = ({ members, list }: MemberParams): string |
     : "the list of members isn't the one that the order names"
 }
 
-/** Returns an order's member list. Throws `firewall.other-members` if it is not the approved one. */
+/**
+ * Returns a firewall step's list of node addresses. Throws `firewall.other-members` if it is not the approved
+ * list.
+ */
 export const verifiedMemberList = (params: MemberParams): FirewallMembers => {
   const problem = findMemberListProblem(params)
   if (params.list === undefined || problem !== null)

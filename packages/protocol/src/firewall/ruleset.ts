@@ -71,8 +71,8 @@ export const FirewallMembersSchema = z.lazy(() => z.strictObject(members()))
 export type FirewallMembers = z.infer<typeof FirewallMembersSchema>
 
 /**
- * A host's complete firewall ruleset. Inbound traffic on guarded interfaces is dropped unless it is allowed
- * here.
+ * A host's complete firewall ruleset. Inbound traffic on the interfaces in `guarded` is dropped unless it is
+ * allowed here.
  */
 export const RulesetSchema = z.lazy(() => z.strictObject({ ...rules(), ...members() }))
 export type Ruleset = z.infer<typeof RulesetSchema>
@@ -83,8 +83,8 @@ export type FirewallRules = z.infer<typeof FirewallRulesSchema>
 export type AllowRule = Ruleset['admit'][number]
 
 /**
- * A ruleset has two digests because its parts change differently: rules are staged and committed, while
- * member addresses are updated in place.
+ * The digests of a ruleset's rules and of its node addresses. They are separate because a rule change is
+ * tested before it is committed, while addresses are updated in place.
  */
 export const RulesetDigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
 export type RulesetDigests = z.infer<typeof RulesetDigestsSchema>
@@ -127,13 +127,16 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
   }
 }
 
-/** Normalises a complete ruleset. Orders should carry this form. */
+/** Normalises a complete ruleset. Rulesets should be sent to hosts in this form. */
 export const canonicalRuleset = (ruleset: Ruleset): Ruleset => ({
   ...canonicalRules(ruleset),
   ...canonicalMembers(ruleset),
 })
 
-/** The canonical JSON is plain ASCII, so each character is one byte. */
+/**
+ * Returns the SHA-256 of a value's canonical JSON. The JSON is plain ASCII, so each character code is used as
+ * one byte.
+ */
 const digestOf = (value: Parameters<typeof canonicalJson>[0]): Hash => {
   const text = canonicalJson(value)
   return bytesToHex(sha256(Uint8Array.from(text, (letter) => letter.charCodeAt(0))))

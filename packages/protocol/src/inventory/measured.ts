@@ -4,8 +4,8 @@ import type { Address } from './network.ts'
 import type { HostTraits } from './traits.ts'
 
 /**
- * A compact summary of a host's inventory, used to assign roles and run preflight checks. Step effects never
- * predict it.
+ * A compact summary of a host's inventory, used to assign roles and run preflight checks. The planner never
+ * predicts changes to it.
  */
 export type HostMeasurements = {
   readonly cpus: number
@@ -38,7 +38,10 @@ export type HostMeasurements = {
    * measured.
    */
   readonly rttUs?: Readonly<Record<string, number>>
-  /** Omitted if the host's Drover agent is too old to report traits. */
+  /**
+   * Host properties that commonly cause problems for k3s. Omitted if the host's Drover agent is too old to
+   * report them.
+   */
   readonly traits?: HostTraits
   /** A running k3s that Drover did not install. Omitted if there is none or the host doesn't report it. */
   readonly existing?: ExistingK3s

@@ -48,7 +48,10 @@ const RouteSchema = z.strictObject({
   table: z.string().max(32),
 })
 
-/** NICs, addresses, routes and the default route, from `ip -j` and /sys/class/net, with the evidence kept. */
+/**
+ * A host's NICs, addresses and routes, from `ip -j` and /sys/class/net. The default route includes the output
+ * line that it was read from.
+ */
 export const NetworkSectionSchema = z.strictObject({
   nics: z.array(NicSchema).max(512),
   routes: z.array(RouteSchema).max(1024),

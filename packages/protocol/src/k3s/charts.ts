@@ -56,8 +56,8 @@ export const ADDON_CHARTS = {
     chart: 'kube-prometheus-stack',
     version: '88.5.3',
     space: 'monitoring',
-    // k3s runs these four components in one process that Prometheus can't scrape, so each would raise an
-    // alert.
+    // Disables monitoring of these four components. k3s runs them in one process that Prometheus can't
+    // scrape, so each would raise an alert.
     values: { kubeControllerManager: OFF, kubeScheduler: OFF, kubeProxy: OFF, kubeEtcd: OFF },
   },
 } as const satisfies Readonly<Record<string, Chart>>

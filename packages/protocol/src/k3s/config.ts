@@ -46,9 +46,9 @@ export const withoutJoinSettings = (text: string): string =>
   text.replaceAll(/^(?:server|cluster-init): .*\n?/gm, '')
 
 /**
- * Returns the settings that require a k3s restart when changed: everything except the join settings and the
- * initial Node labels and taints. Agents that can't update labels in place use {@link withoutJoinSettings}
- * instead.
+ * Returns the settings that require a k3s restart when changed: everything except `server`, `cluster-init`
+ * and the initial Node labels and taints. For a Drover agent that can't update labels without a restart,
+ * {@link withoutJoinSettings} is used instead.
  */
 export const restartRelevantConfig = (text: string): string =>
   withoutJoinSettings(text).replaceAll(/^node-(?:label|taint):\n(?: {2}- .*\n?)*/gm, '')

@@ -15,7 +15,7 @@ export const LabelOrTaintSchema = z
   .max(400)
   .regex(/^[A-Za-z0-9][A-Za-z0-9./_-]*=[A-Za-z0-9._-]*(?::(?:NoSchedule|PreferNoSchedule|NoExecute))?$/)
 
-/** The limit per Node, which keeps the Node reports from servers small. */
+/** The maximum number of labels and taints per Node. It keeps the servers' reports about Nodes small. */
 export const MAX_LABELS_AND_TAINTS = 64
 
 /** The labels and taints of one Node, in order. */

@@ -7,8 +7,8 @@ import { K3S_LAYOUT } from './paths.ts'
 export const MANIFESTS_DIR = `${K3S_LAYOUT.data}/server/manifests`
 
 /**
- * k3s names an Addon after the file name up to the first dot, regardless of folder. The prefix keeps Drover's
- * names from colliding with others.
+ * Prefixes a manifest's name with `drover-` to avoid collisions, because k3s names each Addon after its file
+ * name up to the first dot, regardless of folder.
  */
 export const k3sAddonName = (name: string): string => `drover-${name}`
 
@@ -18,7 +18,7 @@ export const manifestPath = (name: string): string => `${MANIFESTS_DIR}/${k3sAdd
 export const manifestNameOf = (file: string): string | null =>
   /^drover-([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)\.yaml$/.exec(file)?.[1] ?? null
 
-/** How many charts and pods a host watches for one file. */
+/** The maximum number of Helm charts and pods that a host checks to decide whether one manifest is ready. */
 const MAX_WATCHED = { charts: 64, pods: 256 } as const
 
 const resourceRef = z.string().max(320)
@@ -75,8 +75,8 @@ export const parseManifestHeader = (text: string): ManifestWatch | null => {
 }
 
 /**
- * Replaces a manifest that is no longer wanted. k3s deletes resources that disappear from a file, but does
- * nothing if the file itself is deleted.
+ * The content written over a manifest that is no longer wanted. k3s deletes resources that disappear from a
+ * file, but does nothing if the file itself is deleted.
  */
 export const EMPTY_MANIFEST = renderManifest(
   { charts: [], pods: [] },

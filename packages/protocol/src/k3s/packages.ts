@@ -10,7 +10,10 @@ type PackageRequirements = {
   readonly module: string
 }
 
-/** The OS packages that each add-on needs. Orders can install only the packages listed here. */
+/**
+ * The OS packages that each add-on needs. The coordinator can ask a host to install only the packages listed
+ * here.
+ */
 export const PACKAGE_SETS = {
   longhorn: {
     packages: {

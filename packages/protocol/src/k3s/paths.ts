@@ -11,8 +11,8 @@ export const K3S_LAYOUT = {
   dropIns: '/etc/rancher/k3s/config.yaml.d',
   dropIn: '/etc/rancher/k3s/config.yaml.d/50-drover.yaml',
   /**
-   * The settings of an adopted k3s that the spec doesn't cover. This file is read after Drover's drop-in and
-   * belongs to the operator.
+   * When Drover takes over an existing k3s, this file gets the settings that the spec doesn't cover. It is
+   * read after Drover's drop-in, and the operator may edit it.
    */
   adopted: '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
   /** The original files of an adopted k3s are preserved here. */

@@ -8,7 +8,8 @@ const formatArgument = (value: string | number, modifier: string): string => {
   const operand = modifier.slice(1)
   if (modifier.startsWith('|'))
     return typeof value === 'number' ? pluralize(value, operand) : `${value} ${operand}s`
-  // The value of merged messages is a range, such as "12000 to 24000".
+  // Divides every number in the text, because the value may be a range such as "12000 to 24000" after similar
+  // messages were merged.
   return modifier === ''
     ? String(value)
     : String(value).replaceAll(/\d+/g, (digits) => String(Math.round(Number(digits) / Number(operand))))

@@ -3,15 +3,15 @@ import { formatDuration } from './format-text.ts'
 import { formatMessage } from './format-message.ts'
 
 /**
- * Drops waits for a running order, which add nothing to the order's own status unless its host becomes
- * unreachable.
+ * Drops the waits that only say that a step is still running, because the step's own status already shows
+ * that. A wait for a step whose host became unreachable is kept.
  */
 export const informativeWaits = (waits: readonly WaitResponse[]): readonly WaitResponse[] =>
   waits.filter(({ reason }) => reason.code !== 'wait.order')
 
 /**
- * These waits never need the operator: an upgrade window always opens eventually, and an offline host doesn't
- * block the others.
+ * The waits that never time out and ask for the operator's attention: an upgrade window always opens
+ * eventually, and an offline host doesn't block the others.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.window',

@@ -10,8 +10,8 @@ export type HostsMessage = { readonly said: Message; readonly on: readonly strin
 const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
 
 /**
- * Messages are similar if they have the same key, which covers everything except the host, numbers and host
- * lists.
+ * Returns a key that is equal for messages that can be merged: it covers the code and all arguments except
+ * the host, numbers and host lists.
  */
 export const similarityKey = ({ code, args, text }: Message): string =>
   JSON.stringify([

@@ -3,8 +3,8 @@ import type { Message } from '../message.ts'
 const NO_ACTION = 'nothing to do'
 
 /**
- * The findings that only inform. They are separate from the other remedies, which the web page doesn't
- * bundle.
+ * The remedy, "nothing to do", for each finding that is purely informational. This table is separate so that
+ * the web page can bundle it without all the other remedies.
  */
 export const INFORMATIONAL_REMEDIES = {
   'finding.certificates-renewed': NO_ACTION,

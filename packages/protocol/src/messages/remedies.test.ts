@@ -8,7 +8,8 @@ const placeholders = (text: string): readonly string[] =>
   [...text.matchAll(/\{(\w+)[|/}]/g)].map(([, name = '']) => name)
 
 describe('finding remedies', () => {
-  // The arguments of host checks are verified against their texts in the tests of those checks.
+  // Host checks are skipped here, because their own tests verify that their texts use only available
+  // arguments.
   const others = Object.entries(FINDING_REMEDIES).filter(([code]) => !Object.hasOwn(HOST_CHECKS, code))
   it.each(others)('the remedy for %s uses only arguments that the finding has', (code, text) => {
     expect(placeholders(MESSAGES[code as keyof typeof FINDING_REMEDIES])).toEqual(

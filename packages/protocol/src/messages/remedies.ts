@@ -13,7 +13,10 @@ type FindingCode = Extract<MessageCode, `finding.${string}`>
 
 const REPORT_A_BUG = 'nothing is sent; this is a bug in Drover, so please report it with this plan'
 
-/** The remedy for each finding. A remedy can use the same arguments as its finding. */
+/**
+ * The suggested fix for each finding (an error, warning or info about a spec, host or cluster). Its template
+ * can use the same arguments as the finding.
+ */
 export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
   ...ADOPTION_FIXES,

@@ -1,8 +1,8 @@
 import type { EnrolmentRecord, HelloBody, NodeState, RefuseCode } from '../wire/handshake.ts'
 
 /**
- * A HELLO whose signature has been verified: the host's raw keys, its self-description and its remote
- * address.
+ * A host's HELLO handshake message whose signature has been verified: the host's raw keys, its
+ * self-description and its remote address.
  */
 export type AuthenticatedHello = {
   nodePub: Uint8Array
@@ -15,9 +15,10 @@ export type AuthenticatedHello = {
 export type EnrolHello = AuthenticatedHello & { tokenId: string }
 
 /**
- * A HELLO from a returning host. `claimed` is its enrolment record, already verified as signed by this
- * coordinator for this key, or null if it sent none. A coordinator restored from an older backup re-admits a
- * host that has a record, and replies `unknown-node` (never `revoked`) to an unknown host without one.
+ * The HELLO handshake message of a reconnecting host. `claimed` is the host's enrolment record, already
+ * verified as signed by this coordinator for this key, or null if it sent none. The record lets a coordinator
+ * that was restored from an older backup re-admit a host that it doesn't know. An unknown host without a
+ * record gets `unknown-node`, never `revoked`.
  */
 export type ResumeHello = AuthenticatedHello & { claimed: EnrolmentRecord | null }
 

@@ -39,8 +39,8 @@ export const parseBackupHeader = (
 
 /**
  * Derives a backup's key from the cluster key and the entire header, so each snapshot has its own key and the
- * header can't be altered. The header includes the plaintext's SHA-256, so a key only ever encrypts one file.
- * Frame numbers are therefore safe as nonces, and encrypting again gives the same bytes.
+ * header can't be altered. The header includes the plaintext's SHA-256, so one key only ever encrypts one
+ * file. That makes it safe to use frame numbers as nonces, and makes encryption deterministic.
  */
 const deriveBackupKey = (clusterKey: Uint8Array, head: Uint8Array): Uint8Array => {
   const info = Buffer.concat([utf8('drover snapshot copy 1 '), createHash('sha256').update(head).digest()])
@@ -73,7 +73,7 @@ export type BackupEncryptor = {
   readonly seal: (index: number, plain: Uint8Array) => Uint8Array
 }
 
-/** `clusterKey` is the cluster's 32-byte backup key. */
+/** Creates the encryptor for one snapshot's backup. `clusterKey` is the cluster's 32-byte backup key. */
 export const createBackupEncryptor = (snapshot: Snapshot, clusterKey: Uint8Array): BackupEncryptor => {
   const head = encodeBackupHeader(snapshot)
   const layout = backupLayout(head.length, snapshot.bytes)

@@ -19,8 +19,8 @@ const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DialResult['outcome']>> = {
 }
 
 /**
- * Creates a dialler for probes. A connection reset also proves that the port is reachable, so its latency is
- * recorded too.
+ * Creates a function that tests a TCP port by connecting to it. A refused connection also proves that the
+ * host is reachable, so its latency is recorded too.
  */
 export const makeDial =
   ({ from, withinMs }: DialOptions): Dial =>

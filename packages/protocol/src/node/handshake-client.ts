@@ -38,8 +38,8 @@ export type ClientHandshakeOptions = {
 }
 
 /**
- * The reason that a client aborts a handshake. A key mismatch is a security alarm: the client keeps its pin
- * and doesn't fall back.
+ * The reason that a Drover agent aborts a handshake. A coordinator key mismatch is a security alarm: the
+ * agent keeps its pinned key and doesn't fall back to another.
  */
 export type ClientFault = 'malformed' | 'version' | 'coordinator-key-mismatch'
 
@@ -119,8 +119,8 @@ const readReply = (
 }
 
 /**
- * Checks a correctly signed ACCEPT for a wrong session, an unsupported version, or a record for another key
- * or host.
+ * Returns what is wrong with the coordinator's correctly signed ACCEPT reply, or null: a wrong session, an
+ * unsupported version, or an enrolment record for another key or host.
  */
 const acceptFault = (
   options: ClientHandshakeOptions,

@@ -17,11 +17,14 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 const MAGIC_LENGTH = 4
 
-/** Encodes CHALLENGE as magic bytes and unsigned JSON. Its exact bytes go into the transcript. */
+/**
+ * Encodes the CHALLENGE handshake message as magic bytes and unsigned JSON. Its exact bytes go into the
+ * handshake's transcript hash.
+ */
 export const encodeChallenge = (challenge: Challenge): Uint8Array =>
   concatBytes([utf8(HANDSHAKE_MAGIC.challenge), jsonBytes(challenge)])
 
-/** Reads CHALLENGE; at most 512 bytes. */
+/** Parses the coordinator's CHALLENGE handshake message, and rejects one over 512 bytes. */
 export const readChallenge = (bytes: Uint8Array): JsonResult<Challenge> => {
   if (bytes.length > WIRE_LIMITS.challenge) return { ok: false, reason: 'too long' }
   if (!startsWith(bytes, HANDSHAKE_MAGIC.challenge)) return { ok: false, reason: 'magic' }

@@ -25,14 +25,14 @@ import { sessionIdOf, transcriptHash } from './transcript.ts'
 export type ServerIdentity = { key: SigningKey; tlsPins: readonly string[]; behindProxy: boolean }
 
 /**
- * The session parameters that ACCEPT sends to every agent. `serverTime` and `epoch` are read when the reply
- * is built.
+ * The session parameters that the coordinator sends to every agent in its ACCEPT reply. `serverTime` and
+ * `epoch` (the coordinator's start counter) are read when the reply is built.
  */
 export type SessionOffer = Pick<AcceptMessage, 'endpoints' | 'epoch' | 'limits' | 'serverTime'>
 
 /**
- * The inputs of a server handshake. `budget` is called once before signatures are checked, and false closes
- * the connection with code 4429.
+ * The inputs of the coordinator's side of a handshake. `budget` is a rate limiter, called once before
+ * signatures are checked. If it returns false, the connection is closed with code 4429.
  */
 export type ServerHandshakeOptions = {
   identity: ServerIdentity
@@ -100,7 +100,10 @@ type Refusal = { code: RefuseCode; retryAfterMs: number }
 
 const closed = (close: CloseCode, reason: string): Closed => ({ do: 'close', close, reason })
 
-/** Checks the size, version, nonce echo, rate budget, keys, signature and body, in that order. */
+/**
+ * Verifies a host's HELLO message: its size, version and echoed nonce, the rate limit, and its keys,
+ * signature and body, in that order.
+ */
 const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): VerifiedHello | Closed => {
   const split = splitHello(bytes)
   if (!split.ok) return closed(split.close, 'hello')
@@ -147,8 +150,8 @@ const decideOn = async (
   if (hello.tokenId === null)
     return options.decide.resume({ ...greeting, claimed: claimedRecord(options, proved) })
   const known = await options.decide.tokenKey(hello.tokenId)
-  // An unknown token id is verified against the coordinator's own key, so that it takes as long as a known
-  // one.
+  // For an unknown token id, the signature is still checked, against the coordinator's own key, so that
+  // timing doesn't reveal which ids exist.
   const key = toVerifyKey(known ?? options.identity.key.publicKey)
   const signature = hello.tokenSignature ?? new Uint8Array()
   const isValid = key !== null && verify(SIGNATURE_DOMAINS.helloToken, [hello.unsigned], { signature, key })

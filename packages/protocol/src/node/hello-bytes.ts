@@ -11,7 +11,9 @@ import {
 import { PROTOCOL_VERSION, WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 
-/** The fixed-offset part of HELLO; `tokenId` is null on resume. */
+/**
+ * The fixed-offset fields of the HELLO handshake message. `tokenId` is null when an enrolled host reconnects.
+ */
 export type HelloHead = {
   mode: HelloMode
   nodePub: Uint8Array
@@ -91,7 +93,10 @@ const modeOf = (bytes: Uint8Array): HelloMode | null => {
   return code === HELLO_MODES.resume ? 'resume' : null
 }
 
-/** Returns the token id when enrolling, null when resuming, and undefined if the ten bytes are invalid. */
+/**
+ * Returns the join token id of an enrolling host, null for a reconnecting host, and undefined if the ten
+ * bytes are invalid.
+ */
 const tokenIdOf = (bytes: Uint8Array, mode: HelloMode): string | null | undefined => {
   const raw = bytes.subarray(HELLO_OFFSETS.tokenId, HELLO_OFFSETS.tokenId + TOKEN_ID_LENGTH)
   if (mode === 'resume') return raw.every((byte) => byte === 0) ? null : undefined

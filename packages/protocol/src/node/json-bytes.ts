@@ -7,7 +7,8 @@ export type JsonResult<T> = { ok: true; value: T } | { ok: false; reason: string
 
 /**
  * Encodes a value as UTF-8 JSON. These exact bytes are signed and stored, so a value is never serialised
- * twice. A lone surrogate, which truncated text can end with and peers reject, becomes U+FFFD.
+ * twice. Truncated text can end in a lone surrogate, which the receiver would reject, so those are replaced
+ * with U+FFFD.
  */
 export const jsonBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value)

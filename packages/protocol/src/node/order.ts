@@ -5,7 +5,10 @@ import { fromBase64Url, toBase64Url } from './bytes.ts'
 import { readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
-/** The result of verifying and parsing an order. The journal stores `bytes` and `signature`. */
+/**
+ * The result of verifying and parsing a signed step (order) from the coordinator. The host saves `bytes` and
+ * `signature` in its journal.
+ */
 export type VerifiedOrderResult<T> =
   | { ok: true; order: T; bytes: Uint8Array; signature: Uint8Array }
   | { ok: false; reason: 'encoding' | 'signature' | 'content' }

@@ -45,7 +45,7 @@ describe('an Ed25519 public key', () => {
         expect(fault === 'non-canonical' || fault === 'small-order').toBe(true)
       }
     }
-    // p - 1 is canonical (and of small order); p - 2 is canonical and nothing else is wrong with it.
+    // With p = 2^255-19, y = p - 2 is the largest valid value, because p - 1 is canonical but of small order.
     expect(validateSigningKey(bytes(`eb${'ff'.repeat(30)}7f`))).toBeNull()
   })
 

@@ -23,7 +23,7 @@ export const toVerifyKey = (raw: Uint8Array): VerifyKey | null =>
     ? { publicKey: new Uint8Array(raw), key: publicKeyObject('ed25519', raw) }
     : null
 
-/** Ed25519 signature, 64 bytes, over domain, a zero byte and the parts. */
+/** Returns the 64-byte Ed25519 signature over the domain separation string, a zero byte and the parts. */
 export const sign = (domain: SignatureDomain, parts: readonly Uint8Array[], key: SigningKey): Uint8Array =>
   new Uint8Array(signNative(null, signedInput(domain, parts), key.key))
 

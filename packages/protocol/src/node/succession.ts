@@ -12,8 +12,8 @@ import { sign, verify, toVerifyKey, type SigningKey, type VerifyKey } from './si
 export type PinnedIdentity = { readonly key: VerifyKey; readonly pin: string; readonly serial: number }
 
 /**
- * Signs a succession record, which announces the coordinator's new key and certificate pin, with its previous
- * key.
+ * Signs a key rotation record with the coordinator's previous key. The record announces its new key and
+ * certificate pin.
  */
 export const signSuccession = (record: SuccessionRecord, key: SigningKey): string => {
   const { serial, key: next, pin } = record
@@ -56,8 +56,8 @@ export const allSuccessors = (
 }
 
 /**
- * Returns the coordinator's latest identity after applying its succession records, or the same object if none
- * apply.
+ * Returns the coordinator's latest key and certificate pin after applying its signed key rotation records, or
+ * the same object if none apply.
  */
 export const followSuccession = (from: PinnedIdentity, chain: readonly string[]): PinnedIdentity =>
   allSuccessors(from, chain).at(-1) ?? from

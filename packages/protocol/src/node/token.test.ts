@@ -22,7 +22,10 @@ const faultOf = (input: string): TokenFault | 'ok' => {
   return result.ok ? 'ok' : result.fault
 }
 
-/** The numbers refer to the list of hostile join tokens. The missing cases need a store, a socket or a file. */
+/**
+ * Hostile inputs for a join token, each with its expected parse result. The numbering has gaps where a case
+ * would need a store, a socket or a file.
+ */
 const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault | 'ok'])[] = [
   ['1 empty', '', 'empty'],
   ['2 whitespace', ' \t', 'empty'],

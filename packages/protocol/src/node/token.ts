@@ -56,7 +56,10 @@ const readParts = (kind: TokenKind, groups: Record<string, string | undefined>):
   return raw === null ? { ok: false, fault: 'checksum' } : { ok: true, token: { kind, id, secret: raw } }
 }
 
-/** k3s's token is `K10<hash>::<user>:<secret>` (k3s docs, "token"); kubeadm's is `[a-z0-9]{6}.[a-z0-9]{16}`. */
+/**
+ * Recognises a token of another tool that was pasted by mistake. k3s's is `K10<hash>::<user>:<secret>` (k3s
+ * docs, "token"), and kubeadm's is `[a-z0-9]{6}.[a-z0-9]{16}`.
+ */
 const classifyForeignToken = (text: string): TokenFault => {
   const start = text.slice(0, 512).trim()
   if (/^K10[0-9a-f]{0,64}.{0,2}|::(?:server|node):/.test(start)) return 'k3s-token'

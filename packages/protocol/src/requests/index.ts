@@ -29,7 +29,7 @@ export type RequestOf<K extends RequestKind> = {
   readonly state: 'open' | 'done' | 'refused' | 'withdrawn'
 }
 /**
- * A one-off operation that a single planner rule handles until it is done. A request is never expanded into a
- * stored list of steps.
+ * A one-time operation that a user asked for, such as a restore. The planner decides its next step on every
+ * pass until it is done, so no list of steps is stored with it.
  */
 export type Request = { readonly [K in RequestKind]: RequestOf<K> }[RequestKind]

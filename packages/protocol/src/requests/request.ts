@@ -1,7 +1,7 @@
 import type * as z from 'zod'
 import { once } from '../once.ts'
 
-/** Defines a kind of one-off operation, which a single planner rule handles until it is done. */
+/** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
 export type RequestDefinition<K extends string, P> = {
   readonly kind: K
   readonly params: z.ZodType<P>

@@ -30,7 +30,9 @@ export const AuditEntrySchema = z
   .meta({ id: 'AuditEntry' })
 export type AuditEntry = z.infer<typeof AuditEntrySchema>
 
-/** The audit log heads that a host has received since it enrolled. */
+/**
+ * The audit log checkpoints (number and hash of the newest entry) that a host has received since it enrolled.
+ */
 export const HostAuditHeadsSchema = z
   .strictObject({
     host: z.string(),

@@ -8,7 +8,10 @@ const HostChangeSchema = z.strictObject({
   how: z.enum(['made', 'changed', 'removed']),
 })
 
-/** A wait as the API returns it: the reason, the host names, the end condition and the start time. */
+/**
+ * Something that Drover is waiting for, as the API returns it: the reason, the host names, the end condition
+ * and the start time.
+ */
 export const WaitResponseSchema = z
   .strictObject({
     key: z.string(),

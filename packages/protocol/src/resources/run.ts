@@ -43,7 +43,10 @@ const DialRequestSchema = z.strictObject({
 })
 export type DialRequest = z.infer<typeof DialRequestSchema>
 
-/** A run as the API returns it: its state, its orders so far, and its current waits. */
+/**
+ * The execution of a plan (a run) as the API returns it: its state, the steps sent to hosts so far, and what
+ * it is waiting for.
+ */
 export const RunResponseSchema = z
   .strictObject({
     id: RunIdSchema,

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
 import { LabelsSchema } from './cluster-spec.ts'
 
-/** Body of POST /tokens: a join token of `count` uses. */
+/** Body of POST /tokens: the options for a join token that can be used `count` times. */
 export const JoinTokenBodySchema = z
   .strictObject({
     count: z.int().min(1).max(1000).default(1),

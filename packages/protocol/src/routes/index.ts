@@ -1,5 +1,6 @@
-// The `@drover/protocol/routes` entry point for the web page, which can't afford zod. It exports only the
-// types of the route table; the page's bundler injects the methods and paths that the page needs.
+// The `@drover/protocol/routes` entry point for the web page. To keep zod out of the page's bundle, it
+// exports only the types of the route table. The page's bundler injects the methods and paths that the page
+// needs.
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from '../roles.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from '../api-level.ts'
 export type { Route } from './route.ts'

@@ -34,8 +34,8 @@ export type RateClass =
   | 'sign-in'
 
 /**
- * A route is open to everyone, to a host with an order's ticket, or to a user whose token covers the route's
- * resource.
+ * Who may call a route: everyone (`public`), a host with the credential that it received with a step
+ * (`ticket`), or a user whose token covers the route's resource.
  */
 type AccessRule =
   | { readonly right: 'public' | 'ticket'; readonly about?: never }
@@ -67,7 +67,10 @@ export type Route = AccessRule & {
   readonly isCompressed?: true
   /** The response contains a secret, so it is never stored for idempotent replay. */
   readonly returnsSecret?: true
-  /** A web session may call the route, subject to its role. Of all secrets, it may get only a join command. */
+  /**
+   * Set if a signed-in browser may call the route, subject to its role. The only secret that such a route may
+   * return is a join command.
+   */
   readonly allowsWebSession?: true
   /** One schema for each path parameter. */
   readonly params?: Readonly<Record<string, z.ZodType<string, string>>>

@@ -27,9 +27,9 @@ const wallTimes = (cron: Cron, day: Time): readonly Time[] =>
 const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
 
 /**
- * Converts a local time to instants across a daylight saving change. A repeated time counts twice for hourly
- * schedules, and otherwise only the first time. A skipped time is dropped for hourly schedules, and otherwise
- * uses the offset from before the change.
+ * Converts a scheduled local time to UTC instants on a day with a daylight saving change. If the local time
+ * occurs twice, an hourly schedule runs both times and any other only the first. If it is skipped, an hourly
+ * schedule drops it and any other uses the UTC offset from before the change.
  */
 const instantsOf = (
   wall: Time,
@@ -54,8 +54,8 @@ const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] =>
 }
 
 /**
- * Searches the three days around `at` together, because a clock change can move instants between them, and
- * then continues day by day.
+ * Finds the scheduled time nearest to `at` in one direction. It first searches yesterday, today and tomorrow
+ * together, because a clock change can move a time across midnight, and then continues day by day.
  */
 const search = (
   options: { readonly cron: Cron; readonly clock: WallClock; readonly at: Time; readonly way: 1 | -1 },

@@ -2,7 +2,7 @@ import { type OrderId, OrderIdSchema, type Time } from '../ids.ts'
 
 /**
  * The jobs that a host starts on its own: `sched` takes a scheduled snapshot, `prune` deletes one, and `tidy`
- * removes old data that Drover kept around changes.
+ * removes old snapshots and rollback copies from earlier cluster changes.
  */
 export type ScheduledJobKind = 'sched' | 'prune' | 'tidy'
 /** Identifies one scheduled job. `at` is its planned time, in whole minutes. */
@@ -15,11 +15,14 @@ const JOB_ID_PATTERN =
 export const formatCompactTime = (at: Time): string =>
   `${new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()}z`
 
-/** Returns a scheduled job's order id. The id is deterministic, which prevents the job from running twice. */
+/**
+ * Returns the id under which a host records a scheduled job. The id is deterministic, which prevents the job
+ * from running twice.
+ */
 export const scheduledJobId = ({ what, schedule, at }: ScheduledJob): OrderId =>
   OrderIdSchema.parse(`${what}-${schedule}-${formatCompactTime(at)}`)
 
-/** Parses the order id of a scheduled job. Returns null for an order from the coordinator. */
+/** Parses the id of a scheduled job. Returns null for the id of a step that the coordinator sent. */
 export const parseScheduledJobId = (id: string): ScheduledJob | null => {
   const found = JOB_ID_PATTERN.exec(id)
   if (found === null) return null

@@ -43,7 +43,8 @@ export const k3sAdopt = defineStep({
     }),
   class: () => 'prepare',
   consent: 'allow',
-  // The join URL depends on which servers vote at the time.
+  // The `server` URL may differ from the approved plan, because it depends on which servers are etcd voters
+  // when the step runs.
   approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
   describe: ({ role, claim }) => createMessage('step.k3s.adopt', { role, cluster: claim.cluster }),
   touches: ({ role, kept }) => [

@@ -44,8 +44,8 @@ const notStartedK3s = ({ role, claim: { incarnation } }: Params): K3s => ({
 })
 
 /**
- * Predicts the k3s state after a config change. A new claim, join server or set of labels doesn't require a
- * restart.
+ * Predicts the k3s state after a config change. Changing only the cluster membership record, the server to
+ * join or the labels doesn't require a restart.
  */
 const k3sAfterConfigChange = (
   k3s: K3s,
@@ -61,7 +61,10 @@ const k3sAfterConfigChange = (
   }
 }
 
-/** Writes the k3s config drop-in, token files, unit, scripts and claim, without starting anything. */
+/**
+ * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record, without
+ * starting anything.
+ */
 export const k3sConfig = defineStep({
   kind: 'k3s.config',
   summary:
@@ -81,7 +84,8 @@ export const k3sConfig = defineStep({
   result: () => z.strictObject({ changed: z.array(z.string()) }),
   class: () => 'prepare',
   consent: 'allow',
-  // The join URL depends on which servers vote at the time.
+  // The `server` URL may differ from the approved plan, because it depends on which servers are etcd voters
+  // when the step runs.
   approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
   describe: (params) =>
     createMessage('step.k3s.config', { role: params.role, cluster: params.claim.cluster }),

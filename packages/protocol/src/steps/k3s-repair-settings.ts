@@ -4,7 +4,7 @@ import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
-/** Restores the settings that an earlier adoption damaged. */
+/** Restores k3s settings that Drover 0.1.0 wrote wrongly when it took over an existing cluster. */
 export const k3sRepairSettings = defineStep({
   kind: 'k3s.repair-settings',
   summary:

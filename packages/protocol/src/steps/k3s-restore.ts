@@ -5,7 +5,10 @@ import { createMessage } from '../messages/format-message.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/** Replaces a server's datastore with a snapshot, under a new incarnation. A separate step starts k3s. */
+/**
+ * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
+ * (incarnation). A separate step starts k3s.
+ */
 export const k3sRestore = defineStep({
   kind: 'k3s.restore',
   summary:

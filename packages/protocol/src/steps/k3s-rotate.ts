@@ -9,8 +9,8 @@ const MESSAGE_CODES = { 'server-token': 'step.k3s.rotate.server-token', ca: 'ste
 const KEY_STEPS = ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.rotate.key-3'] as const
 
 /**
- * The files on the server that change immediately. The CAs are instead read from the datastore at the next
- * start.
+ * The files on the server that each kind of rotation changes immediately. A CA rotation changes none, because
+ * k3s reads the CAs from the datastore at its next start.
  */
 const CHANGED_FILES = {
   'server-token': [K3S_LAYOUT.serverToken],
@@ -62,7 +62,7 @@ export const k3sRotate = defineStep({
     }
   },
   secrets: ({ what }) => (what === 'server-token' ? [what] : []),
-  // k3s encrypts about five Secrets a second.
+  // One hour, because k3s re-encrypts only about five Secrets a second.
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.k3s.rotate.irreversible') },
   example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1, what: 'server-token', to: 1 },

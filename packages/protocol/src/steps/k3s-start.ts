@@ -73,8 +73,8 @@ export const k3sStart = defineStep({
       hosts: {
         [host]: {
           k3s: runningK3s(params, view.hosts[host]?.own),
-          // A new Node gets its labels and taints from its config, but has no record that Drover manages
-          // them.
+          // Predicts that a new Node has no Drover-managed labels or taints. It gets them from its config,
+          // but nothing on the Node records yet that Drover manages them.
           given: view.hosts[host]?.heard.given ?? [],
           ...(isMember ? { etcd: 'voter' as const, listed: 'voter' as const } : {}),
         },

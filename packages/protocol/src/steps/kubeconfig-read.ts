@@ -3,7 +3,7 @@ import { RequestIdSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
-/** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the key given in the order. */
+/** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the requester's key. */
 export const kubeconfigRead = defineStep({
   kind: 'kubeconfig.read',
   summary:

@@ -31,7 +31,8 @@ export const nodeDrain = defineStep({
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: () => 'disrupt',
   consent: 'allow',
-  // Any server may drain a host for its upgrade, and the operator sets `force` after the approval.
+  // `force` needn't match the approved plan, because the operator sets it after the approval. For an upgrade,
+  // the executing host needn't match either, because any server may do the drain.
   approvalIdentity: ({ force: _force, ...params }, host) =>
     params.returns === true ? [params] : [host, params],
   describe: ({ node, force }) =>

@@ -28,7 +28,8 @@ export const nodeLabel = defineStep({
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',
-  // Any server may label the Node.
+  // Only the params must match the approved plan, not the executing host, because any server may label the
+  // Node.
   approvalIdentity: (params) => [params],
   describe: ({ node: host, given, gone = [] }) => {
     const words = { host, given: given.join(', '), gone: gone.join(', ') }

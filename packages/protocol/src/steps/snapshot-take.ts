@@ -22,7 +22,8 @@ export const snapshotTake = defineStep({
   result: () => SnapshotSchema,
   class: () => 'prepare',
   consent: 'allow',
-  // Any server may take the snapshot.
+  // Only the params must match the approved plan, not the executing host, because any server may take the
+  // snapshot.
   approvalIdentity: (params) => [params],
   describe: (params) => createMessage('step.snapshot.take', { name: params.name, cluster: params.cluster }),
   touches: (params) => [{ what: 'file', name: `${DROVER_LAYOUT.snapshots}/${params.name}`, how: 'made' }],

@@ -7,7 +7,10 @@ export type StepCapability = {
   readonly min: number
   /** Parameters added after the step, by dotted path. If one is set, the agent must support it. */
   readonly required?: Readonly<Record<string, number>>
-  /** Top-level parameters added after the step, which are omitted from orders for older agents. */
+  /**
+   * Top-level parameters that were added later than the step, each with the capability level it needs. They
+   * are left out when the step is sent to an older agent.
+   */
   readonly optional?: Readonly<Record<string, number>>
 }
 
@@ -17,7 +20,8 @@ const BASE: StepCapability = { min: Capability.base }
 export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'binary.install': BASE,
   'sysctl.set': BASE,
-  // Every plan sets `running`, which stops older agents that misread k3s settings from adopting anything.
+  // Older Drover agents misread k3s settings, so they must not take over a running k3s. Every plan sets the
+  // `running` parameter, which only newer agents support.
   'k3s.adopt': { min: Capability.adoption, required: { running: Capability.exactAdoption } },
   'k3s.repair-settings': { min: Capability.exactAdoption },
   'k3s.config': { ...BASE, optional: { held: Capability.rotation, ca: Capability.caPinning } },

@@ -37,7 +37,10 @@ export type SummaryOptions = {
   readonly newsMs?: number
 }
 
-/** Host concerns in priority order. Each one reports only hosts that no earlier concern has mentioned. */
+/**
+ * The checks for problems with a cluster's hosts, most serious first. Each one reports only hosts that no
+ * earlier check has mentioned.
+ */
 const HOST_CONCERNS: readonly Concern[] = [
   quorumLostConcern,
   allUnreachableConcern,
@@ -109,7 +112,10 @@ const summarizeReconnectingHosts = (
     : [simpleSummary('reconnecting', 'wait', [sentence, 'After 45 s, a host counts as unreachable.'])]
 }
 
-/** Snapshots on the servers are lost with them, so only the backup on the coordinator counts here. */
+/**
+ * Describes the cluster's latest backup on the coordinator. Snapshots on the servers don't count here,
+ * because they would be lost with the servers.
+ */
 const describeLastBackup = (
   { restorePoint, backupAt = restorePoint }: ClusterOverview,
   clock: ConcernContext['clock'],

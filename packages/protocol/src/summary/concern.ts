@@ -36,7 +36,10 @@ export type Summary = {
   readonly to: { readonly path: string; readonly text: string } | null
 }
 
-/** The input of a concern: one cluster and its hosts at a point in time. `clock` formats times for the reader. */
+/**
+ * The input of a cluster status check: one cluster and its hosts at a point in time. `clock` formats times
+ * for the reader.
+ */
 export type ConcernContext = {
   readonly live: Overview
   readonly cluster: ClusterOverview
@@ -50,7 +53,7 @@ export type ConcernContext = {
   readonly newsMs: number
 }
 
-/** A concern checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
+/** Checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
 export type Concern = (context: ConcernContext) => readonly Omit<Summary, 'cluster'>[]
 
 /** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { type GroupableStep, groupSteps } from './group-steps.ts'
 
 /**
- * Steps are written as `round host step`. Upper-case steps can't be moved, and `a.x` and `a.y` belong to the
- * same family.
+ * Runs groupSteps on steps written as `phase host step`, and returns each group with its hosts. Upper-case
+ * steps can't be moved. Steps with the same prefix, such as `a.x` and `a.y`, depend on each other.
  */
 const groupsOf = (text: string): readonly string[] => {
   const steps = text.split(', ').map((one): GroupableStep => {

@@ -1,20 +1,26 @@
 /**
- * The fields needed to group and order a step for display: its host, its round, and a key that equal steps
- * share.
+ * The fields needed to group and order a plan's step for display: its host, its round (the index of its phase
+ * in the plan), and a key that is equal for steps that can share a line.
  */
 export type GroupableStep = {
   readonly host: string
   readonly round: number
   readonly key: string
-  /** The step may be shown in any round, as long as its order relative to its host's other steps is kept. */
+  /**
+   * True if the step may be displayed earlier or later in the plan, as long as it keeps its order relative to
+   * its host's other steps.
+   */
   readonly isMovable: boolean
   /** A main step is one that the host's other steps prepare for or clean up after. */
   readonly isMain: boolean
-  /** Within a family, each step depends on the previous one. */
+  /**
+   * The family of related steps that this one belongs to, such as `firewall`. Within a family, each step
+   * depends on the previous one.
+   */
   readonly family: string
 }
 
-/** The first and last round in which a host runs a group's step. */
+/** The first and last phase of the plan in which one host runs a group's step. */
 type RoundRange = { readonly first: number; readonly last: number }
 type StepGroup<T> = Pick<GroupableStep, 'key' | 'isMovable' | 'isMain' | 'family'> & {
   readonly steps: [T, ...T[]]
@@ -46,8 +52,8 @@ const moveEarlier = <T>(
 }
 
 /**
- * Finds steps that one host runs more than once, such as admitting members one by one. They have no single
- * position to move to.
+ * Returns the keys of steps that one host runs more than once, such as adding members to the firewall one by
+ * one. Such steps are never moved, because they have no single position in the plan.
  */
 const findRepeated = (steps: readonly GroupableStep[]): ReadonlySet<string> => {
   const seen = new Set<string>()
@@ -86,10 +92,10 @@ const findGroupFor = <T extends GroupableStep>(
 }
 
 /**
- * Groups equal steps and returns the groups in display order. Working backwards, each step joins the last
- * equal group that comes before its host's later steps, moving such a group earlier if needed and possible.
- * As a result, preparation comes before the step that it prepares, and each group is as close to its last
- * step as that allows.
+ * Groups equal steps of a plan so that each group can be displayed as one line, and returns the groups in
+ * display order. It works backwards: each step joins the last equal group that comes before its host's later
+ * steps, and that group is moved earlier if needed and possible. So a preparing step is always listed before
+ * the step that it prepares for, and otherwise as late as possible.
  */
 export const groupSteps = <T extends GroupableStep>(
   steps: readonly T[],

@@ -4,8 +4,8 @@ import type { Overview, HostOverview } from '../resources/overview.ts'
 export const UNREACHABLE_AFTER_MS = 45_000
 
 /**
- * The timeout starts when the host disconnected or when the coordinator started, whichever is later, so that
- * hosts have time to reconnect.
+ * Returns true once a host has been disconnected for too long. The time counts from the disconnect or from
+ * the coordinator's start, whichever is later, so that hosts can reconnect after a coordinator restart.
  */
 export const isHostUnreachable = (
   { silentSince }: HostOverview,

@@ -31,7 +31,7 @@ const step = (host: string, does: Message, more: Partial<Planned> = {}): Planned
     ...more,
   }) as Planned
 
-/** Builds a plan for server `s` and two agents, with one round per list of steps. */
+/** Builds a plan for server `s` and two agents, with one phase per list of steps. */
 const planOf = (...rounds: readonly (readonly Planned[])[]): Pick<PlanResponse, 'phases' | 'roles'> => ({
   phases: rounds.map((lines) => ({ lines: [...lines], waits: [] })),
   roles: ['s', 'a', 'b'].map((host) => ({

@@ -19,16 +19,22 @@ export type QuorumAfterStep = Pick<Planned, 'members' | 'voters' | 'tolerates'> 
 /** One displayed line of a plan: a step, merged across all hosts that run it. */
 export type StepLine = {
   readonly kind: string
-  /** Null for a step that the run is executing although it was not in the plan. */
+  /** How disruptive the step is. Null for a step that is being executed although it was not in the plan. */
   readonly class: Planned['class'] | null
   readonly does: Message
   /** The hosts that execute the step, in natural order. */
   readonly hosts: readonly string[]
   readonly why: readonly MessageGroup<Planned>[]
   readonly touches: readonly HostChange[]
-  /** The number of consecutive rounds in which hosts run the step. 1 means that all can run it in parallel. */
+  /**
+   * The number of consecutive plan phases over which the hosts run the step. 1 means that all can run it in
+   * parallel.
+   */
   readonly rounds: number
-  /** Null if the membership doesn't change, or if the next line is part of the same change. */
+  /**
+   * The etcd membership after this step. Null if it doesn't change, or if the next line of the plan is part
+   * of the same membership change.
+   */
   readonly after: QuorumAfterStep | null
   /**
    * The number of steps that the line represents. `done` counts those that finished or turned out to be
@@ -81,8 +87,8 @@ const flattenSteps = (
   const steps = all.map(({ planned, round }, at): Step => {
     const [host, does] = [targetHostOf(planned), listMessageOf(planned)]
     const isPrepared = planned.class === 'prepare' || planned.class === 'observe'
-    // Preparation steps and steps on k3s agents merge into one line across rounds. Steps that change servers
-    // don't, because their order matters.
+    // Preparation steps and steps on k3s agents can be merged into one line, even from different phases of
+    // the plan. Steps that change servers can't, because their order matters.
     const isFree = isPrepared || agents.has(host)
     const isMain = !isPrepared || planned.kind === 'k3s.start'
     const [family = ''] = planned.kind.split('.')

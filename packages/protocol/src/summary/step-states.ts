@@ -6,12 +6,15 @@ import { similarityKey } from '../messages/group-similar.ts'
 type Planned = PlanResponse['phases'][number]['lines'][number]
 
 /**
- * A planned step's progress: its latest order, `skipped` if it turned out to be unnecessary, or null if it
- * has not started.
+ * A planned step's progress: its latest attempt on the host, `skipped` if it turned out to be unnecessary, or
+ * null if it has not started.
  */
 export type StepState = OrderResponse | 'skipped' | null
 
-/** The state of each planned step, plus unfinished orders that were not in the plan. */
+/**
+ * The state of each planned step, plus the unfinished steps that were sent to hosts although they were not in
+ * the plan.
+ */
 export type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderResponse[] }
 
 /** True for a step that failed, was refused or was abandoned. */
@@ -22,7 +25,7 @@ type StepIdentity = { readonly kind: string; readonly host: string; readonly doe
 
 const keyOf = ({ kind, host, does }: StepIdentity): string => `${host} ${kind} ${similarityKey(does)}`
 
-/** Groups orders by step, in start order, keeping only the latest attempt of each. */
+/** Groups the step executions (orders) by step, in start order. A retry replaces the attempt before it. */
 const latestAttemptsByStep = (orders: readonly OrderResponse[]): ReadonlyMap<string, OrderResponse[]> => {
   const started = new Map<string, OrderResponse[]>()
   for (const order of orders.toSorted((a, b) => a.createdAt - b.createdAt)) {
@@ -52,8 +55,8 @@ const withSkipped = (steps: readonly Planned[], states: readonly StepState[]): r
 }
 
 /**
- * Matches a run's orders to the steps of its plan. If a step is planned twice for a host, the orders are
- * matched in sequence.
+ * Matches the steps that were sent to hosts (orders) to the steps of the plan. If a step is planned twice for
+ * a host, they are matched in sequence.
  */
 export const matchStepsToOrders = (steps: readonly Planned[], run: RunResponse | null): StepStates => {
   if (run === null) return { of: steps.map(() => null), others: [] }

@@ -90,7 +90,7 @@ export const activeRunConcern: Concern = (context) => {
   ]
 }
 
-/** Reports the findings above note level, grouping similar ones. */
+/** Reports the cluster's errors and warnings, grouping similar ones. Informational findings are left out. */
 export const findingsConcern: Concern = ({ cluster, remedy }) =>
   groupSimilar(
     cluster.findings.filter(({ level }) => level !== 'note'),

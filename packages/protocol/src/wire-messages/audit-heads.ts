@@ -1,7 +1,10 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
 
-/** An audit head identifies the newest audit log entry at a given time on the coordinator's clock. */
+/**
+ * An audit checkpoint: the number and hash of the newest audit log entry at a given time on the coordinator's
+ * clock.
+ */
 export const AuditHeadSchema = z.strictObject({
   seq: z.int().min(1),
   digest: z.string().max(80),
@@ -9,10 +12,10 @@ export const AuditHeadSchema = z.strictObject({
 })
 export type AuditHead = z.infer<typeof AuditHeadSchema>
 
-/** A host retains the most recent audit heads, plus the first one of each day. */
+/** How many audit log checkpoints a host retains: the most recent ones, plus the first one of each day. */
 export const AUDIT_HEAD_RETENTION = { newest: 32, days: 365 } as const
 
-/** The audit heads that a host has stored, oldest first. */
+/** The audit log checkpoints that a host has stored, oldest first. */
 export const AuditHeadsSchema = z
   .array(AuditHeadSchema)
   .max(AUDIT_HEAD_RETENTION.newest + AUDIT_HEAD_RETENTION.days)

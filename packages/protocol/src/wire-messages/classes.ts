@@ -2,7 +2,10 @@ import type { MessageClass } from '../wire/limits.ts'
 import type { ToAgentName } from './to-agent.ts'
 import type { ToCoordinatorName } from './to-coordinator.ts'
 
-/** The class of each agent message that is not `control`. The class determines the size and rate limits. */
+/**
+ * The category that determines the size and rate limits of each message from an agent. Messages that aren't
+ * listed are `control`.
+ */
 export const MESSAGE_CLASSES: Readonly<Partial<Record<ToCoordinatorName, MessageClass>>> = {
   inventory: 'inventory',
   'logs.chunk': 'log',

@@ -12,8 +12,8 @@ const mtu = () => z.int().min(0).max(65_536)
 const echo = () => z.strictObject({ ip: address(), port: port().port })
 
 /**
- * Tells a host to respond to probes that carry this key, both in the pod network and on these ports if k3s
- * has never run there.
+ * Tells a host to answer network probes that carry this key. It listens in the pod network, and also on the
+ * given ports if k3s has never run on the host.
  */
 export const ListenForProbesSchema = z.lazy(() =>
   z.strictObject({

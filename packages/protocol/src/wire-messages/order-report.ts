@@ -7,8 +7,8 @@ const base = { order: OrderIdSchema, attempt: z.int().min(1) }
 const detail = z.string().max(2000)
 
 /**
- * An agent's status report for an order, resent until it is acknowledged. `done`, `failed` and `refused` are
- * final.
+ * A Drover agent's status report for a step that it was sent, resent until it is acknowledged. `done`,
+ * `failed` and `refused` are final.
  */
 export const OrderReportSchema = z.discriminatedUnion('state', [
   z.strictObject({ ...base, state: z.literal('received') }),

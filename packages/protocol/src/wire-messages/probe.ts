@@ -19,7 +19,10 @@ export const ProbeRequestSchema = z.lazy(() =>
 )
 export type ProbeRequest = z.infer<typeof ProbeRequestSchema>
 
-/** A prober's results. Both `open` and `refused` mean that the port was reached. */
+/**
+ * The results of testing ports by connecting to them. Both `open` and `refused` mean that the port was
+ * reached.
+ */
 export const ProbeReportSchema = z.lazy(() =>
   z.strictObject({
     id: id(),

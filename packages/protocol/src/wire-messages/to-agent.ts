@@ -8,9 +8,9 @@ const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
 
 /** The body schema of each message from the coordinator to an agent. */
 export const TO_AGENT_SCHEMAS = {
-  /** The exact bytes of an order, and the coordinator's signature over them. */
+  /** A step for the host to run (an order): its exact bytes, and the coordinator's signature over them. */
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
-  /** Report facts every `everyMs` for the next `forMs`. */
+  /** Tells the agent to report its host's state every `everyMs` for the next `forMs`. */
   observe: z.strictObject({ everyMs: z.int().min(250).max(60_000), forMs: z.int().min(0).max(3_600_000) }),
   'inventory.refresh': z.strictObject({}),
   'logs.read': z.strictObject({

@@ -37,5 +37,5 @@ export const ackBodySchema = z.strictObject({ ids: z.array(z.uuid()).min(1).max(
 /** The body of a bye frame: a code for why the sender is disconnecting. */
 export const byeBodySchema = z.strictObject({ code: z.string().regex(/^[a-z][a-z-]{0,63}$/) })
 
-/** Agent to coordinator (`a2c`) or the reverse (`c2a`). The direction selects the signing domain. */
+/** Agent to coordinator (`a2c`) or the reverse (`c2a`). A frame's signature covers its direction. */
 export type FrameDirection = 'a2c' | 'c2a'

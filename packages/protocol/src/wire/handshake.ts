@@ -36,8 +36,8 @@ export const signedEnrolmentSchema = z.strictObject({
 export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>
 
 /**
- * A succession record announces the coordinator's signing key and certificate pin. `serial` is the epoch in
- * which it was issued, and the highest one wins.
+ * A key rotation record announces the coordinator's signing key and certificate pin. `serial` is the
+ * coordinator's start counter (epoch) when it was issued, and the record with the highest one applies.
  */
 export const successionRecordSchema = z.strictObject({
   serial: z.int().min(1),
@@ -47,8 +47,8 @@ export const successionRecordSchema = z.strictObject({
 export type SuccessionRecord = z.infer<typeof successionRecordSchema>
 
 /**
- * The coordinator's signed succession records, oldest first. They are public, for clients that pin an older
- * certificate.
+ * The coordinator's signed key rotation records, oldest first. They are public, so that a client that pins an
+ * older certificate can verify the new one.
  */
 export const SuccessionSchema = z.strictObject({ succession: z.array(base64UrlUpTo(1_024)).max(64) })
 
@@ -77,8 +77,8 @@ export const helloFactsSchema = z.strictObject({
   machine: machineIdentitySchema,
   hostname: z.string().regex(/^[A-Za-z0-9_.-]{1,253}$/),
   /**
-   * The message types that the agent accepts, plus its capability level (see `capabilityOf`). Omitted at
-   * level 1.
+   * The message types that the agent accepts, plus its capability level (see `readCapabilityLevel`). Omitted
+   * at level 1.
    */
   takes: z.array(z.string().max(64)).max(64).optional(),
 })

@@ -9,8 +9,8 @@ const signedOrderSchema = z.strictObject({
 export type SignedOrderText = z.infer<typeof signedOrderSchema>
 
 /**
- * The context that an encrypted secret is bound to. It must match the order that carries the secret.
- * `notAfter` is in ms since 1970.
+ * The context that an encrypted secret is bound to. It must match the step (order) that the secret is sent
+ * with. `notAfter` is in ms since 1970.
  */
 export const sealContextSchema = z.strictObject({
   purpose: z.string().min(1).max(128),

@@ -5,9 +5,12 @@ export type Rate = { perSecond: number; burst: number }
 export type TokenBucket = {
   /** Takes `cost` tokens if they are available. Otherwise takes nothing and returns false. */
   take: (now: number, cost?: number) => boolean
-  /** Adds one token, up to the capacity, to allow for a requested message on top of the normal rate. */
+  /**
+   * Adds one token, up to the capacity, so that a reply that was asked for doesn't count against the sender's
+   * rate limit.
+   */
   refund: (now: number) => void
-  /** A full bucket can be discarded without changing behaviour. */
+  /** Returns true if the bucket is full. A full bucket equals a new one, so the caller can discard it. */
   isFull: (now: number) => boolean
   /**
    * Returns the ms until a token is available: 0 if one is available now, and Infinity if the bucket never

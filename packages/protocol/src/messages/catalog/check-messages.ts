@@ -10,7 +10,10 @@ export type CheckText = {
   /** The consequence for k3s. */
   readonly why: string
   readonly fix: string
-  /** The step with which Drover fixes the problem in the next run. Omitted if the operator must fix it. */
+  /**
+   * The step that fixes the problem automatically when the next plan is applied. Omitted if the operator must
+   * fix it.
+   */
   readonly step?: `${string}.${string}`
   /**
    * Set if so many hosts fail the check that plans omit it. It is shown only when a host's checks are

@@ -1,4 +1,7 @@
-/** Messages for findings, and for the reasons that actions are planned. */
+/**
+ * Message templates for a plan's errors and warnings (`finding.*`), and for the reason that each step is
+ * planned (`why.*`).
+ */
 export const PLAN_MESSAGES = {
   'why.binary': '{host} has {have}; the spec wants {want}',
   'have.none': 'no k3s',

@@ -1,4 +1,4 @@
-/** Messages about events in runs, orders and hosts. */
+/** Message templates for events about hosts, and about the execution of a plan and its steps. */
 export const RUN_MESSAGES = {
   'run.started': 'run started: {who} approved plan {forecast}',
   'run.done': 'run done in {seconds} s (steps: {actions})',

@@ -1,4 +1,7 @@
-/** Messages that give the reason and the end condition of each wait. */
+/**
+ * Message templates for what Drover is waiting for while it executes a plan, and for what ends each wait
+ * (`*.ends`).
+ */
 export const WAIT_MESSAGES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",
