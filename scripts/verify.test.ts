@@ -5,7 +5,7 @@ const verify = (...names: readonly string[]) =>
   spawnSync(process.execPath, [`${import.meta.dirname}/verify.ts`, ...names], { encoding: 'utf8' })
 
 it.each([[['typse']], [['shell: c']], [['shell: ci', 'lnit']]])(
-  'fails on a misspelt pass name, lists the names and runs nothing: %j',
+  'verify exits with 2, lists the valid checks and runs none when a name is misspelt: %j',
   (names) => {
     expect(verify(...names)).toMatchObject({
       status: 2,
@@ -15,6 +15,6 @@ it.each([[['typse']], [['shell: c']], [['shell: ci', 'lnit']]])(
   },
 )
 
-it('runs only the pass that is named', () => {
+it('verify runs only the check that is named on the command line', () => {
   expect(verify('shell: ci').stdout).toMatch(/^verify: shell: ci \w+ \([\d.]+ s\)\n$/)
 })

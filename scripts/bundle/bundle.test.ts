@@ -35,17 +35,17 @@ describe('an agent bundle', () => {
     )
   })
 
-  test('runs standalone and has its version embedded', async () => {
+  test('the agent bundle runs standalone and has its version embedded', async () => {
     const { stdout } = await run(process.execPath, [file], { cwd: folder })
     expect(JSON.parse(stdout)).toEqual(['function', true, 'function', { a: 1 }, '9.8.7', '9.8.7'])
   })
 
-  test('runs under --lite-mode', async () => {
+  test('the agent bundle runs under `node --lite-mode`', async () => {
     const { stdout } = await run(process.execPath, ['--lite-mode', file], { cwd: folder })
     expect(stdout).toContain('9.8.7')
   })
 
-  test("excludes the code that only the agent's child processes run", async () => {
+  test('the agent bundle excludes the code that only its child processes run', async () => {
     const [agent, children] = [join(folder, 'whole-agent.cjs'), join(folder, 'children.cjs')]
     await bundle({ program: 'agent', outFile: agent, version: '9.8.7' })
     await bundle({ program: 'children', outFile: children, version: '9.8.7' })
@@ -61,7 +61,7 @@ describe('an agent bundle', () => {
     )
   })
 
-  test('does not require any native add-on', () => {
+  test("the agent bundle doesn't load the optional native modules of `ws`", () => {
     expect(readFileSync(file, 'utf8')).not.toMatch(/require\(["'](bufferutil|utf-8-validate)["']\)/)
   })
 })

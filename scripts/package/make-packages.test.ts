@@ -44,7 +44,7 @@ describe('packages for this machine', () => {
     execFileSync('tar', ['-xzf', packages.archives.get(arch) ?? '', '-C', folder])
   }, 180_000)
 
-  test('contains each agent archive and lists its size and hash', () => {
+  test('the release package contains each agent archive and lists its size and hash', () => {
     const listed: unknown = JSON.parse(readFileSync(join(folder, top, 'assets/agent-bundles.json'), 'utf8'))
     expect(listed).toEqual(packages.agents)
     for (const { file, size, sha256 } of packages.agents) {
@@ -54,7 +54,7 @@ describe('packages for this machine', () => {
     }
   })
 
-  test('contains an agent and a coordinator that run on the bundled Node, and no extra agent files', () => {
+  test("the release package's agent and coordinator run on the bundled Node, with no extra agent files", () => {
     const agent = join(folder, 'agent')
     execFileSync('mkdir', [agent])
     execFileSync('tar', ['-xzf', join(folder, top, 'assets', packages.agents[0]?.file ?? ''), '-C', agent])
@@ -79,7 +79,7 @@ describe('packages for this machine', () => {
 
 // The real arm64 binary runs under emulation, which proves nothing about real hardware.
 describe.skipIf(emulatorCommandFor('arm64') === undefined)('packages for arm64', () => {
-  test('contains an AArch64 ELF binary that starts under emulation', async () => {
+  test('the arm64 agent archive contains an AArch64 Node binary that starts under emulation', async () => {
     const output: string[] = []
     const { agents } = await buildFor('arm64', output)
     expect(agents.map(({ arch, compression }) => `${arch} ${compression}`)).toEqual(['arm64 gz'])

@@ -24,12 +24,12 @@ const run = (command: string, args: readonly string[], env: Readonly<Record<stri
   })
 
 describe('the root package.json', () => {
-  test('declares no dependencies for npm to resolve or download', () => {
+  test('the root package.json declares no dependencies for npm to resolve or download', () => {
     for (const field of ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'])
       expect(manifest).not.toHaveProperty(field)
   })
 
-  test('has no install scripts', () => {
+  test('the root package.json has no install scripts', () => {
     for (const name of ['preinstall', 'install', 'postinstall'])
       expect(manifest.scripts).not.toHaveProperty(name)
   })
@@ -61,7 +61,7 @@ describe('the npm package', () => {
     ])
   }, 180_000)
 
-  test('installs offline and runs on its bundled Node', () => {
+  test('the npm package installs offline and runs on its bundled Node', () => {
     const env = { PATH: '/usr/bin:/bin' }
     expect(run(join(bin, 'drover'), ['--version'], env)).toBe(`${manifest.version}\n`)
     expect(run(join(bin, 'drover-coordinator'), ['--version'], env)).toBe(`${manifest.version}\n`)
@@ -81,14 +81,14 @@ describe('the npm package', () => {
     },
   )
 
-  test('includes SQLite for the coordinator', () => {
+  test('the npm package includes SQLite, so `drover-coordinator init` works', () => {
     const output = run(join(bin, 'drover-coordinator'), ['init', '--advertise', 'https://10.0.0.11:8443'], {
       DROVER_HOME: join(folder, 'home'),
     })
     expect(JSON.parse(output)).toMatchObject({ url: 'https://10.0.0.11:8443' })
   })
 
-  test('explains the fix when it was installed with --ignore-scripts', () => {
+  test('`drover` prints how to fix an npm installation that was made with --ignore-scripts', () => {
     rmSync(join(folder, 'prefix/lib/node_modules/drover/dist'), { recursive: true })
     expect(() => run(join(bin, 'drover'), ['--version'])).toThrow('--ignore-scripts=false')
   })

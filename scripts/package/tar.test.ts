@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const entry = (path: string, mode: number, text: string) => ({ path, mode, content: Buffer.from(text) })
 
-test('writes an archive that tar extracts with the right modes and contents', () => {
+test('tar extracts an archive built with tarEntry with the right modes and contents', () => {
   const pieces = [
     entry('top/', 0o755, ''),
     entry('top/run', 0o755, 'x'.repeat(513)),
@@ -27,7 +27,7 @@ test('writes an archive that tar extracts with the right modes and contents', ()
   expect(statSync(join(folder, 'top/read')).mode & 0o777).toBe(0o640)
 })
 
-test('rejects a path longer than 100 bytes', () => {
+test('tarEntry rejects a path longer than 100 bytes', () => {
   expect(() => tarEntry(entry('x'.repeat(101), 0o644, ''))).toThrow('100 bytes')
 })
 
@@ -50,7 +50,7 @@ test.each([
   )
 })
 
-test('compresses a large entry once and then reuses it from the cache', async () => {
+test('buildCompressedTar compresses a large entry once and then reuses it from the cache', async () => {
   const large = [{ path: 'large', mode: 0o644, content: Buffer.alloc(8_000_001), packing: 'gzip-1' as const }]
   const cache = join(folder, 'large-cache')
   const first = await buildCompressedTar(large, cache)

@@ -29,7 +29,7 @@ describe('quantile', () => {
 })
 
 describe('checkShapeBudgets', () => {
-  test('passes a file within its budgets', () => {
+  test('the code size check passes a file within its budgets', () => {
     expect(over(file('a.ts'))).toEqual([])
   })
 
@@ -55,11 +55,11 @@ describe('checkShapeBudgets', () => {
       ['fields of an options object'],
     ],
     ['an any', { banned: [{ what: 'any', line: 1 }] }, ['any, non-null !, enum, export *, default export']],
-  ])('reports an exceeded budget for %s', (_, shape, expected) => {
+  ])('the code size check reports an exceeded budget for %s', (_, shape, expected) => {
     expect(over(file('a.ts', shape))).toEqual(expected)
   })
 
-  test('reports a scenario over the line cap by name', () => {
+  test('the code size check names a test scenario file that exceeds the line limit', () => {
     const verdict = checkShapeBudgets({
       sources: [],
       support: [],

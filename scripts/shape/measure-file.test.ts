@@ -20,7 +20,7 @@ export default 4
 describe('measureFile', () => {
   const shape = measureFile('x.ts', text)
 
-  test('counts lines, functions with a body and local imports', () => {
+  test('measureFile counts lines, functions with a body and local imports', () => {
     expect(shape.lines).toBe(14)
     expect(shape.functions).toEqual([
       { line: 5, lines: 3 },
@@ -29,15 +29,15 @@ describe('measureFile', () => {
     expect(shape.localImports).toEqual(['./a.ts'])
   })
 
-  test("doesn't count a type-only import", () => {
+  test("measureFile doesn't count a type-only import", () => {
     expect(measureFile('x.ts', "import type { A } from './a.ts'").localImports).toEqual([])
   })
 
-  test('counts the fields of an options type', () => {
+  test('measureFile counts the fields of an options type', () => {
     expect(shape.options).toEqual([{ name: 'CallOptions', line: 11, fields: 2 }])
   })
 
-  test('reports every banned construct with its line', () => {
+  test('measureFile reports every banned construct, such as `any` or `enum`, with its line', () => {
     expect(shape.banned.map((each) => `${String(each.line)} ${each.what}`).sort()).toEqual([
       '12 enum',
       '13 export *',
@@ -47,7 +47,7 @@ describe('measureFile', () => {
     ])
   })
 
-  test('throws for a file that is not valid TypeScript', () => {
+  test('measureFile throws for a file that is not valid TypeScript', () => {
     expect(() => measureFile('x.ts', 'const = 4')).toThrow('x.ts')
   })
 })

@@ -3,7 +3,7 @@ import { findMutualImports } from './mutual-folders.ts'
 
 const file = (path: string, ...localImports: string[]) => ({ path, localImports })
 
-test('reports folders that import each other, but not one-way imports', () => {
+test('findMutualImports reports folders that import each other, but not one-way imports', () => {
   const files = [
     file('core/a/one.ts', '../b/two.ts', '../c/three.ts', './four.ts'),
     file('core/b/two.ts', '../a/four.ts'),

@@ -79,7 +79,7 @@ describe('commands that Drover suggests', () => {
     ...commandsIn('deploy/**/*.{sh,yaml}', (_path, source) => textsInScript(source)),
   ]
 
-  it('are all accepted by the parser of their program', async () => {
+  it('every command that Drover suggests in its messages is accepted by the command-line parser', async () => {
     const failures: string[] = []
     for (const [line, places] of Map.groupBy(found, (one) => one.line)) {
       const error = await parseErrorOf(line.split(' '))
@@ -100,7 +100,7 @@ describe('commands that Drover suggests', () => {
     'deploy/install.sh',
     'deploy/install-coordinator.sh',
     'deploy/prometheus/',
-  ])('are found in %s', (place) => {
+  ])('the search for suggested commands finds at least one in %s', (place) => {
     expect(found.some(({ path }) => path.startsWith(place))).toBe(true)
   })
 
@@ -117,11 +117,11 @@ describe('commands that Drover suggests', () => {
     ['drover-coordinator rotate ca', 'which key'],
     ['drover-coordinator install --force', 'unknown option'],
     ['drover-coordinator upgrade', 'unknown command'],
-  ])('are rejected when wrong: %s', async (text, error) => {
+  ])('the check of suggested commands rejects the wrong command in: %s', async (text, error) => {
     expect(await Promise.all(findCommands(text).map(parseErrorOf))).toEqual([expect.stringContaining(error)])
   })
 
-  it('include both branches of a conditional, and no comments', () => {
+  it('the search for suggested commands covers both branches of a conditional, and skips comments', () => {
     const source = "// drover nothing\nconst next = `drover ${isPaused ? 'resume' : 'retry'} ${id}`"
     expect(textsInSource('a.ts', source).flatMap(findCommands)).toEqual([
       ['drover', 'resume', 'VALUE'],

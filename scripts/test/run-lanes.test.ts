@@ -10,7 +10,7 @@ const run = async (...stages: Lanes[]): Promise<{ isOk: boolean; lines: readonly
   return { isOk, lines }
 }
 
-it('runs lanes at the same time, marks their output and adds up their counts', async () => {
+it("the test runner runs a stage's commands in parallel, prefixes their output and sums their counts", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-lanes-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const { isOk, lines } = await run({
@@ -21,7 +21,7 @@ it('runs lanes at the same time, marks their output and adds up their counts', a
   expect(lines).toContain('[lab] warning')
 })
 
-it('starts a stage when the one before has ended, also after a failure', async () => {
+it('the test runner starts a stage once the previous one has ended, even if that failed', async () => {
   const { isOk, lines } = await run(
     { unit: ['sh', '-c', 'seq 20000 >/dev/null; echo first; false'] },
     { lab: ['echo', 'second'] },
@@ -33,7 +33,7 @@ it.each<[string, Lanes[string]]>([
   ['exits with an error', ['false']],
   ['is killed', ['sh', '-c', 'kill -KILL $$']],
   ["can't be started", ['/nonexistent']],
-])('fails if one lane %s, and still runs the others', async (_what, verify) => {
+])('the test runner fails if one command %s, and still runs the others', async (_what, verify) => {
   const { isOk, lines } = await run({ verify, unit: ['echo', '1 passed, 0 failed, 0 skipped'] })
   expect([isOk, lines.slice(-3)]).toEqual([
     false,

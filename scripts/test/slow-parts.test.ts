@@ -7,17 +7,17 @@ import { RUN_ALONE, SLOW_PARTS, slowFiles } from './slow-parts.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-it('each slow file is in exactly one part of SLOW_PARTS, and no part is empty', () => {
+it('each slow test file is in exactly one group, and no group is empty', () => {
   const parts = Object.values(SLOW_PARTS).map(slowFiles)
   expect(parts.flat().toSorted()).toEqual(slowFiles(['**/*']))
   expect(parts.filter((files) => files.length === 0)).toEqual([])
 })
 
-it('the files that run first or alone exist', () => {
+it('every test file that is listed to run first or alone exists', () => {
   expect([...SLOWEST_TEST_FILES, ...RUN_ALONE].filter((path) => !existsSync(join(root, path)))).toEqual([])
 })
 
-it('an unknown part is an error that lists the parts, and nothing runs', () => {
+it('`test:slow` with an unknown group exits with 2, lists the groups and runs nothing', () => {
   const args = [join(root, 'scripts/test-slow.ts'), 'tools', 'hA']
   expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
     status: 2,

@@ -5,7 +5,7 @@ import { formatDateTime, closestName, hostStatusLabel } from './format.ts'
 
 const NOW = new Date(2026, 11, 14, 7, 12).getTime()
 
-it("shows the day and year only when they differ from today's", () => {
+it("formatDateTime shows the day and year only when they differ from today's", () => {
   const times = [new Date(2026, 11, 14, 0, 4), new Date(2026, 11, 2, 14, 2), new Date(2025, 11, 14, 7, 0)]
   expect(times.map((at) => formatDateTime(at.getTime(), NOW))).toEqual([
     '00:04',
@@ -20,13 +20,13 @@ it.each([
   [{ node: 'notReady', reached: true }, "unreachable; its Node isn't Ready"],
   [{ node: 'ready', reached: false }, "unreachable; the other servers can't reach it either"],
   [{ node: null, reached: null }, 'unreachable; k3s state unknown'],
-] as const)('distinguishes an unreachable host from a host that is down: %j', (others, words) => {
+] as const)("a host's status says \"down\" or \"unreachable\" depending on what the other servers report: %j", (others, words) => {
   expect(hostStatusLabel(buildOverviewHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
     `${words}; last seen 07:11:00`,
   )
 })
 
-it("shows a wait's duration, end condition and time limit", () => {
+it("a waiting host's status shows how long it has waited, what ends the wait and the time limit", () => {
   const wait = {
     key: '',
     reason: createMessage('wait.node'),
@@ -41,5 +41,5 @@ it("shows a wait's duration, end condition and time limit", () => {
   )
 })
 
-it('suggests the closest name for a typo', () =>
+it('closestName returns the known name that is most similar to a mistyped one', () =>
   expect(closestName('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))

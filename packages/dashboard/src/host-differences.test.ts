@@ -2,7 +2,7 @@ import { buildOverviewHost, OVERVIEW_TIME } from '@drover/test/kit/builders/over
 import { expect, it } from 'vitest'
 import { compareHosts } from './host-differences.ts'
 
-it('treats the most common values as usual and lists the outliers, most serious first', () => {
+it('compareHosts finds the most common host configuration and lists outliers, most serious first', () => {
   const patches = [
     {},
     {},

@@ -8,12 +8,12 @@ it.each([
   ['/h/node-1', 'host  node-1'],
   ['/c/home/plan/../../x', 'unknown  '],
   ['/h/<b>', 'unknown  '],
-])('maps %s to its screen and parameters', (url, read) => {
+])('parsePageUrl maps %s to its screen and parameters', (url, read) => {
   const { screen, cluster, name } = parsePageUrl(url)
   expect(`${screen} ${cluster} ${name}`).toBe(read)
 })
 
-it('sets or removes one query parameter', () => {
+it("withQuery sets a URL's query parameter, or removes it when the value is null", () => {
   expect([withQuery('/log?cluster=a', 'by', 'both'), withQuery('/c/a?if=b', 'if', null)]).toEqual([
     '/log?cluster=a&by=both',
     '/c/a',

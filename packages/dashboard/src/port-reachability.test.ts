@@ -20,6 +20,6 @@ it.each([
   ['2001:db8::1', '53/udp', /^true,Port 53\/udp is open to anyone/],
   ['192.0.2', '53', /^null$/],
   ['192.0.2.1', '65536', /^null$/],
-])('explains whether %s can reach port %s', (from, port, words) =>
+])('checkReachability explains whether the firewall rules let %s reach port %s', (from, port, words) =>
   expect(String(checkReachability(RULES, from, port))).toMatch(words),
 )

@@ -2,7 +2,7 @@ import { SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { buildTimeline } from './timeline.ts'
 
-it('keeps busy hosts when there are too many lanes, and extends running steps to the current time', () => {
+it('a timeline limited to 12 hosts keeps the busy host and draws its running step up to now', () => {
   const orders = Array.from({ length: 30 }, (_, at) =>
     SAMPLE_RUN.orders.slice(0, 1).map((order) => ({
       ...order,

@@ -12,7 +12,7 @@ import {
 const HEAD = 300
 const FULL = BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES
 
-it('lays out frames contiguously from the header to the end of the backup', () => {
+it('the frames of an encrypted backup are contiguous from the header to the end of the file', () => {
   for (const bytes of [0, 1, BACKUP_FRAME_BYTES, BACKUP_FRAME_BYTES + 1, 5 * BACKUP_FRAME_BYTES]) {
     const layout = backupLayout(HEAD, bytes)
     const frames = Array.from({ length: layout.frames }, (_, index) => backupFrameAt(layout, index))
@@ -27,18 +27,18 @@ it('lays out frames contiguously from the header to the end of the backup', () =
   }
 })
 
-it('maps a byte offset to the frame that contains it', () => {
+it('frameIndexAtOffset returns the backup frame that contains a byte offset', () => {
   const layout = backupLayout(HEAD, 2 * BACKUP_FRAME_BYTES + 5)
   const offsets = [0, HEAD, HEAD + FULL - 1, HEAD + FULL, HEAD + 2 * FULL, layout.total - 1, layout.total]
   expect(offsets.map((offset) => frameIndexAtOffset(layout, offset))).toEqual([0, 0, 0, 1, 2, 2, 2])
 })
 
-it('throws for a frame index that is out of range', () => {
+it('backupFrameAt throws a RangeError for a frame index that is out of range', () => {
   const layout = backupLayout(HEAD, 10)
   for (const index of [-1, 1, 0.5]) expect(() => backupFrameAt(layout, index)).toThrow(RangeError)
 })
 
-it('accepts a Content-Range only if it extends to the end of the file', () => {
+it('parseContentRange accepts a range only if it extends to the end of the file', () => {
   expect(parseContentRange(formatContentRange(5, 10))).toEqual({ from: 5, total: 10 })
   for (const text of [
     '',

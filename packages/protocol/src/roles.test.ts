@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { API_ROLES, canGrantRole } from './roles.ts'
 
-it('does not let a role grant a more privileged role', () => {
+it("an API role can't create tokens for a more privileged role", () => {
   expect(
     Object.fromEntries(
       API_ROLES.map((role) => [role, API_ROLES.filter((other) => canGrantRole(role, other))]),

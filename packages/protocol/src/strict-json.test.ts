@@ -58,16 +58,16 @@ const TABLE: readonly (readonly [name: string, text: string, reason: StrictJsonR
 ]
 
 describe('strict JSON', () => {
-  it.each(TABLE)('gives the expected parse result for %s', (_name, text, reason) => {
+  it.each(TABLE)('parseStrictJson accepts %s, or rejects it with the listed reason', (_name, text, reason) => {
     expect(reasonOf(text)).toBe(reason)
   })
 
-  it('does not allow prototype pollution', () => {
+  it("parsing a __proto__ key doesn't pollute Object.prototype", () => {
     parseStrictJson('{"__proto__":{"polluted":1}}')
     expect(({} as { polluted?: number }).polluted).toBeUndefined()
   })
 
-  it('agrees with JSON.parse on randomly mutated input', () => {
+  it('parseStrictJson agrees with JSON.parse on randomly mutated input', () => {
     const next = seeded(7)
     const texts = Array.from({ length: 20_000 }, () => mutate(JSON.stringify(randomValue(next, 3)), next))
     const read = texts.map((text) => ({ text, result: parseStrictJson(text) }))

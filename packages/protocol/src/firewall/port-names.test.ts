@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { resolvePortEntry } from './port-names.ts'
 
-it("uses the requested protocol for a port or range, and the group's own protocols for a named group", () => {
+it('a port or range resolves to the requested protocol, and a named port group to its own', () => {
   expect(resolvePortEntry(8_080, 'udp')).toEqual([{ proto: 'udp', ports: [8_080] }])
   expect(resolvePortEntry('8000-8100', 'tcp')).toEqual([{ proto: 'tcp', ports: ['8000-8100'] }])
   expect(resolvePortEntry('telegraf', 'tcp')).toEqual([

@@ -17,7 +17,7 @@ const RULES: Ruleset = {
   overlay: ['10.43.0.0/16', '10.42.0.0/16'],
 }
 
-test('gives equivalent rules the same digest, however they are written', () => {
+test('equivalent firewall rules get the same digest, however they are written', () => {
   const other: Ruleset = { ...canonicalRuleset(RULES), nodes: [], guarded: ['eth0', 'eth1', 'eth0'] }
   expect(rulesDigest(other)).toBe(rulesDigest(RULES))
   expect(canonicalRuleset(RULES)).toEqual({
@@ -34,7 +34,7 @@ test('gives equivalent rules the same digest, however they are written', () => {
   })
 })
 
-test('hashes member addresses separately from the rules', () => {
+test("changing node addresses changes a ruleset's members digest but not its rules digest", () => {
   expect(rulesDigest(canonicalRuleset({ ...RULES, nodes: [] }))).toBe(rulesDigest(RULES))
   expect(membersDigest({ ...RULES, nodes: ['10.0.0.11'] })).not.toBe(membersDigest(RULES))
   expect(membersDigest({ nodes: [...RULES.nodes].toReversed(), servers: RULES.servers })).toBe(
@@ -45,12 +45,12 @@ test('hashes member addresses separately from the rules', () => {
   )
 })
 
-test('drops admin rules when there are no admin networks', () => {
+test('normalising a ruleset drops the rules for admins when there are no admin networks', () => {
   const without: Ruleset = { ...RULES, admins: [] }
   expect(canonicalRuleset(without).admit.map(({ from }) => from)).toEqual(['anyone', 'nodes'])
 })
 
-test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('rejects %s as a port range', (ports) => {
+test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('the firewall ruleset schema rejects %s as a port range', (ports) => {
   expect(
     RulesetSchema.safeParse({ ...RULES, admit: [{ from: 'anyone', proto: 'tcp', ports: [ports] }] }).success,
   ).toBe(false)

@@ -8,9 +8,9 @@ it.each([
   ['v1.34.2+k3s1', '2026-10-28'],
   ['v1.36.2+k3s1', '2027-06-28'],
   ['v1.37.0+k3s1', '2027-10-28'],
-])('%s reaches end of life on %s', (version, day) =>
+])('k3s %s reaches end of life on %s', (version, day) =>
   expect(new Date(endOfLifeOf(version) ?? 0).toISOString().slice(0, 10)).toBe(day),
 )
 
-it('returns no end-of-life date for versions before 1.30', () =>
+it('k3s versions before 1.30 have no estimated end-of-life date', () =>
   expect(endOfLifeOf('v1.29.3+k3s1')).toBeNull())

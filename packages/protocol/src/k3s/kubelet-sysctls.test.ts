@@ -16,7 +16,7 @@ const fresh = {
 } as const
 
 describe('sysctl values', () => {
-  it('accepts only known sysctls with integer values', () => {
+  it('the sysctl schema accepts only known sysctls with integer values', () => {
     expect(SysctlValuesSchema.safeParse({ 'kernel.panic': -1 }).success).toBe(true)
     for (const invalid of [
       { 'kernel.core_pattern': 1 },
@@ -34,14 +34,14 @@ describe('sysctl values', () => {
     ).toBe(true)
   })
 
-  it('lists sysctls in a fixed order, regardless of key order', () => {
+  it('sysctlEntries lists sysctls in a fixed order, regardless of key order', () => {
     expect(sysctlEntries({ 'kernel.panic': 10, 'vm.panic_on_oom': 0 })).toEqual([
       ['vm.panic_on_oom', 0],
       ['kernel.panic', 10],
     ])
   })
 
-  it('reports sysctls that are missing or have a different value', () => {
+  it('differingSysctls reports sysctls that are missing or have a different value', () => {
     expect(
       differingSysctls({ 'vm.panic_on_oom': 0, 'kernel.panic': 10, 'kernel.panic_on_oops': 0 }, fresh.now),
     ).toEqual(['vm.panic_on_oom', 'kernel.panic'])
@@ -49,7 +49,7 @@ describe('sysctl values', () => {
 })
 
 describe('original sysctl values', () => {
-  it('records each original value once, before its first change', () => {
+  it("a sysctl's original value is recorded before its first change and never overwritten", () => {
     const before = originalSysctls(fresh, { 'kernel.panic': 10 })
     expect(before).toEqual({ 'kernel.panic': 1 })
     const set = {
@@ -63,7 +63,7 @@ describe('original sysctl values', () => {
     ).toEqual({ 'kernel.panic': 1, 'kernel.panic_on_oops': 0 })
   })
 
-  it("restores a value only if it still matches Drover's sysctl file", () => {
+  it('a sysctl is restored to its original value only if nobody changed it after Drover set it', () => {
     const before = { 'kernel.panic': 1, 'kernel.panic_on_oops': 0 }
     const kept = { 'kernel.panic': 10, 'kernel.panic_on_oops': 1 }
     expect(

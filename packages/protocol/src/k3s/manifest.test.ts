@@ -9,7 +9,7 @@ import {
 
 const WATCH = { charts: ['kube-system/metallb'], pods: ['metallb-system/'] }
 
-it("stores the watch list in the manifest's first line and detects any edit", () => {
+it("a manifest's first line lists the charts and pods to check, and is rejected after any edit", () => {
   const text = renderManifest(WATCH, 'kind: Namespace\n')
   expect(parseManifestHeader(text)).toEqual(WATCH)
   expect(text).toMatch(/^# [^\n]*\n# [^\n]*\nkind: Namespace\n$/)
@@ -27,7 +27,7 @@ it('EMPTY_MANIFEST contains only comments', () => {
   expect(parseManifestHeader(EMPTY_MANIFEST)).toEqual({ charts: [], pods: [] })
 })
 
-it("recognises Drover's manifest files by name", () => {
+it("only files named drover-NAME.yaml are recognised as Drover's manifests", () => {
   expect(manifestPath('apps')).toBe('/var/lib/rancher/k3s/server/manifests/drover-apps.yaml')
   expect(
     ['drover-apps.yaml', 'apps.yaml', 'drover-apps.yaml.skip', 'drover-a.b.yaml'].map(manifestNameOf),

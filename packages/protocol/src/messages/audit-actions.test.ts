@@ -9,6 +9,6 @@ it.each([
   ['access.make', '', 'done', 'created an API token'],
   ['of.a-newer-version', 'x', 'done', 'called of.a-newer-version x'],
 ] as const)(
-  'formats the audit action for route %s, target %s and outcome %s',
+  'formatAuditAction describes a call to %s with target %s and outcome %s in plain words',
   (...[what, on, outcome, words]) => expect(formatAuditAction({ what, on, outcome })).toBe(words),
 )

@@ -8,6 +8,6 @@ it.each([
   ['{n/1000} ms', 24_124, '24 ms'],
   ['{n/1000} ms', '12600 to 24124', '13 to 24 ms'],
   ['{ ports: [{n}] } {other/1000}', 443, '{ ports: [443] } ?'],
-])('fills in the template %s with %s as "%s"', (template, n, expected) =>
+])('fillTemplate renders the template %s with the value %s as "%s"', (template, n, expected) =>
   expect(fillTemplate(template, { n })).toBe(expected),
 )

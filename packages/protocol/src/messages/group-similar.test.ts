@@ -15,13 +15,13 @@ const texts = (items: readonly ReturnType<typeof host>[]): readonly string[] =>
 const memory = (name: string, have: number): ReturnType<typeof host> =>
   host(name, createMessage('finding.memory', { host: name, have, role: 'agent', need: 512 }))
 
-it('merges similar messages into one, listing the hosts first and showing numbers as a range', () => {
+it('similar messages are merged into one that lists the hosts first and shows numbers as a range', () => {
   expect(texts([memory('node-10', 300), memory('node-9', 256), memory('node-8', 256)])).toEqual([
     'node-8, node-9, node-10: each has 256 to 300 MB of memory; for the role agent it needs 512 MB; pods may get killed',
   ])
 })
 
-it('keeps messages separate and in order when other arguments differ', () => {
+it('messages that differ in a text argument, such as the port, stay separate and in order', () => {
   const port = (name: string, what: string): ReturnType<typeof host> =>
     host(name, createMessage('finding.used-port', { host: name, port: what }))
   expect(
@@ -33,7 +33,7 @@ it('keeps messages separate and in order when other arguments differ', () => {
   ])
 })
 
-it('combines the host lists of merged messages', () => {
+it('merging similar messages combines the host lists in their arguments', () => {
   const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
     host(name, createMessage('wait.witness', { witnesses, ports: '22' }))
   expect(texts([wait('a', 'node-1, node-2'), wait('b', 'node-2, node-3')])).toEqual([

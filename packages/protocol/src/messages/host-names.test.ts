@@ -30,7 +30,7 @@ it.each<[string, readonly string[], string]>([
   ['an empty list', [], ''],
 ])('formats a name list: %s', (_what, names, text) => expect(formatNameList(names)).toBe(text))
 
-it('sorts names like Intl.Collator with numeric ordering', () => {
+it('compareNames sorts names like Intl.Collator with numeric ordering', () => {
   const names =
     'a a-1 a-2 a-10 a-10b a-10-2 a-10-11 a-100 a-19 a.b a1 a02 a9 a10 ab b 9 10 10.0.0.9 10.0.0.10 10.0.1.1'
   const [all, { compare }] = [names.split(' '), new Intl.Collator('en', { numeric: true })]

@@ -44,11 +44,11 @@ describe('CIDR parsing and matching', () => {
     '10.0.0.0/8/8',
     'eth0',
     'x/8',
-  ])('rejects the invalid CIDR %s', (text) => {
+  ])('parseCidr rejects the invalid CIDR %s', (text) => {
     expect(parseCidr(text)).toBeNull()
   })
 
-  it('keeps the host bits in `address` and clears them in `base`', () =>
+  it('parseCidr keeps the host bits in `address` and clears them in `base`', () =>
     expect(parseCidr('10.0.0.7/24')).toMatchObject({ base: 0x0a00_0000n, address: 0x0a00_0007n }))
 
   it.each([
@@ -58,7 +58,7 @@ describe('CIDR parsing and matching', () => {
     ['fd00::/8', 'fd12::1', true],
     ['fd00::/8', '10.0.0.1', false],
     ['10.0.0.0/8', 'eth0', false],
-  ])('%s contains %s: %s', (text, ip, expected) => {
+  ])('cidrContains(%s, %s) returns %s', (text, ip, expected) => {
     const cidr = parseCidr(text)
     expect(cidr === null ? null : cidrContains(cidr, ip)).toBe(expected)
   })
@@ -70,5 +70,5 @@ describe('CIDR parsing and matching', () => {
     ['10.42.0.0/16', 'fd00::/8', false],
     ['10.42.0.0/16', 'eth0', false],
     ['eth0', '10.42.0.0/16', false],
-  ])('%s overlaps %s: %s', (a, b, expected) => expect(cidrStringsOverlap(a, b)).toBe(expected))
+  ])('cidrStringsOverlap(%s, %s) returns %s', (a, b, expected) => expect(cidrStringsOverlap(a, b)).toBe(expected))
 })

@@ -8,12 +8,12 @@ const proxyHostFor = (url: string, except = ''): string =>
   proxyFor(new URL(url), { ...BOTH, except })?.host ?? 'direct'
 
 describe('proxySettingsFromEnv', () => {
-  it('prefers lower-case proxy variables and falls back to ALL_PROXY', () => {
+  it('lower-case proxy variables take precedence, and ALL_PROXY is the fallback', () => {
     const typed = { HTTPS_PROXY: 'http://a', https_proxy: 'http://b', ALL_PROXY: 'http://c', no_proxy: 'x' }
     expect(proxySettingsFromEnv(typed)).toEqual({ http: 'http://c', https: 'http://b', except: 'x' })
     expect(proxySettingsFromEnv({})).toEqual({ http: '', https: '', except: '' })
   })
-  it('treats an empty proxy variable as no proxy', () =>
+  it('an empty https_proxy means no proxy, even if HTTPS_PROXY is set', () =>
     expect(proxySettingsFromEnv({ https_proxy: '', HTTPS_PROXY: 'http://a' }).https).toBe(''))
 })
 
@@ -26,18 +26,18 @@ describe('parseProxy', () => {
     ['http://[2001:db8::1]:3128', 'http://[2001:db8::1]:3128', null],
     ['http://anna:pa%40ss@proxy.example:3128', 'http://proxy.example:3128', 'anna:pa@ss'],
     ['http://anna:50%@proxy.example:3128', 'http://proxy.example:3128', 'anna:50%'],
-  ])('parses %s and formats it without credentials', (text, shown, login) => {
+  ])('the proxy URL %s is parsed, and displayed without credentials', (text, shown, login) => {
     const proxy = parseProxy(text)
     expect(proxy && [formatProxyUrl(proxy), proxy.login]).toEqual([shown, login])
   })
   it.each(['', 'socks5://proxy.example:1080', 'http://proxy.example:99999', 'http://a b', 'http://a/b'])(
-    'rejects the proxy URL %s',
+    'parseProxy rejects the invalid or unsupported proxy URL %s',
     (text) => expect(parseProxy(text)).toBeNull(),
   )
 })
 
 describe('proxyFor', () => {
-  it("chooses the proxy by the URL's protocol", () =>
+  it("proxyFor chooses the HTTP or HTTPS proxy by the URL's protocol", () =>
     expect([proxyHostFor('https://k3s.example/a'), proxyHostFor('http://k3s.example/a')]).toEqual([
       'proxy.example',
       'plain.example',
@@ -66,9 +66,9 @@ describe('proxyFor', () => {
     ['', 'https://127.0.0.1:8443', 'direct'],
     ['', 'https://[::1]:8443', 'direct'],
     ['', 'https://localhost:8443', 'direct'],
-  ])('with NO_PROXY=%s, routes %s via %s', (except, url, way) => expect(proxyHostFor(url, except)).toBe(way))
+  ])('with NO_PROXY=%s, the route for %s is %s', (except, url, way) => expect(proxyHostFor(url, except)).toBe(way))
 
-  it('rejects a SOCKS proxy without leaking its credentials in the error', () => {
+  it('proxyFor rejects a SOCKS proxy without leaking its credentials in the error', () => {
     const socks = { ...BOTH, https: 'socks5://anna:secret@proxy.example', except: '' }
     expect(() => proxyFor(new URL('https://k3s.example'), socks)).toThrow(/^HTTPS_PROXY must be .*3128$/)
   })

@@ -45,7 +45,7 @@ const opened = (backup: Uint8Array, key = KEY): { ok: boolean; plain: Buffer } =
 
 describe('an encrypted backup', () => {
   it.each([0, 1, BACKUP_FRAME_BYTES - 1, BACKUP_FRAME_BYTES, BACKUP_FRAME_BYTES + 1, PLAIN.length])(
-    'round-trips %i bytes and has the length that its layout predicts',
+    'a backup of %i bytes decrypts to the original, and has the length that its layout predicts',
     (length) => {
       const plain = PLAIN.subarray(0, length)
       const backup = sealed(plain)
@@ -55,7 +55,7 @@ describe('an encrypted backup', () => {
     },
   )
 
-  it('starts with a one-line metadata header and contains no other plaintext', () => {
+  it('an encrypted backup starts with a one-line metadata header and contains no other plaintext', () => {
     const backup = sealed(PLAIN)
     expect(backup.subarray(0, backup.indexOf(10)).toString()).toMatch(
       /^drover-snapshot-1 \{.*"cluster":"home".*\}$/,
@@ -67,11 +67,11 @@ describe('an encrypted backup', () => {
     expect(backup.includes(Buffer.from(PLAIN.subarray(0, 32)))).toBe(false)
   })
 
-  it('encrypts deterministically, so that an interrupted upload can resume', () => {
+  it('encrypting a snapshot twice gives the same bytes, so that an interrupted upload can resume', () => {
     expect(sealed(PLAIN).equals(sealed(PLAIN))).toBe(true)
   })
 
-  it('uses a different key for each snapshot', () => {
+  it('the same data encrypts differently for two different snapshots', () => {
     const other = { ...SNAPSHOT, name: 'other' }
     const frame = PLAIN.subarray(0, BACKUP_FRAME_BYTES)
     expect(
@@ -112,22 +112,22 @@ describe('backup tamper detection', () => {
     ['whose head names another time', renamed('"at":1767225600000', '"at":1767225600001')],
     ['whose head is no head', Buffer.concat([Buffer.from('x'), backup.subarray(1)])],
     ['that is empty', Buffer.alloc(0)],
-  ])('rejects a backup %s', (_what, changed) => {
+  ])('decryption fails for a backup %s', (_what, changed) => {
     expect(opened(changed).ok).toBe(false)
   })
 
-  it("rejects a backup decrypted with another cluster's key", () => {
+  it("decrypting a backup fails with another cluster's key", () => {
     expect(opened(backup, new Uint8Array(randomBytes(32))).ok).toBe(false)
   })
 
-  it('rejects a truncated backup whose header claims the shorter length', () => {
+  it('decryption fails for a truncated backup, even if its header is rewritten to the new length', () => {
     const short = snapshotOf(PLAIN.subarray(0, 2 * BACKUP_FRAME_BYTES))
     const cut = Buffer.concat([encodeBackupHeader(short), part(0, 2)])
     expect(opened(cut).ok).toBe(false)
   })
 })
 
-it('rejects a backup header that is too long or truncated', () => {
+it('parseBackupHeader rejects a header that is too long or truncated', () => {
   expect(parseBackupHeader(encodeBackupHeader(SNAPSHOT).subarray(0, -1))).toBeNull()
   expect(parseBackupHeader(Buffer.alloc(10_000, 'a'))).toBeNull()
   expect(parseBackupHeader(Buffer.from('drover-snapshot-1 {}\n'))).toBeNull()

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { fromBase32, toBase32 } from './base32.ts'
 
-it('writes the RFC 4648 examples, lower-case and without padding', () => {
+it('toBase32 encodes the RFC 4648 examples in lower case and without padding', () => {
   const examples = {
     '': '',
     f: 'my',
@@ -17,7 +17,7 @@ it('writes the RFC 4648 examples, lower-case and without padding', () => {
   }
 })
 
-it('round-trips every byte array, with exactly one encoding for each', () => {
+it('every byte array round-trips through base32 and has exactly one encoding', () => {
   for (let length = 0; length < 40; length += 1) {
     const bytes = new Uint8Array(length).map((_, at) => (at * 151 + length * 7) & 255)
     const text = toBase32(bytes)
@@ -31,7 +31,7 @@ it('round-trips every byte array, with exactly one encoding for each', () => {
 })
 
 it.each(['MY', 'my======', 'm', 'mzx', 'mz1q', 'mz0q', 'mz8q', 'mz q', 'mzxr', 'mé'])(
-  'rejects the invalid base32 text %s',
+  'fromBase32 rejects the invalid text %s',
   (text) => {
     expect(fromBase32(text)).toBeNull()
   },

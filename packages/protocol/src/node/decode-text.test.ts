@@ -13,9 +13,9 @@ describe('decodeText', () => {
     ['UTF-16 without its mark', Buffer.from(TEXT, 'utf16le')],
     ['the same, the other byte first', swapped(TEXT)],
     ['Latin-1', Buffer.from(TEXT, 'latin1')],
-  ])('decodes %s', (_name, bytes) => expect(decodeText(bytes)).toBe(TEXT))
+  ])('decodeText detects the encoding and decodes %s', (_name, bytes) => expect(decodeText(bytes)).toBe(TEXT))
 
-  it('falls back to Windows-1252 for curly quotes and truncated UTF-16', () => {
+  it("decodeText falls back to Windows-1252 for bytes that aren't valid UTF-8 or UTF-16", () => {
     expect(decodeText(Buffer.from([0x93, 0x61, 0x94]))).toBe('“a”')
     expect(decodeText(Buffer.from([0xff, 0xfe, 0x61]))).toBe('ÿþa')
     expect(decodeText(new Uint8Array())).toBe('')

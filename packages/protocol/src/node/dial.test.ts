@@ -2,7 +2,7 @@ import { createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { dial } from './dial.ts'
 
-test('reports a port as open, refused or unreachable', async () => {
+test('dial reports a TCP port as open, refused or unreachable', async () => {
   const server = createServer().listen(0, '127.0.0.1')
   await new Promise((resolve) => server.once('listening', resolve))
   const { port } = server.address() as { port: number }

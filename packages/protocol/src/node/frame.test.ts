@@ -38,7 +38,7 @@ const closeOf = (bytes: Uint8Array): number | 'ok' => {
 }
 
 describe('frame encoding', () => {
-  it('decodes an encoded frame to the same content', () => {
+  it('decodeFrame returns the content that encodeFrame was given', () => {
     expect(decodeFrame(frame(), expected, agent)).toEqual({ ok: true, frame: content })
   })
 
@@ -64,16 +64,16 @@ describe('frame encoding', () => {
     ['an id that is no UUID', signedRaw('{"t":"a","id":"1"}'), CLOSE_CODES.malformed],
     ['header and end of frame only', frame().subarray(0, 83), CLOSE_CODES.malformed],
     ['84 zero bytes', new Uint8Array(84), CLOSE_CODES.malformed],
-  ])('rejects a frame with %s', (_name, bytes, close) => {
+  ])('decodeFrame rejects a frame with %s', (_name, bytes, close) => {
     expect(closeOf(bytes)).toBe(close)
   })
 
-  it.each([0n, 2n, 3n, 2n ** 64n - 1n])('rejects a frame with sequence number %i', (seq) => {
+  it.each([0n, 2n, 3n, 2n ** 64n - 1n])('decodeFrame rejects a frame with sequence number %i when it expects 1', (seq) => {
     const bytes = signedRaw(`{"t":"a","id":"${id}"}`, (view) => view.setBigUint64(FRAME_OFFSETS.seq, seq))
     expect(closeOf(bytes)).toBe(CLOSE_CODES.badSignature)
   })
 
-  it('rejects a frame from another session, direction or key', () => {
+  it('decodeFrame rejects a frame signed for another session or direction, or with another key', () => {
     expect(decodeFrame(frame(), { ...expected, sessionId: new Uint8Array(32) }, agent)).toMatchObject({
       close: 4401,
     })
@@ -81,13 +81,13 @@ describe('frame encoding', () => {
     expect(decodeFrame(frame(), expected, coordinator)).toMatchObject({ close: 4401 })
   })
 
-  it("verifies a frame's signature before parsing its header", () => {
+  it("decodeFrame verifies a frame's signature before parsing its header", () => {
     const bad = signedRaw('{"t":1,"t":2}')
     bad[bad.length - 1] = (bad[bad.length - 1] ?? 0) ^ 1
     expect(closeOf(bad)).toBe(CLOSE_CODES.badSignature)
   })
 
-  it('throws when encoding an oversized frame', () => {
+  it('encodeFrame throws if the header or body is too long', () => {
     const long = { ...content, body: new Uint8Array(262_145) }
     expect(() => encodeFrame(long, expected, agent)).toThrow(RangeError)
     const wide = { ...content, header: { t: 'x'.repeat(1_100), id } }
@@ -101,7 +101,7 @@ describe('createFrameChannel', () => {
     hub: createFrameChannel({ sends: 'c2a', sessionId, key: coordinator, peer: agent }),
   })
 
-  it('accepts each frame once and only in order', () => {
+  it('a frame channel accepts each frame once and only in order', () => {
     const next = seeded(11)
     for (let round = 0; round < 200; round += 1) {
       const { host, hub } = ends()
@@ -115,7 +115,7 @@ describe('createFrameChannel', () => {
     }
   })
 
-  it('rejects truncated frames and frames with trailing bytes', () => {
+  it('decodeFrame rejects truncated frames and frames with trailing bytes', () => {
     const complete = frame()
     for (let length = 0; length < complete.length; length += 1)
       expect(closeOf(complete.subarray(0, length))).not.toBe('ok')
@@ -123,14 +123,14 @@ describe('createFrameChannel', () => {
     expect(closeOf(concatBytes([complete, complete]))).toBe(CLOSE_CODES.malformed)
   })
 
-  it('rejects its own frames when they are reflected back', () => {
+  it('a frame channel rejects its own frames when they are sent back to it', () => {
     const { host, hub } = ends()
     expect(host.open(host.seal(content))).toMatchObject({ ok: false, close: 4401 })
     expect(hub.open(hub.seal(content))).toMatchObject({ ok: false, close: 4401 })
   })
 })
 
-it('rejects 50,000 mutated frames without throwing', () => {
+it('decodeFrame rejects 50,000 randomly corrupted frames without throwing', () => {
   const next = seeded(2_024)
   const original = frame()
   const codes = new Map<number, number>()

@@ -137,7 +137,7 @@ describe('the handshake', () => {
   it.each([
     ['enrol', { mode: 'enrol', token }],
     ['resume', resume],
-  ] as const)('in %s mode gives both sides the same session id', async (_mode, entry) => {
+  ] as const)('a handshake in %s mode gives the agent and the coordinator the same session id', async (_mode, entry) => {
     const it = server()
     const host = client({ entry })
     const step = await it.hello(sent(host.receive(it.challenge)))
@@ -150,7 +150,7 @@ describe('the handshake', () => {
     expect(it.challenge.length).toBeLessThanOrEqual(512)
   })
 
-  it('proves possession of the join token without sending its secret', () => {
+  it("an enrolling agent proves that it has the join token without sending the token's secret", () => {
     const hello = Buffer.from(helloFor(server().challenge))
     expect(hello.includes(token.id)).toBe(true)
     for (const form of ['hex', 'base64', 'base64url', 'latin1'] as const) {
@@ -159,7 +159,7 @@ describe('the handshake', () => {
     expect(hello.includes(toBase32(token.secret).slice(0, 20))).toBe(false)
   })
 
-  it('accepts an enrolment record only if this coordinator signed it for the presenting key', async () => {
+  it("the coordinator accepts an enrolment record only if it signed it for the connecting host's key", async () => {
     const it = server()
     await it.hello(helloFor(it.challenge, { entry: resume }))
     expect(it.asked.resume[0]?.claimed).toMatchObject({ nodeId, serial: 1 })
@@ -175,7 +175,7 @@ describe('the handshake', () => {
     expect(forged.asked.resume[0]?.claimed).toBeNull()
   })
 
-  it('sends a signed refusal that is valid only for this connection', async () => {
+  it("the coordinator's signed refusal can't be replayed on another connection", async () => {
     const it = server({ decision: { ok: false, code: 'revoked', retryAfterMs: 5 } })
     const host = client({ entry: resume })
     const step = await it.hello(sent(host.receive(it.challenge)))
@@ -252,14 +252,14 @@ describe('the coordinator closes the connection', () => {
       CLOSE_CODES.malformed,
     ],
   ]
-  it.each(refused)('closes the connection on %s', async (_name, change, close) => {
+  it.each(refused)('the coordinator closes the connection when the agent sends %s', async (_name, change, close) => {
     const it = server()
     expect(closeOf(await it.hello(change(helloFor(it.challenge, { entry: resume }))))).toBe(close)
     expect(it.asked.resume).toEqual([])
   })
 
   it.each([...SMALL_ORDER_ENCODINGS, `f0${'ff'.repeat(30)}7f`])(
-    'closes the connection when the host key is an invalid curve point: %s',
+    'the coordinator closes the connection when the host key is the invalid curve point %s',
     async (hex) => {
       const it = server()
       const hello = put(
@@ -270,7 +270,7 @@ describe('the coordinator closes the connection', () => {
     },
   )
 
-  it('closes the connection when a 31-byte host key shifts the HELLO fields', async () => {
+  it('the coordinator closes the connection when the host key in HELLO is one byte short', async () => {
     const it = server()
     const hello = helloFor(it.challenge, { entry: resume })
     const short = concatBytes([
@@ -280,7 +280,7 @@ describe('the coordinator closes the connection', () => {
     expect(closeOf(await it.hello(short))).toBe(CLOSE_CODES.malformed)
   })
 
-  it('closes the connection of an agent pinned to another coordinator, without consuming its token', async () => {
+  it('the coordinator disconnects an agent pinned to another coordinator without using up its token', async () => {
     const it = server()
     expect(closeOf(await it.hello(helloFor(it.challenge, { coordinator: checked(rogue) })))).toBe(
       CLOSE_CODES.refused,
@@ -288,7 +288,7 @@ describe('the coordinator closes the connection', () => {
     expect(it.asked).toMatchObject({ tokenKey: [], enrol: 0 })
   })
 
-  it('closes the connection without checking signatures when the rate budget is exhausted', async () => {
+  it('the coordinator closes a connection over the rate limit without checking signatures', async () => {
     const it = server({ budget: () => false })
     expect(closeOf(await it.hello(helloFor(it.challenge)))).toBe(CLOSE_CODES.rate)
   })
@@ -303,7 +303,7 @@ describe('the coordinator sends a signed refusal', () => {
     return step.do === 'refuse' ? step.code : step.do
   }
 
-  it('gives the same refusal for an unknown token, a wrong secret and a token that the store rejects', async () => {
+  it('the coordinator sends the same refusal for an unknown, wrong or used-up join token', async () => {
     const wrong: HandshakeCredentials = {
       mode: 'enrol',
       token: { ...token, secret: new Uint8Array(32).fill(9) },
@@ -317,14 +317,14 @@ describe('the coordinator sends a signed refusal', () => {
     expect(await codeOf(spent, {})).toBe('token-refused')
   })
 
-  it('refuses an agent that saw a foreign TLS certificate, unless a proxy is configured', async () => {
+  it('the coordinator refuses an agent that saw a foreign TLS certificate, unless behind a proxy', async () => {
     const seen = { tlsPin: `sha256//${'B'.repeat(43)}=` }
     expect(await codeOf(server(), seen)).toBe('tls-intercepted')
     const identity = { key: coordinator, tlsPins: [pin], behindProxy: true }
     expect(await codeOf(server({ identity }), seen)).toBe('accept')
   })
 
-  it('refuses an agent with no protocol version in common', async () => {
+  it('the coordinator refuses an agent with no protocol version in common', async () => {
     const it = server()
     const hello = resigned(helloFor(it.challenge, { entry: resume }), (unsigned) =>
       replaceText(unsigned, '"versions":[1]', '"versions":[9]'),
@@ -335,7 +335,7 @@ describe('the coordinator sends a signed refusal', () => {
 })
 
 describe("the agent's handshake", () => {
-  it('fails without replying to a malformed CHALLENGE or one with no common version', () => {
+  it('the agent aborts the handshake if CHALLENGE is malformed or offers no common version', () => {
     const { challenge } = server()
     expect(client().receive(new Uint8Array(600)).do).toBe('fail')
     expect(client().receive(utf8('DRC1{}')).do).toBe('fail')
@@ -344,7 +344,7 @@ describe("the agent's handshake", () => {
     })
   })
 
-  it('trusts only its pinned coordinator and detects a handshake modified in transit', async () => {
+  it('the agent rejects a handshake that was modified in transit or signed by another coordinator', async () => {
     const trimmed = server()
     const host = client()
     const hello = sent(host.receive(replaceText(trimmed.challenge, '"serverTime":1', '"serverTime":2')))
@@ -369,7 +369,7 @@ describe("the agent's handshake", () => {
     ).toMatchObject({ do: 'fail', fault: 'coordinator-key-mismatch' })
   })
 
-  it('rejects a correctly signed ACCEPT that has invalid fields', async () => {
+  it('the agent rejects a correctly signed ACCEPT reply that has invalid fields', async () => {
     const it = server()
     const host = client({ entry: resume })
     const hello = sent(host.receive(it.challenge))
@@ -419,7 +419,7 @@ const replaceText = (bytes: Uint8Array, from: string, to: string): Uint8Array =>
   return new Uint8Array(Buffer.from(latin.replace(from, to), 'latin1'))
 }
 
-it('decodes non-canonical base64url and invalid UTF-8 to null', () => {
+it('fromBase64Url and fromUtf8 return null for non-canonical or invalid input', () => {
   expect(fromBase64Url('AB')).toBeNull()
   expect(fromBase64Url('AA==')).toBeNull()
   expect(fromBase64Url('+/')).toBeNull()

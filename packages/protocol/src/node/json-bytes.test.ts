@@ -4,7 +4,7 @@ import { jsonBytes, readJsonAs } from './json-bytes.ts'
 
 const cut = 'k3s said 🙂'.slice(0, -1)
 
-it('writes valid strict JSON even for a string truncated in the middle of a surrogate pair', () => {
+it('jsonBytes writes valid JSON for a string truncated in the middle of a surrogate pair', () => {
   const schema = z.strictObject({ message: z.string(), list: z.array(z.string()) })
   expect(readJsonAs(schema, jsonBytes({ message: cut, list: ['🙂', 'C:\\ud800', cut] }))).toEqual({
     ok: true,

@@ -6,7 +6,7 @@ import { signingKeyFromSeed } from './sign.ts'
 
 const raw = signingKeyFromSeed(new Uint8Array(32).fill(5)).publicKey
 
-it('round-trips a public key through text, and derives its fingerprint and host id', () => {
+it('a public key round-trips through text, and gives a well-formed fingerprint and host id', () => {
   const text = formatPublicKey(raw)
   expect(text).toMatch(/^drvk1_[a-z2-7]{56}$/)
   expect(parsePublicKey(text)).toEqual(raw)
@@ -14,7 +14,7 @@ it('round-trips a public key through text, and derives its fingerprint and host 
   expect(hostIdOf(raw)).toMatch(/^h-[a-z2-7]{16}$/)
 })
 
-it('detects every single-character change in a formatted key', () => {
+it('parsePublicKey detects every single-character change in a formatted key', () => {
   const text = formatPublicKey(raw)
   const letters = 'abcdefghijklmnopqrstuvwxyz234567'.split('')
   const changed = text
@@ -23,7 +23,7 @@ it('detects every single-character change in a formatted key', () => {
   expect(changed.filter((other) => other !== text && parsePublicKey(other) !== null)).toEqual([])
 })
 
-it('rejects an invalid key even when its checksum is correct', () => {
+it('parsePublicKey rejects an invalid key even when its checksum is correct', () => {
   const small = `drvk1_${toBase32(new Uint8Array(32))}`
   expect(parsePublicKey(small + checksum(small))).toBeNull()
   const short = `drvk1_${toBase32(raw.subarray(0, 31))}`
@@ -34,6 +34,6 @@ it('rejects an invalid key even when its checksum is correct', () => {
   expect(parsePublicKey(`${formatPublicKey(raw)}\n`)).toBeNull()
 })
 
-it('generates a different key each time', () => {
+it('generateSigningPair generates a different key each time', () => {
   expect(generateSigningPair().secret).not.toEqual(generateSigningPair().secret)
 })

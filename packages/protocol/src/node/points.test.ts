@@ -18,15 +18,15 @@ const LOW_ORDER_X25519 = [
 ] as const
 
 describe('an Ed25519 public key', () => {
-  it.each(SMALL_ORDER_ENCODINGS)('rejects a key of small order: %s', (hex) => {
+  it.each(SMALL_ORDER_ENCODINGS)('validateSigningKey rejects the small-order Ed25519 key %s', (hex) => {
     expect(validateSigningKey(bytes(hex))).toBe('small-order')
   })
 
-  it('lists 14 distinct small-order encodings', () => {
+  it('the list of small-order Ed25519 keys has 14 distinct entries', () => {
     expect(new Set(SMALL_ORDER_ENCODINGS).size).toBe(14)
   })
 
-  it('shows that under the identity key one fixed signature verifies for any message', () => {
+  it('tweetnacl accepts one fixed signature for any message if the key is the identity point', () => {
     const identity = bytes(SMALL_ORDER_ENCODINGS[0] ?? '')
     const signature = new Uint8Array(64)
     signature[0] = 1
@@ -34,11 +34,11 @@ describe('an Ed25519 public key', () => {
     expect(nacl.sign.detached.verify(new Uint8Array([4]), signature, identity)).toBe(true)
   })
 
-  it.each([0, 31, 33, 64])('rejects a key of %i bytes', (length) => {
+  it.each([0, 31, 33, 64])('validateSigningKey rejects a key of %i bytes', (length) => {
     expect(validateSigningKey(new Uint8Array(length).fill(9))).toBe('length')
   })
 
-  it('rejects non-canonical keys, for every y from p to 2^255-1', () => {
+  it('validateSigningKey rejects every Ed25519 key whose y coordinate is 2^255-19 or more', () => {
     for (let low = 0xed; low <= 0xff; low += 1) {
       for (const sign of ['7f', 'ff']) {
         const fault = validateSigningKey(bytes(`${low.toString(16)}${'ff'.repeat(30)}${sign}`))
@@ -49,24 +49,24 @@ describe('an Ed25519 public key', () => {
     expect(validateSigningKey(bytes(`eb${'ff'.repeat(30)}7f`))).toBeNull()
   })
 
-  it('accepts generated keys', () => {
+  it('validateSigningKey accepts freshly generated keys', () => {
     for (let round = 0; round < 50; round += 1)
       expect(validateSigningKey(generateSigningPair().publicKey)).toBeNull()
   })
 })
 
 describe('an X25519 public key', () => {
-  it.each(LOW_ORDER_X25519)('rejects a key of low order: %s', (hex) => {
+  it.each(LOW_ORDER_X25519)('validateSealKey rejects the low-order X25519 key %s', (hex) => {
     expect(validateSealKey(bytes(hex))).not.toBeNull()
   })
 
-  it('rejects the all-zero key, which gives every peer the same shared key in tweetnacl', () => {
+  it('validateSealKey rejects the all-zero X25519 key, which gives every peer the same shared key', () => {
     const zero = new Uint8Array(32)
     expect(nacl.box.before(zero, nacl.randomBytes(32))).toEqual(nacl.box.before(zero, nacl.randomBytes(32)))
     expect(validateSealKey(zero)).toBe('small-order')
   })
 
-  it('rejects a key with the wrong length or with the top bit set', () => {
+  it('validateSealKey rejects an X25519 key with the wrong length or with the top bit set', () => {
     const good = generateSealPair().publicKey
     expect(validateSealKey(good)).toBeNull()
     expect(validateSealKey(good.subarray(1))).toBe('length')
@@ -74,7 +74,7 @@ describe('an X25519 public key', () => {
   })
 })
 
-it('fails signature verification for a key that is not on the curve', () => {
+it('signature verification fails for an Ed25519 key that is not on the curve', () => {
   const offCurve = new Uint8Array(32).fill(0)
   offCurve[0] = 2
   expect(validateSigningKey(offCurve)).toBeNull()

@@ -17,14 +17,14 @@ const ctx: SealContext = {
 const host = generateSealPair()
 
 describe('a sealed secret', () => {
-  it('decrypts for the host and order that it was sealed for', async () => {
+  it("an encrypted secret decrypts with the recipient host's key and the same context", async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     const opened = await openSealed(sealed, ctx, host.secret)
     expect(opened.ok && fromUtf8(opened.secret)).toBe('s3cret')
   })
 
   it.each(Object.keys(ctx) as (keyof SealContext)[])(
-    'rejects a secret when the context has a different %s',
+    'decrypting a secret fails when the encryption context has a different %s',
     async (field) => {
       const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
       const other = { ...ctx, [field]: typeof ctx[field] === 'number' ? 99 : 'other' }
@@ -32,7 +32,7 @@ describe('a sealed secret', () => {
     },
   )
 
-  it('fails to decrypt with another key or after any byte is changed', async () => {
+  it('decrypting a secret fails with another key or after any byte is changed', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     expect(await openSealed(sealed, ctx, generateSealPair().secret)).toEqual({
       ok: false,
@@ -45,7 +45,7 @@ describe('a sealed secret', () => {
     expect((await openSealed(sealed.subarray(0, 60), ctx, host.secret)).ok).toBe(false)
   })
 
-  it('is compatible with plain nacl.box and pads its size to a multiple of 256 bytes', async () => {
+  it('a sealed secret opens with plain nacl.box and is padded to a multiple of 256 bytes', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     const inside = nacl.box.open(
       sealed.subarray(56),
@@ -62,7 +62,7 @@ describe('a sealed secret', () => {
     expect(longer.subarray(0, 32)).not.toEqual(sealed.subarray(0, 32))
   })
 
-  it('refuses to encrypt to a weak key or to encrypt an oversized secret', async () => {
+  it('sealSecret throws for a weak recipient key or an oversized secret', async () => {
     await expect(sealSecret(utf8('x'), ctx, new Uint8Array(32))).rejects.toThrow(RangeError)
     await expect(
       sealSecret(new Uint8Array(MAX_SEALED_SECRET_BYTES + 1), ctx, host.publicKey),
@@ -75,7 +75,7 @@ describe('a sealed secret', () => {
 describe('a secret at rest', () => {
   const key = nacl.randomBytes(32)
 
-  it('decrypts a stored secret only with the right key and row id', async () => {
+  it('a secret encrypted for storage decrypts only with the right key and row id', async () => {
     const stored = await encryptAtRest(utf8('token'), 'cluster/prod', key)
     expect(fromUtf8((await decryptAtRest(stored, 'cluster/prod', key)) ?? new Uint8Array())).toBe('token')
     expect(await decryptAtRest(stored, 'cluster/test', key)).toBeNull()
@@ -91,7 +91,7 @@ describe('a secret at rest', () => {
     expect(await decryptAtRest(stored.subarray(0, 10), 'cluster/prod', key)).toBeNull()
   })
 
-  it('does not confuse row ids when one is a prefix of the other', async () => {
+  it("a stored secret doesn't decrypt for a row id that merely starts with its own", async () => {
     const stored = await encryptAtRest(utf8('b:token'), 'a', key)
     expect(await decryptAtRest(stored, 'a:b', key)).toBeNull()
   })

@@ -17,7 +17,7 @@ describe('a signature', () => {
     expect(validDomains).toEqual([domain])
   })
 
-  it('rejects a changed message, a truncated signature and an all-zero signature', () => {
+  it('verify rejects a changed message, a truncated signature and an all-zero signature', () => {
     const signature = sign(SIGNATURE_DOMAINS.order, message, key)
     expect(verify(SIGNATURE_DOMAINS.order, [utf8('the same byte')], { signature, key })).toBe(false)
     expect(verify(SIGNATURE_DOMAINS.order, message, { signature: signature.subarray(0, 63), key })).toBe(
@@ -26,7 +26,7 @@ describe('a signature', () => {
     expect(verify(SIGNATURE_DOMAINS.order, message, { signature: new Uint8Array(64), key })).toBe(false)
   })
 
-  it('no signing domain is a prefix of another', () => {
+  it("no signature's domain separation string is a prefix of another", () => {
     const starts = domains.map((domain) => `${domain}\0`)
     for (const one of starts) expect(starts.filter((other) => other.startsWith(one))).toEqual([one])
   })
@@ -50,7 +50,7 @@ describe('node:crypto and tweetnacl', () => {
     }
   }, 20_000)
 
-  it('rejects a malleated signature (S + L) that tweetnacl would accept', () => {
+  it('verify rejects a malleated Ed25519 signature (S + L) that tweetnacl would accept', () => {
     const signature = malleated(sign(SIGNATURE_DOMAINS.order, message, key))
     expect(
       nacl.sign.detached.verify(signedInput(SIGNATURE_DOMAINS.order, message), signature, key.publicKey),
@@ -59,7 +59,7 @@ describe('node:crypto and tweetnacl', () => {
   })
 })
 
-it('rejects a verification key that is not a valid curve point', () => {
+it('toVerifyKey rejects a key that is not a valid curve point', () => {
   expect(toVerifyKey(new Uint8Array(32))).toBeNull()
   expect(toVerifyKey(new Uint8Array(31).fill(3))).toBeNull()
   expect(toVerifyKey(key.publicKey)?.publicKey).toEqual(key.publicKey)

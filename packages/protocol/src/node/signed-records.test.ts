@@ -14,13 +14,13 @@ describe('a signed order', () => {
   const bytes = utf8('{"id":"ord-1","n":1}')
   const signed = signOrder(bytes, coordinator)
 
-  it('parses a verified order and returns its exact bytes', () => {
+  it('verifySignedOrder returns the parsed content and the exact bytes that were signed', () => {
     const opened = verifySignedOrder(signed, coordinator, schema)
     expect(opened).toMatchObject({ ok: true, order: { id: 'ord-1', n: 1 } })
     expect(opened.ok && opened.bytes).toEqual(bytes)
   })
 
-  it('rejects an order with the wrong key, changed bytes or another signing domain', () => {
+  it('verifySignedOrder rejects the wrong key, changed bytes and a signature for another purpose', () => {
     expect(verifySignedOrder(signed, stranger, schema)).toEqual({ ok: false, reason: 'signature' })
     const respaced = { ...signed, order: toBase64Url(utf8('{"id":"ord-1", "n":1}')) }
     expect(verifySignedOrder(respaced, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
@@ -31,7 +31,7 @@ describe('a signed order', () => {
     expect(verifySignedOrder(elsewhere, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
   })
 
-  it('rejects an order with non-canonical base64url or non-strict JSON', () => {
+  it('verifySignedOrder rejects non-canonical base64url and JSON with duplicate keys', () => {
     const last = signed.signature.slice(-1)
     const loose = signed.signature.slice(0, -1) + String.fromCharCode(last.charCodeAt(0) + 1)
     expect(verifySignedOrder({ ...signed, signature: loose }, coordinator, schema)).toEqual({
@@ -46,7 +46,7 @@ describe('a signed order', () => {
 describe('an enrolment record', () => {
   const record = { nodeId: 'h-a', nodePub: toBase64Url(stranger.publicKey), serial: 1, at: 1_700_000_000_000 }
 
-  it('signs a record deterministically, and verifies it only with the signing key', () => {
+  it("a host's enrolment record is signed deterministically and verifies only with the signer's key", () => {
     const signed = signEnrolment(record, coordinator)
     const turned = { at: record.at, serial: record.serial, nodePub: record.nodePub, nodeId: record.nodeId }
     expect(signEnrolment(turned, coordinator)).toEqual(signed)
@@ -54,7 +54,7 @@ describe('an enrolment record', () => {
     expect(verifyEnrolment(signed, stranger)).toBeNull()
   })
 
-  it('rejects a record with a flipped bit or an extra field', () => {
+  it('verifyEnrolment rejects a record with a flipped bit or an extra field', () => {
     const signed = signEnrolment(record, coordinator)
     const bytes = fromBase64Url(signed.record) ?? new Uint8Array()
     bytes[12] = (bytes[12] ?? 0) ^ 1

@@ -22,18 +22,18 @@ const after = (...chain: readonly string[]): readonly [string, number] => {
   return [now, serial]
 }
 
-describe('followSuccession', () => {
-  it('returns the identity from the newest succession record', () =>
+describe("following the coordinator's key rotation records", () => {
+  it("a client trusts the certificate pin from the coordinator's newest key rotation record", () =>
     expect(after(signedRecord(1, 'B'), signedRecord(2, 'C'))).toEqual([pin('C'), 2]))
 
-  it('ignores records that are signed by another key, outdated or malformed', () => {
+  it('a client ignores key rotation records that are signed by another key, outdated or malformed', () => {
     expect(after(signedRecord(1, 'B', { by: stranger }))).toEqual([pin('A'), 0])
     expect(after(signedRecord(2, 'C'), signedRecord(1, 'B'))).toEqual([pin('C'), 2])
     expect(after('x', '', signedRecord(1, 'B').slice(0, -4))).toEqual([pin('A'), 0])
     expect(followSuccession(install, [])).toBe(install)
   })
 
-  it('verifies later records with the new key after a key change', () => {
+  it("after the coordinator's key changes, later rotation records must be signed with the new key", () => {
     const change = signedRecord(2, 'B', { key: second })
     expect(after(change, signedRecord(3, 'C', { by: second }))).toEqual([pin('C'), 3])
     expect(after(change, signedRecord(3, 'C'))).toEqual([pin('B'), 2])

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { serverTokenFingerprint } from './token-fingerprint.ts'
 
-it('matches the hash of the token file, for both string and byte input', () => {
+it("a server token's fingerprint is the start of the token file's SHA-256, for text or bytes", () => {
   // The expected value is the start of the output of: printf 'secret
   // ' | sha256sum
   expect(serverTokenFingerprint('secret')).toBe(serverTokenFingerprint(new TextEncoder().encode('secret')))

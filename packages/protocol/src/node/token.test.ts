@@ -59,16 +59,16 @@ const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault 
 ]
 
 describe('a join token', () => {
-  it('parses a formatted token back to the same value', () => {
+  it('parseToken returns the token that formatToken was given', () => {
     expect(parseToken('join', text)).toEqual({ ok: true, token })
     expect(text).toMatch(/^drvj1_abcdefgh23_[a-z2-7]{52}_[a-z2-7]{4}$/)
   })
 
-  it.each(TABLE)('gives the expected parse result for case %s', (_name, input, fault) => {
+  it.each(TABLE)('parseToken accepts a join token or gives the listed error, for case %s', (_name, input, fault) => {
     expect(faultOf(input)).toBe(fault)
   })
 
-  it('rejects a token with any single character changed, before any lookup', () => {
+  it('parseToken rejects a token with any single character changed', () => {
     const letters = 'abcdefghijklmnopqrstuvwxyz234567_'.split('')
     const changed = text
       .split('')
@@ -88,25 +88,25 @@ describe('a join token', () => {
     expect(made.filter((input) => faultOf(input) === 'ok').length).toBeLessThanOrEqual(2)
   })
 
-  it('does not accept a join token as an API token', () => {
+  it('parseToken does not accept a join token as an API token', () => {
     expect(parseToken('api', text)).toEqual({ ok: false, fault: 'other-kind' })
     const api = generateToken('api')
     expect(parseToken('api', formatToken(api))).toEqual({ ok: true, token: api })
   })
 
-  it('never includes the input in a parse error', () => {
+  it('a token parse error never includes the input', () => {
     const refusals = TABLE.map(([, input]) => parseToken('join', input)).filter((result) => !result.ok)
     expect(refusals.length).toBeGreaterThan(20)
     expect(new Set(refusals.map((refusal) => Object.keys(refusal).join(',')))).toEqual(new Set(['ok,fault']))
   })
 })
 
-it("derives a token's signing key from its secret only", () => {
+it("a join token's signing key depends on its secret but not on its id", () => {
   expect(tokenSigningKey({ ...token, id: 'zzzzzzzzzz' }).publicKey).toEqual(tokenSigningKey(token).publicKey)
   expect(tokenSigningKey(generateToken('join')).publicKey).not.toEqual(tokenSigningKey(token).publicKey)
 })
 
-it('generates a different token each time', () => {
+it('generateToken gives a different token id each time', () => {
   const ids = new Set(Array.from({ length: 200 }, () => generateToken('join').id))
   expect(ids.size).toBe(200)
 })

@@ -28,13 +28,13 @@ const through = async (by: string, url: string, signal = new AbortController().s
 }
 const withLogin = (login: string): string => state.proxy.url.replace('//', `//${login}@`)
 
-it('connects to a name that only the proxy can resolve, without losing the first bytes', async () => {
+it('a proxy tunnel reaches a name that only the proxy can resolve, without losing the first bytes', async () => {
   const to = `coordinator.test:${String(state.port)}`
   expect(await through(withLogin('anna:secret'), `https://${to}`)).toBe('hello')
   expect(state.proxy.asked).toEqual([`CONNECT ${to}`])
 })
 
-it("reports the proxy's error status without leaking credentials", async () => {
+it("openTunnel reports the proxy's error status without leaking credentials", async () => {
   await expect(through(withLogin('anna:wrong'), 'https://coordinator.test')).rejects.toThrow(
     `the proxy ${state.proxy.url} asks for a user name and a password that are right (407)`,
   )
@@ -43,7 +43,7 @@ it("reports the proxy's error status without leaking credentials", async () => {
   )
 })
 
-it("reports a proxy that is unreachable, doesn't speak HTTP, or times out", async () => {
+it('openTunnel reports a proxy that is unreachable, hangs up or times out', async () => {
   await expect(through('http://127.0.0.1:1', 'https://a.test')).rejects.toThrow(
     "the proxy http://127.0.0.1:1 can't be reached: connect ECONNREFUSED",
   )

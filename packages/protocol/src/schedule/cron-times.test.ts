@@ -32,7 +32,7 @@ const next = (
 }
 
 describe('cron times', () => {
-  it('finds the next and previous time, counting an exact match as previous', () => {
+  it('a time that exactly matches a cron schedule counts as the previous run, not the next', () => {
     const [cron, utc] = [cronOf('0 */6 * * *'), zone('UTC')]
     const noon = Date.parse('2026-11-21T12:00:00Z')
     expect(formatted(nextCronTime(cron, utc, noon))).toBe('2026-11-21T18:00')
@@ -40,7 +40,7 @@ describe('cron times', () => {
     expect(formatted(previousCronTime(cron, utc, noon - 1))).toBe('2026-11-21T06:00')
   })
 
-  it('evaluates a schedule in its time zone', () => {
+  it('a cron schedule is evaluated in its own time zone', () => {
     expect(next('30 3 * * *', 'Asia/Kolkata', { from: '2026-06-01T00:00:00Z', count: 1 })).toEqual([
       '2026-06-01T22:00',
     ])
@@ -49,7 +49,7 @@ describe('cron times', () => {
     ])
   })
 
-  it('handles leap days and dates that never occur', () => {
+  it('nextCronTime finds the next 29 February, and returns null for a date that never occurs', () => {
     expect(next('0 0 29 2 *', 'UTC', { from: '2096-03-01T00:00:00Z', count: 1 })).toEqual([
       '2104-02-29T00:00',
     ])
@@ -58,7 +58,7 @@ describe('cron times', () => {
   })
 
   // Berlin: 29 March 2026 02:00 becomes 03:00, 25 October 2026 03:00 becomes 02:00; both at 01:00 UTC.
-  it('does not lose a daily run when daylight saving skips its time', () => {
+  it('a daily cron job still runs when daylight saving skips its time', () => {
     expect(next('30 2 * * *', 'Europe/Berlin', { from: '2026-03-28T00:00:00Z', count: 3 })).toEqual([
       '2026-03-28T01:30',
       '2026-03-29T01:30',
@@ -75,7 +75,7 @@ describe('cron times', () => {
     ])
   })
 
-  it('runs a daily job once and an hourly job twice in an hour that daylight saving repeats', () => {
+  it('in an hour that daylight saving repeats, a daily job runs once and an hourly job twice', () => {
     expect(next('30 2 * * *', 'Europe/Berlin', { from: '2026-10-24T12:00:00Z', count: 2 })).toEqual([
       '2026-10-25T00:30',
       '2026-10-26T01:30',
@@ -92,7 +92,7 @@ describe('cron times', () => {
     ).toBe('2026-10-25T00:30')
   })
 
-  it('runs once when the daylight saving change is at midnight', () => {
+  it('a daily cron job runs once when the daylight saving change is at midnight', () => {
     expect(next('0 0 * * *', 'America/Havana', { from: '2026-03-07T12:00:00Z', count: 2 })).toEqual([
       '2026-03-08T05:00',
       '2026-03-09T04:00',
@@ -103,7 +103,7 @@ describe('cron times', () => {
     ])
   })
 
-  it('gives consistent times forwards and backwards over a year with clock changes', () => {
+  it('nextCronTime and previousCronTime agree over a year with daylight saving changes', () => {
     for (const [text, name] of [
       ['15 */3 * * *', 'Europe/Berlin'],
       ['45 1 * * *', 'America/New_York'],
@@ -123,7 +123,7 @@ describe('cron times', () => {
 })
 
 describe('wallClockOf', () => {
-  it('converts to local time, and returns null for an unknown time zone', () => {
+  it('wallClockOf converts to local time, and returns null for an unknown time zone', () => {
     expect(wallClockOf('Europe/Nowhere')).toBeNull()
     expect(formatted(zone('Europe/Berlin')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T14:00')
   })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parseCron } from './cron.ts'
 
 describe('parseCron', () => {
-  it('reads numbers, ranges, lists and steps', () => {
+  it('parseCron expands numbers, ranges, lists and steps', () => {
     expect(parseCron('5,50-52 */6 * 1,3 1-5')).toEqual({
       minutes: [5, 50, 51, 52],
       hours: [0, 6, 12, 18],
@@ -15,7 +15,7 @@ describe('parseCron', () => {
     expect(parseCron('10-30/10 0 1 * *')?.minutes).toEqual([10, 20, 30])
   })
 
-  it('treats weekday 7 as Sunday', () => {
+  it('parseCron treats weekday 7 as Sunday', () => {
     expect(parseCron('0 0 * * 7')?.weekdays).toEqual([0])
     expect(parseCron('0 0 * * 0,7')?.weekdays).toEqual([0])
   })
@@ -38,7 +38,7 @@ describe('parseCron', () => {
     '1, * * * *',
     '0 0 1 * 1',
     '-1 * * * *',
-  ])('rejects the cron expression %s', (text) => {
+  ])('parseCron rejects the expression %s', (text) => {
     expect(parseCron(text)).toBeNull()
   })
 })

@@ -6,7 +6,7 @@ import { scheduledJobId, parseScheduledJobId, formatCompactTime } from './schedu
 const at = Date.parse('2026-11-21T18:05:00Z')
 
 describe('scheduled job ids', () => {
-  it('encodes the kind, schedule and planned time, and parses them back', () => {
+  it("a scheduled job's id encodes its kind, schedule and planned time, and parses back to them", () => {
     const id = scheduledJobId({ what: 'sched', schedule: 'six-hours', at })
     expect(id).toBe('sched-six-hours-20261121t1805z')
     expect(parseScheduledJobId(id)).toEqual({ what: 'sched', schedule: 'six-hours', at })
@@ -25,11 +25,11 @@ describe('scheduled job ids', () => {
     'sched-a-/../b-20261121t1805z',
     'other-a-20261121t1805z',
     `sched-${'a'.repeat(25)}-20261121t1805z`,
-  ])('does not parse %s as a scheduled job id', (id) => {
+  ])('parseScheduledJobId returns null for %s', (id) => {
     expect(parseScheduledJobId(id)).toBeNull()
   })
 
-  it('accepts a job id as an order id, but not in an order signed by the coordinator', () => {
+  it("a step signed by the coordinator can't use the id of a host's scheduled job", () => {
     const id = scheduledJobId({ what: 'sched', schedule: 'a', at })
     expect(OrderIdSchema.safeParse(id).success).toBe(true)
     expect(OrderSchema.shape.id.safeParse(id).success).toBe(false)

@@ -21,14 +21,14 @@ describe('time windows', () => {
     expect(next('Sat 02:00-05:00', at)).toBe(expected)
   })
 
-  it('allows a window to end on the next day, even after its last weekday', () => {
+  it('a time window can end on the next day, even after its last listed weekday', () => {
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T03:59Z')).toBe('open')
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T04:00Z')).toBe('2026-12-28T22:00')
     expect(next('Fri-Mon 22:00-24:00', '2026-12-27T23:00Z')).toBe('open')
     expect(next('Fri-Mon 22:00-24:00', '2026-12-29T23:00Z')).toBe('2027-01-01T22:00')
   })
 
-  it('opens a window without weekdays every day in local time, including across daylight saving changes', () => {
+  it('a time window without weekdays opens daily in local time, even across daylight saving', () => {
     expect(next('2:00-5:00', '2026-12-20T00:59Z', 'Europe/Berlin')).toBe('2026-12-20T01:00')
     expect(next('02:00-05:00', '2026-03-29T02:59Z', 'Europe/Berlin')).toBe('open')
     expect(next('02:00-05:00', '2026-03-29T03:00Z', 'Europe/Berlin')).toBe('2026-03-30T00:00')
@@ -46,7 +46,7 @@ describe('time windows', () => {
     'Someday 02:00-05:00',
     'Sat 02:00-05:00 UTC',
     'Sat, Sun 02:00-05:00',
-  ])('rejects the window %j', (text) => {
+  ])('the time window %j is rejected as invalid', (text) => {
     expect(parseWindow(text)).toBeNull()
     expect(WindowSchema.safeParse(text).success).toBe(false)
   })

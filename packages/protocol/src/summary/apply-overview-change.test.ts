@@ -4,7 +4,7 @@ import { applyOverviewChange, parseOverviewChanges } from './apply-overview-chan
 
 const live = { ...buildTestOverview(), seq: 5 }
 
-it('replaces, adds and removes overview entries, and keeps the identity of unchanged ones', () => {
+it('applying an overview change replaces, adds and removes hosts, and reuses unchanged objects', () => {
   const hosts = [buildOverviewHost('s1'), buildOverviewHost('new')]
   const next = applyOverviewChange(live, {
     after: 5,
@@ -17,12 +17,12 @@ it('replaces, adds and removes overview entries, and keeps the identity of uncha
   expect([next?.clusters === live.clusters, next?.hosts[1] === live.hosts[2]]).toEqual([true, true])
 })
 
-it('ignores an outdated change, and returns null when a change is missing', () => {
+it('applyOverviewChange ignores an outdated change, and returns null if an earlier one is missing', () => {
   expect(applyOverviewChange(live, { after: 3, seq: 4, at: 0, hosts: [buildOverviewHost('s1')] })).toBe(live)
   expect(applyOverviewChange(live, { after: 6, seq: 7, at: 0 })).toBeNull()
 })
 
-it('parses changes regardless of where the stream is split', async () => {
+it('parseOverviewChanges gives the same changes wherever the event stream is split into chunks', async () => {
   const text = 'data: {"seq":1}\n\n: beat\n\ndata: {"seq":2}\n\ndata: {"se'
   for (let cut = 0; cut < text.length; cut += 1) {
     const seen = []

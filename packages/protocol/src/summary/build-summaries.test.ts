@@ -133,16 +133,16 @@ it.each<[string, Overview]>([
     { ...buildTestOverview(), clusters: [buildOverviewCluster(), buildOverviewCluster({ name: 'shop' })] },
   ],
   ['next: 3 hosts are free. Describe the cluster you want.', { ...buildTestOverview(), clusters: [] }],
-])('produces exactly one summary: %s', (expected, live) => expect(headlines(live)).toEqual([expected]))
+])('the only status summary for the given cluster state is: %s', (expected, live) => expect(headlines(live)).toEqual([expected]))
 
-it("keeps reporting a long-dead server while the cluster's fault tolerance is reduced", () => {
+it('the status summary still reports a long-dead server while fault tolerance is reduced', () => {
   const old = { ...DOWN, silentSince: OVERVIEW_TIME - 9 * 86_400_000 }
   expect(headlines(buildTestOverview(up(2), servers(old, 's2')))).toEqual([
     expect.stringContaining('down since 2026-12-05 07:12 UTC'),
   ])
 })
 
-it('sorts summaries by severity and can filter them by cluster', () => {
+it('buildSummaries sorts status summaries by severity and can filter them by cluster', () => {
   const live = buildTestOverview({ run: RUN }, presses({}))
   const both = {
     ...live,
@@ -156,7 +156,7 @@ it('sorts summaries by severity and can filter them by cluster', () => {
   ])
 })
 
-it('reports hosts separately if they became unreachable more than a minute apart', () => {
+it('hosts that became unreachable more than a minute apart get separate status summaries', () => {
   const hosts = [
     buildOverviewHost('a', SILENT),
     buildOverviewHost('b', { silentSince: SILENT.silentSince + 61_000 }),

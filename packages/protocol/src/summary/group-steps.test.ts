@@ -47,14 +47,14 @@ describe('groupSteps', () => {
       '1 a let, 1 c let, 2 a let, 2 b let, 3 c GO, 4 a let, 4 b let',
       ['let c', 'GO3 c', 'let aabab'],
     ],
-  ])('equal steps %s', (_what, text, lines) => expect(groupsOf(text)).toEqual(lines))
+  ])("when a plan's steps are grouped for display, equal steps %s", (_what, text, lines) => expect(groupsOf(text)).toEqual(lines))
 
-  it("preserves the order of each host's steps", () => {
+  it("groupSteps preserves the order of each host's steps", () => {
     const text = '1 a get, 1 b get, 2 a set, 3 a GO, 4 c get, 5 c set, 5 b set, 6 b GO, 7 c GO'
     expect(groupsOf(text)).toEqual(['get abc', 'set acb', 'GO3 a', 'GO6 b', 'GO7 c'])
   })
 
-  it('keeps every step and respects dependencies in random plans', () => {
+  it('groupSteps keeps every step and respects dependencies in random plans', () => {
     for (let seed = 0; seed < 500; seed += 1) {
       const random = seededRandom(seed)
       const pick = (count: number): number => Math.floor(random() * count)

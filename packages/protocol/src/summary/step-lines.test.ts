@@ -45,7 +45,7 @@ const planOf = (...rounds: readonly (readonly Planned[])[]): Pick<PlanResponse, 
 const textOf = ({ hosts, does }: StepLine): string => `${formatNameList(hosts)}: ${formatMessage(does)}`
 
 describe('step lines of a plan', () => {
-  it('merges steps that differ only by host, and reports the resulting membership', () => {
+  it('a displayed plan merges steps that differ only by host, and shows the resulting etcd size', () => {
     const lines = buildStepLines(THREE, null)
     expect(lines.map(textOf).slice(0, 3)).toEqual([
       'node-1 to node-5: install k3s v1.36.2+k3s1 (origin: release)',
@@ -62,7 +62,7 @@ describe('step lines of a plan', () => {
     )
   })
 
-  it('names the target hosts in the message and the executing hosts before it', () => {
+  it('a merged drain step names both the server that runs it and the hosts that it drains', () => {
     const drain = (host: string): Planned =>
       step('s', createMessage('step.node.drain', { host }), { kind: 'node.drain', class: 'disrupt' })
     const [line, ...more] = buildStepLines(planOf([drain('a')], [drain('b')]), null)
@@ -70,7 +70,7 @@ describe('step lines of a plan', () => {
     expect([line?.rounds, more]).toEqual([2, []])
   })
 
-  it('describes starting a running k3s as a restart, and warns if that interrupts the API', () => {
+  it('a plan describes starting a running k3s as a restart, and warns if that interrupts the API', () => {
     const server = step('s', createMessage('step.k3s.start.server', { cluster: 'home' }), {
       class: 'disrupt',
       why: createMessage('why.restart.server', { host: 's' }) as Planned['why'],
@@ -119,7 +119,7 @@ describe('step lines of a run', () => {
       `${String(done)}/${String(steps)} ${orders.map(({ state }) => state).join()}`.trim(),
     )
 
-  it('reports how many steps are done and the state of the latest attempts', () => {
+  it('each line of a running plan counts its finished steps and shows the latest attempts', () => {
     expect(progressOf(runOf([]))).toEqual(['0/2', '0/2'])
     expect(
       progressOf(
@@ -132,13 +132,13 @@ describe('step lines of a run', () => {
     ).toEqual(['1/2 applying,done', '0/2'])
   })
 
-  it('counts a step as done when the run has finished or its host has moved past it', () => {
+  it('a step that never ran counts as done once the plan has finished or its host has moved past it', () => {
     const later = order('a', 'done', { kind: 'k3s.start', does: start as OrderResponse['does'] })
     expect(progressOf(runOf([later]))).toEqual(['1/2', '1/2 done'])
     expect(progressOf(runOf([later], 'done'))).toEqual(['2/2', '2/2 done'])
   })
 
-  it('lists unplanned steps until they are done', () => {
+  it("a step that wasn't in the plan is listed until it is done", () => {
     const learner = createMessage('step.etcd.remove.learner', { host: 'c' }) as OrderResponse['does']
     const extra = order('s', 'sent', { kind: 'etcd.remove', does: learner })
     expect(buildStepLines(plan, runOf([extra])).at(-1)).toMatchObject({
@@ -149,7 +149,7 @@ describe('step lines of a run', () => {
     expect(buildStepLines(plan, runOf([{ ...extra, state: 'done' }]))).toHaveLength(2)
   })
 
-  it('matches orders in sequence when the same step is planned twice', () => {
+  it('when a host has the same step planned twice, one execution completes only one of them', () => {
     const twice = planOf([step('a', start)], [step('s', install, { class: 'disrupt' })], [step('a', start)])
     const begun = order('a', 'done', { kind: 'k3s.start', does: start as OrderResponse['does'] })
     const lines = buildStepLines(twice, runOf([begun]))

@@ -15,7 +15,7 @@ describe('normalizePastedYaml', () => {
     ['tabs for levels', 'a:\n\tb:\n\t\tc: 1', 'a:\n  b:\n    c: 1'],
     ['the fence of a code block', '```yaml\na: 1\n```', '\na: 1\n'],
     ['an empty document at the end', 'a: 1\n--- # end\n\n', 'a: 1\n'],
-  ])('normalises %s', (_what, text, plain) => expect(normalizePastedYaml(text)).toBe(plain))
+  ])('normalizePastedYaml cleans up %s', (_what, text, plain) => expect(normalizePastedYaml(text)).toBe(plain))
 
   it.each([
     ['quotes within quotes', 'a: "he said “no”"'],
@@ -23,7 +23,7 @@ describe('normalizePastedYaml', () => {
     ['a second document', 'a: 1\n---\nb: 2'],
     ['tabs among spaces', 'a:\n  b: 1\n\tc: 2'],
     ['a mark that turns letters around', 'a: \u202Eb'],
-  ])('leaves %s unchanged', (_what, text) => expect(normalizePastedYaml(text)).toBe(text))
+  ])('normalizePastedYaml leaves %s unchanged', (_what, text) => expect(normalizePastedYaml(text)).toBe(text))
 })
 
 it('normalizePastedJson fixes curly quotes and non-breaking spaces', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createTokenBucket } from './token-bucket.ts'
 
-it('allows a burst and then the refill rate, and never holds more than the burst', () => {
+it('a token bucket allows a burst, then the refill rate, and never holds more than the burst', () => {
   const bucket = createTokenBucket({ perSecond: 2, burst: 3 })
   const took = (now: number, times: number): number =>
     Array.from({ length: times }, () => bucket.take(now)).filter(Boolean).length
@@ -11,7 +11,7 @@ it('allows a burst and then the refill rate, and never holds more than the burst
   expect(took(900_000, 9)).toBe(3)
 })
 
-it('give adds one token, but never beyond the burst', () => {
+it('refund adds one token to the bucket, but never beyond the burst', () => {
   const bucket = createTokenBucket({ perSecond: 0, burst: 2 })
   bucket.refund(0)
   expect([bucket.take(0), bucket.take(0), bucket.take(0)]).toEqual([true, true, false])
@@ -19,7 +19,7 @@ it('give adds one token, but never beyond the burst', () => {
   expect([bucket.take(0), bucket.take(0)]).toEqual([true, false])
 })
 
-it('takes nothing when there are too few tokens, and tolerates a stopped or backwards clock', () => {
+it('take removes nothing if the bucket has too few tokens, and a backwards clock adds none', () => {
   const bucket = createTokenBucket({ perSecond: 1, burst: 10 })
   expect(bucket.take(5_000, 11)).toBe(false)
   expect(bucket.take(5_000, 10)).toBe(true)
@@ -27,7 +27,7 @@ it('takes nothing when there are too few tokens, and tolerates a stopped or back
   expect(bucket.isFull(11_000)).toBe(true)
 })
 
-it('reports the time until the next token is available', () => {
+it('a token bucket reports the time until its next token is available', () => {
   const bucket = createTokenBucket({ perSecond: 0.5, burst: 1 })
   expect([bucket.wait(0), bucket.take(0), bucket.wait(0), bucket.wait(1500), bucket.wait(2000)]).toEqual([
     0,
