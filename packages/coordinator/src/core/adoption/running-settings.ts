@@ -8,9 +8,10 @@ import {
 } from './effective-settings.ts'
 
 /*
- * Adoption must not change how k3s runs. Drover's drop-in comes from the spec, and 60-adopted.yaml, which
- * overrides it, keeps what the spec doesn't reproduce. The effective settings of the two files together are
- * then compared with the running ones, and whatever still differs is reported.
+ * Adopting a running cluster must not change how k3s runs. Drover writes two config files: one generated from
+ * the spec, and 60-adopted.yaml, which overrides it to preserve the running settings that the spec doesn't
+ * reproduce. This module compares their combined effect with the running settings, and reports whatever still
+ * differs.
  */
 
 /** The k3s running on one host, and the config drop-in that the spec would give it. */
@@ -32,7 +33,7 @@ export type SettingChange = {
 
 /** How k3s's settings after adoption differ from the running ones. */
 export type SettingsDiff = {
-  /** The content of 60-adopted.yaml. */
+  /** Running settings to preserve, which are written to the k3s config file 60-adopted.yaml. */
   readonly kept: K3sConfig
   /** Changes that k3s keeps working with; they are listed for approval. */
   readonly listed: readonly SettingChange[]
@@ -45,8 +46,9 @@ export type SettingsDiff = {
 }
 
 /**
- * Flags that aren't compared as values. The step moves the tokens and the files, `cluster-init` has no effect
- * once there is data, the node name has its ID already, and snapshots have a comparison of their own.
+ * Flags left out of the comparison. The adoption step migrates tokens and config files itself, `cluster-init`
+ * has no effect once a datastore exists, the node name already includes the `with-node-id` suffix, and
+ * snapshot flags are compared separately.
  */
 const UNCOMPARED_FLAGS =
   /^(?:config|(?:agent-)?token(?:-file)?|cluster-init|with-node-id|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
@@ -71,7 +73,9 @@ const changesBetween = (now: Flags, next: Flags): readonly SettingChange[] =>
     .map((flag) => ({ flag, from: now[flag] ?? [], to: next[flag] ?? [] }))
     .filter(({ from, to }) => from.join('\n') !== to.join('\n'))
 
-/** Undefined for a k3s agent whose Node has no pod range: only servers have the flag. */
+/**
+ * Returns undefined if unknown: a k3s agent has no `cluster-cidr` flag, and its Node may have no pod range.
+ */
 const isDualStack = ({ dualStack, role, flags }: ExistingK3s): boolean | undefined =>
   role === 'server' ? (flags['cluster-cidr']?.length ?? 1) > 1 : dualStack
 
@@ -81,10 +85,12 @@ const isHarmless = (
 ): boolean => {
   const isDerived = existing.flags[flag] === undefined
   if (flag === 'tls-san') return from.every((name) => to.includes(name))
-  // Servers reach each other at their node addresses anyway, and a restore has to be able to change this.
+  // On a server, the `server` flag may change: servers reach each other at their node addresses anyway, and a
+  // restore must be able to change the flag.
   if (flag === 'server') return existing.role === 'server' || serverUrls.includes(from.join())
   if (flag === 'flannel-iface') return isDerived && defaultInterface === null
-  // A single-stack cluster doesn't use the second address, and one from SLAAC may not last.
+  // Dropping an auto-detected second node IP is harmless in a single-stack cluster, which doesn't use it. An
+  // address from SLAAC may not last anyway.
   return flag === 'node-ip' && isDerived && isDualStack(existing) === false && to.join() === existing.ip
 }
 
@@ -98,7 +104,8 @@ const valuesToKeep = (
 ): readonly string[] | undefined => {
   const given = existing.flags[flag]
   if (wanted[flag] === undefined) return given
-  // A spec names only the first of two ranges.
+  // A spec holds only the first range of a dual-stack pair, so keep the running pair if its first range
+  // matches.
   if (flag.endsWith('-cidr')) return from[0] === to.join() ? given : undefined
   if (!GENERATED_FLAGS.includes(flag)) return undefined
   return given ?? (flag === 'etcd-arg' || from.length === 0 ? undefined : from)
@@ -119,7 +126,8 @@ export const compareSettings = (compared: SettingsComparisonInput): SettingsDiff
     ips: nodeAddressesOf(existing),
     iface,
   }
-  // The Node's name already reflects `node-name` and `with-node-id`, and a separate finding checks it.
+  // Compare using the Node's actual name, which already reflects `node-name` and `with-node-id`. The name is
+  // validated elsewhere.
   const settingsOf = (flags: Flags): Flags =>
     effectiveSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
   const running = settingsOf(existing.flags)

@@ -24,7 +24,7 @@ export type SnapshotFields = {
 
 const WEEKDAYS = 'sun mon tue wed thu fri sat'.split(' ')
 
-/** k3s also accepts names of weekdays, and `?` for `*`. */
+/** Rewrites weekday names as numbers and `?` as `*`, since k3s's cron syntax allows both. */
 const withNumbers = (cron: string): string =>
   cron.replaceAll('?', '*').replaceAll(/[a-z]+/gi, (name) => {
     const day = WEEKDAYS.indexOf(name.toLowerCase())

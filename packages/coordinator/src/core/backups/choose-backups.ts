@@ -80,8 +80,8 @@ const mayReplace = (backup: CachedBackup | undefined, { host, snapshot }: HostSn
     !isSameScheduledSnapshot(backup.snapshot, snapshot))
 
 /**
- * A snapshot dated in the future by its own host's clock has an unknown age, and would be backed up again
- * after every pruning. It is backed up only if a user requested it or there is no other backup.
+ * A snapshot dated in the future by its own host's clock has an unknown age, and would be uploaded again
+ * after every pruning. So back it up only if a user requested it or no intact backup exists.
  */
 const isWanted = (
   { cluster, backups: copies, asked, clockOf }: BackupSelectionInput,
@@ -120,8 +120,8 @@ const chooseSources = (input: BackupSelectionInput): readonly HostSnapshot[] => 
 const hasWrongDate = ({ snapshot, since }: CachedBackup): boolean => isMisdated(snapshot, since)
 
 /**
- * Returns the intact backups newer than `one`, from a list sorted newest first. A misdated backup never
- * counts against a correctly dated one, and is older than those that arrived after it.
+ * Returns the intact backups newer than `one`, from a list sorted newest first. A future-dated backup never
+ * counts as newer than a correctly dated one, and counts as older than those uploaded after it.
  */
 const newerThan = (one: CachedBackup, sorted: readonly CachedBackup[]): readonly CachedBackup[] => {
   const position = sorted.indexOf(one)
@@ -133,8 +133,9 @@ const newerThan = (one: CachedBackup, sorted: readonly CachedBackup[]): readonly
 }
 
 /**
- * Drops each automatic backup that has at least `keep` newer ones. During the grace period, the other host
- * with the most newer backups doesn't count, so one host can't displace the rest.
+ * Drops each automatic backup that has at least `keep` newer ones. While a backup is within the grace period,
+ * the count excludes the one other host that uploaded the most newer backups, so a single host can't push out
+ * everyone else's.
  */
 const retainedBackups = <T extends CachedBackup>(
   all: readonly T[],

@@ -4,8 +4,8 @@ import type { Ms, Snapshot, Time } from '@drover/protocol'
 const MAX_CLOCK_SKEW_MS: Ms = 3_600_000
 
 /**
- * True for a snapshot that is dated later than a time at which it already existed. For a backup that is the
- * time of its arrival, so it stays misdated after the calendar has caught up with it.
+ * True if a snapshot's timestamp is later than `existedAt`, a time when it was known to exist. For a backup,
+ * pass its upload time, so that it stays flagged even after its false date has passed.
  */
 export const isMisdated = (snapshot: Pick<Snapshot, 'at'>, existedAt: Time): boolean =>
   snapshot.at > existedAt + MAX_CLOCK_SKEW_MS

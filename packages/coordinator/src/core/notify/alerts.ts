@@ -2,7 +2,7 @@ import { type Summary, CONCERN_KINDS } from '@drover/protocol/summary'
 
 /** One problem, and the state of its delivery to a notification channel. */
 export type TrackedAlert = {
-  /** Shared by the opening and the resolving message. */
+  /** The same ID is sent in the message that reports the problem and in the one that resolves it. */
   readonly id: string
   readonly cause: Summary
   readonly since: number

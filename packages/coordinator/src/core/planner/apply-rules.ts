@@ -10,8 +10,9 @@ import { isSkippedAgentWait, withSkippedAgents } from './waits/wait-skipped-agen
 import { waitOrder } from './waits/wait.ts'
 
 /**
- * `isBlocked`: a rule that others depend on isn't done. `now`: the server that an order in flight changes.
- * `next`: the server that this round changes.
+ * The result of a planning round so far. `isBlocked`: a planner rule that later rules depend on has
+ * unfinished work. `now`: the server being changed by a step already sent. `next`: the server that this round
+ * will change.
  */
 type DraftRound = {
   readonly actions: Map<string, Action>
@@ -22,8 +23,8 @@ type DraftRound = {
 }
 
 /**
- * Servers change one at a time. An order in flight has priority, then the first rule that changes a server. A
- * cluster deletion may change them all.
+ * Allows changes to only one server at a time. A step already sent to a host has priority, then the first
+ * planner rule that changes a server. Deleting a cluster may change all servers at once.
  */
 const mayChange = (input: PlannerInput, draft: DraftRound, action: Action): boolean => {
   const server = changedServer(input, action)
@@ -34,7 +35,7 @@ const mayChange = (input: PlannerInput, draft: DraftRound, action: Action): bool
   return isItsTurn && isFirst
 }
 
-/** Disruptive actions wait while an earlier rule that others depend on is not done. */
+/** Holds back a disruptive action while an earlier blocking planner rule has unfinished work. */
 const isAllowed = (
   input: PlannerInput,
   draft: DraftRound,
@@ -57,8 +58,8 @@ const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
 }
 
 /**
- * Runs the rules in order and collects their actions and waits. Disruptive actions are dropped while an
- * earlier blocking rule isn't done, and so are actions already in flight.
+ * Runs the planner rules in order and collects their actions and waits. Drops actions already sent to a host,
+ * and drops disruptive actions while an earlier blocking rule has unfinished work.
  */
 export const applyRules = (input: PlannerInput, rules: readonly Rule[]): Omit<Round, 'findings'> => {
   const now = serverBeingChanged(input)

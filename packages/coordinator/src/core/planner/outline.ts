@@ -88,7 +88,10 @@ const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonl
   ]
 }
 
-/** Spec fields whose changes are already described as changes to the cluster's shape. */
+/**
+ * Spec fields left out of the list of changed fields when the summary already mentions a change of hosts,
+ * datastore or version.
+ */
 const SHAPE_FIELDS: readonly string[] = ['servers', 'agents', 'datastore', 'k3s']
 
 const describeFieldChanges = (

@@ -45,8 +45,8 @@ import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
 import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
 
 /**
- * The rules that decide what a cluster does next, from top to bottom. A rule that isn't done blocks the rules
- * below it.
+ * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
+ * the rules below it, unless either rule is marked independent.
  */
 const RULES: readonly Rule[] = [
   // First, so that k3s is never restarted with settings known to be damaged.
@@ -95,15 +95,17 @@ const RULES: readonly Rule[] = [
 ]
 
 /**
- * Returns the rules that apply now. Deletion, adoption and restore (until the snapshot is in place) each
- * suspend the other rules. No rule runs until an adopted cluster's tokens are stored.
+ * Returns the planner rules that apply now. While a cluster is being deleted, adopted or restored (until the
+ * snapshot is in place), only the rules for that operation run. None run until an adopted cluster's tokens
+ * are stored.
  */
 const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]
   if (isAwaitingAdoptedTokens(input)) return []
   const pending = membersToAdopt(input)
   if (pending.some(({ role }) => role === 'server')) return [adoptExisting]
-  // An offline agent can delay the adoption for a long time, so snapshots don't wait for it.
+  // Schedule snapshots even while k3s agents remain to be adopted, because an offline agent can delay that
+  // for a long time.
   if (pending.length > 0) return [adoptExisting, setSnapshotSchedule, takeSnapshots]
   return restoreRequestOf(input) !== undefined && !isSnapshotRestored(input)
     ? [repairSettings, restoreSnapshotRule]
@@ -111,8 +113,9 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
 }
 
 /**
- * Plans one round: the actions to take now, the waits and the findings. It is pure and total, and never
- * repeats an order in flight. A `fatal` finding means that none of the actions may be sent.
+ * Runs the planner once and returns the actions to take now, what to wait for, and any findings. It is pure,
+ * never throws, and never repeats a step already sent to a host. If any finding is `fatal`, none of the
+ * actions may be sent.
  */
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)

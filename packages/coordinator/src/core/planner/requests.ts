@@ -18,7 +18,10 @@ export const isRequestOfKind =
   (request: Request): request is Extract<Request, RequestOf<K>> =>
     request.kind === kind
 
-/** Returns the open or completed request to delete the cluster. Once one exists, no other rule runs again. */
+/**
+ * Returns the open or completed request to delete the cluster. Once one exists, the planner plans nothing but
+ * the deletion.
+ */
 export const deletionRequestOf = ({
   requests,
 }: Pick<PlannerInput, 'requests'>): RequestOf<'delete-cluster'> | undefined =>
@@ -46,8 +49,8 @@ export const hostsSkippedByDeletion = (
 ): ReadonlySet<HostId> => new Set(request?.params.without)
 
 /**
- * Returns the open orders that are still awaited, which excludes those of hosts the operator declared
- * permanently offline.
+ * Returns the in-flight steps that are still worth waiting for: all except those on hosts that a delete or
+ * restore request declares permanently offline.
  */
 export const awaitedOrders = (
   open: readonly OpenOrder[],
@@ -109,17 +112,21 @@ export const unusedSnapshotName = (input: PlannerInput, name: string): string =>
 }
 
 /**
- * True once the first server's claim has the new incarnation, which happens when the snapshot has been
- * restored.
+ * True once the snapshot has been restored on the first server, which then reports the cluster's new restore
+ * generation (incarnation).
  */
 export const isSnapshotRestored = (input: PlannerInput): boolean =>
   (firstServerOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
 
-/** The name of the first snapshot after a restore. That snapshot shows how much data was restored. */
+/**
+ * The name of the first snapshot taken after a restore, which is used to report how much data was restored.
+ */
 export const postRestoreSnapshotName = (input: PlannerInput): string =>
   unusedSnapshotName(input, defaultPostRestoreName(input.settled.incarnation))
 
-/** The name of an incarnation's first snapshot, unless an earlier cluster left one with that name. */
+/**
+ * The default name of the first snapshot after a restore, built from the restore generation (incarnation).
+ */
 export const defaultPostRestoreName = (incarnation: number): string => `restored-${String(incarnation)}`
 
 /** True if any server has a complete snapshot with this name. */

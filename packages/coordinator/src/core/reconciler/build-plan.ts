@@ -24,7 +24,10 @@ type Prediction = {
   readonly converges: boolean
 }
 
-/** A plan's bytes are hashed and stored, so they omit what only a round needs: authorities and wait kinds. */
+/**
+ * Converts actions to plan lines, dropping each action's `authority`. A plan is hashed and stored, so it
+ * omits fields that matter only during execution.
+ */
 const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[] => {
   const tolerance = faultToleranceOf({ ...input, view: after })
   return plan.actions.map(({ authority: _authority, ...action }) => ({
@@ -38,8 +41,8 @@ const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[]
 type DraftPhase = { readonly lines: PlannedAction[]; readonly waits: Omit<Wait, 'kind'>[] }
 
 /**
- * Attaches each wait to the last line of each host that it waits for, or to the last phase if those hosts
- * have no line.
+ * Attaches each wait to the last planned action of each host that it waits for, or to the last phase if those
+ * hosts have no action.
  */
 const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
   const lastLineByHost = new Map(
@@ -57,7 +60,10 @@ const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
   }
 }
 
-/** Plans a round, applies its predicted effects and repeats, until there are no actions or waits left. */
+/**
+ * Simulates the plan: runs the planner, applies the predicted effects, and repeats until no actions or waits
+ * are left.
+ */
 const predict = (input: PlannerInput, rounds: number): Prediction => {
   const phases: DraftPhase[] = []
   const plans: Round[] = []
@@ -90,8 +96,8 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
 ]
 
 /**
- * The number of rounds after which prediction gives up: several per host, plus a fixed number for the
- * cluster.
+ * The number of simulated planner passes after which building a plan gives up: several per host, plus a fixed
+ * number for the cluster.
  */
 export const maxRoundsOf = (input: PlannerInput): number => 4 * Object.keys(input.settled.roles).length + 50
 
@@ -99,9 +105,9 @@ export const maxRoundsOf = (input: PlannerInput): number => 4 * Object.keys(inpu
 export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }
 
 /**
- * Predicts the whole run: every action in order, with the waits between them. Orders in flight are ignored,
- * because a new approval supersedes the run that sent them. The plan can be approved unless it has a fatal
- * finding.
+ * Builds the plan for approval by simulating every action in order, with the waits between them. Steps
+ * already sent to hosts are ignored, because a new approval supersedes the one that sent them. The plan can
+ * be approved unless it has a fatal finding.
  */
 export const buildPlan = (
   rawInput: PlannerInput,

@@ -28,7 +28,7 @@ export type ApprovalContext = {
 
 /**
  * Whether an action may be sent. `yes`: it was approved. `retry`: it is within the approved retries.
- * `compensation`: it removes a stuck etcd learner that this run added. `ask`: the operator must decide.
+ * `compensation`: it removes a stuck etcd learner that this plan added. `ask`: the operator must decide.
  */
 export type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
 
@@ -69,7 +69,10 @@ const verdictByAttempts = (sent: number, lines: number, retries: number): Approv
   return sent < lines + retries ? 'retry' : 'ask'
 }
 
-/** An active run keeps its own attempt count, so resuming the run allows the full number of attempts again. */
+/**
+ * Allows an action that isn't listed in the plan to be sent once, plus the retries. While a plan is
+ * executing, attempts are counted per run, so resuming the run resets them.
+ */
 const verdictByOwnAttempts = ({ run, tried }: ApprovalContext, { key }: Action): ApprovalVerdict =>
   verdictByAttempts(
     (run !== null && isRunActive(run) ? run.attempts : tried)[key]?.sent ?? 0,
@@ -89,7 +92,10 @@ export const isBelowPlannedTolerance = (
 
 type RunContext = ApprovalContext & { readonly run: Run; readonly forecast: Plan }
 
-/** True if the plan has a step that the action completes. A follow-up never changes a host that has a role. */
+/**
+ * True if the action is a declared follow-up to a step in the approved plan, such as deleting stale Nodes
+ * after a restore. A follow-up may not disrupt a current cluster member.
+ */
 const followsApprovedStep = ({ phases, settled: resolved }: Plan, { authority, change }: Action): boolean =>
   authority?.kind === 'follow-up' &&
   (change === null || !Object.hasOwn(resolved.roles, change)) &&
@@ -104,7 +110,10 @@ const followsApprovedStep = ({ phases, settled: resolved }: Plan, { authority, c
 const hasValues = (params: Readonly<Record<string, unknown>>, values: object): boolean =>
   Object.entries(values).every(([name, value]) => params[name] === value)
 
-/** The plan's failure policy covers only removals that leave a voting member in place. */
+/**
+ * True if the approved plan allows this unplanned etcd member removal. It allows only removing a learner,
+ * never a voter.
+ */
 const mayCompensate = ({ ifItFails }: Plan, { kind, params }: Action): boolean =>
   ifItFails.removesLearner === true && kind === 'etcd.remove' && params.only === 'learner'
 
@@ -140,9 +149,9 @@ const checkApproval = (
 }
 
 /**
- * The only place that compares actions with the approved plan. The verdict is `ask` for an action that
- * neither the plan nor its own authority permits, that has used up its retries, or that changes a host while
- * fault tolerance is lower than planned.
+ * Decides for each action whether the approved plan allows sending it; no other code does this. The operator
+ * is asked about an action that is neither planned nor pre-authorized, has used up its retries, or changes a
+ * host while fault tolerance is lower than planned.
  */
 export const checkApprovals = (
   actions: readonly Action[],

@@ -30,11 +30,11 @@ export type RoundDecision = {
   readonly plan: Round
   /** When each wait started, by wait key. */
   readonly waiting: PlannerInput['waiting']
-  /** The actions to send to hosts now, as orders. */
+  /** The actions to sign and send to hosts now. */
   readonly send: readonly Action[]
   /** The run's state after those actions are sent. */
   readonly run: Run | null
-  /** Set in the round that ends the run. */
+  /** Set only in the reconciler pass that completes the run. */
   readonly end: RunCompletion | null
 }
 
@@ -63,8 +63,8 @@ const forgetCleanedHosts = (
 }
 
 /**
- * Without a run, only reads and snapshots for a user's request, and cleanup of permanently lost hosts, are
- * sent.
+ * Decides a reconciler pass when no approved plan is executing. It sends only reads and snapshots that a user
+ * requested, and cleanup of permanently lost hosts.
  */
 const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecision => {
   const input = withLostHosts(rawInput)
@@ -86,7 +86,9 @@ const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecisio
   }
 }
 
-/** A forced drain applies to one run only. */
+/**
+ * Drops the list of hosts to force-drain, because that choice applies only to the plan it was approved with.
+ */
 const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
   const { forced, ...rest } = resolved
   return forced === undefined ? resolved : rest
@@ -102,8 +104,8 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
 }
 
 /**
- * Decides one reconciler round: plans from the current state, picks the approved actions to send, and
- * advances the run. It is pure, so the product, plan prediction, scenarios and the simulated site all share
+ * Decides one reconciler pass: plans from the current state, picks the approved actions to send, and updates
+ * the run's state. It is pure, so the coordinator, plan previews, scenario tests and the simulator all share
  * it.
  */
 export const decideRound = (

@@ -103,8 +103,8 @@ const startedIn = ({ settled: resolved }: PlannerInput, view: View): number =>
 const isForHost = ({ key }: Pick<Wait, 'key'>): boolean => /^(?:offline|lost-quorum)@/.test(key)
 
 /**
- * Brings all offline hosts back as they were last seen. A plan shows the wait for a host at its last line,
- * which may come long after other steps have relied on that host.
+ * Marks all offline hosts as back before replaying the plan. The plan attaches the wait for a host to that
+ * host's last action, which may come long after other steps have relied on it.
  */
 const withAllHostsOnline = ({ view, now }: PlannerInput, phases: Plan['phases']): View => {
   const waits = phases.flatMap(({ lines, waits: own }) => [...own, ...lines.flatMap((line) => line.waits)])

@@ -18,8 +18,8 @@ import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { hostNameOf } from '../planner/cluster-state/name-of.ts'
 
 /**
- * A round's outcome for its run: the current fault tolerance, how many actions were sent, and which ones need
- * the operator.
+ * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
+ * need the operator.
  */
 export type RoundOutcome = {
   readonly run: Run
@@ -31,7 +31,10 @@ export type RoundOutcome = {
   readonly asks: readonly Action[]
 }
 
-/** A wait on a finding already states the problem. Any other wait is reported as having timed out. */
+/**
+ * Returns the message for a wait that timed out. A wait caused by a fatal finding uses that finding's
+ * message, which already states the problem.
+ */
 const timeoutMessage = (input: PlannerInput, wait: Wait): Message => {
   if (wait.kind === 'finding') return wait.reason
   const hosts = wait.on.map((id) => hostNameOf(input, id)).join(', ')
@@ -69,14 +72,17 @@ const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Act
   return message === null ? msg : { ...msg, args: { ...msg.args, message } }
 }
 
-/** Open orders may finish before the operator is asked, unless their host has been unreachable for a while. */
+/**
+ * True if a step is still in flight on a host that hasn't been unreachable for long. Such steps get to finish
+ * before the operator is asked.
+ */
 const hasOrdersInProgress = (input: PlannerInput): boolean =>
   input.open.some(({ host: id }) => {
     const host = input.view.hosts[id]
     return host === undefined || !isOfflinePastGrace(input, host)
   })
 
-/** Returns the event that a planning round causes in the run's state machine. */
+/** Converts the result of a reconciler pass into the next event for the run's state machine. */
 export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
   const { plan, sent, asks } = outcome
   const left = skippedAgentsOf(plan.waits)

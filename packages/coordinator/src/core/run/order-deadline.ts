@@ -6,13 +6,16 @@ const MINUTE_MS = 60_000
 const GRACE_MS = 2 * MINUTE_MS
 
 /**
- * How long after its creation a host accepts an order. It was planned from the state of that moment, so a
- * host that gets it later refuses it, and the planner decides again. A restart depends on who votes right
- * now, and expires soonest.
+ * How long a signed step (order) stays valid. It was planned from the state at its creation, so a host that
+ * gets it later refuses it, and the planner decides again. Disruptive steps such as restarts expire soonest,
+ * because they depend on which etcd members vote right now.
  */
 export const orderLifetime = (stepClass: StepClass): Ms => (stepClass === 'disrupt' ? 2 : 15) * MINUTE_MS
 
-/** When an order should have ended even if its host accepted it at the last moment. */
+/**
+ * The time by which a step sent to a host should have ended, even if the host accepted it just before it
+ * expired.
+ */
 export const orderDeadline = (order: {
   readonly kind: string
   readonly class: StepClass

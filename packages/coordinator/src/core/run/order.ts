@@ -3,7 +3,7 @@ import type { ErrorCode, Json, OrderReport, Time } from '@drover/protocol'
 type Working = 'checking' | 'applying' | 'verifying' | 'undoing'
 type Undone = Extract<OrderReport, { state: 'failed' }>['undone']
 
-/** Why the coordinator stops waiting for an order. */
+/** The reasons why the coordinator may stop waiting for the result of a step that it sent to a host. */
 export const ABANDON_REASONS = {
   removed: 'the host was removed',
   lost: 'the host was declared lost',
@@ -15,7 +15,10 @@ export type AbandonReason = keyof typeof ABANDON_REASONS
 
 type Abandoned = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
 
-/** An order's state, with only the fields that exist in that state. Times are on the coordinator's clock. */
+/**
+ * The state of an order (a signed step for one host), with only the fields that exist in that state. Times
+ * are on the coordinator's clock.
+ */
 export type OrderState =
   | { readonly kind: 'queued' }
   | { readonly kind: 'sent' | 'received'; readonly at: Time }
@@ -40,7 +43,10 @@ export type OrderState =
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
   | Abandoned
 
-/** An event in an order's life. Reports come from the host's agent. */
+/**
+ * An event that changes the state of an order (a signed step for one host). Reports come from the host's
+ * Drover agent.
+ */
 export type OrderEvent =
   | { readonly kind: 'sent'; readonly at: Time }
   | { readonly kind: 'reported'; readonly at: Time; readonly report: OrderReport }
@@ -50,8 +56,8 @@ export type OrderEvent =
 const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded', 'abandoned']
 
 /**
- * True once the coordinator has stopped waiting for an order. Repeats of the agent's last report then change
- * nothing, except that an abandoned order still accepts a late result.
+ * True once the coordinator has stopped waiting for a step's result. Later reports from the host are then
+ * ignored, except that an abandoned step still accepts a late result.
  */
 export const isOrderEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
 

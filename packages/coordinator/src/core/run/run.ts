@@ -20,7 +20,10 @@ type Counts = {
 
 /** An event in a run's state machine. */
 export type RunEvent =
-  /** A planning round, with its numbers of actions, waits and open orders, and the offline agents it skips. */
+  /**
+   * A reconciler pass finished, with these numbers of actions, waits and steps in flight, and these offline
+   * agents skipped.
+   */
   | ({ readonly kind: 'planned' } & Counts)
   | { readonly kind: 'sent'; readonly key: ActionKey }
   | { readonly kind: 'order-done'; readonly key: ActionKey }
@@ -45,7 +48,7 @@ export const startRun = (id: string, plan: string): Run => ({
   state: { kind: 'running' },
 })
 
-/** True while the reconciler may send orders for the run. */
+/** True while the run (the execution of an approved plan) may send steps to hosts. */
 export const isRunActive = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'running' || state.kind === 'waiting'
 
@@ -92,7 +95,10 @@ const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): R
 
 const stopped = (run: Run, state: RunState): Run => (isRunActive(run) ? withState(run, state) : run)
 
-/** A retry remembers which actions succeeded, and resets the counts of failed, withdrawn and repeated ones. */
+/**
+ * Resumes a stopped run. It resets each action's send and failure counts, but an action that succeeded still
+ * counts as sent once.
+ */
 const retried = (run: Run): Run => {
   const attempts = Object.entries(run.attempts).map(
     ([key, { done }]) => [key, { sent: Math.min(done, 1), done, failed: 0 }] as const,
@@ -119,8 +125,8 @@ const HANDLERS: Handlers = {
 }
 
 /**
- * Applies an event to a run, ignoring events that are invalid in its state. Orders that end after a cancel
- * are still counted.
+ * Applies an event to a run, ignoring events that are invalid in its state. Steps that end after a cancel are
+ * still counted.
  */
 export const transitionRun = (run: Run, event: RunEvent): Run =>
   (HANDLERS[event.kind] as (run: Run, event: RunEvent) => Run)(run, event)

@@ -19,8 +19,8 @@ export const actionKey = (kind: StepKind, host: HostId, params: Json): string =>
   `${kind}@${host}#${canonicalJson(params)}`
 
 /**
- * Builds an action (one step for one host). Its class, and its authority if it names a request, follow from
- * the params.
+ * Builds an action (one step for one host). Its step class, such as `disrupt`, is derived from the params. If
+ * the params name a user request, that request is what authorizes the action.
  */
 export const makeAction = <K extends StepKind>(
   step: readonly [kind: K, host: HostId],

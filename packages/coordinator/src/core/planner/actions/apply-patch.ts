@@ -13,7 +13,10 @@ import { stepDefinitionOf } from '../step-of.ts'
 
 type Hosts = Record<HostId, HostView>
 
-/** Facts from the host itself mark it as online and not cloned. Facts that other hosts report about it don't. */
+/**
+ * Merges facts into a host's state. Facts that only the host itself can report also mark it as online and not
+ * a cloned machine; facts that other hosts report about it don't.
+ */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
   const { own, heard } = splitFacts(facts)
   if (Object.keys(own).length === 0) return { ...host, heard: { ...host.heard, ...heard } }
@@ -43,8 +46,8 @@ const patchInto = (
 }
 
 /**
- * Applies patches to a view in order, replacing each fact entirely and marking it as seen at `now`. Unknown
- * hosts are ignored, and the host table is copied only once.
+ * Applies fact updates to the cluster state in order. Each fact is replaced entirely and marked as seen at
+ * `now`. Unknown hosts are ignored, and the host table is copied only once.
  */
 export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Time): View => {
   const hosts: Hosts = { ...view.hosts }

@@ -12,8 +12,9 @@ import { makeAction } from './action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 
 /**
- * `incarnation` and `seed` go into the host's claim, and `why` builds the reason from the config. `held`
- * overrides the cluster's current credential generations.
+ * `incarnation` (restore generation) and `seed` (first server) go into the host's cluster membership record.
+ * `why` builds the action's reason from the config. `held`, if set, replaces the cluster's current credential
+ * generations.
  */
 type ConfigActionOptions = {
   readonly incarnation: number
@@ -22,7 +23,10 @@ type ConfigActionOptions = {
   readonly held?: CredentialGenerations | undefined
 }
 
-/** Builds the action that writes a member's k3s config, tokens, systemd unit and claim. */
+/**
+ * Builds the action that writes a host's k3s config, tokens, systemd unit and cluster membership record
+ * (claim).
+ */
 export const configAction = (
   input: PlannerInput,
   { id, role }: Pick<Member, 'id' | 'role'>,

@@ -66,8 +66,8 @@ export const startAction = (input: PlannerInput, member: Member, restart: boolea
 }
 
 /**
- * True if k3s has run in this incarnation and its settings or certificates are outdated. A k3s that is
- * starting isn't restarted, but an agent that went offline while starting still counts as due.
+ * True if k3s has run on the host since the last restore and its settings or certificates are outdated. False
+ * while k3s is still starting, except on an agent that has gone offline meanwhile.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own

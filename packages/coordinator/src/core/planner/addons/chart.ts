@@ -24,7 +24,10 @@ const mergeValues = (defaults: Values, overrides: Values): Values => {
   return { ...defaults, ...Object.fromEntries(entries) }
 }
 
-/** A stored plan has sorted keys, and the file must be the same before and after it is stored. */
+/**
+ * Sorts the keys. Storing a plan sorts them too, and the rendered file must be identical before and after
+ * that.
+ */
 const sorted = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
 
 const sourceOf = (addon: AddonSpec, { repo, chart, version: defaultVersion }: Chart): Values => {

@@ -13,14 +13,20 @@ import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type Groups = NonNullable<HostTraits['longhornVolumes']>
 
-/** All servers see the same volumes, so the newest report counts. */
+/**
+ * Returns the Longhorn volumes from the newest host report. One report is enough, because all servers see the
+ * same volumes.
+ */
 const reportedVolumes = ({ view, previous }: ResolveInput): Groups =>
   (Object.keys(previous?.roles ?? {}) as HostId[])
     .flatMap((id) => view.hosts[id]?.measured ?? [])
     .filter(({ value }) => value.traits?.longhornVolumes !== undefined)
     .toSorted((a, b) => b.seenAt - a.seenAt)[0]?.value.traits?.longhornVolumes ?? []
 
-/** Only a Node that is Ready and not cordoned is drained, and the drain is what evicts replicas. */
+/**
+ * True if the host will be drained before removal, which moves its Longhorn replicas away. Only a Ready,
+ * uncordoned Node is drained.
+ */
 const isDrained = (input: ResolveInput, id: HostId): boolean =>
   !isDeclaredLost(input, id) && input.view.hosts[id]?.heard.node === 'ready'
 

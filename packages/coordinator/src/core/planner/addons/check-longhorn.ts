@@ -4,7 +4,7 @@ import { finding } from '../finding.ts'
 
 type Tools = NonNullable<HostTraits['volumeTools']>
 
-/** Longhorn's own images use 3 GiB of this. */
+/** The free disk space needed for Longhorn, of which its container images take 3 GiB. */
 const MIN_FREE_MB = 10_240
 
 const missingToolMessages = (host: string, { iscsid, nfs }: Tools): readonly Message[] => {

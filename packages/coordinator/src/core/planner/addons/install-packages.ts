@@ -12,8 +12,8 @@ const missingPackageSets = (
 ): readonly PackageSet[] => own.installable.filter((set) => addons.some(({ name }) => name === set))
 
 /**
- * Returns the manifests before the first add-on whose packages some host still needs. Offline agents get
- * their packages later.
+ * Cuts the ordered manifest list off at the first add-on whose OS packages are still missing on some host.
+ * Long-offline agents are ignored, and get their packages later.
  */
 export const manifestsWithPackagesReady = (
   input: PlannerInput,

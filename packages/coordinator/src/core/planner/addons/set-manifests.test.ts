@@ -60,7 +60,7 @@ it('writes add-ons to all servers one at a time', () => {
   expect(stepsOf(having({}))).toEqual(NAMES.map((name) => sets(name, 'a', A)))
   const late = file(A, { ready: false, said: 'default/a: ErrImageNeverPull' })
   expect(stepsOf(having({ a: late }))).toEqual(["add-on a isn't ready yet: default/a: ErrImageNeverPull"])
-  // All servers see the same pods.
+  // One server reporting the add-on as ready is enough, because all servers see the same pods.
   expect(stepsOf(having({ a: late }, { a: late }, { a: file(A) }))).toEqual(
     NAMES.map((name) => sets(name, 'b', B)),
   )

@@ -27,7 +27,7 @@ type ManifestStatus = HostFacts['manifests'][string]
 
 const EMPTY_DIGEST = textDigest(EMPTY_MANIFEST)
 
-/** A manifest file that is due, and its status as reported by a server that already has it. */
+/** A manifest file to write now, and its status as reported by a server that already has it. */
 type DueFile = { readonly file: File; readonly status: ManifestStatus | undefined }
 
 /** All servers see the same objects, so one server's status for a file applies to every server that has it. */
@@ -39,7 +39,10 @@ const statusOf = (servers: readonly Member[], name: string, sha256: string): Man
   return status.find(({ ready }) => ready) ?? status[0]
 }
 
-/** Manifests are applied in order, each once all earlier ones are ready. */
+/**
+ * Returns the manifests up to and including the first that isn't ready, so that each is applied only once all
+ * earlier ones are ready.
+ */
 const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
   const all = wanted.map(({ name, sha256, chart }): DueFile => ({
     file: { name, sha256, ...(chart === undefined ? {} : { chart }) },
@@ -49,11 +52,14 @@ const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]
   return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
 }
 
-/** True if one file depends on the other. The dependent file is removed first. */
+/** True if manifest `name` depends on manifest `other`, and so must be removed first. */
 const dependsOn = (name: string, other: string): boolean =>
   other === `${name}-crds` || (name.startsWith(`${other}-`) && name !== `${other}-crds`)
 
-/** k3s ignores a deleted manifest. So the file is emptied first, and removed once all its objects are gone. */
+/**
+ * Returns the next change for each manifest that is no longer wanted. k3s leaves a deleted manifest's objects
+ * in place, so the file is emptied first, and deleted once they are gone.
+ */
 const nextUnwanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
   const names = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
   const left = [...names].filter((name) => wanted.every((one) => one.name !== name)).toSorted()
@@ -126,8 +132,8 @@ const decide = (input: PlannerInput): RuleResult => {
 }
 
 /**
- * Writes the same add-on manifests to all servers, one add-on at a time. An add-on that isn't ready blocks
- * only the later add-ons and the end of the run.
+ * Writes the same add-on manifests to all servers, one add-on at a time. An add-on that isn't ready delays
+ * later add-ons and the plan's completion, but no other work.
  */
 export const setManifests: Rule = { independent: true, decide }
 

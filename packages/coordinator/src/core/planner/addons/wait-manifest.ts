@@ -1,7 +1,7 @@
 import { type HostFacts, type Message, createMessage, type ViewPatch, type Wait } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 
-/** Large images may have to be pulled over a slow link first. */
+/** How long an add-on may take to become ready. Large images may have to be pulled over a slow link first. */
 const TIMEOUT_MS = 15 * 60_000
 
 /** A manifest file that isn't ready yet, with the reported reason. */

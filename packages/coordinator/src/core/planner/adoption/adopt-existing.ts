@@ -47,9 +47,9 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /**
- * Adopts the running k3s: the first server, which reports the tokens, then all other hosts together. Nothing
- * restarts. Other rules are suspended until every host is adopted, except that snapshots start once the
- * servers are.
+ * Adopts a running k3s cluster without restarting anything: first the first server, which reports the
+ * cluster's tokens, then all other hosts together. Other planner rules are suspended until every host is
+ * adopted, except that snapshots start once all servers are adopted.
  */
 export const adoptExisting: Rule = {
   independent: false,

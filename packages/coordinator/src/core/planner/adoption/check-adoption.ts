@@ -114,7 +114,10 @@ const checkAdoptedHost = (input: PlannerInput, member: Member): readonly Finding
   ]
 }
 
-/** A server without a running k3s would create a second cluster next to the adopted one. */
+/**
+ * Reports each server in the spec that has no running k3s to adopt, because it would create a second cluster
+ * next to the adopted one.
+ */
 const checkBareServers = (input: PlannerInput): readonly Finding[] =>
   membersOf(input, 'server')
     .filter(({ id, own }) => !isAdopted(input, id) && own.claim === null)

@@ -2,8 +2,8 @@ import { type Finding, type PlannerInput, createMessage } from '@drover/protocol
 import { finding } from '../finding.ts'
 
 /**
- * Warns that a released etcd cluster takes no snapshots until k3s restarts. k3s only snapshots etcd, and
- * reads that setting at startup.
+ * Warns that an etcd cluster that Drover stops managing takes no snapshots until k3s restarts, because k3s
+ * reads its snapshot setting only at startup. SQLite gets no warning: k3s never snapshots it.
  */
 export const checkClusterRelease = ({
   settled: resolved,

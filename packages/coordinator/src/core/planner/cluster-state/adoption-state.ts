@@ -12,8 +12,8 @@ export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
     : remainingMembersOf(input).filter(({ id, own }) => isAdopted(input, id) && own.claim === null)
 
 /**
- * True until the cluster's tokens reported by the first server are stored, which all other hosts need. That
- * server's facts can show it as adopted earlier.
+ * True while the first server's k3s.adopt step is unfinished, so the tokens that the other hosts need aren't
+ * stored yet. The server's facts can't be used for this, because they may show it as adopted sooner.
  */
 export const isAwaitingAdoptedTokens = ({
   open,

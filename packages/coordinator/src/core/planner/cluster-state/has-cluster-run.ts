@@ -2,8 +2,8 @@ import type { HostId, ResolvedConfig } from '@drover/protocol'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /**
- * True once a server of an earlier approval may have written to its datastore. Choices that can only be made
- * before the first start are then fixed.
+ * True once any server of a previously approved plan may have written to its datastore. From then on, choices
+ * that must be made before the first start can't change.
  */
 export const hasClusterRun = ({ view }: Pick<ResolveInput, 'view'>, { roles }: ResolvedConfig): boolean =>
   (Object.keys(roles) as HostId[]).some((id) => {

@@ -27,7 +27,7 @@ const otherCandidates = (input: PlannerInput, id: HostId): readonly JoinCandidat
   return all.filter((candidate) => candidate.id !== id)
 }
 
-/** True once k3s has been started on a host in this incarnation. Its join URL then stays the same. */
+/** True once k3s has been started on the host since the last restore. Its join URL then stays the same. */
 const hasStarted = (input: PlannerInput, id: HostId): boolean => {
   if (input.settled.roles[id] === 'server') return membershipOf(input, id) !== 'none'
   const k3s = input.view.hosts[id]?.own.k3s ?? null
@@ -66,8 +66,8 @@ export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => 
 }
 
 /**
- * Returns the virtual IP if an agent joins through it, which new agents do permanently. Null for older
- * agents, and for servers, which must find each other without quorum.
+ * Returns the virtual IP if this agent joins through it. New agents do, and keep using it. Null for agents
+ * that joined through a server's address, and for servers, which must find each other even without quorum.
  */
 export const joinVipOf = (input: PlannerInput, id: HostId): string | null => {
   const { vip } = input.spec

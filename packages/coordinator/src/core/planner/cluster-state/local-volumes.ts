@@ -33,8 +33,8 @@ export const volumesReportedSinceLoss = (
   measured !== undefined && measured.seenAt > at ? measured.value.traits?.volumes : undefined
 
 /**
- * True for a host that came back after being replaced automatically, unless it is known to have no volumes.
- * Their data exists nowhere else, and no operator agreed to delete it.
+ * True if a host must not be wiped: it came back after being replaced automatically and may have local
+ * volumes. Their data exists nowhere else, and no operator agreed to delete it.
  */
 export const isSparedForVolumes = (host: HostView | undefined, lost: LostHost | undefined): boolean =>
   host?.online.value === true && lost?.unasked === true && volumesReportedSinceLoss(host, lost)?.count !== 0

@@ -12,7 +12,10 @@ export type Member = HostView & {
 /** Every rule needs the members, and the input is immutable, so they are built once per input. */
 const MEMBERS_CACHE = new WeakMap<PlannerInput, readonly Member[]>()
 
-/** Returns the resolved hosts that are in the view, in resolved order, optionally for one role. */
+/**
+ * Returns the cluster's hosts, optionally for one role, in the order of the resolved config. Hosts with no
+ * known state are skipped.
+ */
 export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] => {
   const all = MEMBERS_CACHE.get(input) ?? readMembers(input)
   MEMBERS_CACHE.set(input, all)

@@ -13,7 +13,10 @@ export type Membership =
   | 'none'
   /** The server is joining: k3s is starting for the first time, or its learner isn't promoted yet. */
   | 'joining'
-  /** The server left a stuck learner. No other server can join until that is removed. */
+  /**
+   * The server stopped joining and left an etcd learner behind. No other server can join until that learner
+   * is removed.
+   */
   | 'lost'
   /** The server holds data, but its k3s isn't running. */
   | 'stopped'
@@ -35,15 +38,15 @@ export const isOfflinePastGrace = (
 ): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
 /**
- * An older report proves nothing about a vote. While a run changes members, each one reports four times a
- * second.
+ * True if the host's last report is recent enough to trust its etcd voter status. The limit is tighter while
+ * membership is being changed, when each member reports four times a second.
  */
 const isVoteReportFresh = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
   seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER_MS.etcd : STALE_AFTER_MS.host)
 
 /**
- * False for a server in an earlier incarnation than the first server. If it votes, it votes in another
- * cluster.
+ * False for a server whose data is from before the restore that the first server has made. If it is an etcd
+ * voter, it is one in the old cluster.
  */
 const isInCurrentIncarnation = (
   { view, settled: { seed, incarnation } }: MembershipObservation,
@@ -75,12 +78,18 @@ const isListedAsVoter = ({ online, own: { k3s, etcd }, heard }: HostView): boole
 const isStuckLearner = (observation: MembershipObservation, host: HostView): boolean =>
   host.online.value ? host.own.k3s === null : isOfflinePastGrace(observation, host)
 
-/** A server that the voters don't list isn't a member, unless it is just being started. */
+/**
+ * True if the server may be in its first start: the etcd member list says nothing about it yet, or a
+ * k3s.start step is in flight. Otherwise, a server that etcd doesn't list isn't a member.
+ */
 const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostView): boolean =>
   host.heard.listed === undefined ||
   (host.online.value && open.some((order) => order.host === id && order.kind === 'k3s.start'))
 
-/** Returns the membership of a server whose k3s has never been up in this incarnation. */
+/**
+ * Returns the membership of a server whose k3s has never been up since the cluster was created or last
+ * restored.
+ */
 const newServerMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {
   const { own, heard } = host
   if (heard.listed === 'learner' && own.etcd !== 'unhealthy')

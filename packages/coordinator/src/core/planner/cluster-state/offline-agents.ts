@@ -4,14 +4,17 @@ import { isLeaving, type Member, membersOf } from './members.ts'
 import { isOfflinePastGrace } from './membership.ts'
 import { hasStartOrder } from './orders-in-flight.ts'
 
-/** If no server is reachable either, the fault may be on the coordinator's side. */
+/**
+ * Offline agents are skipped only if some server is reachable. If none is, the fault may be on the
+ * coordinator's side.
+ */
 const isAnyServerReachable = (input: PlannerInput): boolean =>
   membersOf(input, 'server').some((server) => isReachable(input, server))
 
 /**
- * True for a joined agent that has been offline for a while, so a run continues without it. An agent that
- * went offline while k3s was starting is waited for, because the start may be the cause and would hit the
- * next host too.
+ * True for a joined k3s agent that has been offline long enough for the plan to continue without it. False if
+ * it went offline while k3s was starting, because the start may be the cause and could take down the next
+ * host too.
  */
 export const isSkippableOfflineAgent = (input: PlannerInput, member: Member): boolean => {
   const { id, role, clone, own } = member

@@ -3,7 +3,10 @@ import { isOnEtcd } from './datastore.ts'
 import { type Member, membersOf, firstServerOf } from './members.ts'
 import { isReachable } from './freshness.ts'
 
-/** True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation. */
+/**
+ * True for a server, other than the first, whose cluster membership record and any etcd data date from before
+ * the latest restore.
+ */
 export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
   isOnEtcd(input) &&
   role === 'server' &&
@@ -12,12 +15,12 @@ export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: M
   claim.cluster === input.spec.cluster &&
   claim.incarnation < input.settled.incarnation
 
-/** Returns the servers that still belong to an earlier incarnation. */
+/** Returns the servers whose state still dates from before the latest restore. */
 export const oldMembersOf = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter((server) => isOldMember(input, server))
 
 /**
- * True once the first server has started in the new incarnation. Servers that return after that join it one
+ * True once the first server has started with the restored data. Servers that return after that join it one
  * by one.
  */
 export const hasRestoredClusterStarted = (input: PlannerInput): boolean => {
@@ -31,7 +34,10 @@ export const hasRestoredClusterStarted = (input: PlannerInput): boolean => {
 export const hostsSkippedByRestore = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
   new Set(request?.params.without)
 
-/** The unreachable members of the previous incarnation, and whether they could form its quorum on their own. */
+/**
+ * The unreachable etcd members from before the restore, and whether they could form a quorum of the old
+ * cluster on their own.
+ */
 export type UnreachableOldMembers = {
   readonly away: readonly Member[]
   readonly members: number
@@ -40,7 +46,7 @@ export type UnreachableOldMembers = {
 }
 
 /**
- * Returns the unreachable servers that have data of the previous incarnation, except those declared
+ * Returns the unreachable servers that still have data from before the restore, except those declared
  * permanently offline.
  */
 export const unreachableOldMembersOf = (

@@ -21,7 +21,10 @@ export const candidatesOf = (view: View): readonly RoleCandidate[] =>
     .map(([id, host]) => ({ id: id as HostId, host }))
     .toSorted(byName)
 
-/** Returns the cluster that owns a host through an approval or its claim, or null if it is free. */
+/**
+ * Returns the cluster that owns a host, by an approved plan or by the host's own membership record. Null if
+ * the host is free.
+ */
 export const owningClusterOf = (host: HostView): string | null =>
   host.cluster ?? host.own.claim?.cluster ?? null
 
@@ -61,8 +64,9 @@ const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
   seenAt !== null && claim === null && k3s === null
 
 /**
- * True if a previously approved host keeps its role and address, which it does unless it is known to be bare.
- * A bare first server is also kept once another host has run, because only it may initialize the cluster.
+ * True if a previously approved host keeps its role and address. It does unless it reports having neither k3s
+ * nor a cluster membership record. Even then, the first server is kept once k3s has run on another host,
+ * because only it may initialize the cluster.
  */
 export const keepsAssignment = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
   const host = view.hosts[id]

@@ -8,9 +8,9 @@ export const changedServer = (
 ): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
 
 /**
- * A join is over once the new member votes, even with open orders, or once its host has been offline for a
- * while without joining. A restarting server keeps voting until it stops, and a removed one until it is gone,
- * so only their orders show when they are done.
+ * True if an unfinished step for a joining server no longer blocks other server changes: the server already
+ * votes, or has been offline for a while without joining. Voting isn't enough for a restart or removal, since
+ * such a server keeps voting until it stops.
  */
 const isJoinOver = (input: PlannerInput, { kind, class: stepClass }: OpenOrder, server: HostId): boolean => {
   const host = input.view.hosts[server]
@@ -22,8 +22,8 @@ const isJoinOver = (input: PlannerInput, { kind, class: stepClass }: OpenOrder, 
 }
 
 /**
- * A server that an order in flight changes. `isJoining` means that its start and promotion count as one
- * change.
+ * The server being changed by a step in flight. With `isJoining`, its k3s start and its promotion to etcd
+ * voter count as one change.
  */
 export type ServerChangeInFlight = { readonly server: HostId; readonly isJoining: boolean }
 

@@ -3,8 +3,8 @@ import { isLeaving, type Member, membersOf } from './members.ts'
 import { hasDroverFirewall, hasClusterFiles } from './left-on-host.ts'
 
 /**
- * True once a leaving host has nothing of the cluster left, and the cluster has nothing of the host, as far
- * as is known.
+ * True once a host's removal is complete, as far as is known: its Node and etcd member are gone, and it has
+ * no cluster files or Drover firewall left.
  */
 const hasLeft = (input: PlannerInput, member: Member): boolean => {
   const { node, listed = 'none' } = member.heard

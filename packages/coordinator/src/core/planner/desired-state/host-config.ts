@@ -48,8 +48,8 @@ type ConfigTarget = { readonly id: HostId; readonly afterMigration: boolean }
 const etcdKeys = (input: PlannerInput, { id, afterMigration: asMoved }: ConfigTarget): K3sConfig => {
   const { etcd, seed } = input.settled
   if (etcd === undefined) return {}
-  // With these keys, a reboot would make k3s migrate to etcd without a backup. The migration step writes them
-  // instead.
+  // Omit the etcd settings while the first server is still on SQLite, or a reboot would make k3s migrate to
+  // etcd without a backup. The migration step writes them instead.
   if (id === seed && !asMoved && reportedDatastoreOf(input.view, seed) === 'sqlite') return {}
   return {
     ...joinKeys(input, id),

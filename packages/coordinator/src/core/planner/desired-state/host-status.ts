@@ -28,8 +28,9 @@ export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean =
 }
 
 /**
- * True if the host's claim names this cluster and incarnation and, on a server, the resolved first server.
- * Agents never initialize a cluster, so the first server doesn't matter for them.
+ * True if the host's membership record (claim) names this cluster and its current restore generation. A
+ * server's must also name the current first server; that doesn't matter for agents, which never initialize a
+ * cluster.
  */
 export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: Member): boolean =>
   claim !== null &&
@@ -37,7 +38,7 @@ export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: M
   claim.incarnation === input.settled.incarnation &&
   (role === 'agent' || claim.seed === input.settled.seed)
 
-/** True if the host's config, tokens, keys and claim all match what the cluster should give it. */
+/** True if the host's k3s config, tokens, keys and cluster membership record are all up to date. */
 export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>
   member.own.config !== null &&
   hasCurrentClaim(input, member) &&
@@ -45,8 +46,8 @@ export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =
   member.own.config.text === renderK3sConfig(hostConfig(input, member.id))
 
 /**
- * False if k3s has joined but would send its token to a server with any CA at its next start. Joining pins
- * the token, but older hosts and CA rotations leave it unpinned.
+ * False if k3s has joined but its token doesn't include the CA hash, so its next start would trust any
+ * server. Joining adds the hash, but older hosts and CA rotations leave it out.
  */
 export const isTokenPinnedToCa = (
   input: PlannerInput,

@@ -2,7 +2,10 @@ import type { PlannerInput } from '@drover/protocol'
 import { currentGenerationOf } from './rotated-credentials.ts'
 import type { RotationKind } from '../rotation/rotation-kind.ts'
 
-/** Returns the certificate generation that k3s should use. It also advances with each new CA in the datastore. */
+/**
+ * Returns the certificate generation (a rotation counter) that k3s should use. It rises with each certificate
+ * rotation and each new CA in the datastore.
+ */
 export const desiredCertificateGeneration = (input: PlannerInput): number =>
   (input.settled.rotated?.certificates ?? 0) +
   (input.settled.rotated?.ca === undefined ? 0 : currentGenerationOf(input, 'ca'))

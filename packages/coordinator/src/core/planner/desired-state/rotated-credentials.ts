@@ -31,8 +31,8 @@ export type CredentialKind = keyof typeof CREDENTIALS
 const CREDENTIAL_KINDS = Object.keys(CREDENTIALS) as readonly CredentialKind[]
 
 /**
- * The credentials that must change in the datastore before any server starts with them, each with its number
- * of stages and its reason.
+ * The credentials that must be rotated in the datastore before any server starts with the new value. Each
+ * entry has the rotation's number of stages and the reason shown in the plan.
  */
 export const DATASTORE_CREDENTIALS = {
   ca: { stages: 1, why: createMessage('why.k3s.rotate.ca') },
@@ -47,15 +47,16 @@ export const DATASTORE_CREDENTIAL_KINDS = Object.keys(
 
 const isInDatastore = (kind: CredentialKind): kind is DatastoreCredentialKind => kind in DATASTORE_CREDENTIALS
 
-/** Returns the generation of a credential that the cluster should have. The first one is 0. */
+/** Returns the generation (a rotation counter, starting at 0) that a credential should be at. */
 export const desiredGenerationOf = (
   { settled: resolved }: Pick<PlannerInput, 'settled'>,
   kind: CredentialKind,
 ): number => (resolved.rotated?.[kind] ?? 0) * (isInDatastore(kind) ? DATASTORE_CREDENTIALS[kind].stages : 1)
 
 /**
- * Returns the generation of a credential that hosts may be given now. That is the desired one as soon as any
- * server has it, because the first server to get it also updates the datastore.
+ * Returns the generation of a credential that may be written to hosts now. For one kept in the datastore,
+ * this becomes the desired generation once any server has it, because the first server to get it also updates
+ * the datastore.
  */
 export const currentGenerationOf = (input: PlannerInput, kind: CredentialKind): number => {
   const wanted = desiredGenerationOf(input, kind)
@@ -68,7 +69,10 @@ export const currentGenerationOf = (input: PlannerInput, kind: CredentialKind): 
   return reported.length === 0 || reported.includes(wanted) ? wanted : Math.max(...reported)
 }
 
-/** Returns the generation that the datastore must take next. Encryption keys go through every stage. */
+/**
+ * Returns the next generation to rotate a credential to in the datastore. Encryption keys advance one stage
+ * at a time; other credentials go straight to the desired generation.
+ */
 export const nextGenerationOf = (input: PlannerInput, kind: DatastoreCredentialKind): number =>
   DATASTORE_CREDENTIALS[kind].stages === 1
     ? desiredGenerationOf(input, kind)

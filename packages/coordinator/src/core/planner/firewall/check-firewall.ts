@@ -17,8 +17,8 @@ const unfilteredInterfaces = ({ measured }: Member, guarded: readonly string[]):
       )
 
 /**
- * Reports the SSH sessions that new rules would cut off. Rules already in force have allowed the current
- * sessions.
+ * Reports the SSH sessions that new firewall rules would cut off. Rules already in force aren't checked,
+ * since they let the current sessions in.
  */
 const sshCutOffMessage = (input: PlannerInput, member: Member): Message | null => {
   const wanted = desiredFirewallOf(input, member)
@@ -84,7 +84,10 @@ const checkHostFirewall = (input: PlannerInput, member: Member): readonly Findin
   ]
 }
 
-/** If no prober is in an admin network, SSH reachability is only derived from the rules and never tested. */
+/**
+ * Adds a note when no machine in an admin network can probe the firewall, so that SSH access is only inferred
+ * from the rules and never tested.
+ */
 const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
   const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
   const isProbed = input.settled.firewall === undefined || input.settled.firewall.witnesses.length > 0
@@ -99,7 +102,10 @@ const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
       ]
 }
 
-/** Notes that the rules are rolled back unless the approving command keeps running to probe the hosts. */
+/**
+ * When the CLI is what probes the new firewall rules, adds a note that it must keep running after approval,
+ * or the rules are rolled back.
+ */
 const checkOperatorProbe = (input: PlannerInput): readonly Finding[] => {
   const address = input.settled.firewall?.operator
   const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
@@ -111,9 +117,9 @@ const checkOperatorProbe = (input: PlannerInput): readonly Finding[] => {
 }
 
 /**
- * Reports problems with the spec's firewall: an unsupported host, another active firewall, no prober,
- * interfaces added since the approval, or an SSH session that would be cut off. The host checks its SSH
- * sessions again before the trial.
+ * Reports problems with the spec's firewall: an unsupported host, another active firewall, no machine to test
+ * the rules from, interfaces added since the approval, or an SSH session that would be cut off. Each host
+ * rechecks its SSH sessions before it applies new rules.
  */
 export const checkFirewallRequirements = (input: PlannerInput): readonly Finding[] =>
   input.spec.firewall === undefined

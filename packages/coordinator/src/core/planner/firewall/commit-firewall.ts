@@ -19,7 +19,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   }
 }
 
-/** Waits until a prober has reached the host through its trial rules, then makes them permanent. */
+/** Makes a host's new firewall rules permanent once another machine has connected through them. */
 export const commitFirewall: Rule = {
   independent: true,
   decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),

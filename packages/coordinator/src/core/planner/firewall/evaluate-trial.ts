@@ -1,4 +1,7 @@
-/** One prober's result: the ports it was asked to connect to, and those it reached. */
+/**
+ * The result from one machine (`witness`) that tested new firewall rules: the ports it was asked to connect
+ * to, and those it reached.
+ */
 export type TrialProbeResult<W> = {
   readonly witness: W
   readonly asked: readonly number[]
@@ -6,16 +9,16 @@ export type TrialProbeResult<W> = {
 }
 
 /**
- * The outcome of a firewall trial. `witnessed`: every port was reached and no prober was blocked. `doubted`:
- * a prober was blocked. `open`: results are still missing.
+ * The outcome of testing new firewall rules from other machines. `witnessed`: every port was reached and no
+ * machine was blocked. `doubted`: one was blocked. `open`: results are still missing.
  */
 export type TrialVerdict<W> =
   | { readonly kind: 'witnessed' | 'open' }
   | { readonly kind: 'doubted'; readonly witness: W; readonly missed: readonly number[] }
 
 /**
- * Evaluates a firewall trial from its probe results. Every required port must be reached, and one blocked
- * prober outweighs all that got through.
+ * Decides from the probe results whether new firewall rules passed their test. Every required port must be
+ * reached, and a single blocked probe fails the test even if others got through.
  */
 export const evaluateTrial = <W>(
   required: readonly number[],

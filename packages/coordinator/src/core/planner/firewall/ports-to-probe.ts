@@ -3,7 +3,10 @@ import { portBounds } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
-/** Returns the traffic sources for which a prober exists: cluster members and admin networks. */
+/**
+ * Returns the firewall source groups (anyone, nodes, servers, admins) that have a machine to probe this host
+ * from.
+ */
 const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
   const others = Object.keys(input.settled.roles).filter((key) => key !== id)
   const has = {
@@ -19,8 +22,8 @@ const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSou
 }
 
 /**
- * Returns the TCP ports that must stay open and that some prober can test. A firewall trial must reach each
- * of them.
+ * Returns the TCP ports that must stay open and that another machine is able to test. New firewall rules are
+ * kept only if each of them is reached.
  */
 export const portsToProbe = (
   input: PlannerInput,

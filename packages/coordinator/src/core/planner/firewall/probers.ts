@@ -1,7 +1,10 @@
 import type { HostId, PlannerInput, Prober } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 
-/** How many probers are listed, and asked at a time. */
+/**
+ * How many probers (machines that test a host's firewall from outside) are used at a time and named in
+ * messages.
+ */
 export const MAX_PROBERS = 3
 
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
@@ -27,8 +30,8 @@ export const hasProber = ({ settled: resolved, view }: PlannerInput, { id }: Mem
 }
 
 /**
- * Returns the possible probers for a host, best first: those allowed to reach its SSH, members at other
- * sites, then the rest. They may be offline.
+ * Returns the machines that could test a host's firewall, best first: those allowed to reach its SSH port,
+ * members at other sites, then the rest. They may be offline.
  */
 export const probersFor = (input: PlannerInput, { id }: Member): readonly Prober[] => {
   const others = othersFrom(input, id)

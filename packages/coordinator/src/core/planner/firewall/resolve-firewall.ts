@@ -34,8 +34,8 @@ type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
 
 /**
- * Returns the non-member probers in an admin network, which can also test SSH: the coordinator first, then
- * other hosts.
+ * Returns the machines outside the cluster that are in an admin network, and so can test SSH access through a
+ * firewall: the coordinator first, then other hosts.
  */
 const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly Prober[] => {
   const others = Object.entries(input.view.hosts).filter(
@@ -62,8 +62,8 @@ const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly
 }
 
 /**
- * If nothing else can probe, the drover command does, provided it runs in an admin network and not on one of
- * the hosts. It must then follow the run.
+ * Chooses the non-member machines that test new firewall rules. If nothing else can, the CLI does, provided
+ * it runs in an admin network and not on one of the hosts. It must then keep running while the plan executes.
  */
 const resolveProbers = (
   input: ResolveInput,
@@ -78,8 +78,8 @@ const resolveProbers = (
 }
 
 /**
- * With a separate external network, node traffic is trusted only on the node interface. The same applies if
- * that interface is a VPN tunnel, whose own port must then be open.
+ * Returns the interfaces on which cluster traffic isn't trusted. With a separate external network or a VPN as
+ * node interface, that is all but the node interface. Also returns the VPN's port, which must stay open.
  */
 const externalInterfacesOf = (
   { spec }: ResolveInput,
@@ -95,7 +95,10 @@ const externalInterfacesOf = (
   }
 }
 
-/** Once set, the flag stays, so that k3s isn't restarted just because firewalld is off for a while. */
+/**
+ * Sets `isFlushed` if firewalld may flush kube-proxy's rules on the host. The flag changes k3s's config, so
+ * it stays set, to avoid restarting k3s whenever firewalld is off for a while.
+ */
 const flushedOf = (
   { spec }: ResolveInput,
   { own }: HostView,
@@ -122,8 +125,9 @@ const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFire
 }
 
 /**
- * Resolves the firewall: each host's filtered interfaces, the coordinator's host, and the probers besides the
- * members. An interface stays filtered once it has been. Returns null if the spec has no firewall.
+ * Works out each host's filtered interfaces, which host runs the coordinator, and which non-member machines
+ * can test the firewall. An interface that was filtered before stays filtered. Returns null if the spec has
+ * no firewall.
  */
 export const resolveFirewall = (
   input: ResolveInput,

@@ -20,9 +20,9 @@ export type DesiredFirewall = {
   readonly ruleset: Ruleset
   readonly rules: string
   readonly members: string
-  /** The reference to the member list that actions carry. */
+  /** The digest and size of the member address list. Actions carry this instead of the list itself. */
   readonly ref: MembersRef
-  /** The TCP ports that must stay reachable, which probers test. */
+  /** The TCP ports that must stay reachable. They are tested from outside before new rules are kept. */
   readonly keep: readonly number[]
 }
 

@@ -14,7 +14,10 @@ import { waitFirewallReadable } from './wait-firewall-readable.ts'
 import { waitFailedProbe } from './wait-probe.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
-/** An action's key contains the whole ruleset, so it is built once per ruleset and not in every round. */
+/**
+ * Caches the firewall.stage action per ruleset. Its key contains the whole ruleset, which is too costly to
+ * rebuild in every planning round.
+ */
 const ACTION_CACHE = new WeakMap<DesiredFirewall, Action>()
 
 const stage = (input: PlannerInput, { id, name, own }: Member, wanted: DesiredFirewall): Action => {
@@ -43,8 +46,8 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /**
- * True while a stage or commit order is in flight. Facts may show that a trial has ended before its order
- * does.
+ * True while a firewall.stage or firewall.commit step is in flight on the host. The host may report its trial
+ * as over before that step has ended.
  */
 const hasTrialOrder = (input: PlannerInput, { id }: Member): boolean =>
   input.open.some(
@@ -63,7 +66,9 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   )
   return {
     isProved: members.some((member) => isFirewallConfirmed(input, member)),
-    /** A host that had rules and can't read them may be in a trial. */
+    /**
+     * A host that has Drover's rules but can't read them now counts as trying new rules, because it might be.
+     */
     isTrying: members.some(
       (member) =>
         (isFirewallUnreadable(member) && hasDroverFirewall(member)) ||

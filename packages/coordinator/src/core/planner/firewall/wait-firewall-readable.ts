@@ -3,8 +3,8 @@ import type { Member } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 /**
- * Waits until a host can read its firewall again. Plan prediction assumes outdated rules, so that the plan
- * includes every step that may be needed.
+ * Waits until a host can read its firewall again. When previewing a plan, the rules are assumed to be
+ * outdated, so that the plan includes every step that may be needed.
  */
 export const waitFirewallReadable = ({ id, name, own: { firewall } }: Member): Wait => ({
   kind: 'firewall-unreadable',

@@ -4,12 +4,15 @@ import type { DesiredFirewall } from './ruleset.ts'
 import { proberNames } from './probers.ts'
 import type { Member } from '../cluster-state/members.ts'
 
-/** Added to the trial window before the operator is asked, so that the host's rollback report can arrive. */
+/**
+ * Extra time after a firewall trial expires before the run needs attention, so that the host's rollback
+ * report can arrive.
+ */
 const GRACE_MS = 30_000
 
 /**
- * Waits until a prober has reached the host through its trial rules. Otherwise the host rolls them back
- * automatically.
+ * Waits until another machine has connected to the host through its new firewall rules. If none does, the
+ * host rolls them back automatically.
  */
 export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: DesiredFirewall): Wait => ({
   kind: 'firewall-probe',
@@ -24,7 +27,10 @@ export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: D
   assume: { hosts: { [member.id]: { witnessed: wanted.rules } } },
 })
 
-/** A prober was blocked on a required port, so nothing continues until the operator decides. */
+/**
+ * The wait used when a firewall probe was blocked on a required port. It times out at once, so that the
+ * operator must decide how to continue.
+ */
 export const waitFailedProbe = (member: Member, doubt: Message): Wait => ({
   kind: 'firewall-probe-failed',
   key: `doubt@${member.id}`,

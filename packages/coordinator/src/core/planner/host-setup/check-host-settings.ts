@@ -12,7 +12,10 @@ export const overrideMessages = (
     createMessage('finding.service-override', { host, name, file }),
   )
 
-/** Reasons why k3s on a member won't start as the spec says: overrides, and damage from an earlier adoption. */
+/**
+ * Warns when k3s on a host won't start as the spec says, because its systemd unit overrides a setting or an
+ * older Drover wrote wrong values when adopting it.
+ */
 export const checkHostSettings = (input: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name: host, own } = member
   if (own.config === null) return []

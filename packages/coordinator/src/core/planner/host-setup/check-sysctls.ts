@@ -13,8 +13,8 @@ const runsWithProtectedDefaults = ({ own }: Member): boolean =>
   own.k3s?.wasActive === true && own.config?.text.includes('protect-kernel-defaults: true') === true
 
 /**
- * Reports sysctls that a file read after Drover's overrides. With protect-kernel-defaults, the kubelet
- * wouldn't start after a reboot.
+ * Reports sysctls that another sysctl file, loaded after Drover's, sets to a different value. With
+ * protect-kernel-defaults, the kubelet wouldn't start after a reboot.
  */
 const checkOverriddenSysctls = (input: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name, own } = member

@@ -14,7 +14,8 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 
 /**
  * Ensures that every member has an IPv4 default route before k3s starts, adding and maintaining one if
- * needed. It runs after the binary install, because a deletion uses the binary to find the cluster's hosts.
+ * needed. It runs after the binary install, because cluster deletion recognizes the hosts to clean up by that
+ * binary.
  */
 export const ensureDefaultRoute: Rule = {
   independent: true,

@@ -43,7 +43,8 @@ const labelChangesOf = (
 ): { readonly wanted: LabelsAndTaints; readonly gone: LabelsAndTaints } | null => {
   const { labels, taints } = desiredLabelsAndTaints(input, id)
   const wanted = [...labels, ...taints.toSorted()]
-  // If there are more than a Node report can hold, they are left to k3s, which applies them to new Nodes.
+  // Skip a Node whose labels aren't reported yet, or that needs more labels and taints than a report can
+  // hold. k3s still applies them when a Node registers.
   if (given === undefined || wanted.length > MAX_LABELS_AND_TAINTS) return null
   const keys = wanted.map(keyOf)
   const had = new Set([...given, ...labelsInConfig(own.config?.text ?? '')])

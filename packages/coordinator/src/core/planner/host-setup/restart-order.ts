@@ -1,4 +1,5 @@
-// Decides the order of all k3s restarts. The rules that start, join and restart hosts ask here.
+// This module decides the order of all k3s restarts, for the planner rules that start, join and restart
+// hosts.
 import { type Wait, compareVersions, type PlannerInput } from '@drover/protocol'
 import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
@@ -49,8 +50,8 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
 }
 
 /**
- * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
- * can join it.
+ * True if a server on the new k3s version may join before this server is upgraded: the versions are
+ * compatible, and the upgrade is waiting for its maintenance window, possibly for days.
  */
 const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}
@@ -60,8 +61,8 @@ const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
 }
 
 /**
- * Restarts go in batches so that most agents keep working, and a stuck host blocks the rest. An agent that is
- * down has nothing to lose, so it waits only for its servers, unless it is being upgraded.
+ * True if an agent may restart outside the batches, which exist to keep most agents working. That holds when
+ * its k3s is already down, it isn't being upgraded, and the servers are up to date.
  */
 const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
   (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
@@ -72,7 +73,10 @@ const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
     (server) => hasDesiredConfig(input, server) && !needsRestart(input, server),
   )
 
-/** A server restarts before any join if its settings keep it down, or if all members are voting. */
+/**
+ * True if a server should restart before any other server joins: either it isn't voting, perhaps because of
+ * its old settings, or all members are voting, so a restart is safe.
+ */
 const precedesJoins = (input: PlannerInput, server: Member): boolean =>
   missingPrerequisites(input, server) === null &&
   !acceptsNewerJoiner(input, server) &&
@@ -82,9 +86,9 @@ const precedesJoins = (input: PlannerInput, server: Member): boolean =>
     ))
 
 /**
- * When a host with outdated settings restarts, or null if it needs no restart. `immediate`: the agent is
- * started outside the batches. `before-joins`: no server joins until this one has restarted. `rolling`: it
- * takes its turn in {@link nextRestarts}, after the joins.
+ * Returns the phase in which a host with outdated settings restarts, or null if it needs no restart.
+ * `immediate`: a stopped agent, started outside the batches. `before-joins`: no server joins until this one
+ * has restarted. `rolling`: after the joins, in the order of {@link nextRestarts}.
  */
 export const restartTurnOf = (
   input: PlannerInput,
@@ -123,8 +127,8 @@ const nextAgents = (input: PlannerInput, due: readonly Member[]): readonly Membe
 type DueRestarts = { readonly due: readonly Member[]; readonly waits: readonly Wait[] }
 
 /**
- * An upgrade proceeds only within its window, and while every upgraded host is healthy. Offline agents
- * restart when they are back.
+ * Returns the hosts that may restart now. Version upgrades go ahead only within the maintenance window and
+ * while every upgraded host is healthy. Offline agents restart when they are back.
  */
 const dueRestarts = (input: PlannerInput): DueRestarts => {
   const all = remainingMembersOf(input).filter(
@@ -151,7 +155,8 @@ const dueRestarts = (input: PlannerInput): DueRestarts => {
 export const nextRestarts = (input: PlannerInput): DueRestarts => {
   const { due, waits } = dueRestarts(input)
   const servers = nextServer(input, due)
-  // A server that is still getting its settings isn't due yet, but it restarts before the agents too.
+  // Agents also wait while a server's config is being written, because that server will need to restart
+  // first.
   const isServersTurn =
     servers.length > 0 || remainingMembersOf(input, 'server').some(({ id }) => isBeingConfigured(input, id))
   return { due: isServersTurn ? servers : nextAgents(input, due), waits }

@@ -26,9 +26,9 @@ import { isSnapshotRestored } from '../requests.ts'
 import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 
 /**
- * On etcd, a server with old data must not claim the new incarnation once the first server has restored the
- * snapshot. If a restore is abandoned before that, all servers keep their data and the first server claims
- * last, because its claim marks the restore as done.
+ * True if writing the config now would record the new restore generation (incarnation) on a server too early.
+ * After the snapshot is restored, a server with old etcd data must not record it. If the restore was
+ * abandoned before that, the first server records it last, because its record marks the restore as done.
  */
 const isTooEarly = (input: PlannerInput, member: Member): boolean => {
   if (isSnapshotRestored(input)) return isOldMember(input, member)
@@ -40,8 +40,9 @@ const isTooEarly = (input: PlannerInput, member: Member): boolean => {
 }
 
 /**
- * A CA rotation, or a restore that may bring back an older CA, changes the CA hash in the tokens. The hash
- * isn't known in advance, and updating it restarts nothing.
+ * Authorizes rewriting a host's tokens after a CA rotation, or after a restore that may bring back an older
+ * CA. The plan can't list that step, because the new CA hash in the tokens isn't known in advance. The
+ * rewrite restarts nothing.
  */
 export const AFTER_CA_CHANGE: NonNullable<Action['authority']> = {
   kind: 'follow-up',
@@ -87,8 +88,8 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
 }
 
 /**
- * Writes every member's config, token files, unit and claim. It starts nothing, and runs after the binary
- * install so that a bad download leaves the host unchanged.
+ * Writes every host's k3s config, token files, systemd unit and cluster membership record. It starts nothing,
+ * and runs after the binary install so that a bad download leaves the host unchanged.
  */
 export const writeConfig: Rule = {
   independent: true,

@@ -33,8 +33,8 @@ const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): re
   )
 
 /**
- * An incarnation is initialized only once. A bare first server must not initialize it if another host shows
- * that the cluster has been up.
+ * A cluster is initialized only once, until it is restored. A first server without data must not initialize
+ * it if another host shows that it has already been up.
  */
 const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
@@ -147,8 +147,8 @@ const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]):
 }
 
 /**
- * Checks a round's actions against the safety invariants, independently of the rules that produced them. It
- * only reports findings, and a `fatal` one blocks the whole round.
+ * Checks the planned actions against the safety invariants, independently of the planner rules that produced
+ * them. It only reports findings; a `fatal` one stops all of these actions from being sent.
  */
 export const checkInvariants = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => [
   ...checkOneServerChange(input, actions),

@@ -126,7 +126,8 @@ describe('etcd membership invariants', () => {
     expect(violationsOf({ ...withFacts(joining, { [TWO]: first }), open }, start(THREE))).toEqual([])
     const learns = withFacts(joining, { [TWO]: { ...first, etcd: 'learner' } })
     expect(violationsOf({ ...learns, open }, start(THREE))).toContain(twoChanges)
-    // A server that was up before keeps voting until it restarts.
+    // For a server that was up before, voting doesn't show that its start step is done: it votes until it
+    // restarts.
     expect(violationsOf({ ...joining, open }, start(THREE))).toEqual([twoChanges])
   })
 })

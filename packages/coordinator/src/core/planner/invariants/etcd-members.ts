@@ -60,8 +60,8 @@ const stopsServer = ({ kind, params }: Action): boolean =>
   kind === 'k3s.restore' || ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**
- * How many other members must be voting during a restart. Two members can't keep quorum without one, so then
- * the API is briefly down and only the other member must be voting.
+ * How many other etcd members must be voting while one restarts. Normally that is a quorum. A two-member
+ * cluster loses quorum briefly in any restart, so only the other member is required.
  */
 const votersNeeded = (voters: number): number => Math.min(quorumOf(voters), voters - 1)
 

@@ -9,7 +9,10 @@ const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined 
 const hasVoter = (input: PlannerInput): boolean =>
   (Object.keys(input.settled.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
 
-/** Data is migrated only once: from the first server's SQLite of this incarnation, while no host runs etcd. */
+/**
+ * True if this host may migrate to etcd: it is the first server, its SQLite data is of the current restore
+ * generation, and no host runs etcd yet.
+ */
 const isValidMigration = (input: PlannerInput, host: HostId): boolean => {
   const { seed, incarnation } = input.settled
   return (
@@ -46,7 +49,10 @@ const checkMigrationStep = (input: PlannerInput, { kind, host }: Action): readon
   ]
 }
 
-/** True for a config or start for etcd, which would make k3s migrate existing SQLite data immediately. */
+/**
+ * True for a step that configures or starts k3s for etcd, which would make k3s migrate existing SQLite data
+ * immediately.
+ */
 const isForEtcd = ({ kind, params }: Action): boolean => {
   if (kind === 'k3s.config') return params.config['cluster-init'] === true
   return kind === 'k3s.start' && params.role === 'server' && params.initialises && params.datastore === 'etcd'

@@ -25,8 +25,8 @@ const mayBeOnTrial = ({ own: { firewall } }: HostView): boolean =>
   firewall.staged !== null || firewall.unread?.traces === true
 
 /**
- * Returns the servers that have or may have staged rules, according to their facts, their open orders and
- * this round's actions.
+ * Returns the servers that have or may have unconfirmed firewall rules, judging by their reports, the steps
+ * in flight and the planned actions.
  */
 const serversOnTrial = (input: PlannerInput, actions: readonly Action[]): ReadonlySet<HostId> => {
   const staged = Object.entries(input.view.hosts).flatMap(([id, host]) =>

@@ -12,9 +12,9 @@ import { finding } from '../finding.ts'
 import { deletionRequestOf } from '../requests.ts'
 
 /**
- * True if an open order can't affect quorum any more: the server that it adds already votes, or the server
- * isn't a member and has been offline for a while. The rules decide this separately, so that a mistake there
- * is caught here.
+ * True if a step in flight can no longer affect quorum: the server that it adds already votes, or isn't a
+ * member and has been offline for a while. This deliberately repeats the planner's own logic, so that a
+ * mistake there is caught here.
  */
 const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: OpenOrder): boolean => {
   const host = change === null ? undefined : input.view.hosts[change]
@@ -27,15 +27,17 @@ const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: Ope
 const takesVoteAway = (kind: OpenOrder['kind'], hasRun: boolean): boolean =>
   kind === 'etcd.remove' || kind === 'node.delete' || (kind === 'k3s.start' && hasRun)
 
-/** At most one server changes at a time, counting orders in flight. A cluster deletion is exempt. */
+/**
+ * Checks that at most one server changes at a time, counting steps in flight. A cluster deletion is exempt.
+ */
 export const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const serversOf = (steps: readonly Pick<Action, 'change'>[]): readonly HostId[] =>
     steps.flatMap(({ change }) =>
       change !== null && input.settled.roles[change] === 'server' ? [change] : [],
     )
   const begun = serversOf(actions)
-  // Orders already sent aren't checked against each other, so a member whose vote flickers during the next
-  // join causes no finding.
+  // Check only when a new action changes a server. Steps already sent aren't compared with each other, so a
+  // member that briefly stops voting during the next join causes no finding.
   if (begun.length === 0 || deletionRequestOf(input) !== undefined) return []
   const inFlight = serversOf(input.open.filter((order) => !isHarmless(input, order))).slice(0, 1)
   const [a, b] = new Set([...inFlight, ...begun])

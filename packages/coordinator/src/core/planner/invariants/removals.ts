@@ -28,7 +28,9 @@ const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind,
   params.ip !== resolved.node[params.member]?.ip &&
   view.hosts[params.member]?.own.k3s?.wasActive === false
 
-/** The Node of a host without a role, while a restore is open. */
+/**
+ * True if the action deletes, during a restore, a Node that belongs to none of the cluster's current hosts.
+ */
 const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
   restoreRequestOf(input) !== undefined &&

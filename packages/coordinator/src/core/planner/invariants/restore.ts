@@ -12,8 +12,8 @@ import { hasFreshReport } from '../cluster-state/freshness.ts'
 const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
- * etcd data is set aside only if it belongs to an earlier incarnation, only after the first server has
- * restored the snapshot, and never on the first server.
+ * Checks that a server's etcd data is moved aside only if it predates the restore, only after the first
+ * server has restored the snapshot, and never on the first server.
  */
 const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
@@ -35,8 +35,8 @@ const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonl
 }
 
 /**
- * After the first server has restored the snapshot, no server may claim the new incarnation while it has etcd
- * data of an older one.
+ * Checks that, once the snapshot is restored, no server with pre-restore etcd data gets a config that marks
+ * it as part of the restored cluster.
  */
 const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
@@ -62,7 +62,7 @@ const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readon
 const isServer = ({ settled: { seed, roles } }: PlannerInput, id: HostId): boolean =>
   id !== seed && roles[id] === 'server'
 
-/** True for an online server that is running and still claims an earlier incarnation. */
+/** True for an online server that is still running the cluster as it was before the restore. */
 const runsOldIncarnation = (input: PlannerInput, id: HostId, host: HostView): boolean => {
   const { k3s, claim } = host.own
   const runs = host.online.value && k3s?.state === 'active' && hasFreshReport(host, input.now)
@@ -74,7 +74,7 @@ const runsOldIncarnation = (input: PlannerInput, id: HostId, host: HostView): bo
   )
 }
 
-/** The restored cluster isn't started while members of its earlier incarnation are online and still running. */
+/** Checks that the restored cluster isn't started while online servers still run the pre-restore cluster. */
 const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
   const { seed, incarnation } = input.settled
@@ -95,7 +95,7 @@ const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): rea
     )
 }
 
-/** Checks the invariants that keep two incarnations of an etcd cluster from mixing. */
+/** Checks the invariants that keep a restored etcd cluster from mixing with its pre-restore members. */
 export const checkRestoreInvariants = (
   input: PlannerInput,
   actions: readonly Action[],

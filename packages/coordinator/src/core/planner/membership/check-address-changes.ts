@@ -22,8 +22,8 @@ export const serversWithNewAddress = (
   )
 
 /**
- * A moved etcd member must leave and rejoin, so the other servers need quorum without it. Kubeconfigs may
- * also point to the old address.
+ * Checks servers whose IP address changes. Each must leave etcd and rejoin, so the others need quorum without
+ * it. Also warns if kubeconfigs point to the old address.
  */
 export const checkAddressChanges = (
   input: ResolveInput,

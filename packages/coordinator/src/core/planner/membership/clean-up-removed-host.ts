@@ -18,8 +18,8 @@ export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: Host
 }
 
 /**
- * Waits for the API to show whether a leaving host has a Node. The Node's status is predicted from the host's
- * own k3s state.
+ * Waits for the API to show whether a leaving host has a Node. When previewing a plan, the Node is assumed
+ * Ready if the host's k3s is running.
  */
 export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wait => {
   const wait = waitApi(by)

@@ -56,7 +56,7 @@ const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
     : [promoteAction(input, by, learner)]
 }
 
-/** A joining server is started and promoted together, as one change. */
+/** Starts k3s on a joining server and promotes its etcd learner, as a single server change. */
 const join = (input: PlannerInput, joiner: Member): RuleResult => {
   const caWait = waitAgreedCa(input)
   if (caWait !== null) return ruleResult([], [caWait])
@@ -85,14 +85,15 @@ const nextJoiner = (input: PlannerInput): Member | undefined => {
 }
 
 /**
- * Returns the servers whose vote must be awaited. Before a join that is all of them, and none may have a full
- * etcd. Otherwise offline servers aren't awaited, because they would block unrelated work.
+ * Returns the servers that aren't voting yet and must be waited for. Before a join, every started server must
+ * vote and have room in etcd. With no join pending, offline servers aren't waited for, because they would
+ * block unrelated work.
  */
 const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): readonly Member[] =>
   startedServers(input).filter((server) => {
     if (server.membership === 'stopped' || server.id === joiner?.id) return false
-    // A pending restart comes first if it is possible. A server that can't restart because it is offline
-    // isn't voting either.
+    // Don't wait for a server that needs a restart, so that the restart can go first. Before a join, still
+    // wait if it isn't voting, for example because it is offline.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
       ? !isLeaving(input, server.id) && !isVotingMember(server.own.etcd)

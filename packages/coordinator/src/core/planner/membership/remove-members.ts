@@ -34,8 +34,8 @@ const countVoters = (input: PlannerInput): number =>
   ).length
 
 /**
- * True if stopping the member first would lose quorum or leave no margin. Its vote counts until it is
- * removed, and another host may fail meanwhile.
+ * True if the member must be removed from etcd before its k3s stops. A stopped member still counts towards
+ * quorum, so stopping first would lose quorum or leave no room for another failure.
  */
 const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean => {
   if (!isOnEtcd(input) || !isListedInEtcd(leavingMember) || leavingMember.membership !== 'voter') return false
@@ -43,7 +43,10 @@ const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean
   return voting - 1 <= quorumOf(countVoters(input))
 }
 
-/** A Node is cordoned before its pods are evicted, and its kubelet must keep running until the drain ends. */
+/**
+ * True if the Node is Ready or its drain is still running. A drain cordons the Node at once, so being
+ * cordoned doesn't mean it is done, and the kubelet must keep running until it is.
+ */
 const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): boolean =>
   node === 'ready' ||
   open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === id && endedAt === null)

@@ -6,8 +6,8 @@ import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
 import { asRemovalWait } from '../waits/wait.ts'
 
 /**
- * Uninstalls hosts that left the spec before k3s ever ran on them, which also drops their claims. Only then
- * can another server initialize the cluster.
+ * Uninstalls hosts that left the spec before k3s ever ran on them. This also deletes their record of which
+ * server is first, so that another server can initialize the cluster.
  */
 export const removeUnstartedHosts: Rule = {
   independent: false,

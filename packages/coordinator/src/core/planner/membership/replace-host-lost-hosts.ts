@@ -28,14 +28,17 @@ const withReturned = (resolved: ResolvedConfig, returned: readonly HostId[]): Re
   }
 }
 
-/** Deleting a cluster also removes it from spared hosts. */
+/**
+ * True if the cluster is being or has been deleted. Deletion also wipes lost hosts that were being kept for
+ * their local volumes.
+ */
 const isClusterDeleted = ({ requests }: PlannerInput): boolean =>
   requests.some(({ kind, state }) => kind === 'delete-cluster' && (state === 'open' || state === 'done'))
 
 /**
- * Adjusts the input for permanently lost hosts. An offline one is treated as bare, so nothing waits for it,
- * and one that came back leaves like any member. A host now in another cluster is ignored, and one spared for
- * its volumes counts as offline until the cluster is deleted.
+ * Adjusts the planner input for hosts declared permanently lost. An offline one is treated as having nothing
+ * installed, so nothing waits for it. One that came back is removed like any leaving member, unless it now
+ * belongs to another cluster. One kept for its local volumes counts as offline until the cluster is deleted.
  */
 export const withLostHosts = (input: PlannerInput): PlannerInput => {
   const { settled: resolved, view } = input
@@ -71,7 +74,10 @@ const CLEANUP_KINDS: ReadonlySet<Action['kind']> = new Set([
   'firewall.remove',
 ])
 
-/** Declaring a host permanently lost also approves removing the cluster from it, whichever rule does that. */
+/**
+ * Marks a cleanup action on a permanently lost host as pre-approved. Declaring the host lost already approved
+ * removing the cluster from it.
+ */
 export const withCleanupAuthority = ({ lost = {} }: ResolvedConfig, action: Action): Action =>
   CLEANUP_KINDS.has(action.kind) && Object.hasOwn(lost, action.change ?? action.host)
     ? { ...action, authority: { kind: 'cleanup' } }

@@ -17,8 +17,8 @@ import {
 } from '../waits/wait.ts'
 
 /**
- * Every planned server must confirm its claim before the cluster is initialized. Servers added later confirm
- * before they join.
+ * Waits until every planned server reports that it has recorded its cluster and first server (its claim),
+ * before the cluster is initialized. Servers added later do so before they join.
  */
 const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =>
   (firstServer.membership !== 'none' ? [firstServer] : remainingMembersOf(input, 'server')).flatMap(
@@ -55,8 +55,8 @@ const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
 }
 
 /**
- * Initializes the cluster on the first server, once every planned server has confirmed its claim. Then waits
- * for its API and its Node, or its vote on etcd.
+ * Initializes the cluster on the first server, once every planned server has recorded which server is first.
+ * Then waits for its API, and for its Node to be Ready (SQLite) or its member to vote (etcd).
  */
 export const startFirstServer: Rule = {
   independent: false,

@@ -31,8 +31,8 @@ export const runHostChecks = (target: HostCheckInput): readonly HostCheckResult[
   }))
 
 /**
- * True once k3s has started on the host. From then on k3s itself uses the ports and disk, and has proved that
- * it can run.
+ * True once k3s has started on the host. Preflight checks are then skipped, because k3s itself uses the ports
+ * and disk, and has proved that it can run.
  */
 export const hasK3sStarted = ({ own: { k3s }, measured }: HostView): boolean =>
   k3s !== null &&

@@ -28,7 +28,10 @@ const levelOf = (ms: number): Finding['level'] | null => {
   return ms > SERVER_RTT_LIMITS_MS.note ? 'note' : null
 }
 
-/** Existing servers can't be chosen again, so high latency between them is only a note. */
+/**
+ * Reports high latency between two servers. If both are already servers, it is only a note, because they
+ * can't be swapped for other hosts by this plan.
+ */
 const checkLatency = (input: ResolveInput, pair: ServerPair): readonly Finding[] => {
   const { view, previous } = input
   const us = rttUsOf(view, pair)
@@ -100,8 +103,8 @@ const checkEtcdTiming = (
 }
 
 /**
- * Notes, when a second server is first added, that kubeconfigs point to one server's address and fail while
- * it is down.
+ * When a cluster first gets a second server, adds a note that kubeconfigs point to one server's address and
+ * fail while that server is down.
  */
 const checkSingleEndpoint = (
   { previous, spec, view }: ResolveInput,

@@ -33,7 +33,10 @@ export type ResolveResult = {
 
 type FirstServerChoice = Pick<ResolvedConfig, 'seed' | 'incarnation'>
 
-/** Picks the first remaining voter in join order. It has the data, so it will never initialize a new cluster. */
+/**
+ * Picks the server that takes over as first server: the first remaining voter in join order. It has the data,
+ * so it will never initialize a new cluster.
+ */
 const successorOf = (
   input: ResolveInput,
   { roles }: RoleAssignment,
@@ -46,9 +49,9 @@ const successorOf = (
 }
 
 /**
- * An existing cluster keeps its first server while that stays a member at the same address, and otherwise a
- * voter takes over. If nothing has started yet, any server can be first, and a new incarnation makes the
- * hosts renew their claims.
+ * Chooses the first server. An existing cluster keeps it while it stays a member at the same address;
+ * otherwise a voter takes over. If nothing has started yet, any server can be first, and the incarnation
+ * counter rises so that hosts record the new choice.
  */
 const chooseFirstServer = (
   input: ResolveInput,
@@ -120,8 +123,8 @@ const inOrder = (roles: RoleAssignment['roles']): ResolvedConfig['roles'] => {
 }
 
 /**
- * Increments when agents must restart, because the settings they inherit changed or their only server has a
- * new address.
+ * Returns a counter that rises whenever agents must restart: the settings that they inherit changed, or their
+ * only server has a new address.
  */
 const sharedSettingsGeneration = ({ previous, approved, spec }: ResolveInput, isMoved: boolean): number =>
   (previous?.shared ?? 0) +

@@ -20,9 +20,10 @@ import { ruleResult } from '../actions/rule-result.ts'
 import { waitOldMembers } from './wait-old-members.ts'
 
 /**
- * Ensures that the first server has the right k3s binary and config for the snapshot. A host new to the
- * cluster, or with a server token that can't decrypt the snapshot, is first configured in the previous
- * incarnation. It claims the new one only with the restored data.
+ * Returns the action that gives the first server the right k3s binary or config for the snapshot, or null if
+ * it has both. A host that is new to the cluster, or whose token can't decrypt the snapshot, is configured
+ * with the previous restore generation (incarnation), because recording the new one would mark the restore as
+ * done.
  */
 const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
   const isMember = firstServer.own.claim?.cluster === input.spec.cluster
@@ -69,9 +70,9 @@ const restore = (input: PlannerInput, firstServer: Member, request: RequestOf<'r
 }
 
 /**
- * Replaces the first server's data with the requested snapshot. Other rules are suspended until then, and
- * bring the cluster up afterwards. On etcd the other members keep running meanwhile, so a bad snapshot loses
- * nothing.
+ * Replaces the first server's data with the requested snapshot. Other planner rules are suspended until that
+ * is done, and then bring the cluster back up. On etcd the other members keep running meanwhile, so a bad
+ * snapshot loses nothing.
  */
 export const restoreSnapshotRule: Rule = {
   independent: false,

@@ -21,8 +21,8 @@ const setAside = (input: PlannerInput, { id, name }: Member): Action => {
       incarnation,
     }),
   )
-  // Until the first server starts, all these actions count as one change, which ends the previous
-  // incarnation.
+  // Until the restored first server starts, attribute the action to it. The one-server-at-a-time limit then
+  // lets all old members stop together.
   return hasRestoredClusterStarted(input) ? action : { ...action, change: seed }
 }
 
@@ -41,8 +41,9 @@ const decide = (input: PlannerInput): RuleResult => {
 }
 
 /**
- * Stops the previous incarnation on all reachable servers before the restored first server starts, so that
- * two clusters never run at once. A server that returns later is treated the same way and then joins.
+ * Stops k3s and moves its pre-restore data aside on all reachable servers before the restored first server
+ * starts, so that two clusters never run at once. A server that returns later is treated the same way and
+ * then joins.
  */
 export const setAsideOldMembers: Rule = {
   independent: false,

@@ -2,7 +2,10 @@ import { createMessage, type Wait } from '@drover/protocol'
 import type { UnreachableOldMembers } from '../cluster-state/old-members.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
-/** Waits for unreachable members of the previous incarnation if there are enough of them to form its quorum. */
+/**
+ * Waits for unreachable etcd members from before the restore, if there are enough of them to keep the old
+ * cluster running with a quorum.
+ */
 export const waitOldMembers = ({
   away,
   members,

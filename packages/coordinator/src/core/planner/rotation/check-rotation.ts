@@ -30,8 +30,9 @@ const hasPendingChange = (input: PlannerInput, member: Member): boolean =>
     (missingPrerequisites(input, member) !== null || needsRestart(input, member)))
 
 /**
- * Reports what prevents a rotation from starting. `input` is the state before the rotation is resolved, and
- * hosts that go offline later are waited for. `hostless` lists the server Nodes that belong to no host.
+ * Reports what prevents a credential rotation from starting. `input` is the state before the rotation; hosts
+ * that go offline after it starts are waited for instead. `hostless` lists the server Nodes that match no
+ * Drover host.
  */
 export const checkRotation = (
   input: PlannerInput,

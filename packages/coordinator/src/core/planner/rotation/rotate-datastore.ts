@@ -32,8 +32,9 @@ const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKi
 }
 
 /**
- * Rotates a credential in the datastore first, from one server while all are up. The other servers receive it
- * before any of them restarts. Every server must have started with one change before the next is made.
+ * Rotates a credential in the datastore, from one server while all are up. The other servers get the new
+ * value before any of them restarts, and all must have restarted with it before the next rotation stage
+ * begins.
  */
 export const rotateDatastore: Rule = {
   independent: false,

@@ -1,7 +1,10 @@
 import type { PlannerInput, Role, MessageCode } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 
-/** Describes one kind of rotation to the planner. The ordinary rules then bring each host up to date. */
+/**
+ * Describes one kind of credential rotation. The usual config and restart logic then brings each host up to
+ * date.
+ */
 export type RotationKind = {
   /** The display name of the credential. */
   readonly name: MessageCode

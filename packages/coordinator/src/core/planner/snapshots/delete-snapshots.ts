@@ -7,8 +7,8 @@ import { hasSnapshot, isRequestOfKind } from '../requests.ts'
 type Deletion = RequestOf<'delete-snapshot'>
 
 /**
- * Without a named host, the snapshot is deleted from every server that has it. A named host gets the order
- * regardless of its facts.
+ * True if the deletion applies to this host: either the request names it, whether or not it reports the
+ * snapshot, or the request names no host and this one has the snapshot.
  */
 const appliesTo = (input: PlannerInput, member: Member, { params: { snapshot, host } }: Deletion): boolean =>
   host === undefined ? hasSnapshot(input, member, snapshot) : host === member.id

@@ -9,7 +9,10 @@ import { serverIndexOf } from './snapshot-servers.ts'
 import { desiredSchedules } from './desired-schedules.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
-/** A server gets its schedule once k3s is up. One that went offline while starting is waited for. */
+/**
+ * True once k3s is up on the server with its current config. Also true if it went offline while starting, so
+ * that the plan waits for it instead of finishing without its schedule.
+ */
 const isReadyForSchedule = (input: PlannerInput, server: Member): boolean =>
   hasCurrentClaim(input, server) &&
   isRunningCurrentConfig(server) &&
@@ -27,8 +30,8 @@ const decideHost = (input: PlannerInput, server: Member): HostDecision => {
 }
 
 /**
- * Gives each running server the spec's snapshot schedules. It only writes a file, so no other rule waits for
- * it. A cluster that is migrating to etcd keeps its old schedules until then.
+ * Gives each running server the spec's snapshot schedules. It only writes a file, so nothing else waits for
+ * it. A cluster that is about to migrate to etcd keeps its old schedules until it has.
  */
 export const setSnapshotSchedule: Rule = {
   independent: true,

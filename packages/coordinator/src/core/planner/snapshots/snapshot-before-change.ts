@@ -20,8 +20,8 @@ import { preUpgradeSnapshotName } from '../upgrade/rollback.ts'
 import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
 
 /**
- * A requested rotation counts as pending until the server restarts, because the new tokens are on its disk
- * before that.
+ * Returns the credential rotation that this server still has to apply. A requested rotation counts until the
+ * server restarts, even though the new tokens are on its disk before that.
  */
 const pendingRotationOf = (input: PlannerInput, server: Member): Rotation | undefined => {
   const request = input.requests.filter(isRequestOfKind('rotate')).find(({ state }) => state === 'open')

@@ -7,8 +7,8 @@ import { type Member, membersOf } from '../cluster-state/members.ts'
 export type SnapshotOptions = { readonly name: string; readonly why: Message; readonly request?: RequestId }
 
 /**
- * Returns the connected server that already has an order for this snapshot. The order stays with it: a second
- * server would store different data under the same name, and a restore could pick either.
+ * Returns the online server that was already told to take this snapshot. The job stays with it, because a
+ * second server would store different data under the same name, and a restore could pick either.
  */
 export const serverTakingSnapshot = (input: PlannerInput, name: string): Member | undefined => {
   const hosts = input.open

@@ -45,8 +45,8 @@ const requestedSnapshots = (input: PlannerInput): readonly PendingSnapshot[] =>
   })
 
 /**
- * Earlier snapshots are set aside with the old data, so a restored cluster takes a new one, which also counts
- * the restored objects.
+ * Returns the snapshot that a restored cluster must take, because its earlier ones were moved aside with the
+ * old data. Taking it also counts the restored objects.
  */
 const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
   const firstServer = firstServerOf(input)

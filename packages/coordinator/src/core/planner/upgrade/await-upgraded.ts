@@ -69,16 +69,19 @@ const ignorableOfflineAgents = (input: PlannerInput, upgraded: readonly Member[]
     : []
 }
 
-/** Waits for servers' start orders, because a starting server may vote long before it is up. */
+/**
+ * Waits for servers' k3s.start steps to finish, because a starting server may vote in etcd long before it is
+ * up.
+ */
 const awaitServers = (input: PlannerInput): readonly Wait[] =>
   input.open
     .filter(({ host, kind }) => kind === 'k3s.start' && input.settled.roles[host] === 'server')
     .map((order) => waitOrder(order, input.view.hosts[order.host]))
 
 /**
- * Returns the waits before the next host is upgraded: each upgraded host must be up with its pods, and the
- * API must respond. With `isLast`, no host follows, so only Nodes that show the old version are awaited.
- * Starting agents have their own waits.
+ * Returns what to wait for before upgrading the next host: every upgraded host must be up with its pods, and
+ * the API must respond. With `isLast`, no host is left to upgrade, so it only waits for Nodes that still show
+ * the old version. Agents that are still starting are waited for elsewhere.
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
   const upgraded = remainingMembersOf(input).filter(

@@ -13,8 +13,8 @@ const batchSizeOf = ({ spec: { upgrade } }: PlannerInput, agents: number): numbe
 }
 
 /**
- * True until one agent runs the new version. If the spec has an `upgrade` section, that agent is upgraded
- * alone.
+ * True if one agent should be upgraded alone first, as a canary: the spec has an `upgrade` section and no
+ * agent runs the new version yet.
  */
 const needsCanary = (input: PlannerInput, agents: readonly Member[]): boolean =>
   input.spec.upgrade !== undefined &&

@@ -33,7 +33,10 @@ const nextOpening = ({ upgrade }: Spec, now: Time): Time | null => {
 export const isWindowOpen = (spec: Spec, now: Time): boolean =>
   spec.upgrade?.window !== undefined && nextOpening(spec, now) === null
 
-/** Returns when upgrades may begin, or null for now. Plan prediction continues as if the window had opened. */
+/**
+ * Returns when the maintenance window next opens, or null if upgrades may begin now. A plan preview marks the
+ * window as open, so that it can list the later steps.
+ */
 const opensAt = ({ spec, view, now }: PlannerInput): Time | null =>
   view.facts.window?.value === 'open' ? null : nextOpening(spec, now)
 

@@ -8,7 +8,7 @@ import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.t
 import { waitApi } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
-/** True once a drained host is upgraded, or no run is active any more. */
+/** True for a host that Drover drained, once it is upgraded or no plan is being executed any more. */
 const shouldUncordon = (input: PlannerInput, member: Member): boolean => {
   if (member.heard.drained !== true || drainOrderOf(input, member.id) !== undefined) return false
   if (input.isIdle === true) return true

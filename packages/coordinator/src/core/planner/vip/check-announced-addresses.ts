@@ -43,8 +43,8 @@ const checkDhcpRanges = (
   )
 
 /**
- * Hosts know only their own leases, not the router's DHCP range, and a lease may be a reservation outside
- * that range.
+ * Warns if the addresses lie between two DHCP leases that hosts hold. It is only a warning, because hosts
+ * don't know the router's DHCP range, and a lease may be a reservation outside it.
  */
 const checkDhcpLeases = (
   hosts: readonly HostView[],

@@ -39,7 +39,10 @@ const outsideNetworkMessage = (
   return cidr === null || cidrContains(cidr, vip) ? null : createMessage('finding.vip-outside', args)
 }
 
-/** A server that already runs keepalived for it needs no further packages. */
+/**
+ * Reports the packages that a server lacks for keepalived. A server that already runs keepalived for the
+ * virtual IP needs none.
+ */
 const missingToolsMessage = ({ host, vip }: VipHost): Message | null => {
   const { text, lacks } = host.own.vip
   return text !== null || lacks === null

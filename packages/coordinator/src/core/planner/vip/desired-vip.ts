@@ -27,6 +27,9 @@ export const desiredVip = (
 export const vipHolders = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter(({ own, online }) => own.vip.holds && online.value)
 
-/** True if a server holds the virtual IP or the cluster has none. Predicted rounds assume that it is held. */
+/**
+ * True if a server holds the virtual IP or the cluster has none. Always true when previewing a plan's later
+ * steps.
+ */
 export const isVipHeld = (input: PlannerInput): boolean =>
   input.spec.vip === undefined || input.isPredicted === true || vipHolders(input).length > 0

@@ -15,8 +15,8 @@ const isSet = (input: PlannerInput, member: Member): boolean =>
   member.own.vip.text === serializeVipConfig(desiredVip(input, member))
 
 /**
- * A new server must wait until its peers know it. Otherwise it would hear none of them and take the address
- * while another holds it.
+ * True while an existing server's keepalived peer list is outdated. A new server must wait for that, or it
+ * would get no VRRP advertisements and take the virtual IP while another server holds it.
  */
 const isUnknownToPeers = (input: PlannerInput, { own }: Member): boolean =>
   own.vip.text === null &&

@@ -2,9 +2,9 @@ import { remedyFor, type Round, createMessage, type Wait } from '@drover/protoco
 import { WAIT_LIMITS_MS } from './wait.ts'
 
 /**
- * Adds a wait for each fatal finding during a run. It may clear on its own, e.g. when a port is freed or a
- * clock is set, so the operator isn't asked immediately. Plans have no such waits, because a fatal finding
- * prevents approval.
+ * Turns each fatal finding that appears while a plan is executing into a wait, instead of asking the operator
+ * at once. It may clear on its own, e.g. when a port is freed or a clock is set. Before approval there are no
+ * such waits, because a fatal finding prevents approval.
  */
 export const withFindingWaits = (plan: Round): Round => {
   const waits = plan.findings.flatMap(({ level, said: message, on }): readonly Wait[] =>

@@ -10,8 +10,8 @@ type MissingVotes = {
 }
 
 /**
- * A restart removes a vote briefly and a removal does so permanently, so both wait until all other members
- * vote.
+ * Builds the wait before a server is restarted or removed. Both take away an etcd vote, so all other members
+ * must be voting first.
  */
 export const waitQuorum = (input: PlannerInput, server: Member, { nonVoters, code }: MissingVotes): Wait => {
   const voters = startedServers(input).length

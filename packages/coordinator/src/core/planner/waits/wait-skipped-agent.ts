@@ -5,7 +5,10 @@ import { type Member, membersOf } from '../cluster-state/members.ts'
 /** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
 export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped-agent'
 
-/** An offline agent gets its changes when it is back, and the operator isn't asked meanwhile. */
+/**
+ * Builds the non-blocking wait for an offline agent. The agent gets its changes when it is back, and the
+ * operator isn't asked meanwhile.
+ */
 export const waitSkippedAgent = ({ id, name, own, heard }: Member): Wait => ({
   kind: 'skipped-agent',
   key: `away@${id}`,

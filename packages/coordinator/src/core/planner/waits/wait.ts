@@ -42,7 +42,7 @@ export const WAIT_LIMITS_MS = {
 
 const assumeHost = (id: HostId, facts: Partial<HostFacts>): ViewPatch => ({ hosts: { [id]: facts } })
 
-/** Waits for an offline Drover agent. Plan prediction continues with the host as it was last seen. */
+/** Waits for an offline Drover agent. A plan preview continues with the host as it was last seen. */
 export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
   kind: 'offline',
   key: `offline@${id}`,
@@ -65,8 +65,8 @@ export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
 })
 
 /**
- * A cluster deletion waits only briefly for offline hosts. The operator who approved it is present, and can
- * bring the host back or keep the cluster.
+ * Shortens the wait for an offline host during a cluster deletion. The operator who approved it is present,
+ * and can bring the host back or keep the cluster.
  */
 export const asDeletionWait = (wait: Wait): Wait =>
   wait.kind === 'offline'
@@ -78,7 +78,10 @@ export const asDeletionWait = (wait: Wait): Wait =>
       }
     : wait
 
-/** A leaving host that is offline is waited for, because nothing else can stop its k3s. */
+/**
+ * Gives the wait for an offline, leaving host a short limit and its own message. The host must be waited for,
+ * because nothing else can stop its k3s.
+ */
 export const asRemovalWait = (wait: Wait): Wait =>
   wait.kind === 'offline'
     ? {
@@ -113,7 +116,7 @@ export const waitReachable = (input: PlannerInput, member: Member): Wait | null 
   return hasFreshReport(member, input.now) ? null : waitStale(member, input.now)
 }
 
-/** Waits until a planned server has fsynced and reported its claim. */
+/** Waits until a planned server has written its cluster membership record (claim) to disk and reported it. */
 export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
   const { incarnation, seed } = input.settled
   return {
@@ -128,8 +131,8 @@ export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
 }
 
 /**
- * Waits until a host has its start prerequisites. Plan prediction assumes nothing here, because actions
- * provide them.
+ * Waits until a host has everything that k3s needs to start. A plan preview assumes nothing for this wait,
+ * because other planned actions provide those things.
  */
 export const waitPrepared = (input: PlannerInput, { id, name }: Member, what: string): Wait => ({
   kind: 'prerequisites',
@@ -141,7 +144,7 @@ export const waitPrepared = (input: PlannerInput, { id, name }: Member, what: st
   assume: {},
 })
 
-/** A starting k3s unit counts as up once its API responds or its Node is Ready. */
+/** For plan previews: assumes that a starting k3s unit has become active. */
 const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
   k3s?.state === 'starting' ? { k3s: { ...k3s, state: 'active' } } : {}
 
@@ -235,7 +238,7 @@ export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
   assume: {},
 })
 
-/** Waits for an order in flight, and then for facts newer than its end. */
+/** Waits for a step already sent to a host to end, and then for a host report newer than that. */
 export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait => {
   const { kind } = order
   const isOffline = host?.online.value === false

@@ -67,7 +67,8 @@ const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): re
 
 /** Checks that add-ons have unique names and that k3s can apply them. */
 export const checkAddons = ({ addons = [] }: ClusterSpec): readonly SpecIssue[] => {
-  // Several add-ons can name the same file, so the request size limit doesn't bound this total.
+  // Limit the total size of the manifests. Several add-ons can name the same file, so the request size limit
+  // doesn't bound it.
   const total = addons.reduce((sum, { manifest = '' }) => sum + manifest.length, 0)
   return total > MAX_SPEC_REQUEST_BYTES
     ? [{ path: ['addons'], reason: 'its manifests together are larger than 1 MiB: apply some with kubectl' }]

@@ -25,7 +25,9 @@ const boundsOf = (port: number | string): readonly [first: number, last: number]
   return [first, last]
 }
 
-/** A CIDR with host bits set could mean the single address or its network. */
+/**
+ * Builds the error for a CIDR with host bits set, which could mean either the single address or its network.
+ */
 const ambiguousCidrMessage = (text: string): string => {
   const [address = ''] = text.split('/')
   const alone = `${address}/${address.includes(':') ? '128' : '32'}`

@@ -1,7 +1,10 @@
 import { type ClusterSpec, compareVersions, type Finding, createMessage } from '@drover/protocol'
 import { isNewerThanKnown, NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
 
-/** The first k3s release that puts `*.example.com` into its certificate (dynamiclistener 0.9.0, k3s #14312). */
+/**
+ * The first k3s release that puts wildcard names such as `*.example.com` into its certificate (with
+ * dynamiclistener 0.9.0).
+ */
 const WILDCARDS_FROM = 'v1.36.3+k3s1'
 
 /** Returns warnings about a valid spec that the operator should see before approving it. */

@@ -68,7 +68,10 @@ export type SpecIssue = {
   readonly known?: readonly string[]
 }
 
-/** Adds the line and column to an issue. If the text has lookalike letters, that replaces the reason. */
+/**
+ * Adds the line and column to an issue. If the value has non-Latin letters that look like ASCII, the error
+ * says that instead of its own reason.
+ */
 export const locateIssue = (source: YamlSource, { path, value, reason, known }: SpecIssue): FieldError => {
   const name = String(path.at(-1))
   const lookalike = findLookalike(known === undefined ? (formatValue(value) ?? '') : name)

@@ -11,7 +11,10 @@ const manifestHostPorts = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boo
     .ports.filter(({ isService }) => hasServiceLb || !isService)
     .map(({ by, port, isEverywhere }) => ({ by: `${by} of add-on ${name}`, port, isEverywhere }))
 
-/** Chart values in the spec may move a chart to other ports or hosts. */
+/**
+ * Returns the host ports of a built-in add-on. If the spec sets chart values, they aren't certain, because
+ * the values may change the ports or hosts.
+ */
 const chartHostPorts = (addon: AddonSpec, hasMetallb: boolean): readonly HostPort[] =>
   [
     ...(knownAddon(addon)?.ports ?? []).map(({ proto, port }) => `${proto}/${String(port)}`),
@@ -28,7 +31,7 @@ export const hostPortsIn = (spec: ClusterSpec): readonly HostPort[] => {
   ]
   const own = hasServiceLb && !disabled.includes('traefik') ? WEB_PORTS : []
   return [
-    // A HelmChartConfig may have changed these ports.
+    // Not certain to be in use on every host, because a HelmChartConfig may have changed these ports.
     ...own.map((port) => ({ by: "k3s's own Traefik", port, isEverywhere: false })),
     ...addons.flatMap((addon) =>
       addon.manifest === undefined

@@ -79,7 +79,7 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
   }
 }
 
-/** In characters: 16 manifests at the size limit. */
+/** The cache size in characters: enough for 16 manifests at the size limit. */
 const CACHE_SIZE = 8_388_608
 
 /** Caches manifest summaries by text. Validation, planning and approval all need the same one. */
@@ -91,8 +91,8 @@ export const checkedManifest = (text: string): ManifestSummary =>
   manifestSummaries.get(text, () => summarize(parseManifestObjects(text)))
 
 /**
- * Summarizes a manifest that any Drover release has accepted. It keeps its objects even if today's check
- * rejects it, because k3s deletes whatever is missing from the files.
+ * Summarizes a manifest that was already approved, perhaps by an older Drover. Its objects are returned even
+ * if validation now rejects it, because k3s would delete any object missing from the files.
  */
 export const approvedManifest = (text: string): ManifestSummary => {
   const summary = checkedManifest(text)

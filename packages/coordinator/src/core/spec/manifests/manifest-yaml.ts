@@ -83,7 +83,7 @@ const errorOf = (text: string, error: unknown): ParsedDocument => {
   const at = Math.min(mark?.position ?? 0, text.trimEnd().length)
   const known = REASONS.find(([start]) => reason.startsWith(start))?.[1]
   if (known !== undefined) return { error: { at, reason: known } }
-  // A line without a colon is only noticed at the colon of the next one.
+  // The parser reports a missing colon only at the next line's colon, so move the error back one line.
   const isLate = reason.includes('multiline key') && at === mark?.position
   const from = isLate ? text.slice(0, text.lastIndexOf('\n', at)).trimEnd().length : at
   return { error: findPasteArtifact(text) ?? explainSyntaxError(text, { code: '', pos: [from, from] }) }

@@ -22,7 +22,10 @@ const kindOf = (schema: unknown): string => (schema instanceof z.ZodType ? schem
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Collects the original texts in one pass, because each look-up in the document scans all keys of a section. */
+/**
+ * Collects the text as typed of every non-string scalar. It uses one pass, because each look-up in the
+ * document scans all keys of a section.
+ */
 const sourceTextsIn = (node: unknown, path: SpecPath): readonly (readonly [string, string | undefined])[] => {
   if (isSeq(node)) return node.items.flatMap((item, at) => sourceTextsIn(item, [...path, at]))
   if (isMap(node)) return node.items.flatMap(({ key, value }) => sourceTextsIn(value, [...path, String(key)]))

@@ -29,7 +29,7 @@ const normalizeHosts: Normalizer = (value) => {
 /** Splits a text at commas and trims each part. */
 export const splitAtCommas = (text: string): string[] => text.split(',').map((word) => word.trim())
 
-/** Accepts labels as `role=server,site=a`, the form that kubectl and `drover install-line` take. */
+/** Accepts labels as `role=server,site=a`, the form that kubectl and `drover join-command` take. */
 const normalizeLabels: Normalizer = (value) => {
   const words = (Array.isArray(value) ? value : [value]).flatMap((word: unknown) =>
     typeof word === 'string' ? splitAtCommas(word) : [null],

@@ -19,8 +19,8 @@ import { schemaErrors } from './schema-errors.ts'
 import { type SpecFiles, inlineSpecFiles } from './inline-files.ts'
 
 /**
- * A valid cluster spec, with notes on normalized fields and its version alias, if any. Or all errors in its
- * text, each with line, column, value, reason and the closest valid key.
+ * The result of parsing a spec. If valid: the spec, notes on normalized fields, and its version alias, if
+ * any. If not: all errors, each with line, column, value, reason and the closest valid key.
  */
 export type ParsedSpec =
   | {

@@ -111,7 +111,10 @@ export const isIndentedTooDeeply = (text: string): boolean => {
 /** A value of a valid spec takes at most five tokens. */
 const MAX_TOKENS = 5 * MAX_VALUES
 
-/** Counts what {@link sizeOf} misses, such as stray brackets, each of which makes the parser create an error. */
+/**
+ * True if the text has too many YAML tokens. This catches what {@link sizeOf} misses, such as stray brackets,
+ * each of which makes the parser create an error.
+ */
 const hasTooManyTokens = (text: string): boolean => {
   if (text.length <= MAX_TOKENS) return false
   let count = 0
@@ -131,7 +134,7 @@ const OPTIONS = {
   version: '1.2',
   schema: 'core',
   merge: false,
-  uniqueKeys: false, // The library's own check takes quadratic time.
+  uniqueKeys: false, // The library's duplicate key check (`uniqueKeys`) is off, because it takes quadratic time.
   prettyErrors: false,
 } as const
 

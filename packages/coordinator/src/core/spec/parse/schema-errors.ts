@@ -56,7 +56,10 @@ const unknownKeys = (source: YamlSource, path: SpecPath, keys: readonly string[]
 const listed = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(', ')} and ${String(names.length - 5)} more` : names.join(', ')
 
-/** The union branch that matched deepest is taken as the intended one. Undefined if all failed at the top. */
+/**
+ * Returns the issue from the union branch that matched deepest, which is probably the intended branch.
+ * Undefined if all failed at the top level.
+ */
 const deepest = (branches: readonly (readonly Issue[])[]): Issue | undefined =>
   branches
     .flat()

@@ -12,7 +12,10 @@ export const checkNvidiaRuntime: HostCheck = ({ measured: { traits } }) => {
   return traits.gpus.includes('nvidia') && !traits.nvidia.runtime ? [['note']] : []
 }
 
-/** Passes if k3s has never started, because it hasn't looked for the NVIDIA runtime yet. */
+/**
+ * Reports that k3s needs a restart to detect an installed NVIDIA runtime. Passes if k3s has never started,
+ * because it will detect it then.
+ */
 export const checkNvidiaRestart: HostCheck = ({ measured: { traits }, role }) => {
   if (traits?.gpus === undefined || traits.nvidia === undefined) return null
   const { runtime, known } = traits.nvidia

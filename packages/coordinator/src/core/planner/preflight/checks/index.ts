@@ -27,7 +27,7 @@ import {
   checkSelinux,
 } from './conflicts.ts'
 
-/** The implementation of each host check that the protocol lists in `CHECKS`. */
+/** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */
 export const HOST_CHECK_EVALUATORS: Readonly<Record<CheckCode, HostCheck>> = {
   'finding.controllers': checkCgroupControllers,
   'finding.cgroup': checkCgroupVersion,

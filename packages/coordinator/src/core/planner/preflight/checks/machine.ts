@@ -50,7 +50,10 @@ export const checkClock: HostCheck = ({ measured: { clockOffsetMs: offset } }) =
 /** etcd itself warns above this skew. It also allows for the error of measuring a clock. */
 const MAX_CLOCK_SKEW_MS = 2_000
 
-/** Reports only the clock with the larger offset, so that each pair is reported once. */
+/**
+ * Reports clock skew between servers. Only the server with the larger clock offset gets the finding, so that
+ * each pair is reported once.
+ */
 export const checkClockSkew: HostCheck = ({ host, measured: { clockOffsetMs: own }, role, servers }) => {
   if (role === 'agent') return []
   const apart = servers.flatMap(({ name, measured }) => {
@@ -78,7 +81,7 @@ export const checkKernelModules: HostCheck = ({ measured: { modules = {} }, spec
   return missing.length === 0 ? [] : [['fatal', { missing: missing.join(', ') }]]
 }
 
-/** Twice the kernel's default. */
+/** The recommended minimum for fs.inotify.max_user_instances: twice the kernel's default. */
 const MIN_INOTIFY_INSTANCES = 256
 
 export const checkInotify: HostCheck = ({ measured: { traits } }) => {

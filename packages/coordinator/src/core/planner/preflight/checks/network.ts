@@ -57,7 +57,10 @@ const disableFirewallAdvice = (other: string): string => {
     : 'take away the rule that drops everything else'
 }
 
-/** If the spec has a firewall, another active firewall is an error that a separate finding reports. */
+/**
+ * Warns about another active firewall when the spec has none. If the spec has one, the firewall checks report
+ * this instead.
+ */
 export const checkOtherFirewall: HostCheck = ({ host: { own, seenAt }, spec }) => {
   if (seenAt === null) return null
   const other = own.firewall.inCharge

@@ -20,7 +20,10 @@ const CGNAT = parseCidr('100.64.0.0/10')
 type NodeAddress = ResolvedConfig['node'][HostId]
 type Vpn = NonNullable<NonNullable<HostView['measured']>['value']['vpns']>[number]
 
-/** Like an open connection, a tunnel survives a firewall trial that closes its port, and only fails later. */
+/**
+ * Warns if the firewall would close a VPN's listening port. Testing the new rules can't catch this, because
+ * an established tunnel keeps working and only fails later.
+ */
 const closedPortMessage = (
   { spec }: ResolveInput,
   resolved: ResolvedConfig,

@@ -45,8 +45,9 @@ const outsideNetworkReason = (
 }
 
 /**
- * Rejects addresses that the kernel marks as transient, and those it never sends from, which are floating and
- * may move to another host. Older Drover agents report neither.
+ * Returns why an address can't be the node address, or null. Besides the wrong family or network, it rejects
+ * transient addresses and floating ones (never used as a source), which may move to another host. Older
+ * Drover agents don't report those two properties.
  */
 const unsuitableReason = (
   address: Address,
