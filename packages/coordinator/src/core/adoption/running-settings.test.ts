@@ -62,7 +62,7 @@ describe('compareSettings', () => {
     )
   })
 
-  it("keeps running settings that the spec doesn't set", () => {
+  it("adoption preserves running k3s settings that the spec doesn't set", () => {
     const flags = {
       'write-kubeconfig-mode': ['644'],
       'tls-san': ['k3s.example.org'],
@@ -81,7 +81,7 @@ describe('compareSettings', () => {
     expect(compare({ 'tls-san': ['10.0.0.11'] }).kept).toEqual({})
   })
 
-  it('keeps the flannel interface that k3s chose automatically', () => {
+  it('adoption preserves the flannel interface that k3s chose automatically', () => {
     expect(compare({}, {}, 'eth1').kept).toEqual({ 'flannel-iface': 'eth1' })
     expect(compare({ 'flannel-iface': ['eth2'] }, {}, 'eth1').kept).toEqual({ 'flannel-iface': 'eth2' })
     expect(compare({}, {}, null).kept).toEqual({})
@@ -96,7 +96,7 @@ describe('compareSettings', () => {
     expect(compare({ 'cluster-cidr': ['10.50.0.0/16'] }).conflicts).toEqual(['cluster-cidr'])
   })
 
-  it('keeps both ranges and both addresses of a dual-stack cluster without node-ip', () => {
+  it('adoption preserves both CIDRs and both node IPs of a dual-stack cluster without node-ip', () => {
     const flags = { 'cluster-cidr': ['10.42.0.0/16', 'fd42::/48'] }
     const existing = { ...existingServer, flags, secondIp: 'fd00::11' }
     expect(compareSettings({ ...SERVER, existing })).toEqual({
@@ -108,14 +108,14 @@ describe('compareSettings', () => {
     })
   })
 
-  it('keeps advertising the external address', () => {
+  it("adoption preserves a server's external IP as its advertise-address", () => {
     const external = { 'node-external-ip': ['203.0.113.11'] }
     const advertised = { 'advertise-address': '203.0.113.11' }
     expect(compare(external, external)).toEqual({ ...NO_DIFFERENCES, kept: advertised })
     expect(compare(external).kept).toEqual({ ...advertised, 'node-external-ip': '203.0.113.11' })
   })
 
-  it("keeps an agent's load balancer, and lists a move from one server to another", () => {
+  it("an agent's server URL is kept if it is a load balancer, else its change is listed for approval", () => {
     const server = 'https://lb.example.org:6443'
     expect(compareAgent({ flags: { server: [server] } })).toEqual({ ...NO_DIFFERENCES, kept: { server } })
     expect(compareAgent({ flags: { server: ['https://10.0.0.13:6443'] } })).toEqual({
@@ -124,7 +124,7 @@ describe('compareSettings', () => {
     })
   })
 
-  it('drops with-node-id, because the name has the ID already', () => {
+  it('adoption drops the with-node-id flag, because the node name already includes the ID', () => {
     expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(NO_DIFFERENCES)
   })
 
@@ -132,7 +132,7 @@ describe('compareSettings', () => {
     expect(compare({ 'node-label': ['edge'] }, { 'node-label': ['edge='] })).toEqual(NO_DIFFERENCES)
   })
 
-  it('keeps a switch that is on by default and was turned off', () => {
+  it('adoption preserves a boolean k3s flag that defaults to true and was set to false', () => {
     expect(compare({ 'tls-san-security': ['false'] }).kept).toEqual({ 'tls-san-security': 'false' })
   })
 

@@ -19,7 +19,7 @@ it.each([
   },
 )
 
-it('loses nothing when k3s takes no snapshots, and every snapshot flag when the spec takes none', () => {
+it('no settings are lost if k3s snapshots are off, and all are if the spec disables snapshots', () => {
   const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['8'] }
   expect(snapshotLosses({ ...flags, 'etcd-disable-snapshots': ['true'] }, false)).toBeNull()
   expect(snapshotLosses(flags, false)).toEqual({ uploadsToS3: true, flags: ['etcd-snapshot-retention=8'] })

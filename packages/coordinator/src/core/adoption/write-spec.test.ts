@@ -59,7 +59,7 @@ describe('writeAdoptedSpec', () => {
     `)
   })
 
-  it('includes the settings common to all hosts, with a comment on each guess', () => {
+  it('the generated spec has the settings common to all hosts, with a comment on each guessed value', () => {
     const server = {
       datastore: 'etcd',
       flags: { disable: 'traefik,servicelb', 'kubelet-arg': 'max-pods=200' },
@@ -118,7 +118,7 @@ describe('writeAdoptedSpec', () => {
     expect(text).toContain('accept')
   })
 
-  it('records etcd on a single server, non-default CIDRs and an unknown binary hash', () => {
+  it('the generated spec records single-server etcd, non-default CIDRs and an unknown binary hash', () => {
     const flags = { 'cluster-cidr': '10.50.0.0/16', 'service-cidr': '10.60.0.0/16' }
     const text = written([host('one', 11, { datastore: 'etcd', flags })], {
       ...OPTIONS,
@@ -139,12 +139,12 @@ describe('settings that have a field of their own in the spec', () => {
     expect(spec?.snapshots).toEqual({ schedule: '0 * * * *', timeZone: 'UTC', keep: 48 })
   })
 
-  it('leaves out certificate names that a spec refuses', () => {
+  it('the generated spec omits TLS SANs that spec validation rejects, such as localhost', () => {
     const flags = { 'tls-san': 'localhost,127.0.0.1,k3s.example.org' }
     expect(parseSpec(written([host('one', 11, { flags })])).spec?.tlsSans).toEqual(['k3s.example.org'])
   })
 
-  it("names k3s's default ranges on an IPv6 cluster", () => {
+  it("the generated spec lists k3s's default IPv6 pod and service CIDRs for an IPv6 cluster", () => {
     const { spec } = parseSpec(written([{ ...host('one', 11, { ip: 'fd0a::11' }), network: 'fd0a::11/64' }]))
     expect(spec?.network).toMatchObject({ pods: 'fd00:42::/56', services: 'fd00:43::/112' })
   })

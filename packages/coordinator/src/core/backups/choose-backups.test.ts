@@ -57,7 +57,7 @@ const C = buildSnapshot('snapshot-3', 3)
 const MANUAL = buildSnapshot('manual-a', 0)
 
 describe('snapshotsToBackUp', () => {
-  it('returns the newest snapshots within retention and all requested ones, newest first', () => {
+  it('selects the newest snapshots within retention and all user-requested ones for backup', () => {
     expect(missing({ held: onHost(A, B, C, MANUAL) })).toEqual(['snapshot-3', 'snapshot-2', 'manual-a'])
   })
 
@@ -100,7 +100,7 @@ describe('backups of an etcd cluster', () => {
     expect(prunable({ held: onHost(TWO), backups: [ONE] })).toEqual([])
   })
 
-  it('backs up the same name again for another incarnation or token', () => {
+  it('a snapshot name is backed up again after a cluster restore or a token change', () => {
     expect(missing({ held: onHost(taken(7, 'd', { incarnation: 2 })), backups: [ONE] })).toEqual([
       'snapshot-4',
     ])
@@ -124,7 +124,7 @@ describe('backupsToPrune', () => {
     expect(prunable({ backups: [A, B] })).toEqual([])
   })
 
-  it('never prunes a requested backup, or prunes because of a degraded snapshot', () => {
+  it('user-requested backups are never pruned, and a degraded snapshot causes no pruning', () => {
     expect(prunable({ backups: [MANUAL, A, B] })).toEqual([])
     expect(
       prunable({ held: onHost(buildSnapshot('snapshot-9', 9, { grade: 'degraded' })), backups: [A, B] }),
@@ -136,7 +136,7 @@ describe('damaged backups', () => {
   const damaged = (...all: readonly SnapshotFact[]): readonly CachedBackup[] =>
     backupsFrom(HOST, ...all).map((copy) => ({ ...copy, damage: 'truncated' }))
 
-  it('backs the snapshot up again when a server still has it', () => {
+  it('a damaged backup is uploaded again when a server still has its snapshot', () => {
     const copies = [...backupsFrom(HOST, A), ...damaged(B)]
     expect(snapshotsToBackUp({ ...input({ held: onHost(A, B) }), backups: copies })).toEqual(onHost(B))
   })
@@ -164,7 +164,7 @@ describe('snapshots that are dated in the future', () => {
     expect(missing({ held: onHost(...FUTURE) })).toEqual(['future-3', 'future-2'])
   })
 
-  it('lets future-dated backups supersede only each other, even after their date has passed', () => {
+  it('future-dated backups never cause correctly dated ones to be pruned, even after their date', () => {
     for (const now of [NOW, 2 * MONTH])
       expect(prunable({ backups: [A, B, ...FUTURE], now })).toEqual(['future-1'])
     expect(missing({ held: onHost(C), backups: [A, ...FUTURE] })).toEqual(['snapshot-3'])
@@ -182,7 +182,7 @@ describe('a server that reports fake snapshots', () => {
   const FAKES = [11, 12, 13].map((at) => buildSnapshot(`snapshot-${String(at)}`, at))
   const held = FAKES.map((snapshot) => ({ host: OTHER, snapshot }))
 
-  it("doesn't prune another host's backups, or back up more fakes than retention keeps", () => {
+  it("one server's fake snapshots neither evict other hosts' backups nor exceed the retention count", () => {
     const all = { ...input({ held }), backups: backupsFrom(HOST, ...GOOD) }
     expect(snapshotsToBackUp(all).map(({ snapshot }) => snapshot.name)).toEqual([
       'snapshot-13',
@@ -192,7 +192,7 @@ describe('a server that reports fake snapshots', () => {
     expect(backupsToPrune(after).map(({ snapshot }) => snapshot.name)).toEqual(['snapshot-11'])
   })
 
-  it('still backs up the snapshots of a third host', () => {
+  it("a host's snapshots are still backed up after another server uploaded newer fake ones", () => {
     const third = buildSnapshot('snapshot-5', 5)
     const copies = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES)]
     expect(
@@ -200,7 +200,7 @@ describe('a server that reports fake snapshots', () => {
     ).toHaveLength(1)
   })
 
-  it("doesn't let a fake replace a backup by name, or avoid retention by using a manual name", () => {
+  it("a fake snapshot can't overwrite a same-named backup, or escape retention with a manual-* name", () => {
     const again = { ...GOOD[0], at: 20, sha256: 'f'.repeat(64) } as SnapshotFact
     const copies = backupsFrom(HOST, ...GOOD)
     expect(

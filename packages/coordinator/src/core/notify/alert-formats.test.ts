@@ -23,7 +23,7 @@ it('prevents text from a host from mentioning users or injecting mail headers', 
   expect(ALERT_FORMATTERS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
 })
 
-it('uses high ntfy priority for a loss, and default priority when it is resolved', () => {
+it('ntfy alerts have high priority for an outage, and default priority for its resolution', () => {
   const over = ALERT_FORMATTERS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
   expect([ALERT_FORMATTERS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
     'high',

@@ -23,7 +23,7 @@ it('has each of 100 hosts probe all the others, starting with its successor', ()
   expect([peers.length, ...peers.slice(0, 2)]).toEqual([99, 'h99', 'h0'])
 })
 
-it('with 1000 hosts, probes every host and stays within the peer limit of one message', () => {
+it('with 1000 hosts, every host is probed and no host gets more peers than the limit', () => {
   const all = buildEndpoints(1_000)
   const peers = all.map((_, at) => probePeersOf(all, at))
   expect(Math.max(...peers.map(({ length }) => length))).toBeLessThanOrEqual(PATH_PROBE_LIMITS.peers)

@@ -52,7 +52,7 @@ it.each<[Partial<NetworkPath>, RegExp]>([
   expect(findingsFor(change)).toEqual([expect.stringMatching(pattern)])
 })
 
-it('blames a two-way pod network failure on the one host that is cut off', () => {
+it('a two-way pod network failure is attributed to the one host that is cut off', () => {
   const overlay = { ...HEALTHY, lost: 20, pathMtu: 0 }
   const path = { from: '', to: '', ports: [], rttUs: 1, underlay: null, overlay, pod: null }
   const probed = ['ac', 'bc', 'ca', 'cb'].map((pair) => ({

@@ -37,7 +37,7 @@ it.each([
   ['firewall.stage', { ruleset: {} }, 0],
   ['firewall.stage', { ruleset: { outside: ['eth0'] } }, 1],
   ['k3s.start', { certificates: 1 }, 0],
-])('%s with %j has %i findings for an agent of capability 1', (kind, params, count) => {
+])('step %s with params %j yields %i too-old findings on a Drover agent of capability level 1', (kind, params, count) => {
   const action = { kind, params, host: ONE, why: createMessage('why.label') } as Action
   expect(checkAgentCapabilities(withCapability(input, ONE, 1), [action])).toHaveLength(count)
   expect(checkAgentCapabilities(withCapability(input, ONE, 2), [action])).toEqual([])

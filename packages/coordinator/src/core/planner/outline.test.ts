@@ -35,7 +35,7 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
     'changes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
   ],
   [ONE, ONE, 'makes the hosts match the spec'],
-])('summarizes a spec change: %#', (spec, before, expected) => expect(summaryOf(spec, before)).toBe(expected))
+])("a plan's summary says how the spec change affects the cluster (case %#)", (spec, before, expected) => expect(summaryOf(spec, before)).toBe(expected))
 
 it.each([
   ['delete-cluster', {}, 'deletes home with all its data'],
@@ -43,6 +43,6 @@ it.each([
   ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
   ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],
   ['rotate', { what: 'ca' }, 'replaces the certificate authority'],
-])('summarizes a request: %s %j', (kind, params, expected) =>
+])("a plan's summary describes a %s request with params %j", (kind, params, expected) =>
   expect(summaryOf(ONE, ONE, [{ kind, params }])).toBe(expected),
 )

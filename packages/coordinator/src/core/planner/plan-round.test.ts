@@ -48,7 +48,7 @@ const k3s = (name: 'one' | 'two', patch: Partial<NonNullable<HostFacts['k3s']>>)
 }
 
 describe('two bare hosts', () => {
-  it('installs the binary first, then the config, and starts nothing before the host has its claim', () => {
+  it("on bare hosts, the planner installs the k3s binary, then the config, and doesn't start k3s yet", () => {
     expect(actionsOf(bare)).toEqual(['binary.install one', 'binary.install two'])
     expect(
       actionsOf(withFacts(bare, { [TWO]: { binary: convergedFacts(bare, TWO).binary ?? null } })),
@@ -70,7 +70,7 @@ describe('two bare hosts', () => {
       "one has v1.36.2+k3s1, but its binary or images don't match the SHA-256 recorded for the cluster",
     )
   })
-  it('waits for a server that has its claim and config but no binary', () => {
+  it('the planner waits, without starting k3s, for a server that has its config but no binary', () => {
     const input = withFacts(bare, { [ONE]: { ...prepared('one'), binary: null } })
     expect(actionsOf(input)).not.toContain('k3s.start one')
     expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toContain(
@@ -165,7 +165,7 @@ describe('unreachable hosts', () => {
   it('still plans with facts that are exactly 45 s old', () =>
     expect(planRound({ ...bare, now: 45_000 }).actions).toHaveLength(2))
 
-  it('skips a member missing from the view, and plans nothing if the first server is missing', () => {
+  it('the planner skips a host that it has no data for, and plans nothing if that is the first server', () => {
     const { [TWO]: _two, ...rest } = bare.view.hosts
     expect(actionsOf({ ...bare, view: { ...bare.view, hosts: rest } })).toEqual(['binary.install one'])
     const { [ONE]: _one, ...withoutFirstServer } = ready.view.hosts
@@ -232,7 +232,7 @@ describe('orders in flight', () => {
   const open = (patch: Partial<OpenOrder>): readonly OpenOrder[] =>
     install === undefined ? [] : [{ ...install, endedAt: null, ...patch } as OpenOrder]
 
-  it('waits for an order instead of resending it, until facts newer than its end arrive', () => {
+  it('a step already sent is awaited, not resent, until the host reports after the step ended', () => {
     for (const endedAt of [null, 5]) {
       const input = { ...bare, open: open({ endedAt }) }
       expect(actionsOf(input)).toEqual(['binary.install two'])
@@ -242,7 +242,7 @@ describe('orders in flight', () => {
     }
   })
 
-  it('also waits for an order of a kind that this coordinator no longer knows', () => {
+  it('the planner waits for a step in flight even if its kind is unknown to this coordinator', () => {
     const input = {
       ...ready,
       open: open({ key: 'old.step@h-x#{}', kind: 'old.step' as never, params: {}, host: hostIdOf('gone') }),
@@ -250,7 +250,7 @@ describe('orders in flight', () => {
     expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toEqual(['running old.step'])
   })
 
-  it('makes no other server change while one is in flight', () => {
+  it('the planner starts no other server change while a step that changes a server is in flight', () => {
     const stopped = withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down')
     expect(
       actionsOf({
@@ -279,7 +279,7 @@ describe('requests', () => {
     expect(actionsOf({ ...ready, requests: [request('kubeconfig', 'withdrawn')] })).toEqual([])
   })
 
-  it('deletes a cluster by uninstalling agents, then the server, and runs no other rule', () => {
+  it('cluster deletion uninstalls the agents, then the server, and ignores pending spec changes', () => {
     const input = {
       ...ready,
       requests: [request('delete-cluster')],
@@ -302,7 +302,7 @@ describe('requests', () => {
     expect(actionsOf({ ...all, requests: [request('delete-cluster', 'withdrawn')] })).not.toEqual([])
   })
 
-  it('skips a host that another cluster has claimed when deleting a cluster', () => {
+  it('cluster deletion skips a host that now belongs to another cluster', () => {
     const input = { ...ready, requests: [request('delete-cluster')] }
     const { claim } = convergedFacts(ready, TWO)
     const other = claim === null ? null : { ...claim, cluster: 'shop' as never }

@@ -13,7 +13,7 @@ const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
 const [read, remove] = [buildRequest('kubeconfig'), buildRequest('delete-cluster', {}, { id: 'b' })]
 
 describe('requests', () => {
-  it('acts on a deletion only after a plan that lists it is approved', () => {
+  it('a cluster deletion request takes effect only after a plan that lists it is approved', () => {
     expect(approvedRequests([read, remove], null)).toEqual([read])
     expect(approvedRequests([read, remove], buildPlan(input))).toEqual([read])
     expect(
@@ -28,7 +28,7 @@ describe('requests', () => {
   })
 
   it.each(['delete-cluster', 'restore'] as const)(
-    "%s: doesn't wait for the orders of a permanently lost host",
+    "a %s request doesn't wait for steps in flight on a permanently lost host",
     (kind) => {
       const [here, gone] = ['one', 'two'].map((name): OpenOrder => ({
         key: actionKey('k3s.start', hostIdOf(name), {}),

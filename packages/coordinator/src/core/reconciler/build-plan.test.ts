@@ -53,25 +53,25 @@ describe('buildPlan', () => {
     expect(predicted.findings).toEqual([])
   })
 
-  it('returns plain JSON and is deterministic', () => {
+  it('buildPlan returns plain JSON and is deterministic', () => {
     expect(JSON.parse(JSON.stringify(predicted))).toEqual(predicted)
     expect(buildPlan(structuredClone(built.input), built)).toEqual(predicted)
   })
 
-  it('ignores orders in flight, because a new approval supersedes them', () => {
+  it('buildPlan ignores steps already sent to hosts, because a new approval supersedes them', () => {
     const { actions } = planRound(built.input)
     const open = actions.map((action) => ({ ...action, endedAt: null }))
     expect(buildPlan({ ...built.input, open }, built)).toEqual(predicted)
   })
 
-  it('has no phases when there is nothing to do', () => {
+  it('a plan has no phases when the cluster already matches the spec', () => {
     const facts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [id, convergedFacts(built.input, id as HostId)]),
     )
     expect(buildPlan(withFacts(built.input, facts, 'up')).phases).toEqual([])
   })
 
-  it('has one phase without lines when it can only wait', () => {
+  it('a plan that only has to wait has one phase with no actions', () => {
     const facts = { ...convergedFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
     const { phases } = buildPlan(
       withFacts(
@@ -83,7 +83,7 @@ describe('buildPlan', () => {
     expect(phases).toMatchObject([{ lines: [], waits: [{ key: `node@${hostIdOf('two')}` }] }])
   })
 
-  it('plans only one round when resolving the config gave a fatal finding', () => {
+  it('buildPlan stops after one phase when choosing roles and addresses gave a fatal finding', () => {
     const { phases, findings } = buildPlan(built.input, {
       runnersUp: [],
       findings: [{ level: 'fatal', said: { code: 'finding.to-sqlite', args: { cluster: 'home' } }, on: [] }],
@@ -143,7 +143,7 @@ const anyFacts = (random: () => number, converged: HostFacts, role: Role): Parti
 
 describe('plans for random hosts in random states', () => {
   it.each(Array.from({ length: 150 }, (_, seed) => seed))(
-    'seed %i: the plan converges, and its final state needs no more actions',
+    'random seed %i: the plan converges, and its final state needs no more actions',
     (seed) => {
       const random = seededRandom(seed + 1)
       const count = 1 + Math.floor(random() * 12)

@@ -45,7 +45,7 @@ const verdictOf = (action: Action, context: ApprovalContext): unknown =>
   checkApprovals([action], context)[0]?.verdict
 
 describe('an action in the approved plan', () => {
-  it('allows it once, then three retries, then asks the operator', () => {
+  it('an approved action may be sent once and retried three times, then needs the operator', () => {
     expect([0, 1, 2, 3, 4, 5].map((count) => verdictOf(install, buildContext({ run: sent(count) })))).toEqual(
       ['yes', 'retry', 'retry', 'retry', 'ask', 'ask'],
     )
@@ -60,7 +60,7 @@ describe('an action in the approved plan', () => {
   })
 
   it.each(['asking', 'failed', 'cancelled', 'superseded', 'done'] as const)(
-    'holds the action back while the run is %s',
+    "an approved action isn't sent while its run is in the state %s",
     (kind) => {
       const message = { code: 'run.done', args: {} } as const
       const state =
@@ -109,7 +109,7 @@ describe('an action in the approved plan', () => {
     expect(verdictOf(take(other, 'after'), buildContext({ forecast: approved }))).toBe('ask')
   })
 
-  it('allows the action while the run is waiting', () =>
+  it('an approved action may be sent while its run is in the waiting state', () =>
     expect(verdictOf(install, buildContext({ run: { ...run, state: { kind: 'waiting' } } }))).toBe('yes'))
 
   it('holds a server change back while fault tolerance is lower than planned', () => {
@@ -130,7 +130,7 @@ describe('an action in the approved plan', () => {
 })
 
 describe("an action that isn't in the approved plan", () => {
-  it('asks the operator when the params differ from the plan', () => {
+  it('an action whose params differ from the approved plan needs a new approval', () => {
     const hosts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [
         id,
@@ -145,11 +145,11 @@ describe("an action that isn't in the approved plan", () => {
     expect(config === undefined ? null : verdictOf(config, buildContext())).toBe('ask')
   })
 
-  it('asks the operator when nothing was approved', () => {
+  it("an action needs the operator's approval when no plan was approved", () => {
     expect(verdictOf(install, buildContext({ run: null, forecast: null }))).toBe('ask')
   })
 
-  it("allows a non-disruptive action for a user's request, with or without a run", () => {
+  it("a non-disruptive action for a user's request is allowed with or without an approved plan", () => {
     const request = RequestIdSchema.parse(`req-${'a'.repeat(16)}`)
     const read = makeAction(
       ['kubeconfig.read', install.host],
@@ -193,7 +193,7 @@ describe('a config write that pins tokens to another CA', () => {
       : { ...predicted, phases: [{ ...phase, lines: [{ ...line, action }] }] }
   }
 
-  it('allows the write only when the plan rotates the CA', () => {
+  it('an unplanned token rewrite for a new CA is allowed only if the plan rotates the CA', () => {
     expect(verdictOf(renamed, buildContext({ forecast: rotate('ca') }))).toBe('yes')
     expect(verdictOf(renamed, buildContext({ forecast: rotate('server-token') }))).toBe('ask')
     expect(verdictOf(other, buildContext({ forecast: rotate('ca') }))).toBe('ask')
@@ -211,7 +211,7 @@ it('resets the retry count for cleaning up a lost host when the run is resumed',
   expect(verdictOf(clean, buildContext({ ...exhausted, run: null }))).toBe('ask')
 })
 
-it("stores neither authorities nor wait kinds in a plan, so that its hash doesn't depend on them", () => {
+it("a stored plan omits action.authority and wait.kind, so its hash doesn't depend on them", () => {
   const requests = [buildRequest('kubeconfig')]
   const lines = buildPlan({ ...built.input, requests }, built).phases.flatMap((phase) => phase.lines)
   const waits = lines.flatMap((line) => line.waits)

@@ -60,7 +60,7 @@ describe('decideRound', () => {
     expect([next?.state, end]).toEqual([{ kind: 'done' }, { served: [], settled: input.settled }])
   })
 
-  it('asks the operator despite an open order only after its host is unreachable for a minute', () => {
+  it('an unfinished step delays asking the operator until its host has been offline for a minute', () => {
     const input = withFacts(converged, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')
@@ -90,7 +90,7 @@ describe('decideRound', () => {
     ])
   })
 
-  it("includes the host's last error when asking the operator", () => {
+  it("when retries run out, the message to the operator includes the host's last error", () => {
     const input = withFacts(converged, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')

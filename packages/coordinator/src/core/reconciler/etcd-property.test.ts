@@ -120,7 +120,7 @@ const isRestart = (view: View, { kind, host, class: stepClass }: Action): boolea
 
 describe('plans for random etcd clusters', () => {
   it.each(Array.from({ length: 300 }, (_, seed) => seed))(
-    'seed %i: changes one server at a time, keeps quorum, and ends with all servers voting',
+    'random etcd plan %i changes one server at a time, keeps quorum and ends with all voting',
     (seed) => {
       const input = anyInput(seededRandom(seed + 7))
       const { phases, findings } = buildPlan(input)
@@ -219,7 +219,7 @@ const listedIn = (view: View): readonly string[] =>
 
 describe('plans for removing random members', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
-    'seed %i: removes one server at a time, keeps quorum, and leaves no trace of removed hosts',
+    'random shrink plan %i removes one server at a time, keeps quorum and cleans up fully',
     (seed) => {
       const input = anyShrink(seededRandom(seed + 11))
       const { phases, findings } = buildPlan(input)

@@ -69,7 +69,7 @@ const finish = (state: PlannerHarness, spec: string): void => {
 
 describe('an etcd run while hosts disconnect and steps fail', () => {
   it.each(Array.from({ length: 15 }, (_, seed) => seed))(
-    'seed %i: never has two changes or two learners at once, and ends with all servers voting',
+    'with random faults (seed %i), one server changes at a time and all servers end up voting',
     (seed) => {
       const random = seededRandom(seed + 3)
       const state = createPlannerHarness()

@@ -23,7 +23,7 @@ const from = (...events: readonly OrderEvent[]): OrderState =>
   events.reduce(transitionOrder, { kind: 'queued' } as OrderState)
 
 describe('transitionOrder', () => {
-  it('moves an order from sent through each phase to done', () => {
+  it("a step order's state follows the host's reports from sent, through each phase, to done", () => {
     const events = [
       SENT,
       reported({ state: 'received' }),
@@ -49,7 +49,7 @@ describe('transitionOrder', () => {
     })
   })
 
-  it('records a failure with its undo result, and a refusal', () => {
+  it("a step order's state records a failure with its undo result, or the host's refusal", () => {
     expect(from(SENT, progress('undoing'), FAILED)).toEqual({
       kind: 'failed',
       at: 9,
@@ -62,23 +62,23 @@ describe('transitionOrder', () => {
     expect(from(SENT, REFUSED)).toEqual({ kind: 'refused', at: 9, code: 'order.veto', message: 'm' })
   })
 
-  it('returns to an earlier phase when the host restarts the step after a crash', () => {
+  it('a step order returns to an earlier phase when the host restarts the step after a crash', () => {
     expect(from(SENT, progress('verifying'), progress('checking')).kind).toBe('checking')
   })
 
-  it("doesn't move an order back when it is resent or a receipt arrives late", () => {
+  it('a running step order keeps its state when it is resent or its receipt arrives late', () => {
     expect(from(SENT, progress('applying'), SENT).kind).toBe('applying')
     expect(from(SENT, progress('applying'), reported({ state: 'received' })).kind).toBe('applying')
     expect(from(SENT, { ...SENT, at: 8 })).toEqual({ kind: 'sent', at: 8 })
   })
 
-  it('supersedes an order only before the host has started it', () => {
+  it('a step order can be superseded only before the host has started it', () => {
     expect(from(SUPERSEDED)).toEqual({ kind: 'superseded', at: 4, by: 'ord-b' })
     expect(from(SENT, SUPERSEDED).kind).toBe('superseded')
     expect(from(SENT, progress('applying'), SUPERSEDED).kind).toBe('applying')
   })
 
-  it('ignores further events once an order has ended', () => {
+  it('a step order that has ended ignores further events', () => {
     for (const end of [DONE, FAILED, REFUSED, SUPERSEDED]) {
       const ended = from(end)
       expect(isOrderEnded(ended)).toBe(true)
@@ -87,7 +87,7 @@ describe('transitionOrder', () => {
     }
   })
 
-  it('counts an order as started once the host has received it', () => {
+  it('a step order counts as started once the host has received it', () => {
     expect(
       [from(), from(SENT), from(SENT, reported({ state: 'received' })), from(DONE)].map(isOrderStarted),
     ).toEqual([false, false, true, false])

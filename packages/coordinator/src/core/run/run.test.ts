@@ -27,7 +27,7 @@ const after = (state: RunState, event: RunEvent): string => transitionRun(inStat
 const all = (event: RunEvent): readonly string[] => STATES.map((state) => after(state, event))
 
 describe('run state machine', () => {
-  it('starts a run in the running state', () =>
+  it("a newly approved plan's run starts in the running state, with no attempts", () =>
     expect(startRun('run-1', 'hash')).toEqual({
       id: 'run-1',
       forecast: 'hash',
@@ -35,7 +35,7 @@ describe('run state machine', () => {
       state: { kind: 'running' },
     }))
 
-  it('finishes a run despite offline agents, and lists them', () => {
+  it('a run finishes despite offline agents, and lists the agents that it skipped', () => {
     const left = [hostIdOf('two')]
     const event: RunEvent = { kind: 'planned', actions: 0, waits: 0, open: 0, left }
     const run = transitionRun(inState({ kind: 'waiting' }), event)
@@ -100,9 +100,9 @@ describe('run state machine', () => {
       { kind: 'order-failed', key: 'k', code: 'binary.hash', said: message },
       ['asking', 'asking', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
-  ])('moves each state correctly on %s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
+  ])('every run state has the expected next state after the event: %s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
 
-  it('counts sends and results, even after a cancel', () => {
+  it("a run counts each action's sends, successes and failures, even after it is cancelled", () => {
     const events: readonly RunEvent[] = [
       { kind: 'sent', key: 'k' },
       { kind: 'order-failed', key: 'k', code: 'step.tool', said: message },
@@ -115,7 +115,7 @@ describe('run state machine', () => {
     })
   })
 
-  it('resets failures on retry, but remembers completed actions', () => {
+  it('retrying a run resets its failure counts, but remembers completed actions', () => {
     const attempts = {
       a: { sent: 4, done: 0, failed: 4 },
       b: { sent: 2, done: 1, failed: 1 },
@@ -131,7 +131,7 @@ describe('run state machine', () => {
     })
   })
 
-  it('classifies each state as active, retryable or over', () => {
+  it('each run state is exactly one of active, retryable or over', () => {
     expect(
       STATES.map((state) =>
         [isRunActive({ state }), canRetryRun({ state }), isRunOver({ state })].map(Number).join(''),
@@ -139,7 +139,7 @@ describe('run state machine', () => {
     ).toEqual(['100', '100', '010', '010', '010', '001', '001'])
   })
 
-  it('explains why an action needs the operator', () => {
+  it("the message to the operator says whether an action failed too often or wasn't in the plan", () => {
     const failed = { ...startRun('run-1', 'hash'), attempts: { k: { sent: 4, done: 0, failed: 4 } } }
     expect(approvalNeededMessage(failed, { key: 'k', kind: 'k3s.start' }, 'one').args).toMatchObject({
       host: 'one',

@@ -7,7 +7,7 @@ const servers = { names: ['one', 'two'] }
 it.each([
   ['a server', 'two', { servers: { names: ['one', 'spare'] }, agents: { names: ['w1'] } }],
   ['an agent', 'w1', { servers, agents: { names: ['spare'] } }],
-])('replaces %s with another host', (_which, name, wanted) =>
+])('replaceHostInSpec swaps the name of %s for that of its replacement', (_which, name, wanted) =>
   expect(replaceHostInSpec(buildSpec({ servers, agents: { names: ['w1'] } }), name, 'spare')).toMatchObject(
     wanted,
   ),

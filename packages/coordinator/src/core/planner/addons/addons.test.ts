@@ -57,7 +57,7 @@ const chartOf = (...addons: readonly AddonSpec[]): Chart & { readonly values: un
 }
 
 it.each(['metallb', 'longhorn', 'cert-manager', 'traefik', 'monitoring'])(
-  'has k3s install the %s chart without uninstalling it when an upgrade fails',
+  "the %s add-on's HelmChart is set not to uninstall the release when an upgrade fails",
   (name) => {
     const [chart] = manifestsFor({ name })
     expect(parseManifestHeader(chart?.text ?? '')?.charts).toEqual([`kube-system/drover-${name}`])

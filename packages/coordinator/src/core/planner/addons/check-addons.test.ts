@@ -28,7 +28,7 @@ const findingsFor = (pool: string, ...ips: readonly string[]): readonly string[]
   )
 }
 
-it("accepts a pool only if its addresses are unused and in the hosts' network", () => {
+it("a MetalLB pool is accepted only if its addresses are unused and in the hosts' network", () => {
   expect(findingsFor('10.0.0.100-10.0.0.150', '10.0.0.11', '10.0.0.12')).toEqual([])
   expect(findingsFor('10.0.0.0/24', '10.0.0.11')).toEqual([
     'fatal: 10.0.0.11 in the pool 10.0.0.0/24 is the address of one',

@@ -26,7 +26,7 @@ it('reports hosts on which Longhorn volumes would fail', () => {
   ])
 })
 
-it("doesn't report missing packages that a step installs", () => {
+it("the Longhorn check doesn't report missing OS packages that Drover can install itself", () => {
   const measured = { traits: { volumeTools: { iscsid: false, nfs: false, multipathd: false } } }
   expect(found({ measured, facts: { ...BARE_HOST_FACTS, installable: ['longhorn'] } })).toEqual([])
 })

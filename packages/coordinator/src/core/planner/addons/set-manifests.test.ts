@@ -94,7 +94,7 @@ it('empties an unwanted manifest, then removes it once its objects are gone', ()
   expect(stepsOf(having(crds))).toEqual(NAMES.map((name) => sets(name, 'x-crds', EMPTY)))
 })
 
-it('waits while a server is starting, and writes to an offline server when it is back', () => {
+it('no manifests are written while a server is starting, and an offline server is skipped', () => {
   const starting = withFacts(having({}), {
     [hostIdOf('two')]: {
       k3s: { role: 'server', state: 'starting', wasActive: true, current: true, incarnation: 1 },

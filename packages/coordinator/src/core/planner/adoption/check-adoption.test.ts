@@ -69,7 +69,7 @@ describe('checkAdoption', () => {
       'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
       { secondIp: 'fd00::11' },
     ],
-  ])('reports: %s', (wanted, overrides) => {
+  ])('the adoption check reports the finding "%s"', (wanted, overrides) => {
     expect(findingsOf(input({ ...server, ...overrides }, agent))).toEqual([wanted])
   })
 
@@ -83,13 +83,13 @@ describe('checkAdoption', () => {
     ])
   })
 
-  it.each(['vpn-auth', 'vpn-auth-file'])('refuses %s', (flag) => {
+  it.each(['vpn-auth', 'vpn-auth-file'])('adoption is refused when k3s runs with the flag %s', (flag) => {
     expect(findingsOf(input({ ...server, flags: { [flag]: ['x'] } }, agent))).toContain(
       `fatal k3s on one runs with settings that Drover can't manage: ${flag}`,
     )
   })
 
-  it('refuses a dual-stack host whose second address is unknown', () => {
+  it('adoption is refused for a dual-stack host whose second address is unknown', () => {
     expect(findingsOf(input(server, { ...agent, dualStack: true }))).toEqual([
       'fatal the cluster is dual-stack, but the Node of two shows only the address 10.0.0.12',
     ])
@@ -108,14 +108,14 @@ describe('checkAdoption', () => {
     )
   })
 
-  it('advises rotating both tokens when one is exposed', () => {
+  it('the adoption check advises rotating both join tokens when one is world-readable', () => {
     const advice = checkAdoption(input({ ...server, exposed: ['/etc/default/k3s'] }, agent)).map((found) =>
       remedyFor(found.said),
     )
     expect(advice.join()).toMatch(/drover rotate server-token home, then drover rotate agent-token home$/)
   })
 
-  it('rejects servers whose critical flags differ', () => {
+  it('adoption is refused when servers differ in flags that k3s requires to match', () => {
     const other: ExistingK3s = { ...server, node: 'two', ip: '10.0.0.12', flags: { disable: ['traefik'] } }
     const flags = { disable: ['servicelb'], 'flannel-backend': ['host-gw'], v: ['2'] }
     expect(findingsOf(input({ ...server, flags }, other))).toContain(

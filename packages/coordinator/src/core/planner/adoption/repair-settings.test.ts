@@ -29,7 +29,7 @@ it('a host with repairable settings needs attention, and the plan repairs them f
 it.each([
   [{ damaged: ['node-ip'] }, 'wrong values for node-ip'],
   [{ serviceOverrides: { ExecStart: '/etc/override.conf' } }, '/etc/override.conf sets ExecStart'],
-])('%j needs attention, and no step can repair it', (faults, message) => {
+])('the config problem %j produces a warning and no repair step', (faults, message) => {
   const input = inputOf(faults)
   expect(planRound(input).actions.map(({ kind }) => kind)).not.toContain('k3s.repair-settings')
   expect(warnings(input)).toEqual([expect.stringContaining(message)])

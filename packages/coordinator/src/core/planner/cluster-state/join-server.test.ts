@@ -37,7 +37,7 @@ const does = (input: PlannerInput): readonly string[] =>
   planRound(input).actions.map(({ kind, why }) => `${kind} ${formatMessage(why)}`)
 
 describe('joinUrl', () => {
-  it('points to the first server while no server votes, and is null for the first server', () => {
+  it('before any server votes, hosts join through the first server, which has no join URL itself', () => {
     expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(bare, id))).toEqual([null, url(11), url(11), url(11)])
   })
 
@@ -62,7 +62,7 @@ describe('joinUrl', () => {
     expect(planRound(withOffline(resolved, ONE))).toEqual({ actions: [], waits: [], findings: [] })
   })
 
-  it("gives a host that hasn't joined a voting server, even if its config names another", () => {
+  it("a host that hasn't joined yet joins through a voting server, even if its config names another", () => {
     const late = withFacts(withOffline(resolved, ONE), {
       [THREE]: prepared(THREE, url(11)),
       [FOUR]: { ...prepared(FOUR, url(11)), k3s: null },
@@ -72,7 +72,7 @@ describe('joinUrl', () => {
     expect(joinUrl(back, FOUR)).toBe(url(13))
   })
 
-  it('replaces the URL of a removed server without a restart', () => {
+  it('a join URL that points to a removed server is replaced without restarting k3s', () => {
     const { [ONE]: _one, ...roles } = resolved.settled.roles
     const fewer = { ...resolved, settled: { ...resolved.settled, roles, seed: TWO } }
     expect([joinUrl(fewer, TWO), joinUrl(fewer, THREE), joinUrl(fewer, FOUR)]).toEqual([
@@ -91,7 +91,7 @@ describe('joinUrl', () => {
     )
   })
 
-  it('points to the only server on SQLite, which has no join URL itself', () => {
+  it('on SQLite, agents join through the only server, which has no join URL itself', () => {
     const sqlite = convergedInput(
       buildPlannerInput({
         hosts: hosts.slice(0, 2),
@@ -114,7 +114,7 @@ describe('with the first server offline', () => {
       (params as { readonly server?: unknown }).server,
     ])
 
-  it('waits for nothing, even when its Node is NotReady', () => {
+  it("the planner doesn't wait for an offline first server, even when its Node is NotReady", () => {
     expect(planRound(withFacts(gone, { [ONE]: { node: 'notReady' } }))).toEqual({
       actions: [],
       waits: [],
@@ -125,12 +125,12 @@ describe('with the first server offline', () => {
     ).toEqual([`node@${ONE}`])
   })
 
-  it('reads a kubeconfig from another server, with the usual API endpoint', () => {
+  it('with the first server offline, a kubeconfig is read from another but keeps the usual endpoint', () => {
     expect(reads(ask(resolved))).toEqual([[ONE, url(11)]])
     expect(reads(ask(gone))).toEqual([[TWO, url(11)]])
   })
 
-  it('reads from a requested server, and points the kubeconfig at it', () => {
+  it('a kubeconfig request that names a server is read from that server and points to it', () => {
     expect(reads(ask(gone, THREE))).toEqual([[THREE, url(13)]])
     expect([reads(ask(gone, ONE)), planRound(ask(gone, ONE)).waits.map(({ key }) => key)]).toEqual([
       [],
@@ -138,7 +138,7 @@ describe('with the first server offline', () => {
     ])
   })
 
-  it('configures a new agent, and waits for the API on another server', () => {
+  it("with the first server offline, a new agent is configured and waits for another server's API", () => {
     const late = withFacts(gone, {
       [FOUR]: {
         k3s: { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
@@ -158,11 +158,11 @@ describe('joining through the virtual IP', () => {
     spec: { ...spec, vip: { address: '10.0.0.50', by: 'keepalived' } },
   })
 
-  it('uses the virtual IP for new agents, but never for servers', () => {
+  it('new agents join through the virtual IP, but servers never do', () => {
     expect([ONE, TWO, FOUR].map((id) => joinUrl(withVip(bare), id))).toEqual([null, url(11), url(50)])
   })
 
-  it('keeps an agent on the virtual IP while the spec has one, and older agents on their server', () => {
+  it('a joined agent keeps its join URL, virtual IP or server, unless the virtual IP is removed', () => {
     const joined = withFacts(resolved, {
       [FOUR]: { config: { text: renderK3sConfig({ server: url(50) }), overridden: {} } },
     })

@@ -12,7 +12,7 @@ describe('formatVolumes', () => {
     [{ count: 5, names: ['a', 'b', 'c', 'd', 'e'] }, 'a, b, c, d, e'],
     [{ count: 40, names: ['a', 'b', 'c', 'd', 'e', 'f'] }, 'a, b, c, d, e and 35 more'],
     [undefined, "it hasn't said which it has"],
-  ])('formats %j', (volumes, text) => expect(formatVolumes(volumes)).toBe(text))
+  ])('the volumes %j are formatted as a short list for a message', (volumes, text) => expect(formatVolumes(volumes)).toBe(text))
 })
 
 describe('isSparedForVolumes', () => {
@@ -23,18 +23,18 @@ describe('isSparedForVolumes', () => {
     return isSparedForVolumes(host, { role: 'server', at: 50, unasked: true, ...lost })
   }
 
-  it('spares an automatically replaced host that came back with volumes', () => {
+  it('an automatically replaced host that comes back with local volumes is not wiped', () => {
     expect(isSparedWith(ONE)).toBe(true)
     expect(isSparedWith(NONE)).toBe(false)
     expect(isSparedWith(ONE, {}, false)).toBe(false)
   })
 
-  it('spares the host until it reports having no volumes since the loss', () => {
+  it('an automatically replaced host is not wiped until it freshly reports having no volumes', () => {
     expect(isSparedWith(undefined)).toBe(true)
     expect(isSparedWith(NONE, { at: 200 })).toBe(true)
   })
 
-  it("doesn't spare a host that the operator declared lost", () => {
+  it("local volumes don't prevent wiping a host that the operator declared lost", () => {
     const host = buildHost({ name: 'one', now: 100, measured: { traits: { volumes: ONE } } })
     expect(isSparedForVolumes(host, { role: 'server', at: 50 })).toBe(false)
   })

@@ -106,11 +106,11 @@ describe('membershipOf', () => {
     ],
     ['silent', 'has lost the others', withSecondServer({ etcd: 'unhealthy' })],
     ['silent', 'is away', withSecondServer({}, 1_000)],
-  ])('returns %s for a server that %s', (expected, _what, input) => {
+  ])('etcd membership is "%s" for a server that %s', (expected, _what, input) => {
     expect(membershipOf(input, TWO)).toBe(expected)
   })
 
-  it('requires fresher facts while a run changes members', () => {
+  it('a 10 s old report no longer proves that a server votes while etcd membership is changing', () => {
     const later = { ...converged, now: NOW + 10_000 }
     expect([membershipOf(later, TWO), membershipOf({ ...later, isPaced: true }, TWO)]).toEqual([
       'voter',

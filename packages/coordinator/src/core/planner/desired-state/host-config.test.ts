@@ -24,7 +24,7 @@ const spec = buildSpec({
 const { input } = buildPlannerInput({ hosts, spec })
 
 describe('hostConfig', () => {
-  it("builds a server's config", () => {
+  it("a server's k3s config has its addresses, CIDRs, TLS SANs, taints and token files", () => {
     expect(hostConfig(input, hostIdOf('one'))).toEqual({
       'advertise-address': '10.0.0.11',
       'agent-token-file': '/etc/rancher/k3s/drover-agent-token',
@@ -52,7 +52,7 @@ describe('hostConfig', () => {
     })
   })
 
-  it('builds configs that the step accepts, without etcd keys on SQLite', () => {
+  it('generated k3s configs pass schema validation, and have no etcd settings on SQLite', () => {
     for (const name of ['one', 'two']) {
       const config = hostConfig(input, hostIdOf(name))
       expect(K3sConfigSchema.safeParse(config).success).toBe(true)

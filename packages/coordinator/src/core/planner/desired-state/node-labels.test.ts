@@ -47,7 +47,7 @@ describe('desiredLabelsAndTaints', () => {
     expect(labelsAndTaintsOf('jetson')).toEqual(['tier=edge', 'own=web:NoSchedule'])
   })
 
-  it('explains detected GPU labels, and keeps them while the host reports no GPU data', () => {
+  it('the plan explains each detected gpu label, and keeps it while the host reports no GPU data', () => {
     const why = built.settled.why
       .map(formatMessage)
       .filter((line) => line.includes('GPU') || line.includes('gpu'))
@@ -72,7 +72,7 @@ describe('desiredLabelsAndTaints', () => {
     expect(installs).toContainEqual([hostIdOf('rtx'), 'amd64', artifacts.amd64?.binary])
   })
 
-  it("reports an unknown name under nodes, and missing images for a host's architecture", () => {
+  it('the planner reports an unknown host under `nodes`, and an architecture without image archives', () => {
     const images = { amd64: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: 'a'.repeat(64) }] }
     const found = (origin: 'release' | 'cache'): readonly string[] =>
       planRound({ ...built.input, spec: { ...spec, k3s: { ...spec.k3s, origin, images } } }).findings.map(

@@ -39,7 +39,7 @@ it('lists each SSH session that would be blocked once', () => {
   ).toEqual(['203.0.113.9 to port 22', '198.51.100.7 to port 2222'])
 })
 
-it('ignores allowed peers, sessions through a tunnel, and loopback', () => {
+it("SSH sessions from allowed peers, through a tunnel or on loopback aren't reported as blocked", () => {
   expect(
     blocked(
       ['198.51.100.7', 22, '10.0.0.11'],
@@ -51,6 +51,6 @@ it('ignores allowed peers, sessions through a tunnel, and loopback', () => {
   ).toEqual([])
 })
 
-it("treats a local address that isn't in the inventory as filtered", () => {
+it('an SSH session to a local address missing from the inventory is assumed to be firewalled', () => {
   expect(blocked(['203.0.113.9', 22, '192.0.2.1'])).toHaveLength(1)
 })

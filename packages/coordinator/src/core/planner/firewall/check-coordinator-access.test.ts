@@ -54,7 +54,7 @@ describe("the firewall on the coordinator's host", () => {
     ).toEqual([NOTE])
   })
 
-  it('rejects rules that would block connected hosts, and names them', () => {
+  it('firewall rules that would cut connected hosts off from the coordinator are a fatal finding', () => {
     expect(found([caller('two', '203.0.113.5'), caller('far', '2001:db8::7')])).toEqual([
       'fatal the firewall on one would close port 8443 of the coordinator to hosts that are connected now: two (203.0.113.5), far (2001:db8::7)',
       NOTE,
@@ -64,7 +64,7 @@ describe("the firewall on the coordinator's host", () => {
     ).toMatch(/h7 \(192.0.2.7\), 3 more$/)
   })
 
-  it('asks the operator before blocking an offline host', () =>
+  it('firewall rules that would cut an offline host off from the coordinator produce a warning', () =>
     expect(found([caller('old', '192.0.2.9', false)])[0]).toMatch(/^asks .* old \(192.0.2.9\)$/))
 
   it('reports nothing when the spec opens the port or the coordinator runs elsewhere', () => {

@@ -8,19 +8,19 @@ const probeResult = (
 ): TrialProbeResult<string> => ({ witness, asked, reached })
 
 describe('evaluateTrial', () => {
-  it('passes once every required port was reached by some prober', () => {
+  it('a firewall trial passes once every required port was reached by some probe', () => {
     expect(evaluateTrial([22, 6443], [probeResult('two', [6443])])).toEqual({ kind: 'open' })
     expect(evaluateTrial([22, 6443], [probeResult('two', [6443]), probeResult('desk', [22])])).toEqual({
       kind: 'witnessed',
     })
   })
 
-  it('stays open when no port was probed', () => {
+  it('a firewall trial stays undecided when no port was probed', () => {
     expect(evaluateTrial([], [probeResult('two', [])])).toEqual({ kind: 'open' })
     expect(evaluateTrial([22], [])).toEqual({ kind: 'open' })
   })
 
-  it('fails as soon as one prober is blocked, whatever the others report', () => {
+  it('a firewall trial fails as soon as one probe is blocked, whatever the others report', () => {
     expect(
       evaluateTrial([22, 6443], [probeResult('two', [22, 6443]), probeResult('three', [22, 6443], [22])]),
     ).toEqual({

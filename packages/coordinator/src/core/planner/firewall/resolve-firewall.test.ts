@@ -67,7 +67,7 @@ describe('the coordinator', () => {
     ])
   })
 
-  it('uses the coordinator and non-member hosts as probers if they are in an admin network', () => {
+  it('the coordinator and non-member hosts probe the firewall if they are in an admin network', () => {
     const desk = { name: 'desk', ip: '198.51.100.7' }
     const far = { name: 'far', ip: '192.0.2.7' }
     const witnesses = (ip: string) =>
@@ -80,14 +80,14 @@ describe('the coordinator', () => {
 describe('the drover command as a prober', () => {
   const alone = (more: Partial<ResolveInput>, hosts: readonly HostPatch[] = [{ name: 'one' }]) =>
     resolved(hosts, more).settled.firewall
-  it('uses the command to probe a single host when it runs in an admin network', () => {
+  it("the CLI probes a single-host cluster's firewall when it runs in an admin network", () => {
     expect(alone({ operator: '198.51.100.7' })).toMatchObject({
       witnesses: ['operator'],
       operator: '198.51.100.7',
     })
   })
 
-  it("doesn't use the command if others can probe, or it runs outside the admin networks or on the host", () => {
+  it("the CLI doesn't probe if others can, or if it runs outside the admin networks or on the host", () => {
     const desk = { name: 'desk', ip: '198.51.100.8' }
     const spec = buildSpec({ firewall: { admins: ['10.0.0.0/24'] } })
     expect(alone({ operator: '198.51.100.7' }, [{ name: 'one' }, two])?.witnesses).toEqual([])

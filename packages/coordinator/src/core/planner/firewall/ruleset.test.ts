@@ -67,7 +67,7 @@ describe('the firewall of two VPSes', () => {
     ]).toEqual([[22], [6443, 10_250], [8472], [], []])
   })
 
-  it('opens HTTP to anyone on the worker', () => {
+  it("an agent's firewall opens exposed HTTP ports to anyone, and other ports only to admins or nodes", () => {
     const ruleset = rulesOf(input, 'two')
     expect([
       open(ruleset, ADMIN),
@@ -78,7 +78,7 @@ describe('the firewall of two VPSes', () => {
     ]).toEqual([[22, 80, 443], [80, 443, 10_250], [8472], [80, 443], []])
   })
 
-  it('is deterministic, and lists the ports that must stay reachable', () => {
+  it('the desired firewall is deterministic, and lists the ports that must stay reachable', () => {
     const again = inputWith()
     expect(desiredFirewall(again, hostIdOf('one'))).toEqual(desiredFirewall(input, hostIdOf('one')))
     expect(desiredFirewall(input, hostIdOf('one'))).toBe(desiredFirewall(input, hostIdOf('one')))
@@ -95,12 +95,12 @@ describe('the firewall of two VPSes', () => {
   it('blocks pod and service addresses on the filtered interfaces', () =>
     expect(rulesOf(input, 'one')).toMatchObject({ guarded: ['eth0'], overlay: ['10.42.0.0/15'] }))
 
-  it('returns null when the spec has no firewall', () =>
+  it('desiredFirewall returns null when the spec has no firewall', () =>
     expect(desiredFirewall(buildPlannerInput({ hosts }).input, hostIdOf('one'))).toBeNull())
 })
 
 describe('additional open ports', () => {
-  it('opens the ports of the embedded registry on every node, with the API', () => {
+  it('with the embedded registry, every node opens ports 5001 and 6443 to the other nodes', () => {
     expect(open(rulesOf(inputWith({ options: { 'embedded-registry': true } }), 'two'), '10.0.0.11')).toEqual([
       80, 443, 5001, 6443, 10_250,
     ])

@@ -82,7 +82,7 @@ const staged = (of: PlannerInput): readonly string[] =>
 describe('the firewall.stage action', () => {
   const stageOf = (of: PlannerInput) => planRound(of).actions.find(({ kind }) => kind === 'firewall.stage')
 
-  it("refers to members by digest, so its size doesn't grow with the cluster", () => {
+  it("the firewall.stage action refers to members by digest, so it doesn't grow with the cluster", () => {
     const action = stageOf(input)
     expect(action?.params).toMatchObject({
       members: { digest: digests('two').members, nodes: 6, servers: 3 },
@@ -90,7 +90,7 @@ describe('the firewall.stage action', () => {
     expect(action?.key).not.toContain('10.0.0.16')
   })
 
-  it('sends the order with the member list that matches the digest, and fails with any other', () => {
+  it('firewall.stage is sent with the member list that matches its digest, and throws on a mismatch', () => {
     const action = stageOf(input)
     if (action === undefined) throw new Error('nothing to stage')
     const params = buildOrderParams(action, {
@@ -119,7 +119,7 @@ describe('the firewall.stage action', () => {
 describe('firewall rollout order', () => {
   it('tries new rules on one agent first', () => expect(staged(input)).toEqual(['two']))
 
-  it('starts no other trial while the first one runs', () => {
+  it('no other host tries new firewall rules while the first host is still trying them', () => {
     expect(staged(withStatuses({ two: 'staged' }))).toEqual([])
     expect(staged(ordered(input, 'firewall.stage', 'two'))).toEqual([])
   })
@@ -134,17 +134,17 @@ describe('firewall rollout order', () => {
     ])
   })
 
-  it('moves to the next server only after the commit order has ended', () => {
+  it("the next server tries new rules only after the previous one's firewall.commit step has ended", () => {
     const kept = withStatuses({ two: 'active', wok: 'active', zen: 'active', one: 'active' })
     expect(staged(ordered(kept, 'firewall.commit', 'one'))).toEqual([])
   })
 
-  it('starts with another agent, or a server, when the first choices are offline', () => {
+  it('the firewall rollout starts with another agent, or a server, if the first choices are offline', () => {
     expect(staged(offline(input, 'two'))).toEqual(['wok'])
     expect(staged(offline(input, ...AGENTS))).toEqual(['one'])
   })
 
-  it('starts with a host that has outdated rules on trial', () => {
+  it('a server that is still trying outdated firewall rules gets the new rules first', () => {
     expect(staged(withStatuses({ two: 'active', wok: 'active', zen: 'active', six: 'other' }))).toEqual([
       'six',
     ])
@@ -157,7 +157,7 @@ describe('firewall rollout order', () => {
     )
   })
 
-  it('never violates the firewall invariants', () => {
+  it('no rollout state puts two servers on trial at once or commits untested firewall rules', () => {
     const statuses: readonly FirewallStatus[] = ['staged', 'active', 'other', 'unread']
     for (let seed = 0; seed < 400; seed += 1) {
       const one = [...SERVERS][seed % 3] ?? 'one'

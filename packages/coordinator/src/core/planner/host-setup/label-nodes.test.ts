@@ -30,7 +30,7 @@ const labels = (input: PlannerInput): readonly unknown[] =>
 describe('labelNodes', () => {
   it('does nothing when the labels match the spec', () => expect(plannedActions(converged)).toEqual([]))
 
-  it('has the first server add missing labels, even while the host is offline', () => {
+  it("the first server adds a Node's missing labels, even while that Node's host is offline", () => {
     const host = having(W1, { given: [] })
     const away = { ...host.view.hosts[W1], online: { value: false, seenAt: 0 } }
     const view = { ...host.view, hosts: { ...host.view.hosts, [W1]: away } } as PlannerInput['view']
@@ -39,14 +39,14 @@ describe('labelNodes', () => {
     expect(plannedActions(host)).toEqual(['node.label one'])
   })
 
-  it("finds untracked labels from an older Drover in the host's config, and removes them", () => {
+  it("obsolete labels that appear only in the host's k3s config are removed from its Node", () => {
     const before = having(W1, { given: [] })
     expect(labels({ ...before, spec: labelled() })).toContainEqual(
       expect.objectContaining({ member: W1, given: [], gone: ['tier=web'] }),
     )
   })
 
-  it('waits for the API, and for the Node of a host whose k3s just started', () => {
+  it("labelling waits for the API, and for a newly started host's Node to register", () => {
     const down = withFacts(having(W1, { given: [] }), {}, 'down')
     expect([labels(down), plannedWaits(down)]).toEqual([[], expect.arrayContaining(['api one'])])
     expect([labels(withUnreportedLabels(converged)), plannedWaits(withUnreportedLabels(converged))]).toEqual([
@@ -58,7 +58,7 @@ describe('labelNodes', () => {
     )
   })
 
-  it("changes no labels if no server's Drover agent supports it, or there are too many", () => {
+  it("no labels are changed if no server's Drover agent supports it, or a Node needs over 64", () => {
     expect(labels(withCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...converged, spec: labelled(many) })).toEqual([])

@@ -79,7 +79,7 @@ describe('k3s upgrade', () => {
     expect(order(upgrading({})).slice(0, 3)).toEqual(['one', 'two', 'three'])
   })
 
-  it('continues only when the previous host is up on the new version and the API responds', () => {
+  it('an upgrade continues only once the previous host runs the new version and the API responds', () => {
     const input = upgrading({}, ['one'])
     expect(plannedActions(input)).toEqual(['k3s.start two'])
     const before = withFacts(input, { [hostIdOf('one')]: { kubelet: OLD } })
@@ -91,7 +91,7 @@ describe('k3s upgrade', () => {
   })
 
   it.each([[['shop/web-1 (CrashLoopBackOff)']], [null]])(
-    'continues only when the pods on upgraded hosts have recovered: %j',
+    'an upgrade pauses while an upgraded host reports its unrecovered pods as %j',
     (latePods) => {
       const late = { [hostIdOf('one')]: { latePods } }
       const input = withFacts(upgrading({}, ['one', 'two']), late)
@@ -102,7 +102,7 @@ describe('k3s upgrade', () => {
     },
   )
 
-  it('waits for non-voting servers, but not for servers whose etcd is only full', () => {
+  it('an upgrade waits for a non-voting server, but not for one whose etcd is merely out of space', () => {
     const beside = (etcd: 'full' | 'unhealthy'): PlannerInput =>
       withFacts(upgrading({}), Object.fromEntries(SERVERS.map((name) => [hostIdOf(name), { etcd }])))
     expect(plannedActions(beside('full'))).toEqual(['k3s.start one'])
@@ -112,7 +112,7 @@ describe('k3s upgrade', () => {
     expect([plannedActions(one), plannedWaits(one)]).toEqual([[], ['member two', 'quorum one']])
   })
 
-  it('finishes only when the last Node reports the new version', () => {
+  it('an upgrade finishes only when the last Node reports the new version', () => {
     const all = upgrading({}, [...SERVERS, ...AGENTS])
     expect([plannedActions(all), plannedWaits(all)]).toEqual([[], []])
     expect(plannedWaits(withFacts(all, { [hostIdOf('w10')]: { kubelet: OLD } }))).toEqual(['upgraded w10'])
@@ -158,7 +158,7 @@ describe('certificate rotation', () => {
     ).toEqual([])
   })
 
-  it("restarts agents after all servers, even when a server's k3s is starting on its own", () => {
+  it('certificate rotation restarts agents only after all servers, even one that is still starting', () => {
     const input = renewing(['one', 'two'])
     const crashed = k3sOf(input, 'three', { state: 'starting' })
     expect(plannedActions(withFacts(input, { [hostIdOf('three')]: crashed }))).toEqual([])
@@ -182,7 +182,7 @@ describe('agent batches', () => {
     expect(plannedActions(upgrading({}, SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
-  it('with a batch size, restarts one agent first, then batches that include those in flight', () => {
+  it('with upgrade.batch, one agent restarts first, then batches that count restarts in flight', () => {
     const upgrade = { batch: 3 }
     const first = upgrading({ upgrade }, SERVERS)
     expect(plannedActions(first)).toEqual(['k3s.start w10'])
@@ -201,7 +201,7 @@ describe('maintenance window', () => {
   const upgrade = { window: 'Sat 02:00-05:00' }
   const early = upgrading({ upgrade })
 
-  it('delays restarts and the preceding snapshot, and shows when the window opens', () => {
+  it('a closed upgrade window delays restarts and the snapshot, and the wait says when it opens', () => {
     const bare = withFacts(early, { [hostIdOf('one')]: { snapshots: {} } })
     expect(plannedActions(bare)).toEqual([])
     expect(planRound(bare).waits).toMatchObject([
@@ -211,12 +211,12 @@ describe('maintenance window', () => {
     expect([plannedActions(open), plannedWaits(open)]).toEqual([['k3s.start one'], []])
   })
 
-  it('predicts the steps that follow the wait for the window', () => {
+  it('the plan lists the restarts that will follow once the upgrade window opens', () => {
     expect(order(early)).toHaveLength(15)
     expect(buildPlan(early).findings.map(({ said: message }) => message.code)).toEqual(['finding.way-back'])
   })
 
-  it("doesn't delay starting a failed k3s or applying changed settings", () => {
+  it("a closed upgrade window doesn't delay starting a failed k3s or applying changed settings", () => {
     const down = withFacts(early, { [hostIdOf('two')]: k3sOf(early, 'two', { state: 'failed' }) })
     expect(plannedActions(down)).toEqual(['k3s.start two'])
     const same = upgrading({ upgrade }, [...SERVERS, ...AGENTS])
@@ -258,7 +258,7 @@ describe('draining during an upgrade', () => {
     expect(plannedActions(withFacts(input, alone))).toEqual(['k3s.start one'])
   })
 
-  it('restarts a drained host even after the window has closed', () => {
+  it('a drained host is restarted even after the upgrade window has closed', () => {
     const late = upgrading({ upgrade: { drain: true, window: 'Sat 02:00-05:00' }, servers })
     expect(plannedActions(late)).toEqual([])
     expect(plannedActions(withFacts(late, { [hostIdOf('one')]: cordoned('drover') }))).toEqual([
@@ -266,7 +266,7 @@ describe('draining during an upgrade', () => {
     ])
   })
 
-  it('uncordons a drained host as soon as no run is active', () => {
+  it('a host that Drover drained is uncordoned as soon as no plan is being executed', () => {
     const drained = withFacts(input, { [hostIdOf('one')]: cordoned('drover') })
     expect(plannedActions({ ...drained, isIdle: true })).toContain('node.uncordon one')
     const byPerson = withFacts(input, { [hostIdOf('one')]: cordoned('person') })

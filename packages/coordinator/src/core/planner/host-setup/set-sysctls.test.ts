@@ -49,7 +49,7 @@ describe('setSysctls', () => {
     expect(actionsOf(withFacts(bare, { [ONE]: { ...stopped, sysctls: kept } }))).toContain('k3s.start one')
   })
 
-  it("includes the host's current values in the reason", () => {
+  it("the reason shown for a sysctl.set step includes the host's current values", () => {
     const now = { ...KUBELET_SYSCTLS, 'kernel.panic': 7 }
     expect(whyOf(withFacts(ready, { [ONE]: { sysctls: { ...kept, now } } }))).toEqual([
       'protect-kernel-defaults needs these values; one has kernel.panic = 7',
@@ -78,7 +78,7 @@ describe('setSysctls', () => {
     ])
   })
 
-  it('uninstalls a host that has only sysctls when the cluster is deleted', () => {
+  it('cluster deletion also cleans up a host on which Drover has only set sysctls', () => {
     const input = { ...bare, requests: [buildRequest('delete-cluster')] }
     expect(actionsOf(input)).toEqual([])
     expect(actionsOf(withFacts(input, { [TWO]: { sysctls: kept } }))).toEqual(['k3s.uninstall two'])

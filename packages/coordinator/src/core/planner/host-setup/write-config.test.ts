@@ -27,7 +27,7 @@ const disputed = (input: PlannerInput): PlannerInput => ({
 })
 
 describe("a cluster whose tokens aren't pinned to its CA", () => {
-  it('rewrites the tokens of all hosts that join through another, without a restart', () => {
+  it('join tokens that lack the CA hash are rewritten on every host, without restarting k3s', () => {
     const before = unpinned(ONE, TWO, THREE, FOUR)
     expect(plannedActions(before)).toEqual(
       ['one', 'two', 'three', 'four'].map((name) => `k3s.config ${name}`),
@@ -45,21 +45,21 @@ describe("a cluster whose tokens aren't pinned to its CA", () => {
     )
   })
 
-  it('skips a single server, which has no join URL', () => {
+  it("a lone server's token isn't pinned to the CA, because it joins no other server", () => {
     const alone = convergedInput(
       buildPlannerInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }).input,
     )
     expect(plannedActions(withFacts(alone, { [ONE]: { pinned: false } }))).toEqual([])
   })
 
-  it("skips a host that hasn't joined, because joining pins its token", () => {
+  it("the token of a host that hasn't joined isn't rewritten, because joining pins it to the CA", () => {
     const joins = withFacts(resolved, { [THREE]: { ...preparedFacts(resolved, THREE), pinned: false } })
     expect(plannedActions(joins)).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
 })
 
 describe('when two servers report different CAs', () => {
-  it('joins no server or agent', () => {
+  it('no server or agent joins while two servers report different CAs', () => {
     const server = withFacts(resolved, { [THREE]: preparedFacts(resolved, THREE) })
     expect([plannedActions(disputed(server)), plannedWaits(disputed(server))]).toEqual([[], ['ca two']])
     const k3s = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
@@ -75,7 +75,7 @@ describe('when two servers report different CAs', () => {
     expect([plannedActions(awaited), plannedWaits(awaited)]).toEqual([[], ['ca one']])
   })
 
-  it('still restarts a host that has already joined', () => {
+  it('an already joined host is still restarted while two servers report different CAs', () => {
     const k3s = { role: 'agent', state: 'stopped', wasActive: true, current: true, incarnation: 1 } as const
     expect(plannedActions(disputed(withFacts(resolved, { [FOUR]: { k3s } })))).toEqual(['k3s.start four'])
   })

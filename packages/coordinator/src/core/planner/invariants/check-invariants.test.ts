@@ -81,7 +81,7 @@ describe('checkInvariants', () => {
     expect(violationsOf({ ...input, open: both }, [start(ONE, 'server')])).toHaveLength(1)
   })
 
-  it('lets a deletion uninstall all servers, but only after the agents', () => {
+  it('cluster deletion may uninstall all servers at once, but only after the agents', () => {
     const deleting = { ...input, requests: [deletion] }
     const bare = withFacts(deleting, { [TWO]: { claim: null } })
     expect(violationsOf(bare, [uninstall(ONE), uninstall(SIX)])).toEqual([])
@@ -132,7 +132,7 @@ describe('checkInvariants', () => {
     ])
   })
 
-  it('rejects an initialization while another server claims to be first, except in a restore', () => {
+  it('rejects initializing a cluster while another server is recorded as first, except in a restore', () => {
     const promised = withFacts(input, {
       [ONE]: { k3s: null },
       [TWO]: { k3s: null },

@@ -65,7 +65,7 @@ describe('etcd membership invariants', () => {
     expect(violationsOf(withFacts(joining, { [TWO]: facts }), promote(ONE))).toEqual(two)
   })
 
-  it("doesn't count the last reported vote of an offline host", () => {
+  it('rejects an etcd join while another member is offline, even if it last reported as a voter', () => {
     const host = joining.view.hosts[TWO]
     const away = host === undefined ? {} : { [TWO]: { ...host, online: { value: false, seenAt: 0 } } }
     expect(
@@ -102,7 +102,7 @@ describe('etcd membership invariants', () => {
     expect(violationsOf(one, start(TWO))).toEqual([])
   })
 
-  it('lets a deletion uninstall all members', () => {
+  it('cluster deletion may uninstall all etcd members despite losing quorum', () => {
     const deletion = buildRequest('delete-cluster')
     expect(
       violationsOf({ ...input, requests: [deletion] }, uninstall(ONE), uninstall(TWO), uninstall(THREE)),
@@ -118,7 +118,7 @@ describe('etcd membership invariants', () => {
     ])
   })
 
-  it('treats a join as finished once the member votes, even with its orders still open', () => {
+  it("the next server may join once the previous one votes, even if that one's step is unfinished", () => {
     const open = [{ ...start(TWO), host: TWO, class: 'membership', change: TWO, endedAt: null }] as const
     const { k3s = null } = joining.view.hosts[TWO]?.own ?? {}
     const first = k3s === null ? {} : { k3s: { ...k3s, state: 'starting' as const, wasActive: false } }

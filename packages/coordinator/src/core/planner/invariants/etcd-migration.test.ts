@@ -76,7 +76,7 @@ describe('invariants of the migration to etcd', () => {
       ONE,
       ['fatal there is no snapshot of one from before its move to etcd'],
     ],
-  ])('rejects a migration %s', (...[, input, host, expected]) =>
+  ])('rejects a SQLite-to-etcd migration %s', (...[, input, host, expected]) =>
     expect(violationsOf(input, migrate(host))).toEqual(expected),
   )
 

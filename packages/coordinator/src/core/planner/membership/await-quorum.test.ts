@@ -19,13 +19,13 @@ it.each<[string, readonly HostId[], readonly string[]]>([
   ['one of three', [TWO], []],
   ['two of three', [TWO, THREE], ['lost-quorum two,three']],
   ['all', [ONE, TWO, THREE], ['lost-quorum one,two,three']],
-])('with %s offline, lists the hosts that etcd needs for quorum', (_who, offline, wanted) => {
+])('with %s offline, the planner waits for the offline servers only if quorum is lost', (_who, offline, wanted) => {
   const input = withOffline(converged, ...offline)
   expect(plannedWaits(input).filter((wait) => wait.startsWith('lost-quorum'))).toEqual(wanted)
   expect(buildPlan(input).findings.filter(({ level }) => level === 'fatal')).toEqual([])
 })
 
-it("times out the lost-quorum wait before the wait for the remaining server's vote", () => {
+it('the wait for lost etcd quorum has the shortest timeout, so it is reported first', () => {
   const limits = new Map(
     planRound(withFacts(withOffline(converged, TWO, THREE), { [ONE]: { etcd: 'unhealthy' } })).waits.map(
       (wait) => [wait.key, wait.limit],

@@ -70,7 +70,7 @@ describe('joining servers', () => {
     expect(fatalFindings(away)).toEqual([])
   })
 
-  it("waits for the previous joiner's vote, not for its Node", () => {
+  it('the next server joins once the previous one votes in etcd, without waiting for its Node', () => {
     const learning = withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } })
     expect([plannedActions(learning), plannedWaits(learning)]).toEqual([
       ['etcd.promote one for two'],
@@ -92,7 +92,7 @@ describe('joining servers', () => {
     expect([plannedActions(booted), plannedWaits(booted)]).toEqual([[], ['node three']])
   })
 
-  it("accepts another member's report of a first vote only while the joiner's own etcd reports nothing", () => {
+  it("a joining server counts as a voter on another member's report only until its own etcd answers", () => {
     const unreported = { ...starting(TWO), etcd: 'none', listed: 'voter' } as const
     const begun = withFacts(first, { [TWO]: unreported })
     expect([plannedActions(begun), fatalFindings(begun)]).toEqual([
@@ -117,7 +117,7 @@ describe('joining servers', () => {
     ).toEqual([])
   })
 
-  it('joins the next server once the previous one votes, even if its start order is still open', () => {
+  it("the next server joins once the previous one votes, even if that one's start step is unfinished", () => {
     const [start, promote] = planRound(first).actions
     const open = [start, promote].flatMap((action): OpenOrder[] =>
       action === undefined ? [] : [{ ...action, endedAt: null }],
@@ -132,7 +132,7 @@ describe('joining servers', () => {
     ])
   })
 
-  it('resends the start while the promotion is still open', () => {
+  it("a joining server's k3s.start is resent while its etcd.promote step is still in flight", () => {
     const promote = planRound(first).actions.find(({ kind }) => kind === 'etcd.promote')
     const open = promote === undefined ? [] : [{ ...promote, endedAt: null }]
     expect(plannedActions({ ...first, open })).toEqual(['k3s.start two'])
@@ -221,7 +221,7 @@ describe('the firewall of servers on etcd', () => {
     firewall: active(id),
   })
 
-  it('opens the etcd ports to servers only, and requires probing them', () => {
+  it('the firewall opens the etcd ports to servers only, and lists them as must-stay-reachable', () => {
     const wanted = desiredFirewall(withFirewall, ONE)
     expect(wanted?.ruleset.admit).toContainEqual({ from: 'servers', proto: 'tcp', ports: ['2379-2380'] })
     expect(wanted?.keep).toEqual([22, 2379, 2380, 6443, 10_250])
@@ -251,7 +251,7 @@ describe('the firewall of servers on etcd', () => {
 describe('fault tolerance', () => {
   const lost = (input: PlannerInput): readonly number[] => Object.values(faultToleranceOf(input))
 
-  it('counts the voters beyond the quorum of all members, including those that are down', () => {
+  it('fault tolerance is the number of voters beyond quorum, with stopped members counted in quorum', () => {
     expect(lost(resolved)).toEqual([3, 3, 1])
     expect(lost(first)).toEqual([1, 1, 0])
     expect(lost(withFacts(first, { [TWO]: { ...convergedFacts(resolved, TWO) } }))).toEqual([2, 2, 0])

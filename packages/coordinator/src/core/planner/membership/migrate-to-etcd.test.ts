@@ -48,7 +48,7 @@ const disruptive = (input: PlannerInput): readonly string[] =>
     .map(({ kind, host }) => `${kind} ${hostNameOf(input, host)}`)
 
 describe('migration from SQLite to etcd', () => {
-  it('takes a snapshot, then migrates, while the other servers are prepared', () => {
+  it('the first server takes a snapshot, then migrates to etcd, while the others are prepared', () => {
     expect([disruptive(requested), fatalFindings(requested)]).toEqual([['snapshot.take one'], []])
     expect([disruptive(withSnapshot), fatalFindings(withSnapshot)]).toEqual([['k3s.to-etcd one'], []])
     expect(
@@ -94,7 +94,7 @@ describe('migration from SQLite to etcd', () => {
     expect(disruptive({ ...withSnapshot, open })).toEqual([])
   })
 
-  it('applies a pending restart on SQLite first', () => {
+  it('a pending k3s restart happens on SQLite, before the migration to etcd', () => {
     const changed = withFacts(withSnapshot, { [ONE]: { k3s: { ...k3s, current: false } } })
     const starts = planRound(changed).actions.filter(({ kind }) => kind === 'k3s.start')
     expect(starts.map(({ params }) => params)).toEqual([
@@ -106,12 +106,12 @@ describe('migration from SQLite to etcd', () => {
   it.each<[string, PlannerInput, string]>([
     ['its API is down', withFacts(withSnapshot, {}, 'down'), 'api one'],
     ['its Node is not Ready', withFacts(withSnapshot, { [ONE]: { node: 'notReady' } }), 'node one'],
-  ])('delays the migration while %s', (_what, input, expected) => {
+  ])("the first server's migration to etcd waits while %s", (_what, input, expected) => {
     expect(disruptive(input)).toEqual([])
     expect(plannedWaits(input)).toContain(expected)
   })
 
-  it('tolerates no server failure before the migration', () => {
+  it('a cluster still on SQLite has a fault tolerance of 0, even if its spec lists three servers', () => {
     expect(faultToleranceOf(withSnapshot)).toEqual({ members: 1, voters: 1, tolerates: 0 })
   })
 

@@ -69,7 +69,7 @@ describe('removing a server', () => {
     expect([removalSteps(input), fatalFindings(input)]).toEqual([wanted, []])
   })
 
-  it('keeps k3s until the drain ends, even though the Node is cordoned from the start', () => {
+  it('k3s stays on a leaving host until its drain ends, even though the Node is already cordoned', () => {
     for (const id of [THREE, W1]) {
       const [drain] = planRound(leaving(id)).actions.filter(({ kind }) => kind === 'node.drain')
       const cordoned = withFacts(leaving(id), { [id]: { node: 'cordoned' } })
@@ -89,7 +89,7 @@ describe('removing a server', () => {
     ])
   })
 
-  it("waits while another server isn't voting, and shows the counts", () => {
+  it("a server's removal waits while another server isn't voting, and shows the voter counts", () => {
     const input = withFacts(leaving(THREE), { [TWO]: { etcd: 'unhealthy' } })
     expect(removalSteps(input)).toEqual([])
     expect(waits(input)).toContain(
@@ -97,7 +97,7 @@ describe('removing a server', () => {
     )
   })
 
-  it('waits for an offline server, and tells the operator what to do', () => {
+  it('removing an offline server waits for it, and tells the operator what to do', () => {
     const input = withOffline(leaving(THREE), THREE)
     expect([removalSteps(input), waits(input)]).toEqual([
       [],
@@ -107,7 +107,7 @@ describe('removing a server', () => {
     ])
   })
 
-  it('uninstalls k3s first only if the cluster can still lose another server', () => {
+  it("with five servers, a leaving server's k3s is uninstalled before its etcd member is removed", () => {
     const five = ['one', 'two', 'three', 'four', 'five']
     const many = five.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
     const all = convergedInput(
@@ -119,7 +119,7 @@ describe('removing a server', () => {
     ])
   })
 
-  it('removes the etcd member first when there are two servers', () => {
+  it("with two servers, the leaving one's etcd member is removed before k3s is uninstalled", () => {
     const out = { ...bare, node: 'absent', listed: 'none' } as const
     const two = withFacts(leaving(TWO, THREE, FOUR), {
       [THREE]: out,
@@ -182,7 +182,7 @@ describe('removing agents', () => {
     expect(removalSteps(withFacts(leaving(W1, W2), { [W2]: bare }))).toEqual(['node.delete one for w2'])
   })
 
-  it("doesn't let an offline agent delay the others", () =>
+  it("an offline agent doesn't delay the removal of other agents", () =>
     expect(removalSteps(withOffline(leaving(W1, W2), W1))).toEqual(['node.drain one for w2']))
 })
 
@@ -190,7 +190,7 @@ describe('a removed host', () => {
   const out = { ...bare, node: 'absent', listed: 'none' } as const
   const input = withFacts(leaving(THREE), { [THREE]: out })
 
-  it('drops the host from the resolved config', () => {
+  it("a fully removed host is dropped from the cluster's roles and node addresses", () => {
     const resolved = resolvedWithoutRemovedHosts(input)
     expect([resolved.roles[THREE], resolved.node[THREE], resolved.leaving]).toEqual([
       undefined,
@@ -204,12 +204,12 @@ describe('a removed host', () => {
     ['its Node is there', { node: 'notReady' }],
     ['its member is listed', { listed: 'learner' }],
     ['a binary is left', { binary: { version: 'v1', sha256: '' } }],
-  ])('keeps the host as a member while %s', (_what, facts) => {
+  ])('a leaving host still counts as a cluster member while %s', (_what, facts) => {
     const still = withFacts(input, { [THREE]: facts })
     expect(resolvedWithoutRemovedHosts(still)).toBe(still.settled)
   })
 
-  it("drops the host's address from the firewalls", () => {
+  it("a removed host's address is dropped from the other hosts' firewalls", () => {
     const spec = {
       ...converged.spec,
       firewall: { admins: ['10.9.0.0/24'], ssh: [22], window: 60, nodePorts: 'none', expose: [] },

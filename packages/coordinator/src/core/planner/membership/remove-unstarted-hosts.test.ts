@@ -29,7 +29,7 @@ it('uninstalls a host that leaves before k3s was started anywhere', () => {
   ])
 })
 
-it('skips a host on which k3s has run, even in a new incarnation', () => {
+it("a host on which k3s has run isn't removed as never started, even after a restore", () => {
   expect(does(leaving)).toEqual(['done'])
   expect(does({ ...leaving, settled: { ...leaving.settled, incarnation: 2 } })).toEqual(['done'])
 })

@@ -136,9 +136,9 @@ describe('a lost host that comes back after it was removed', () => {
   const sent = (at: PlannerInput): readonly string[] =>
     decideRound(at, null, null).send.map(({ kind, host: id }) => `${kind} ${hostNameOf(at, id)}`)
 
-  it('sends nothing while the host is offline', () => expect(sent(isOnline(false))).toEqual([]))
+  it('no step is sent for a removed lost host while it stays offline', () => expect(sent(isOnline(false))).toEqual([]))
 
-  it('leaves the host untouched if it now belongs to another cluster', () => {
+  it('a lost host that comes back is left untouched if it now belongs to another cluster', () => {
     const back = isOnline(true)
     const worker = back.view.hosts[WORKER]
     if (worker === undefined) throw new Error('no worker')
@@ -153,7 +153,7 @@ describe('a lost host that comes back after it was removed', () => {
     )
   })
 
-  it('spares an automatically replaced host that may have volumes, until the cluster is deleted', () => {
+  it("an auto-replaced host that may have local volumes isn't wiped until the cluster is deleted", () => {
     const back = isOnline(true)
     const lost = { [WORKER]: { role: 'agent', at: AT, unasked: true } } as const
     const spared: PlannerInput = { ...back, settled: { ...back.settled, lost } }
@@ -163,7 +163,7 @@ describe('a lost host that comes back after it was removed', () => {
     expect(linesOf({ ...spared, requests: [request] })).toContain('k3s.uninstall worker')
   })
 
-  it('uninstalls the host without a run, then forgets it', () => {
+  it('a lost host that comes back is uninstalled without a new approval, then forgotten', () => {
     const back = isOnline(true)
     expect(sent(back)).toEqual(['k3s.uninstall worker'])
     const bare = withFacts(back, { [WORKER]: { ...DEFAULT_OWN_FACTS, node: 'absent' } as Partial<HostFacts> })

@@ -45,7 +45,7 @@ it('delays a new agent during an upgrade until the servers are upgraded', () => 
   expect(buildPlan(upgrading()).findings.filter(({ level }) => level !== 'note')).toEqual([])
 })
 
-it('restarts agents after the server when inherited settings change, even before the server has them', () => {
+it('agents restart after the server when inherited settings change, even before it is configured', () => {
   const { config, k3s } = converged.view.hosts[hostIdOf('one')]?.own ?? {}
   const changed = { ...converged, settled: { ...converged.settled, shared: 1 } }
   const behind = (name: string): Partial<HostFacts> => {
@@ -61,7 +61,7 @@ it('restarts agents after the server when inherited settings change, even before
   expect(starts(withFacts(changed, agents))).toEqual(['w1', 'w2'])
 })
 
-it('starts a stopped agent with outdated settings while another host is stuck, but after its servers', () => {
+it('a stopped, outdated agent starts despite another stuck agent, but only after its servers', () => {
   const outdated = (name: string, more: object = {}): Record<string, Partial<HostFacts>> => {
     const { k3s } = converged.view.hosts[hostIdOf(name)]?.own ?? {}
     return k3s ? { [hostIdOf(name)]: { k3s: { ...k3s, current: false, ...more } } } : {}
@@ -91,7 +91,7 @@ it('starts a stopped agent with outdated settings while another host is stuck, b
   )
 })
 
-it('an agent whose new settings were written first does not restart while its server is getting them', () => {
+it("an agent with new settings doesn't restart while its server's config is still being written", () => {
   const [one, w1] = [hostIdOf('one'), hostIdOf('w1')]
   const { k3s } = converged.view.hosts[w1]?.own ?? {}
   const written = withFacts(converged, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})

@@ -67,7 +67,7 @@ const open: readonly OpenOrder[] = [
 ]
 
 describe('an etcd learner whose host is offline', () => {
-  it('removes the learner after a minute, even though its start order is open', () => {
+  it('an etcd learner is removed after a minute offline, even though its start step is unfinished', () => {
     expect(plannedActions({ ...offlineSince(joining, TWO, NOW - 59_000), open })).toEqual([
       'etcd.promote one for two',
     ])
@@ -86,7 +86,7 @@ describe('an etcd learner whose host is offline', () => {
     ])
   })
 
-  it('rejoins the host when it is back and has no open start order', () => {
+  it("a removed learner's host rejoins once it is back and its earlier start step has ended", () => {
     const back = withFacts(joining, { [TWO]: { listed: 'none', etcd: 'none' } })
     expect(plannedActions({ ...back, open })).toEqual([])
     expect(plannedActions(back)).toEqual(['k3s.start two', 'etcd.promote one for two'])
@@ -104,7 +104,7 @@ describe('an etcd learner whose host is offline', () => {
 })
 
 describe('an etcd learner that stopped before its host went offline', () => {
-  it('removes the learner before the next server joins', () => {
+  it('a stopped, offline etcd learner is removed before the next server joins', () => {
     const stoppedLearner = withFacts(converged, {
       [TWO]: { ...prepared(TWO), listed: 'learner' },
       [THREE]: prepared(THREE),
@@ -123,7 +123,7 @@ describe('the removal of a stuck learner', () => {
   const predicted = buildPlan(built.input, built)
   const run = startRun('run-1', 'fc')
 
-  it('allows the removal under the approval of the joins, up to the retry limit', () => {
+  it('approving server joins also covers removing a stuck learner, up to the retry limit', () => {
     expect(predicted.ifItFails).toEqual({ retries: 3, removesLearner: true })
     expect(verdictOf(removal, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('compensation')
     expect(
@@ -136,7 +136,7 @@ describe('the removal of a stuck learner', () => {
     ).toBe('ask')
   })
 
-  it("asks the operator if the plan doesn't cover the removal, or the member is a voter", () => {
+  it("removing an etcd member needs a new approval if the plan doesn't cover it or it may be a voter", () => {
     expect(
       verdictOf(removal, {
         run,
@@ -149,5 +149,5 @@ describe('the removal of a stuck learner', () => {
     expect(verdictOf(any, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('ask')
   })
 
-  it('runs the removal on a voting server', () => expect(removal.host).toBe(ONE))
+  it('a stuck etcd learner is removed by a voting server', () => expect(removal.host).toBe(ONE))
 })

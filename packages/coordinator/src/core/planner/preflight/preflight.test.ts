@@ -86,7 +86,7 @@ describe('host requirements', () => {
         'note one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
       ],
     ],
-  ])('checks a server with %s', (_what, measured, findings) =>
+  ])('preflight reports the right finding, or none, for a server with %s', (_what, measured, findings) =>
     expect(server({ measured: measured ?? {} })).toEqual(findings),
   )
 
@@ -144,9 +144,9 @@ describe('protect-kernel-defaults', () => {
   }
   const sysctls = { ...NO_SYSCTLS, later }
 
-  it('reports nothing about sysctls that a step will set', () => expect(server({}, option)).toEqual([]))
+  it("preflight doesn't report the kubelet sysctls that Drover will set itself", () => expect(server({}, option)).toEqual([]))
 
-  it('rejects a host with a wrong kernel value that no step sets', () => {
+  it("with protect-kernel-defaults, preflight rejects a wrong sysctl that Drover doesn't manage", () => {
     expect(server({ measured: { kernel } }, option)).toEqual([
       'fatal protect-kernel-defaults needs kernel.keys.root_maxkeys = 1000000, but one has 200',
     ])
@@ -160,7 +160,7 @@ describe('protect-kernel-defaults', () => {
     expect(server({ facts: { sysctls } })).toEqual([])
   })
 
-  it("doesn't block a running cluster, but warns about the next boot", () => {
+  it('on a running cluster, a sysctl that is overridden at boot is only a note, not fatal', () => {
     const spec = buildSpec({ options: option })
     const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
     const resolved = convergedInput(input)
@@ -184,7 +184,7 @@ describe('host ownership', () => {
     ['ours', { cluster: 'home' }, []],
     ['pending', { state: 'pending' }, ['fatal one is pending']],
     ['revoked', { state: 'revoked' }, ['fatal one is revoked']],
-  ])('checks a host that is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
+  ])('preflight accepts only active hosts that no other cluster owns: host is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
 
   it('lists the config keys that a later drop-in overrides', () => {
     const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
@@ -278,9 +278,9 @@ describe('changes to an existing cluster', () => {
         'fatal going from k3s v1.36.2+k3s1 to v1.38.0+k3s1 skips a minor version: upgrade to v1.37 first',
       ],
     ],
-  ])('checks a spec change: %s', (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
+  ])("preflight accepts, warns about or rejects a running cluster's spec change: %s", (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
 
-  it('allows any change if k3s has never run', () => {
+  it('preflight allows changing the pod CIDR and downgrading if k3s has never run', () => {
     const fresh = withFacts(running, { [ONE]: { k3s: null } })
     expect(
       findingsOf({

@@ -40,11 +40,11 @@ describe('resolveEtcdTiming', () => {
     ['a link slower than the quickest heartbeat', [100.1, 1_200], [110, 1_100]],
     ['a slow disk: fifty writes', [0.4, 60_000], [100, 3_000]],
     ['beyond what k3s itself takes', [0.4, 120_000], [500, 5_000]],
-  ])('chooses the timing for %s', (_what, [ms, fsyncP99Us], timing) =>
+  ])("etcd's heartbeat and election timeout follow the measured latencies: %s", (_what, [ms, fsyncP99Us], timing) =>
     expect(timingOf(three({ ...rtt(ms), fsyncP99Us }))).toEqual(timing),
   )
 
-  it("uses k3s's default when a link or disk wasn't measured, and says which", () => {
+  it("etcd timing falls back to k3s's default when a latency is unmeasured, and says which", () => {
     const [links, disks] = [three({}), three({ ...rtt(1), fsyncP99Us: null })]
     expect([timingOf(links), timingOf(disks)]).toEqual([
       [500, 5_000],
@@ -56,7 +56,7 @@ describe('resolveEtcdTiming', () => {
     ])
   })
 
-  it('needs no link for one server, and accepts a link measured from either end', () => {
+  it('etcd timing needs no round trip for one server, and accepts one measured from either end', () => {
     expect(timingOf(three({}, ['one']))).toEqual([100, 1_000])
     const hosts = [server('one', {}), server('two', rtt(1)), server('three', rtt(1))]
     expect(timingOf(buildPlannerInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])
@@ -94,7 +94,7 @@ describe('a cluster that has run', () => {
     })
   }
 
-  it('keeps its etcd timing when it grows, and asks before a slower server joins', () => {
+  it('a running cluster keeps its etcd timing, and warns when a slower server is added', () => {
     const grown = again(NAMES)
     expect([timingOf(grown), whyOf(grown)]).toEqual([[100, 1_000], whyOf(before)])
     expect(findingsOf(grown)).toContain('asks finding.etcd-timing')
@@ -105,7 +105,7 @@ describe('a cluster that has run', () => {
   it('rejects going back from etcd to SQLite', () =>
     expect(findingsOf(again(['one'], { sqlite: true }))).toContain('fatal finding.to-sqlite'))
 
-  it('allows changing the datastore while nothing has been written', () => {
+  it('the datastore may change from etcd to SQLite if the cluster has never started', () => {
     const base = {
       ...before.input,
       spec: buildSpec(),

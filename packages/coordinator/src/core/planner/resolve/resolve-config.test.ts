@@ -36,13 +36,13 @@ describe('node addresses', () => {
   const nodeOf = (network: object): unknown =>
     buildPlannerInput({ hosts: [multi], spec: buildSpec({ network }) }).settled.node[hostIdOf('one')]
 
-  it("picks an address in the spec's network, preferring static over DHCP", () =>
+  it("the node address is picked from the spec's network, preferring static over DHCP", () =>
     expect(nodeOf({ node: '10.0.0.0/24' })).toEqual({ ip: '10.0.0.20', iface: 'lan0' }))
-  it("picks an address on the spec's interface", () =>
+  it('the node address is picked from the interface that network.node names', () =>
     expect(nodeOf({ node: 'lan0' })).toEqual({ ip: '10.0.0.20', iface: 'lan0' }))
   it("picks the address on the default route's interface by default", () =>
     expect(nodeOf({})).toEqual({ ip: '203.0.113.9', iface: 'wan0' }))
-  it('cites the route that the choice is based on', () => {
+  it('the reason given for a node address quotes the default route it was chosen by', () => {
     const seen = buildHost({
       name: 'one',
       measured: { defaultEvidence: 'default via 10.0.0.1 dev eth0 proto dhcp' },
@@ -52,14 +52,14 @@ describe('node addresses', () => {
       'one uses 10.0.0.11 on eth0, which has the default route (default via 10.0.0.1 dev eth0 proto dhcp)',
     )
   })
-  it("picks an address of the pods' IP family", () => {
+  it('the node address has the same IP family as the pod CIDR', () => {
     expect(nodeOf({ node: 'lan0', pods: 'fd02::/48', services: 'fd03::/112' })).toEqual({
       ip: 'fd00::20',
       iface: 'lan0',
     })
   })
 
-  it('reports a fatal finding when no address fits', () => {
+  it('a host with no address in the node network gets a fatal finding', () => {
     const away = buildPlannerInput({
       hosts: [multi],
       spec: buildSpec({ network: { node: '192.168.0.0/24' } }),
@@ -125,7 +125,7 @@ describe('an existing cluster', () => {
     expect(rolesOf(result, ['one', 'two', 'three'])).toEqual(['server', 'agent', 'agent'])
   })
 
-  it('asks before a member leaves, and rejects the removal of a host that no longer exists', () => {
+  it('a member dropped from the spec gets a warning, or a fatal finding if the host is unknown', () => {
     const spec = buildSpec({ agents: { names: ['x'] } })
     const result = buildPlannerInput({
       hosts: [

@@ -59,7 +59,7 @@ describe('a restore on etcd', () => {
   it('restores the snapshot on the first server while the others keep running', () =>
     expect([plannedActions(requested), findings(requested)]).toEqual([['k3s.restore one'], []]))
 
-  it('then sets aside the data of all other servers as one change, and starts nothing yet', () => {
+  it('after the first server is restored, all others move their old data aside before any start', () => {
     const input = withFacts(requested, { [ONE]: restored })
     expect([plannedActions(input), findings(input)]).toEqual([
       ['k3s.set-aside two for one', 'k3s.set-aside three for one'],
@@ -67,7 +67,7 @@ describe('a restore on etcd', () => {
     ])
   })
 
-  it('starts the first server once no old member is left, then rejoins the others', () => {
+  it('the restored first server starts once no pre-restore member is left, then the others rejoin', () => {
     expect(plannedActions(withFacts(requested, { [ONE]: restored, [TWO]: alreadySetAside }))).toEqual([
       'k3s.set-aside three for one',
     ])
@@ -84,7 +84,7 @@ describe('a restore on etcd', () => {
     expect(plannedActions(up).slice(0, 2)).toEqual(['k3s.start two', 'etcd.promote one for two'])
   })
 
-  it("doesn't wait for one offline server, which can't form a quorum alone", () => {
+  it("a restore doesn't wait for one offline server, which can't form a quorum alone", () => {
     const gone = withOffline(requested, TWO)
     expect([plannedActions(gone), planRound(gone).findings.map(({ said: message }) => message.code)]).toEqual(
       [['k3s.restore one'], ['finding.restore-late']],
@@ -101,7 +101,7 @@ describe('a restore on etcd', () => {
     ).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
 
-  it('sets aside the data of a server that returns late before writing its config', () => {
+  it('a server that returns after a restore has its old data moved aside before it is configured', () => {
     const input = withFacts(requested, {
       [ONE]: restoredAndRunning,
       [THREE]: { ...restoredAndRunning, claim },
@@ -113,7 +113,7 @@ describe('a restore on etcd', () => {
     ])
   })
 
-  it('waits before restoring or starting if the offline servers could form a quorum, and shows the counts', () => {
+  it('a restore waits if the offline servers could form a quorum of the old cluster', () => {
     const gone = withOffline(requested, TWO, THREE)
     expect([plannedActions(gone), plannedWaits(gone), findings(gone)]).toEqual([
       [],
@@ -130,7 +130,7 @@ describe('a restore on etcd', () => {
     ]).toEqual([[], ['absent two', 'absent three']])
   })
 
-  it('proceeds without the servers that the operator declared permanently lost', () => {
+  it('a restore proceeds without the servers that the operator declared permanently lost', () => {
     const lost = (input: PlannerInput): PlannerInput =>
       withOffline({ ...input, requests: [request([TWO, THREE])] }, TWO, THREE)
     expect([plannedActions(lost(requested)), findings(lost(requested))]).toEqual([
@@ -145,7 +145,7 @@ describe('a restore on etcd', () => {
     ).toEqual([])
   })
 
-  it("keeps all data when a restore is abandoned early, and updates the first server's claim last", () => {
+  it('a restore abandoned early keeps all data, and reconfigures the first server last', () => {
     const abandoned = { ...requested, requests: [] }
     expect(plannedActions(abandoned).filter((line) => !line.startsWith('schedule'))).toEqual([
       'k3s.config two',
@@ -172,7 +172,7 @@ describe('restore invariants', () => {
     checkInvariants(input, [action]).map(({ said: message }) => message.code)
   const input = withFacts(requested, { [ONE]: restored })
 
-  it('accepts setting aside data of an earlier incarnation', () =>
+  it("the invariants allow moving aside a server's pre-restore etcd data", () =>
     expect(violationsOf(input, setAside(TWO))).toEqual([]))
 
   it.each<[string, PlannerInput, HostId]>([
@@ -183,14 +183,14 @@ describe('restore invariants', () => {
     expect(violationsOf(of, setAside(host))).toEqual(['finding.wrong-aside']),
   )
 
-  it('rejects a start while a member of the previous incarnation is still running', () => {
+  it('rejects starting the restored server while a pre-restore member is still running', () => {
     expect(violationsOf(input, start)).toEqual(['finding.two-clusters'])
     expect(
       violationsOf(withFacts(input, { [TWO]: alreadySetAside, [THREE]: alreadySetAside }), start),
     ).toEqual([])
   })
 
-  it('rejects claiming the new incarnation with data of the previous one', () => {
+  it('rejects configuring a server for the restored cluster while it has pre-restore data', () => {
     const write = makeAction(
       ['k3s.config', TWO],
       { role: 'server', claim, config: { 'node-name': 'two' } },

@@ -49,7 +49,7 @@ describe('checkRotation', () => {
     ['a Drover agent is too old', withCapability(converged, FOUR, 1), ['finding.agent-too-old', 'four']],
   ])('rejects a rotation while %s', (_why, now, wanted) => expect(findingsOf(now)).toEqual([wanted]))
 
-  it('rejects an encryption key rotation while a server Node has no host', () => {
+  it('rejects an encryption key rotation while a server Node matches no Drover host', () => {
     const spec = { ...converged.spec, serverOptions: { 'secrets-encryption': true } }
     const encrypted = convergedInput({ ...converged, spec })
     const refused = (what: Rotation): unknown =>

@@ -72,7 +72,7 @@ describe('a requested etcd snapshot', () => {
     })
   })
 
-  it('tries another server after a failure, and stops once any server has the snapshot', () => {
+  it('a failed snapshot is retried on another server, until any server has it', () => {
     expect(actionsOf(inputOf({ requests: snapshotRequest([IDS.two]) }))).toEqual(['snapshot.take three'])
     expect(actionsOf(inputOf({ requests: snapshotRequest([IDS.two, IDS.three]) }))).toEqual([
       'snapshot.take one',
@@ -87,7 +87,7 @@ describe('a requested etcd snapshot', () => {
     ).toEqual([])
   })
 
-  it('is not ordered from a second server while the first is still taking it', () => {
+  it("a requested snapshot isn't started on a second server while the first is still taking it", () => {
     const open = planRound(inputOf({ requests: snapshotRequest() })).actions.map((one) => ({
       ...one,
       endedAt: null,
@@ -99,7 +99,7 @@ describe('a requested etcd snapshot', () => {
     ).toEqual([])
   })
 
-  it('waits when no etcd member is voting', () => {
+  it('a requested snapshot waits when no etcd member is voting', () => {
     const silent = { etcd: 'unhealthy' } as const
     const input = inputOf({ requests: snapshotRequest(), facts: { one: silent, two: silent, three: silent } })
     expect(takeSnapshots.decide(input)).toMatchObject({ kind: 'wait', waits: [{ key: `member@${IDS.one}` }] })
@@ -112,7 +112,7 @@ describe('the snapshot before a k3s upgrade on etcd', () => {
   const due = { k3s }
   const name = `before-${spec.k3s.version.replaceAll('+', '-')}-1`
 
-  it('takes one snapshot before the first server restarts, and restarts the leader last', () => {
+  it('an upgrade takes one snapshot before any server restarts, and restarts the leader last', () => {
     expect(actionsOf(inputOf({ facts: { one: due, two: due, three: due } }))).toEqual(['snapshot.take one'])
     expect(
       actionsOf(inputOf({ facts: { one: due, two: due, three: due }, requests: [] })).filter((line) =>
@@ -135,7 +135,7 @@ describe('the snapshot before a k3s upgrade on etcd', () => {
     expect(actionsOf({ ...inputOf({ facts: { one: due, two: due, three: due } }), open })).toEqual([])
   })
 
-  it("uses another server if the due one isn't voting, and skips the snapshot if none is", () => {
+  it('the pre-upgrade snapshot is taken by a voting server, and skipped if none is voting', () => {
     expect(actionsOf(inputOf({ facts: { one: { ...due, etcd: 'unhealthy' } } }))).toEqual([
       'snapshot.take two',
     ])
@@ -145,7 +145,7 @@ describe('the snapshot before a k3s upgrade on etcd', () => {
 })
 
 describe('snapshot schedules of etcd servers', () => {
-  it('staggers servers by ten minutes, or by twenty seconds for frequent schedules', () => {
+  it('snapshot schedules are staggered 10 minutes per server, or 20 seconds if they are frequent', () => {
     const offsets = (schedule: string): unknown[] =>
       [0, 1, 2, 5, 6].map(
         (serverIndex) =>
@@ -177,7 +177,7 @@ describe('snapshot deletion', () => {
   ]
   const facts = { one: { snapshots: taken('snapshot-1') }, three: { snapshots: taken('snapshot-1') } }
 
-  it('deletes from every server that has the snapshot, or only from the named one', () => {
+  it('a snapshot is deleted from every server that has it, or only from the named server', () => {
     expect(actionsOf(inputOf({ facts, requests: deletion() }))).toEqual([
       'snapshot.delete one',
       'snapshot.delete three',

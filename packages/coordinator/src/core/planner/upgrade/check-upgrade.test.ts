@@ -28,7 +28,7 @@ it('reports other upgrade tools, and containerd templates tied to the old k3s', 
   expect(found(clusterOf(undefined))).toEqual([])
 })
 
-it("notes that a host isn't drained when no other host can take its pods", () => {
+it("the upgrade check reports that a single host won't be drained, as its pods have nowhere to go", () => {
   expect(found(clusterOf(undefined, { drain: true }))).toEqual([
     "note one isn't drained: no other host could take its pods",
   ])

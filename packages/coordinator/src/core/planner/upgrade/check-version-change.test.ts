@@ -41,7 +41,7 @@ it.each([
   ['v1.34.1+k3s1', 'v1.35.0+k3s1'],
 ])('allows a direct upgrade from %s to %s', (have, want) => expect(findingsFor(have, want)).toEqual([]))
 
-it('needs no intermediate version on SQLite', () => {
+it('a k3s upgrade on SQLite needs no intermediate version', () => {
   expect(findingsFor('v1.33.5+k3s1', 'v1.34.1+k3s1', 'sqlite')).toEqual([])
 })
 

@@ -6,7 +6,7 @@ const clock = (offset: number) =>
   ({ level: 'fatal', said: createMessage('finding.clock', { host: 'one', offset }), on: [] }) as const
 const plan = { actions: [], waits: [], findings: [clock(400_000), { ...clock(1), level: 'note' }] } as const
 
-it('waits on a fatal finding, with the same wait key when its numbers change', () => {
+it("a fatal finding becomes a wait, whose key doesn't change with the numbers in its message", () => {
   const { waits } = withFindingWaits(plan)
   expect(waits.map(({ reason, limit }) => [reason.code, limit])).toEqual([['finding.clock', 120_000]])
   expect(waits.every(({ kind }) => kind === 'finding')).toBe(true)

@@ -19,7 +19,7 @@ describe('waits', () => {
     }
   })
 
-  it("replaces only a cloned host's actions with a wait, and predicts the plan beyond it", () => {
+  it('a cloned host gets a wait instead of actions, but the plan still lists its later steps', () => {
     const { input } = buildPlannerInput({
       hosts: [
         buildHost({ name: 'one' }),
@@ -44,7 +44,7 @@ describe('waits', () => {
     expect(findings.map(({ said: messagesFor }) => messagesFor.code)).toEqual(['finding.clone'])
   })
 
-  it('says whether an order is still running or its host became unreachable', () => {
+  it('the wait for a sent step says whether it is still running or its host became unreachable', () => {
     const host = buildHost({ name: 'one' })
     const order = {
       key: `k3s.start@${hostIdOf('one')}`,

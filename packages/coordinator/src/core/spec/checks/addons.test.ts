@@ -8,7 +8,7 @@ const withAddons = (...addons: readonly string[]): string =>
   `${VALID_SPEC}addons:\n${addons.map((one) => `  - ${one}\n`).join('')}`
 const manifest = (text: string): string => `name: apps\n    manifest: |\n${text.replaceAll(/^/gm, '      ')}`
 
-it('accepts manifests as written for kubectl', () => {
+it('an add-on accepts a multi-document manifest with comments and Lists, as kubectl does', () => {
   const text = `---\n# one\n${POD}\n---\n---\napiVersion: v1\nkind: List\nitems:\n  - ${POD}`
   expect(specErrorsOf(withAddons(manifest(text)))).toEqual([])
   expect(parseSpec(withAddons(manifest(POD))).spec?.addons).toEqual([{ name: 'apps', manifest: `${POD}\n` }])

@@ -25,7 +25,7 @@ describe('names', () => {
     ])
   })
 
-  it('also validates the names in tlsSans', () => {
+  it('spec validation rejects localhost in tlsSans', () => {
     expect(specErrorsOf(validSpecWithLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
       '9:27 tlsSans.1: means a different machine on every machine',
     ])

@@ -139,7 +139,7 @@ describe('options', () => {
       'InPlacePodVerticalScaling=false',
       "InPlacePodVerticalScaling can't be turned off since Kubernetes v1.35: k3s wouldn't start",
     ],
-  ])('on k3s %s, accepts the feature gates %s unless one is locked', (version, gates, reason) => {
+  ])('on k3s %s, the feature gates %s are rejected only if they turn off a locked gate', (version, gates, reason) => {
     const text = options(`options: { kubelet-arg: ["feature-gates=${gates}"] }`).replace(
       'v1.36.2+k3s1',
       version,
@@ -162,7 +162,7 @@ describe('options', () => {
     ])
   })
 
-  it('suggests the closest valid key', () => {
+  it('the error for a misspelled spec key suggests the closest valid key', () => {
     expect(parseSpec(options('options: { flanel-backend: vxlan }')).faults[0]?.nearest).toBe(
       'flannel-backend',
     )
@@ -188,7 +188,7 @@ it.each([
   ['30000-32767', 0],
   ['32767-30000', 1],
   ['30000-70000', 1],
-])('validates service-node-port-range %s', (range, faults) => {
+])('service-node-port-range %s is accepted only if ascending and at most 65535', (range, faults) => {
   expect(
     specErrorsOf(validSpecReplacing('disable: [traefik]', `service-node-port-range: ${range}`)),
   ).toHaveLength(faults)

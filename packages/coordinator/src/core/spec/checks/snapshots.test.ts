@@ -38,7 +38,7 @@ describe('snapshots in a spec', () => {
     ['snapshots: { shedule: "0 0 * * *" }', '4 snapshots.shedule: is unknown here (schedule)'],
     ['snapshots: { keep: 0 }', '4 snapshots.keep: must be 1 or more'],
     ['snapshots: 6h', '4 snapshots: must be false, or have schedule, timeZone and keep'],
-  ])('rejects %s', (text, fault) => {
+  ])('spec validation rejects the invalid snapshot setting %s', (text, fault) => {
     expect(faultsOf(text)).toEqual([fault])
   })
 })

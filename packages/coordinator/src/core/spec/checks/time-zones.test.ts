@@ -5,7 +5,7 @@ const specWith = (upgrade: string): ReturnType<typeof parseSpec> =>
   parseSpec(`cluster: prod\nk3s: { version: v1.36.2+k3s1 }\nservers: {}\n${upgrade}\n`)
 
 describe('upgrade in a spec', () => {
-  it('omits upgrade by default, and fills in defaults for partial settings', () => {
+  it('a spec has no upgrade section by default, and a partial one gets default values', () => {
     expect(specWith('').spec).not.toHaveProperty('upgrade')
     expect(specWith('upgrade: { window: Sat 02:00-05:00 }').spec?.upgrade).toEqual({
       batch: '10%',
@@ -30,7 +30,7 @@ describe('upgrade in a spec', () => {
       'upgrade: { window: Sat 02:00-05:00, timeZone: Europe/Nowhere }',
       "upgrade.timeZone: isn't a time zone: use a name such as UTC or Europe/Berlin",
     ],
-  ])('rejects %s', (text, fault) => {
+  ])('spec validation rejects the invalid upgrade setting %s', (text, fault) => {
     expect(specWith(text).faults.map(({ path, reason }) => `${path}: ${reason}`)).toEqual([fault])
   })
 })

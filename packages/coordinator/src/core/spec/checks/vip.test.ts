@@ -13,7 +13,7 @@ it.each(['10.0.0.50', '10.0.0.50/24', '" 10.0.0.50/32"'])('reads %s as the virtu
   })
 })
 
-it('defaults to kube-vip for a bare address, and then reserves that add-on name', () => {
+it('a vip given as a bare address uses kube-vip, and no add-on may then be named kube-vip', () => {
   expect(read('10.0.0.50').spec?.vip).toEqual({ address: '10.0.0.50', by: 'kube-vip' })
   expect(faults('10.0.0.50', 'addons: [{ name: kube-vip, manifest: "kind: Pod" }]')).toContainEqual(
     expect.stringMatching(/^5 addons\.0\.name: is what vip installs/),

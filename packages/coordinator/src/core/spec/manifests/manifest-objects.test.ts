@@ -53,17 +53,17 @@ describe('manifest parsing', () => {
     ['a: &x [*x]', 'line 1: is nested too deeply'],
     [`a: ${nested(200)}`, 'line 4: is nested too deeply'],
     ['...\nb: 1', 'line 1: separate documents with a line of three dashes'],
-  ])('reports the line and the mistake: %j', (rest, fault) => {
+  ])('the error for the invalid manifest YAML %j gives the line number and the mistake', (rest, fault) => {
     expect(parseManifestObjects(HEAD + rest).fault).toBe(fault)
   })
 
-  it("keeps the file of a manifest that an earlier release approved but today's check rejects", () => {
+  it('a manifest approved by an older Drover is still rendered, even if validation now rejects it', () => {
     const text = `${HEAD}a: ${nested(200)}\n`
     expect(checkedManifest(text).fault).toMatch('nested too deeply')
     expect(approvedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
   })
 
-  it('caps the watched pods so that hosts still accept the file', () => {
+  it("a manifest's header lists at most 256 pods to watch, so that hosts still accept the file", () => {
     const pods = Array.from(
       { length: 300 },
       (_, n) => `{ apiVersion: v1, kind: Pod, metadata: { name: p${n} } }`,
@@ -90,17 +90,17 @@ describe('add-on values', () => {
   const faultOf = (value: string): string =>
     specErrorsOf(`${VALID_SPEC}addons:\n  - name: traefik\n    values:\n      a: ${value}\n`).join()
 
-  it('accepts nested values up to a depth limit', () => {
+  it('add-on chart values may be nested up to a depth limit, and are rejected beyond it', () => {
     expect(faultOf(nested(90))).toBe('')
     expect(faultOf(nested(200))).toMatch(/^12:\d+ : this is nested too deeply$/)
   })
 
-  it('rejects values with too many tokens before parsing them', () => {
+  it('add-on chart values with too many YAML tokens are rejected before parsing', () => {
     expect(faultOf(']'.repeat(30_000))).toMatch('more than 4000 lines and values')
     expect(faultOf(`"${']'.repeat(30_000)}"`)).toBe('')
   })
 
-  it("doesn't repeat a long line in the error message", () => {
+  it("the error for a very long invalid line of chart values doesn't quote the whole line", () => {
     expect(faultOf(`@${'a'.repeat(10_000)}`).length).toBeLessThan(500)
   })
 })

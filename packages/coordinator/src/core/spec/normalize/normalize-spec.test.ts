@@ -29,7 +29,7 @@ describe('normalizeSpec', () => {
     ['10.0.0.0/24', '"10.0.0.11 / 255.255.255.0"'],
     ['datastore: sqlite', 'datastore: SQLite'],
     ['[traefik]', 'Traefik'],
-  ])('accepts %s written as %s', (right, typed) => {
+  ])('the spec value %s means the same when written as %s', (right, typed) => {
     expect(read(validSpecReplacing(right, typed)).spec).toEqual({
       ...read(VALID_SPEC).spec,
       ...(typed === 'Traefik' ? { options: { disable: 'traefik' } } : {}),
@@ -49,7 +49,7 @@ describe('normalizeSpec', () => {
         taints: [{ key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' }],
       },
     ],
-  ])('accepts the servers field %s replaced by %s', (right, typed, servers) => {
+  ])('instead of %s, the servers field accepts the shorthand %s', (right, typed, servers) => {
     expect(read(validSpecReplacing(right, typed)).spec.servers).toEqual(servers)
   })
 

@@ -13,12 +13,12 @@ it.each([
     { 'flannel-backend': 'wireguard-native', 'disable-helm-controller': true },
     true,
   ],
-])('compares the options that agents inherit after a change to %s', (_what, serverOptions, expected) => {
+])('only options that agents inherit from servers count as a difference: %s', (_what, serverOptions, expected) => {
   const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
   expect(haveSameInheritedOptions(before, buildSpec({ serverOptions }))).toBe(expected)
 })
 
-it('increments the generation only when the settings that agents inherit change', () => {
+it('the counter that triggers agent restarts rises only when their inherited settings change', () => {
   const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
   const next = (
     previous: ReturnType<typeof buildPlannerInput> | null,

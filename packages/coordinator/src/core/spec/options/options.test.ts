@@ -9,11 +9,11 @@ const VERSION = 'v1.36.2+k3s1'
 const table = optionTable(VERSION)
 
 describe('the k3s option table', () => {
-  it('contains no option that Drover sets itself', () => {
+  it('the table of allowed k3s options has no option that Drover sets itself', () => {
     expect(Object.keys(table).filter((name) => forbiddenOptionReason(name) !== undefined)).toEqual([])
   })
 
-  it('has choices only for strings and lists, and flag pairs only for lists', () => {
+  it('in the k3s option table, only strings and lists have choices, and only lists have flag=value', () => {
     const options = Object.values(table)
     const typesOf = (has: (option: K3sOption) => boolean): ReadonlySet<string> =>
       new Set(options.filter(has).map(({ type }) => type))
@@ -23,13 +23,13 @@ describe('the k3s option table', () => {
       expect(ConfigValueSchema.safeParse(choice).success).toBe(true)
   })
 
-  it("doesn't treat inherited object properties as options", () => {
+  it("JavaScript prototype names such as \"constructor\" aren't treated as k3s options", () => {
     expect(findOption('constructor', VERSION)).toBeUndefined()
     expect(forbiddenOptionReason('constructor')).toBeUndefined()
     expect(findOption('toString', VERSION)).toBeUndefined()
   })
 
-  it('gives an alternative for each option that Drover sets', () => {
+  it('each k3s option that Drover sets itself comes with advice on what to use instead', () => {
     for (const advice of Object.values(MANAGED_OPTIONS)) expect(advice.length).toBeGreaterThan(10)
     expect(managedOptionAdvice('etcd-snapshot-dir')).toBe('use snapshots in the spec')
     expect(managedOptionAdvice('etcd-arg')).toMatch(/timing/)

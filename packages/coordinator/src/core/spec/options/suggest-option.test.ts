@@ -27,7 +27,7 @@ describe('suggestions for an invalid option value', () => {
   const table = optionTable('')
   const roles = { server: 'serverOptions', agent: 'agentOptions', both: 'options' } as const
 
-  it.each(Object.entries(table))('suggests only valid lines for %s', (name, { on, args }) => {
+  it.each(Object.entries(table))('every correction suggested for an invalid %s option passes validation', (name, { on, args }) => {
     const section = (line: string): string => withOption(line).replace('options:', `${roles[on]}:`)
     const flags = Object.keys(args ?? {}).map((flag) => `["${flag}=?"]`)
     const faults = [...INVALID_VALUES, ...flags].flatMap((value) =>
@@ -57,7 +57,7 @@ describe('suggestions for an invalid option value', () => {
     ['debug: 0', 'debug: false'],
     ['kubelet-arg: [max-pod=200]', 'kubelet-arg: [max-pods=100]'],
     ['kube-apiserver-arg: [anonymous-auth=true]', undefined],
-  ])('corrects %s to %s', (typed, line) => expect(suggestionFor(typed)).toBe(line))
+  ])('for the invalid option %s, the suggested correction is %s', (typed, line) => expect(suggestionFor(typed)).toBe(line))
 
   it('accepts component flags in command-line form or as keys', () => {
     for (const typed of ['--max-pods=200', '[max-pods: 200]', '{ max-pods: 200 }', '["--max-pods=200"]'])
@@ -67,7 +67,7 @@ describe('suggestions for an invalid option value', () => {
   })
 })
 
-it('suggests the first usable range when a field has two', () => {
+it('the error for a network field with two CIDRs suggests the IPv4 one', () => {
   const text = validSpecReplacing(
     '10.0.0.0/24',
     '10.0.0.0/24, pods: "fd00:42::/56,10.44.0.0/16", services: ["10.45.0.0/16", "fd00:43::/112"]',

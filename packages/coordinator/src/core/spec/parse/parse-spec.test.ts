@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { parseSpec } from './parse-spec.ts'
 
 describe('a valid spec', () => {
-  it('fills in the defaults', () => {
+  it('parseSpec fills in the default CIDRs and k3s origin', () => {
     const { spec, faults } = parseSpec(VALID_SPEC)
     expect(faults).toEqual([])
     expect(spec?.network).toEqual({ node: '10.0.0.0/24', pods: '10.42.0.0/16', services: '10.43.0.0/16' })
@@ -54,14 +54,14 @@ options:
 
 describe('strings that YAML reads as other types', () => {
   it.each(['1234567890'.repeat(6) + '1234', `1e${'3'.repeat(62)}`, '0'.repeat(64)])(
-    'keeps the hash %s as typed',
+    'the SHA-256 %s stays a string, although YAML would read it as a number',
     (hash) => {
       const text = validSpecReplacing('origin: release', `origin: release, sha256: { amd64: ${hash} }`)
       expect(parseSpec(text).spec?.k3s.sha256?.amd64).toBe(hash)
     },
   )
 
-  it('keeps label values as typed', () => {
+  it('label values such as true and 07 stay strings, exactly as typed', () => {
     const text = validSpecReplacing('role: worker', 'role: true, rack: 07, gpu:')
     expect(parseSpec(text).spec?.agents?.select).toEqual({ role: 'true', rack: '07', gpu: '' })
   })
@@ -86,7 +86,7 @@ describe('YAML', () => {
     ],
     ['keys that are no words', '? [a]\n: 1\n', ['1:1 : a key must be a plain word']],
     ['5 MiB', 'a: b\n'.repeat(1_048_576), ['null:null : the spec is longer than 262144 characters']],
-  ])('rejects %s', (_what, text, faults) => expect(specErrorsOf(text)).toEqual(faults))
+  ])('parseSpec rejects YAML with %s', (_what, text, faults) => expect(specErrorsOf(text)).toEqual(faults))
 
   it.each([
     ['an empty text', ''],
@@ -131,7 +131,7 @@ describe('secrets', () => {
     'k3s-password: hunter2',
     `tlsSans: ["K10${'a'.repeat(64)}::server:xyz"]`,
     'tlsSans: ["abcdef.0123456789abcdef"]',
-  ])('rejects %s without showing the value', (line) => {
+  ])('parseSpec rejects the secret in %s without showing its value', (line) => {
     const { faults } = parseSpec(
       line.startsWith('options')
         ? validSpecReplacing('options: { disable: [traefik] }', line)
@@ -148,14 +148,14 @@ describe('secrets', () => {
 })
 
 describe('spec errors', () => {
-  it('includes the given value, truncated', () => {
+  it('a spec error includes the offending value, truncated to 100 characters', () => {
     expect(parseSpec(validSpecReplacing('prod', `"${'x'.repeat(300)}"`)).faults[0]?.value).toBe(
       `${'x'.repeat(100)}…`,
     )
     expect(parseSpec(validSpecReplacing('count: 1', 'count: [1]')).faults[0]?.value).toBe('[1]')
   })
 
-  it('reports all errors at once', () => {
+  it("parseSpec reports all of a spec's errors at once", () => {
     expect(
       specErrorsOf(
         validSpecReplacing('prod', 'X').replace('v1.36.2+k3s1', 'newest').replace('sqlite', 'postgres'),

@@ -40,7 +40,7 @@ describe('with upstream access', () => {
     ])
   })
 
-  it('queries upstream only when its answer is needed', () => {
+  it('a version alias is looked up upstream only for an unpinned first plan or a requested upgrade', () => {
     const asked: VersionAliasQuery = {
       word: 'stable',
       typed: 'stable',
@@ -63,14 +63,14 @@ describe('with upstream access', () => {
 describe('with an approved release', () => {
   const approved = 'v1.36.2+k3s1'
 
-  it('keeps the approved release even when a newer one exists', () => {
+  it('a version alias keeps its approved k3s release even when a newer one exists', () => {
     expect(choose('stable', { approved, cached: ['v1.37.0+k3s1'] })).toEqual([
       approved,
       'note k3s v1.36.2+k3s1, as approved for stable; drover plan -f SPEC --upgrade looks for a newer release',
     ])
   })
 
-  it('moves to a newer release on request, but never to an older one', () => {
+  it('with --upgrade, a version alias moves to a newer release, but never to an older one', () => {
     const upgrade = true
     expect(choose('stable', { approved, upgrade, upstream: upstreamWith('v1.36.3+k3s1') })[0]).toBe(
       'v1.36.3+k3s1',
@@ -106,7 +106,7 @@ describe('without upstream access', () => {
     ])
   })
 
-  it('lists what is available when the cache has no matching release', () => {
+  it('when no k3s release matches a version alias, the error says which releases are available', () => {
     expect(choose('v1.34', { upstream: unreachable, cached })).toEqual([
       null,
       `can't be looked up (${URL}: no answer within 3 s), and the coordinator's cache has no k3s 1.34 (the newest there is v1.36.10+k3s1). Type a complete release tag such as v1.36.2+k3s1`,

@@ -19,7 +19,7 @@ describe('version aliases', () => {
     ['1.36.2', 'v1.36.2'],
     ['v1.36.2', 'v1.36.2'],
     ['https://update.k3s.io/v1-release/channels/stable', 'stable'],
-  ])('normalizes %s to %s', (typed, word) => {
+  ])('the k3s version %s is read as the alias %s', (typed, word) => {
     expect(aliasIn(version(typed))).toEqual({
       word,
       typed,
@@ -35,7 +35,7 @@ describe('version aliases', () => {
       expect(aliasIn(version(typed))).toBeUndefined()
   })
 
-  it('includes the origin and whether hashes are pinned', () => {
+  it("a parsed version alias includes the spec's k3s origin and whether it pins hashes", () => {
     const text = version('stable').replace('release', 'cache')
     expect(aliasIn(text)).toMatchObject({ origin: 'cache', isPinned: false })
     expect(
@@ -47,7 +47,7 @@ describe('version aliases', () => {
 describe('a spec with a resolved version alias', () => {
   const note = { level: 'note', said: { code: 'spec.release.latest', args: {} }, on: [] } as const
 
-  it('uses the release tag, remembers the alias and notes the choice first', () => {
+  it('a resolved version alias is replaced by its release tag, with a note about the choice', () => {
     const release = { word: 'latest', version: 'v1.36.9+k3s1', note }
     const parsed = parseSpec(version('latest').replace('count: 1', 'count: "1"'), release)
     expect(parsed).toMatchObject({

@@ -162,7 +162,7 @@ const FAILING: Readonly<Record<CheckCode, HostSetup & { readonly level: string; 
 }
 
 describe('failing host checks', () => {
-  it.each(Object.keys(HOST_CHECKS) as CheckCode[])('reports %s with every placeholder filled in', (code) => {
+  it.each(Object.keys(HOST_CHECKS) as CheckCode[])('a host failing check %s gets the right severity and a message with no unfilled placeholder', (code) => {
     const { level, is, ...setup } = FAILING[code]
     const [fault] = faultsOf(code, setup) ?? []
     const texts = explainCheck(code, fault?.said.args ?? {})
@@ -174,7 +174,7 @@ describe('failing host checks', () => {
 it('finds no faults on an ordinary host, even if its Drover agent is too old to report', () =>
   expect(results({}).flatMap(({ faults }) => faults ?? [])).toEqual([]))
 
-it('names an existing step for every problem that Drover fixes itself', () =>
+it('every host check that claims an automatic fix names a step kind that exists', () =>
   expect(
     Object.values<CheckText>(HOST_CHECKS).flatMap(({ step }) =>
       step === undefined || isStepKind(step) ? [] : [step],
@@ -218,7 +218,7 @@ describe('harmless host conditions', () => {
       'finding.selinux',
       { traits: { selinux: { enforcing: true, policy: true } } },
     ],
-  ])('accepts %s', (_what, code, setup) => expect(faultsOf(code, setup)).toEqual([]))
+  ])('the host checks find no fault in %s', (_what, code, setup) => expect(faultsOf(code, setup)).toEqual([]))
 })
 
 describe('cgroup controllers', () => {
@@ -227,7 +227,7 @@ describe('cgroup controllers', () => {
     return faultsOf('finding.controllers', { traits })?.[0]?.said.args['command']
   }
 
-  it("suggests the command that fits the host's boot loader", () => {
+  it("a missing cgroup controller gets a fix command that fits the host's boot loader", () => {
     expect(commandFor('/boot/firmware/cmdline.txt')).toBe(
       "sudo sed -i '1 s/$/ cgroup_memory=1 cgroup_enable=memory/' /boot/firmware/cmdline.txt",
     )
@@ -236,7 +236,7 @@ describe('cgroup controllers', () => {
     )
   })
 
-  it("passes when all controllers are enabled, and is unknown when the host hasn't reported", () => {
+  it('the cgroup controller check passes if all are enabled, and returns null if unreported', () => {
     const all = { controllers: ['cpuset', 'cpu', 'io', 'memory', 'pids'] }
     expect(faultsOf('finding.controllers', { traits: all })).toEqual([])
     expect(faultsOf('finding.controllers', {})).toBeNull()

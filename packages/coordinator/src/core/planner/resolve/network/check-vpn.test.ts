@@ -47,7 +47,7 @@ it.each<[Vpn, Patch, RegExp]>([
     { network: { flannel: 'wireguard-native' } },
     /which the pod network .* needs/,
   ],
-])('reports a conflict with the VPN %j', (vpn, patch, pattern) => {
+])('reports a firewall or pod network port conflict with the VPN %j', (vpn, patch, pattern) => {
   expect(found(vpn, patch)).toEqual([expect.stringMatching(pattern)])
 })
 

@@ -41,7 +41,7 @@ describe('resolveExternalAddresses', () => {
     expect(found({ settled: chosen, ...result })).toEqual([])
   })
 
-  it("marks the external interface so that no traffic on it counts as a node's", () => {
+  it('the firewall trusts no traffic on the external interface as coming from a node', () => {
     const { settled: chosen } = resolved('eth1')
     const spec = buildSpec({ network: { external: 'eth1' }, firewall: { admins: ['203.0.113.0/24'] } })
     expect(desiredFirewall({ spec, settled: chosen }, ONE)?.ruleset.outside).toEqual(['eth1'])

@@ -47,7 +47,7 @@ describe('assignRoles', () => {
     expect([findingsOf(result), result.runnersUp]).toEqual([[], []])
   })
 
-  it('notes a selected host whose join token forbids the role', () => {
+  it('a selected host whose join token forbids the role is skipped, with an informational finding', () => {
     const result = buildPlannerInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
     expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
     expect(findingsOf(result)).toEqual([
@@ -88,7 +88,7 @@ describe('assignRoles', () => {
     ['more memory', { measured: { memoryMb: 32_768 } }],
     ['more CPUs', { measured: { cpus: 16 } }],
     ['a quicker disk than one that is slow', {}],
-  ])('prefers the server with %s', (what, better) => {
+  ])('the host with %s is preferred as a server', (what, better) => {
     const rest = what.startsWith('a quicker') ? { measured: { fsyncP99Us: 90_000, memoryMb: 64_000 } } : {}
     const result = buildPlannerInput({
       hosts: [buildHost({ name: 'aaa', ...rest }), buildHost({ name: 'bbb', ip: '10.0.0.12', ...better })],
@@ -117,7 +117,7 @@ describe('assignRoles', () => {
     ).toEqual(['server'])
   })
 
-  it("chooses a host last if it is selected as an agent or couldn't start k3s", () => {
+  it("a host is the last choice as a server if it is selected as an agent or couldn't start k3s", () => {
     const big = buildHost({ name: 'big', labels: worker, measured: { memoryMb: 999_999 } })
     const taken = buildHost({
       name: 'taken',
@@ -130,7 +130,7 @@ describe('assignRoles', () => {
     ).toEqual(['agent', undefined, 'server'])
   })
 
-  it('breaks ties between equal machines by name', () => {
+  it('among hosts with equal hardware, the server is chosen alphabetically', () => {
     const pair = [buildHost({ name: 'bbb', ip: '10.0.0.12' }), buildHost({ name: 'aaa' })]
     expect(rolesOf(buildPlannerInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
   })
@@ -159,7 +159,7 @@ describe('assignRoles', () => {
     expect(findingsOf(result)).toEqual([])
   })
 
-  it('notes once that kubeconfigs point to one server when there are several and no apiEndpoint', () => {
+  it('a multi-server spec without apiEndpoint gets a one-time note that kubeconfigs use one server', () => {
     const spec = buildSpec({ servers: { names: ['one', 'two', 'three'] } })
     const hosts = ['one', 'two', 'three'].map((name, index) =>
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
@@ -195,7 +195,7 @@ describe('assignRoles', () => {
       return [view.hosts[resolved.seed]?.name, resolved.incarnation, resolved.apiEndpoint]
     }
 
-    it("passes the first server's position and API endpoint to the next voter when it leaves", () => {
+    it('when the first server leaves, the next voter becomes first server and API endpoint', () => {
       const running = convergedInput(input)
       expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
       expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
@@ -205,7 +205,7 @@ describe('assignRoles', () => {
       ])
     })
 
-    it('keeps the first server when no other server is voting', () => {
+    it('a leaving first server stays the first server while no other server is voting', () => {
       const silent = withFacts(convergedInput(input), {
         [hostIdOf('three')]: { etcd: 'unhealthy' },
         [hostIdOf('two')]: { etcd: 'none' },
@@ -232,7 +232,7 @@ describe('assignRoles', () => {
       expect([resolved.seed, resolved.incarnation]).toEqual([hostIdOf('four'), 2])
     })
 
-    it('picks a new first server in a new incarnation if nothing has started', () => {
+    it('if k3s never started, dropping the first server picks a new one and bumps the incarnation', () => {
       const claim = { cluster: input.spec.cluster, incarnation: 1, seed: hostIdOf('one') }
       expect(
         seedOf(withFacts(input, { [hostIdOf('one')]: { claim }, [hostIdOf('two')]: { claim } }).view).slice(
@@ -301,7 +301,7 @@ describe('assignRoles', () => {
       { ...two, measured: { ...two.measured, seenAt: -900_001 } as never },
       "note two hasn't sent a recent inventory, so it isn't in this plan",
     ],
-  ])('skips a selected host that is %s', (_what, host, finding) => {
+  ])('a host that matches the agent selector gets no role if it is %s', (_what, host, finding) => {
     const result = buildPlannerInput({ hosts: [one, host] })
     expect(rolesOf(result, ['two'])).toEqual([undefined])
     expect(findingsOf(result)).toEqual([finding])
