@@ -41,8 +41,8 @@ export const nullOnCliError = (error: unknown): null => {
 }
 
 /**
- * A rejection handler that turns "not found" into null. A coordinator uses the same code and status for an
- * unknown name and for a route that it is too old to have.
+ * A `.catch` handler that turns the API's "not found" error into null. That error means either that the
+ * resource doesn't exist or that the coordinator is too old to have the route.
  */
 export const nullIfNotFound = (error: unknown): null => {
   if (isNotFoundError(error)) return null

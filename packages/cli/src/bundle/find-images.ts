@@ -20,8 +20,8 @@ export const normalizeImageName = (image: string): string => {
 }
 
 /**
- * Finds the images used by Kubernetes objects. For charts, also searches flags and environment variables,
- * where operators are given the images they start later.
+ * Finds the container images that Kubernetes objects use. For charts, it also searches container flags and
+ * environment variables, because that is how a Kubernetes operator is told which images to start later.
  */
 export const findImages = (objects: string, of: 'chart' | 'manifest'): readonly string[] => {
   const texts = parseAllDocuments(objects, { logLevel: 'silent', uniqueKeys: false }).flatMap((one) =>

@@ -26,8 +26,8 @@ export type PackResult = { readonly files: ReleaseFile[]; readonly skipped: stri
 type AddonArtifacts = Partial<PackResult> & { readonly images?: readonly string[] }
 
 /**
- * Skips the item if helm or skopeo is missing. The rest of the bundle is still useful, because hosts may have
- * a private registry.
+ * If helm or skopeo isn't installed, reports the charts or images as skipped instead of failing. The bundle
+ * is still useful without them, because hosts may have a private registry.
  */
 const skipIfToolMissing = (
   whose: readonly string[],

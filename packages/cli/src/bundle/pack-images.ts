@@ -21,7 +21,8 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
     `docker://${image}`,
     to,
   ])
-  // skopeo copies a single-architecture image regardless of the requested architecture.
+  // Check the architecture, because skopeo copies a single-architecture image even if a different
+  // architecture was requested.
   const actualArch = (await runTool('skopeo', ['inspect', '--format={{.Architecture}}', to])).trim()
   if (actualArch !== arch)
     throw new CliError(1, `${image} is only for ${actualArch}, and wouldn't start on ${arch}`, {

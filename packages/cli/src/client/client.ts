@@ -269,7 +269,10 @@ const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): Rou
   return parsed.data as RouteResponse<K>
 }
 
-/** Error codes that need a decision from the user. They result in exit code 3. */
+/**
+ * Error codes with which the coordinator refuses a request until the user decides something. They result in
+ * exit code 3.
+ */
 const REFUSAL_CODES = new Set([
   'forecast.fatal',
   'forecast.stale',

@@ -4,12 +4,15 @@ import { isKnownMessageCode, type Message, MessageSchema } from '@drover/protoco
 type Schema = z.core.$ZodType
 
 /**
- * A state or code that this version doesn't know. It is printed verbatim, so only safe characters are
- * allowed.
+ * A state or code from a newer coordinator that this CLI doesn't know. It is printed verbatim, so only safe
+ * characters are allowed.
  */
 const UnknownValueSchema = z.string().regex(/^[\w.:/+ -]{1,100}$/)
 
-/** Keeps the coordinator's text for a message only if this version doesn't know the message's code. */
+/**
+ * Parses a message from the coordinator. If this CLI knows the message's code, it drops the coordinator's
+ * text and formats the message itself. Otherwise it keeps that text.
+ */
 const LenientMessageSchema = z
   .object({
     code: UnknownValueSchema,

@@ -16,7 +16,10 @@ export const ProfileSchema = z.strictObject({
   pin: z.string().regex(/^sha256\/\/[A-Za-z0-9+/]{43}=$/),
   key: z.string().startsWith('drvk1_'),
   token: z.string().startsWith('drvp1_'),
-  /** The coordinator's epoch when it was last seen. Key announcements from an older epoch are ignored. */
+  /**
+   * The coordinator's start counter (epoch) when it was last seen. Announcements of a new TLS key that carry
+   * an older epoch are ignored.
+   */
   epoch: z.int().min(0).exactOptional(),
 })
 export type Profile = z.infer<typeof ProfileSchema>
@@ -64,14 +67,17 @@ export const readProfile = (path = profilePath()): Profile => {
   return { ...readEpoch(path, parsed.data.key), ...parsed.data }
 }
 
-/** The epoch is stored in a separate file, because the first released CLI rejects a profile with that field. */
+/**
+ * The coordinator's start counter (epoch) is stored in its own file next to the profile, because the first
+ * released CLI rejects a profile with an `epoch` field.
+ */
 const epochPath = (profile: string): string => `${profile}.epoch`
 
 const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
 
 /**
- * Ignores an epoch stored for a different key, because an older CLI may have logged in to another coordinator
- * without updating this file.
+ * Reads the saved start counter (epoch) of the coordinator. Ignores one saved for a different coordinator
+ * key, because an older CLI may have logged in to another coordinator without updating the epoch file.
  */
 const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
   if (!existsSync(epochPath(path))) return {}

@@ -36,7 +36,10 @@ async function* readExport(path: string): AsyncGenerator<AuditEntry> {
 
 const formatHead = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
 
-/** Verifies the hash chain. Returns its first and last entries, and those of `heads` that it doesn't contain. */
+/**
+ * Verifies the audit log's hash chain. Returns its first and last entries, and which of the expected
+ * `seq:digest` values in `heads` it doesn't contain.
+ */
 const verifyChain = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
   const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, missing: new Set(heads) }
   for await (const entry of entries) {
@@ -48,7 +51,10 @@ const verifyChain = async (entries: AsyncIterable<AuditEntry>, heads: readonly s
   return seen
 }
 
-/** Fetches the audit log heads that hosts have recorded since `from`, with a note on which hosts responded. */
+/**
+ * Fetches the audit log checkpoints (an entry's number and hash) that hosts have recorded since `from`, with
+ * a note on which hosts responded.
+ */
 const fetchHostRecordedHeads = async (io: Io, from: number) => {
   const all = await io.client().call('audit.witnesses', { query: {} })
   const recorded = all.flatMap(({ host, heads }) =>
@@ -67,8 +73,8 @@ const fetchHostRecordedHeads = async (io: Io, from: number) => {
 const NO_RECORDED_HEADS = { recorded: [], note: '' }
 
 /**
- * Throws if a head that a host recorded is missing from the log. Heads before the first entry are ignored,
- * because old entries are pruned.
+ * Throws if the audit log lacks an entry whose hash a host recorded. Entries older than the log's first one
+ * are ignored, because old entries are pruned.
  */
 const throwIfHeadMissing = (
   missingHeads: readonly (AuditHead & { readonly host: string })[],

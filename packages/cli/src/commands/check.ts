@@ -13,7 +13,8 @@ type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | '
 const checkHost = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
   const result = await fetchHostChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
   if (result === null) {
-    // This throws for an unknown host. If the host exists, it is the route that the coordinator lacks.
+    // "Not found" means either an unknown host or a coordinator too old for this route. Reading the host
+    // tells them apart: it throws if the host is unknown.
     await io.client().call('host.read', { params: { name } })
     throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
   }

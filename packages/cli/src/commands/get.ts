@@ -173,7 +173,7 @@ const rejectUnsupportedOptions = (
     throw new CliError(2, '--probe is only for ports: drover get ports CLUSTER --from ADDRESS --probe')
 }
 
-/** The names under which these lists were first released. */
+/** Maps the old names of lists, which are still accepted, to their current names. */
 const LIST_ALIASES: Readonly<Record<string, string>> = { firings: 'jobs', receivers: 'channels' }
 
 const listArgument = (): Argument => {

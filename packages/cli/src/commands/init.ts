@@ -148,7 +148,7 @@ const nextStepHint = (access: ApiTokenResponse | null): string =>
     ? 'Next, create a join command and run it on each new machine:\n  drover join-command --count 2'
     : 'Next, check your clusters:\n  drover status'
 
-/** Waits until the coordinator responds, and returns its epoch. */
+/** Waits until the coordinator responds, and returns its start counter (epoch). */
 const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
   const began = io.now()
   for (;;) {

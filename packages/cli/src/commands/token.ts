@@ -78,6 +78,9 @@ const bodyOf = ({ role, name, cluster, ...requested }: TokenOptions): ApiTokenBo
   )
 }
 
-/** `echo` is a shell builtin, so the token doesn't appear in any process's arguments. */
+/**
+ * Builds the shell command that logs in with a new token. It pipes from `echo`, a shell builtin, so the token
+ * doesn't appear in any process's arguments.
+ */
 const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
   `echo '${JSON.stringify(login).replaceAll("'", String.raw`\u0027`)}' | drover login`

@@ -34,7 +34,7 @@ export const completeCommandLine = async (
   return command === undefined ? [] : completeInCommand(command, rest, names)
 }
 
-/** bash splits `--output=j` into three words. */
+/** Drops the `=` word, because bash splits `--output=j` into `--output`, `=` and `j`. */
 const joinEquals = (words: readonly string[]): readonly string[] =>
   words.filter((word, index) => !(word === '=' && /^--[a-z]/.test(words[index - 1] ?? '')))
 

@@ -10,8 +10,8 @@ type Entry = { readonly host: string }
 export type LogDeduplicator = (response: LogEntries) => LogEntries
 
 /**
- * Remembers each host's last response, which the next one partly repeats. Lines are counted, because a log
- * can contain the same line twice.
+ * Creates a filter that drops the lines already seen in each host's previous response. It counts occurrences
+ * instead of using a set, because a log can contain the same line twice.
  */
 export const createLogDeduplicator = (...before: readonly LogEntries[]): LogDeduplicator => {
   let seen = new Map<string, Counts>()

@@ -25,12 +25,12 @@ const mergeBackfill = (response: ComponentLogs, backfill: ReadonlyMap<string, Co
   }
 }
 
-/** Queries only the overlap window, in which lines may still arrive late. */
+/** A query for the last `OVERLAP_S` seconds of logs, the window in which lines may still arrive late. */
 export const RECENT_LOGS_QUERY = querySince(0, 0)
 
 /**
- * The starting point for following logs: the response to `RECENT_LOGS_QUERY`, the response printed after it,
- * and a function that prints later ones.
+ * The starting point for following logs. `before` (the response to `RECENT_LOGS_QUERY`) and `shown` (the
+ * response already printed) hold the lines that count as seen. `show` prints later responses.
  */
 type FollowStart = {
   readonly before: ComponentLogs

@@ -20,8 +20,8 @@ const POLL_INTERVAL_MS = 1000
 const MAX_OUTAGE_MS = 120_000
 
 /**
- * Follows a run until it ends and explains every wait. A terminal gets a live display, which uses the plan to
- * list upcoming steps. A pipe gets one plain line per change.
+ * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets a live display, which
+ * uses the plan to list upcoming steps. A pipe gets one plain line per change.
  */
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
   const screen = io.isTerminal ? createLiveDisplay(io, plan) : createLineDisplay(io)

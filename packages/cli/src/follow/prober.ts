@@ -9,8 +9,8 @@ const probeAndReport = async (io: Io, run: string, { id, host, ip, ports }: Dial
 }
 
 /**
- * Returns a function that runs the port probes a run requests from the CLI, each one once, and reports the
- * results to the coordinator.
+ * A run can ask the CLI to test a host's firewall by connecting to its ports. The returned function performs
+ * each requested probe once and reports the results to the coordinator.
  */
 export const createProber = (io: Io): ((run: RunResponse) => Promise<void>) => {
   const answered = new Set<string>()

@@ -82,7 +82,10 @@ const linesOf = (
 
 const formatTime = (now: number): string => `${new Date(now).toISOString().slice(11, 19)}Z`
 
-/** Strips the numbers from a line's trailing detail, because they count up while a step runs. */
+/**
+ * Returns the part of a status line that is compared to detect a change. Numbers after the last colon are
+ * dropped, because they count up while a step runs.
+ */
 const fingerprintOf = (line: string): string =>
   line.replaceAll(/(?<=: )[^:]*$/g, (detail) => detail.replaceAll(/\d+/g, ''))
 

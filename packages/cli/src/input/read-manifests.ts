@@ -18,7 +18,10 @@ const manifestPathsIn = (text: string): readonly string[] => {
   })
 }
 
-/** UTF-8 needs up to three bytes per UTF-16 code unit. */
+/**
+ * The largest file that can be within the character limit: UTF-8 needs up to three bytes per UTF-16 code
+ * unit.
+ */
 const MAX_BYTES = 3 * MAX_MANIFEST_CHARS + 3
 
 const readManifest = (folder: string, name: string): string => {

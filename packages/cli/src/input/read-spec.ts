@@ -39,7 +39,10 @@ const clusterNameIn = (text: string): string | undefined => {
   return ClusterNameSchema.safeParse(isScalar(node) ? (node.source ?? node.value) : undefined).data
 }
 
-/** The pipe from `-f <(command)` is already open. Opening any other FIFO would block until a writer connects. */
+/**
+ * Returns true for the path of an already open pipe, as with `-f <(command)`. Other FIFOs are rejected,
+ * because opening one would block until a writer connects.
+ */
 const isOpenPipe = (file: string): boolean => file.startsWith('/dev/fd/') || file.startsWith('/proc/self/fd/')
 
 const readFile = (file: string): string => {
@@ -47,7 +50,8 @@ const readFile = (file: string): string => {
     const stats = statSync(file)
     if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
-    // UTF-16 uses two bytes per character.
+    // Read only a file that can be within the character limit. It may be UTF-16, which uses two bytes per
+    // character.
     if (stats.size <= 2 * MAX_SPEC_CHARS + 2) {
       const text = decodeText(readFileSync(file))
       if (text.length <= MAX_SPEC_CHARS) return text

@@ -17,7 +17,7 @@ const SHEBANG = [0x23, 0x21]
 const GZIP_MAGIC = [0x1f, 0x8b]
 const ELF_HEADER_BYTES = 64
 
-/** File extensions of the image archives that k3s loads and a spec may list. Their magic bytes follow. */
+/** File extensions of the image archives that k3s loads and a spec may list. */
 const ARCHIVE_EXTENSION = /\.(?:tar|tar\.gz|tar\.zst)$/
 const ARCHIVE_MAGIC: readonly (readonly [offset: number, bytes: readonly number[]])[] = [
   [257, [0x75, 0x73, 0x74, 0x61, 0x72]],

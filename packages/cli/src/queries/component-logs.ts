@@ -13,8 +13,8 @@ export type LogSource = {
 }
 
 /**
- * Resolves a name to a cluster, or else to a host. Also returns the response to the query that was used to
- * find out.
+ * Runs a log query against the cluster with this name, or else against the host with this name. Returns the
+ * source that answered and its response.
  */
 export const findLogSource = async (
   io: Io,
@@ -30,7 +30,8 @@ export const findLogSource = async (
   if (cluster !== null) return { response: cluster, source: { read: readCluster, readHost } }
   const host = await readNamedHost(query).catch(nullIfNotFound)
   if (host !== null) return { response: host, source: { read: readNamedHost, readHost } }
-  // If the name exists, it is the log routes that the coordinator lacks.
+  // Both log routes returned "not found". If a cluster or host has this name, the coordinator is too old to
+  // have those routes.
   const existing =
     (await io.client().call('cluster.read', { params: { name } }).catch(nullIfNotFound)) ??
     (await io.client().call('host.read', { params: { name } }).catch(nullIfNotFound))

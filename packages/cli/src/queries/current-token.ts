@@ -37,8 +37,8 @@ export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unkno
 }
 
 /**
- * A token can't outlive the token that created it, so the replacement must come from an admin or from
- * `recover`.
+ * Says how to get a new API token. A token can't outlive the token that created it, so the replacement must
+ * come from an admin or from `drover-coordinator recover`.
  */
 const renewalHint = ({ name, role, cluster }: ApiTokenResponse, url: string): string =>
   role === 'admin' && cluster === null

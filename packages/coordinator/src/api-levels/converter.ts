@@ -6,8 +6,8 @@ import type { ClosedLevel, ObjectShape, Shape } from './shape.ts'
 export type LevelConverter = (value: unknown) => unknown
 
 /**
- * Returned by a converter for a value that has no older form. The enclosing converter decides how to handle
- * it.
+ * Returned by a converter for a value that the older API level can't represent. The enclosing converter
+ * decides how to handle it.
  */
 const UNCONVERTIBLE = Symbol('misfit')
 
@@ -40,7 +40,10 @@ const enumConverter = ({ values }: ShapeOf<'enum'>): LevelConverter => {
   }
 }
 
-/** Truncates free text that exceeds the old limit. A name that the old pattern rejects has no older form. */
+/**
+ * Converts a string for an older API level. Free text is truncated to the old length limit. A name that
+ * doesn't match the old pattern is unconvertible.
+ */
 const textConverter = ({ pattern, max = Infinity }: ShapeOf<'text'>): LevelConverter => {
   if (pattern === undefined)
     return (value) => (typeof value === 'string' ? value.slice(0, max) : UNCONVERTIBLE)
@@ -86,8 +89,9 @@ const unionConverter = ({ of }: ShapeOf<'union'>, compile: Compile): LevelConver
 }
 
 /**
- * Keeps only the known fields. A field with no older form is omitted or gets its default. A required field
- * stays unchanged, because a client error is better than a list that silently lacks a host or cluster.
+ * Converts an object for an older API level, keeping only the fields that it knows. An unconvertible field is
+ * omitted if it is optional. A required one gets its default or is sent unchanged, because a client error is
+ * better than a list that silently lacks a host or cluster.
  */
 const objectConverter = (
   { fields, optional = [], defaults = {} }: ObjectShape,
@@ -130,8 +134,8 @@ const COMPOUND_CONVERTERS: {
 }
 
 /**
- * Returns a function that compiles an API level's shapes into converters. A top-level value with no older
- * form is returned unchanged.
+ * Returns a function that builds a converter from a response shape of an older API level. If the whole
+ * response can't be converted, the converter returns it unchanged.
  */
 export const createConverterCompiler = (level: ClosedLevel): Compile => {
   const simple: Readonly<Record<Extract<Shape, string>, LevelConverter>> = {

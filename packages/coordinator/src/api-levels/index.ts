@@ -34,8 +34,9 @@ const closedFormat = (level: ClosedLevel, shape: Shape): ResponseFormat => {
 }
 
 /**
- * Returns the format for each API level. A route missing from a level uses the next level that has it,
- * because an installation's default level also applies to newer clients that specify none.
+ * Returns a function that picks a route's response format for an API level. If the route didn't exist at that
+ * level, it uses the next level that has the route. This happens when a newer client requests no level and
+ * gets the installation's older default.
  */
 const formatsOf = (
   shapeIn: (level: ClosedLevel) => Shape | undefined,
@@ -48,8 +49,8 @@ const formatsOf = (
 }
 
 /**
- * Returns the formats of a route's response, or of its stream's events. Routes that agents call have no API
- * level.
+ * Returns a route's response format (or its stream's event format) for each API level. Responses to Drover
+ * agents are never converted to an older level.
  */
 export const responseFormatsOf = memoizeByIdentity(({ method, path, right }: Route) =>
   formatsOf(({ routes }) => (right === 'ticket' ? undefined : routes[routeKey(method, path)])),

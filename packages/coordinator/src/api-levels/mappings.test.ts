@@ -5,7 +5,8 @@ import { CLOSED_LEVELS } from './index.ts'
 import { nearestOlderValue } from './nearest.ts'
 import { type ClosedLevel, type ObjectShape, routeKey, type Shape } from './shape.ts'
 
-// Compares the current schemas with each closed API level, so no example of a new value is needed.
+// These tests compare the current response schemas with those of each older API level. They work on schemas,
+// so a new value is caught without an example response.
 
 type Schema = {
   readonly type?: string | string[]
@@ -59,7 +60,10 @@ const inMember = (now: Schema, old: Shape, at: Location): string[] => {
   return typeof inner === 'object' ? findGaps(inner, old.of, { ...at, path: `${at.path}[]` }) : []
 }
 
-/** Lists the values that the current schema allows at a path but that have no older form. */
+/**
+ * Lists the values that the current schema allows at a path but that can't be converted to the older API
+ * level.
+ */
 const findGaps = (schema: Schema, shape: Shape, at: Location): string[] => {
   const old = oldVariants(shape, at.level)
   const accepted = new Set(
@@ -69,7 +73,7 @@ const findGaps = (schema: Schema, shape: Shape, at: Location): string[] => {
     if ([now.type].flat().includes('null') && !old.includes('null') && !old.includes('any'))
       return `${at.path} must not be null`
     if (now.enum !== undefined) return accepted.size === 0 ? [] : inEnum(now, accepted, at)
-    // It is enough that one member of the older union has no gaps.
+    // It is enough that the value can be fully converted to one member of the older union.
     const each = old.filter((one) => one !== 'null').map((one) => inMember(now, one, at))
     return each.some((found) => found.length === 0) ? [] : each.flat()
   })

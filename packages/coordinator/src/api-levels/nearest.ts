@@ -2,17 +2,19 @@ import { type ErrorCode, ERRORS, remedyFor, formatMessage, type Message } from '
 import { isInformational } from '@drover/protocol/summary'
 
 /**
- * Maps each state or kind that a closed API level lacks to the nearest older values, best first. The first
+ * Maps each state or kind that an older API level lacks to the nearest older values, best first. The first
  * one that the client accepts for that field is sent. A test reports any new value that needs an entry.
  */
 const NEAREST: Readonly<Record<string, readonly string[]>> = {
-  // An order state.
+  // The state of a step sent to a host (order).
   abandoned: ['failed'],
-  // A run state. Like `asking`, it needs the operator, and `drover retry` continues it.
+  // A paused run is shown to old clients as `asking` (needs attention): both need the operator, and `drover
+  // retry` continues both.
   paused: ['asking'],
-  // A request kind. A rotation begins with a snapshot.
+  // A rotation request is shown to old clients as a snapshot request, because a rotation begins with a
+  // snapshot.
   rotate: ['snapshot'],
-  // An artifact kind.
+  // Old clients see a cached Helm chart as an image archive.
   chart: ['images'],
 }
 

@@ -21,13 +21,15 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The caller. Set before any handler runs. */
     principal: Principal
-    /** The API level that the response is converted to. */
+    /** The API version (level) that the client understands. The response is converted to it. */
     apiLevel: number
     /** Set if the response must be stored under an Idempotency-Key. */
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
     /** Set if the response is a plan, so that the audit log can name it. */
     plan: Pick<PlanResponse, 'id' | 'hash'> | null
-    /** The specific rate limit class that the request was charged to, so that it can be refunded. */
+    /**
+     * The route-specific rate limit that the request was counted against, so that the count can be undone.
+     */
     spent: { readonly rate: RateClass; readonly who: string } | null
   }
   interface FastifyContextConfig {

@@ -175,8 +175,9 @@ const inMemoryReports = (context: Deps, known: HostRow): Partial<HostRow> => {
 }
 
 /**
- * Reports a host as rolled back if its boot or order count has decreased. The finding is stored until the
- * operator acknowledges it, because the next session would report the same counts and look normal.
+ * Returns a warning if the host's count of boots or of accepted steps has decreased, which means that it was
+ * rolled back to an earlier state. The warning is stored until the operator acknowledges it, because the next
+ * connection would report the same counts and look normal.
  */
 const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
   const isOlder = hello.bootCount < known.bootCount || hello.journalHead.count < known.journalCount
@@ -186,8 +187,9 @@ const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
 }
 
 /**
- * Readmits a host that is missing from a restored database, on the strength of an enrolment record that this
- * coordinator signed. The host is active only if the record says that it was unrestricted.
+ * Readmits a host that is missing from a restored database, because it presents an enrolment record that this
+ * coordinator signed. It needs approval again unless the record shows that it was active with no role or
+ * cluster limit.
  */
 const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const others = [...context.state.hosts.values()]
@@ -223,14 +225,15 @@ const admitted = (host: HostRow): AdmissionDecision => ({
 })
 
 /**
- * The serial of an enrolment record encodes whether its host is unrestricted. The serial is used for this
- * because all versions read the same record fields. Records from before it had a meaning have the serial 1.
+ * The values of an enrolment record's `serial` field, which says whether the host may be readmitted without
+ * approval. An existing field is used so that all Drover versions can read the record. Older records always
+ * have 1.
  */
 const SERIAL = { needsApproval: 1, unrestricted: 2 } as const
 
 /**
- * Returns the record serial for a host. Only an active host with no role or cluster limit may be readmitted
- * without approval.
+ * Returns the `serial` for a host's enrolment record. It allows readmission without approval only for an
+ * active host with no role or cluster limit.
  */
 const recordSerialOf = ({ state, role, clusterLimit }: HostRow): number =>
   state === 'active' && role === 'any' && clusterLimit === null ? SERIAL.unrestricted : SERIAL.needsApproval

@@ -5,13 +5,16 @@ import { readSetting, EPOCH_SEEN_SETTING } from '../store/settings.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent'>
 
-/** A malicious host could report any epoch, so a lead larger than this is ignored. */
+/**
+ * A malicious host could report any value for the coordinator's start counter (epoch), so one that exceeds
+ * ours by more than this is ignored.
+ */
 const MAX_EPOCH_LEAD = 1_000_000
 
 /**
- * Records that an active host has seen a higher epoch than ours, which means that this database is an older
- * backup or a second coordinator is running. Our epoch isn't raised here, so that two coordinators never
- * race.
+ * Records that an active host has seen a higher coordinator start counter (epoch) than ours. That means that
+ * this database is an older backup or a second coordinator is running. Our epoch isn't raised here, so that
+ * two coordinators never keep outbidding each other.
  */
 export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: number): Promise<void> => {
   const { epoch, log } = context

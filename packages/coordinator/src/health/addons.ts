@@ -3,8 +3,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
 /**
- * Finds add-ons that need attention while no run is open: those that aren't ready, and those changed by hand,
- * which Drover doesn't revert automatically.
+ * Finds add-ons that aren't ready, and those changed by hand, which Drover doesn't revert automatically.
+ * Reports nothing while a plan is being executed.
  */
 export const findAddonProblems = (
   state: FleetState,

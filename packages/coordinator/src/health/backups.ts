@@ -8,13 +8,16 @@ import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { nextSnapshotAfter } from './overdue-snapshot.ts'
 
-/** Long enough for an upload's first retries, and for a run that delays uploads. */
+/**
+ * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
+ * a plan execution that delays uploads.
+ */
 const UPLOAD_GRACE_MS = 3_600_000
 
 /**
  * Returns when a backup became due, or null if none is. A backup is due once the servers have a good snapshot
- * newer than the newest backup. They may have pruned the first such snapshot since, so its scheduled time
- * counts too.
+ * newer than the newest backup. The first such snapshot may have been pruned since, so the first scheduled
+ * snapshot time after the newest backup is used if it is earlier.
  */
 const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time | null => {
   const newest = newestBackupAt(state, cluster, now) ?? cluster.createdAt

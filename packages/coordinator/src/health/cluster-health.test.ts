@@ -21,7 +21,7 @@ type Scenario = {
   readonly authority?: number
   readonly run?: Partial<RunRow>
   readonly version?: string
-  /** The agent's free disk space on each of the last days, in MB. */
+  /** The k3s agent's free disk space on each of the last days, in MB. */
   readonly free?: readonly number[]
   readonly etcd?: Partial<EtcdResponse>
 }
@@ -141,7 +141,7 @@ describe('snapshots', () => {
         { cluster: 'home', since: '2026-11-21T05:30Z', planned: '2026-11-21T06:00Z' },
       ],
     ])
-    expect(findingsFor({ taken: [5.5] })).toEqual([]) // With a snapshot from 06:30, the next one is scheduled for right now.
+    expect(findingsFor({ taken: [5.5] })).toEqual([]) // Not overdue: after a snapshot at 06:30, the next one is due right now.
     expect(findingsFor({ taken: [] })[0]?.[1]).toMatchObject({ since: '2026-11-19T12:00Z' })
   })
 

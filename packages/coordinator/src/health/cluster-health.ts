@@ -26,7 +26,10 @@ type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly now: number
 }
 
-/** A failed snapshot job is only a note until the cluster's newest snapshot is overdue. */
+/**
+ * Reports failed snapshot jobs, or else an overdue snapshot. A failed job is informational until the
+ * cluster's next snapshot is overdue, and then becomes a warning.
+ */
 const findSnapshotProblems = (
   state: FleetState,
   cluster: ClusterRow,
@@ -39,9 +42,9 @@ const findSnapshotProblems = (
 }
 
 /**
- * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems.
- * Nothing is reported twice: a failed snapshot or blocked repair, with its reason, replaces the more general
- * finding.
+ * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems. When a
+ * specific cause is known, such as a failed snapshot job or a blocked repair, the more general problem isn't
+ * reported as well.
  */
 export const findClusterProblems = (
   state: FleetState,

@@ -62,8 +62,8 @@ const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
 }
 
 /**
- * Returns findings about the coordinator itself: a restore hold, an expiring certificate or API token, and
- * failing background tasks.
+ * Returns the problems of the coordinator itself: a database restore that awaits confirmation, an expiring
+ * certificate or API token, and failing background tasks.
  */
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findRestoreHold(context.state),
@@ -76,8 +76,8 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
 const MIN_FAILURE_MS = 300_000
 
 /**
- * Reports each background task that keeps failing. Policy tasks are skipped, because their clusters get their
- * own findings.
+ * Reports each background task that keeps failing. Skips the tasks that change clusters automatically
+ * (`POLICY_TASKS`), because their failures are reported on the affected cluster.
  */
 const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
   [...state.tasks]

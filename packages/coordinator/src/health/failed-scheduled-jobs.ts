@@ -12,7 +12,7 @@ import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { hostNameOf } from '../state/host-name.ts'
 
-/** The length of the scheduled time in a job ID, such as `20261121t1800z`. */
+/** The length of the timestamp in a scheduled job's ID, such as `20261121t1800z`. */
 const ID_TIMESTAMP_LENGTH = 14
 
 /**

@@ -8,9 +8,9 @@ import { isHostOnline, memberHostsOf, type FleetState } from '../state/fleet-sta
 const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
 
 /**
- * Reports a cluster with too few servers left to accept writes, unless a run is active. It doesn't rely on
- * etcd's status, because k3s exits without a quorum and its member stops responding. An unreachable host
- * isn't necessarily down, so at least one online server must be unable to vote.
+ * Reports a cluster with too few servers left for an etcd quorum, unless a plan is being executed. It counts
+ * the servers that run k3s instead of asking etcd, because k3s exits without a quorum. An unreachable host
+ * may still be running, so it reports only if no online server has a healthy etcd voter.
  */
 export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {

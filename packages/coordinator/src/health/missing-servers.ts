@@ -6,8 +6,9 @@ import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { policyFailure } from '../state/tasks.ts'
 
 /**
- * Reports fewer healthy voters than the spec requires, unless a run is in progress. An unreachable host isn't
- * necessarily down, so at least one member must report which peers it reaches.
+ * Reports a cluster with fewer healthy etcd voters than its spec requires, unless a plan is being executed.
+ * It reports only if some member has said which peers it reaches, because a server that the coordinator can't
+ * reach may still be running.
  */
 export const findMissingServers = (
   { runs, plans }: Pick<FleetState, 'runs' | 'plans'>,

@@ -4,8 +4,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
 /**
- * Reports servers that still serve a certificate from the previous CA. That is normal for a while during a
- * rotation, so only reports from after the last run count.
+ * Reports servers that still serve a certificate from the previous CA. That is normal during a CA rotation,
+ * so it only counts host reports made after the last plan execution ended.
  */
 export const findOldCaCertificates = (
   state: FleetState,

@@ -12,7 +12,10 @@ import { hasWrongDate } from '../state/backups.ts'
 import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-/** A snapshot may start up to an hour after its scheduled time, and then takes a while. */
+/**
+ * How late a snapshot may be before it is reported. It may start up to an hour after its scheduled time, and
+ * then takes a while.
+ */
 const GRACE_MS = 2 * 3_600_000
 
 /** Returns when the newest good snapshot on the servers was taken, ignoring those with an implausible date. */
@@ -25,7 +28,7 @@ const newestSnapshotAt = (state: FleetState, cluster: ClusterRow, now: number): 
   return all.length === 0 ? null : Math.max(...all)
 }
 
-/** Caches a spec's next scheduled time, because building a time zone's clock is slow. */
+/** Caches a spec's next scheduled snapshot time, because the time zone conversion is slow to set up. */
 const nextTimeCacheOf = memoizeByIdentity((_spec: ClusterRow['spec']) => new Map<number, number | null>())
 
 /** Returns the first time after `at` for which a spec schedules a snapshot, or null if it has no schedule. */
@@ -44,8 +47,8 @@ export const nextSnapshotAfter = (spec: ClusterRow['spec'], at: number): number 
 const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 16)}Z`
 
 /**
- * Reports a scheduled snapshot that is overdue at `now` (ms). Times before the last run are ignored, because
- * that run may have changed the schedule.
+ * Reports a scheduled snapshot that is overdue at `now` (ms). Scheduled times before the last plan execution
+ * are ignored, because it may have changed the schedule.
  */
 export const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
   const newest = newestSnapshotAt(state, cluster, now)

@@ -30,8 +30,8 @@ const listReclaimable = ({
 ]
 
 /**
- * Returns the largest obsolete k3s data on a disk. Returns null if the host hasn't reported, or if images
- * take more space, since only some of those can be removed.
+ * Returns the largest kind of obsolete k3s data on a disk, to suggest deleting it. Returns null if the host
+ * hasn't reported, or if container images take more space, since only some of those can be removed.
  */
 export const largestReclaimable = (old: HostTraits['oldData']): ReclaimableData | null => {
   if (old === undefined) return null

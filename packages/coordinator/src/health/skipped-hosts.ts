@@ -13,8 +13,8 @@ export const hostsSkippedByLastRun = ({ runs, hosts }: FleetState, cluster: stri
 }
 
 /**
- * Reports each host that the last run skipped because it was unreachable. The finding needs attention if the
- * host is back but can't catch up automatically.
+ * Reports each host that missed the last plan execution because it was unreachable. This is informational,
+ * unless the host is back and Drover can't update it automatically.
  */
 export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow): readonly Finding[] => {
   const blocked = policyFailure(state, 'catch-up', name)

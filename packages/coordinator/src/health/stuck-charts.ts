@@ -12,7 +12,7 @@ export const findStuckCharts = (
     return charts === undefined ? [] : [{ charts, at: seenAt['state'] ?? 0 }]
   })
   const [newest] = reports.toSorted((a, b) => b.at - a.at)
-  // Skip the charts of add-ons, which get their own finding with a reason.
+  // Skip the charts of Drover's add-ons, because `findAddonProblems` reports those with a reason.
   const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(k3sAddonName('')))
   return others.map((chart) => ({
     level: 'asks',

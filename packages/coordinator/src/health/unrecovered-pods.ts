@@ -2,7 +2,10 @@ import { type Finding, createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
-/** Reports each host whose pods haven't recovered after its upgrade. No run waits for the last host's pods. */
+/**
+ * Reports each host whose pods haven't recovered after its upgrade. This is needed because an upgrade ends
+ * without waiting for the last host's pods.
+ */
 export const findUnrecoveredPods = (
   state: FleetState,
   { settled: { roles } }: ClusterRow,

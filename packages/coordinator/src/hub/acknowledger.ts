@@ -6,7 +6,7 @@ import { WIRE_LIMITS } from '@drover/protocol/wire'
  */
 export type Acknowledger = { add: (id: string) => void }
 
-/** Creates an acknowledger. `flush` receives 1 to 256 IDs per call. */
+/** Creates a batcher of message acknowledgements. `flush` receives 1 to 256 IDs per call. */
 export const createAcknowledger = (flush: (ids: string[]) => void): Acknowledger => {
   let pending: string[] = []
   const flushAll = (): void => {

@@ -4,8 +4,8 @@ import type { HubPolicy } from './policy.ts'
 /** Limits unauthenticated sockets and signature checks, per address and in total. */
 export type Admission = {
   /**
-   * Reserves a slot for an unauthenticated socket, or returns null if none is free. `leave` releases it and
-   * may be called more than once.
+   * Counts a new unauthenticated socket against the limits, or returns null if a limit is reached. `leave`
+   * stops counting it and may be called more than once.
    */
   enter: (address: string) => { leave: () => void } | null
   /** Charges one signature check. Returns false if the per-address or total budget is exceeded. */
@@ -14,12 +14,15 @@ export type Admission = {
   noteSession: (address: string, change: 1 | -1) => void
 }
 
-/** The maximum number of addresses whose budgets are tracked. Full budgets are evicted first, then all others. */
+/**
+ * The maximum number of addresses whose signature check rate is tracked. Addresses with an unused budget are
+ * evicted first, then all others.
+ */
 const MAX_ADDRESSES = 10_000
 
 /**
- * Creates the admission control for a policy. Half of all slots are reserved for addresses with enrolled
- * hosts.
+ * Creates the limiter for unauthenticated connections. Half of the total socket limit is reserved for
+ * addresses with enrolled hosts.
  */
 export const createAdmission = (policy: HubPolicy): Admission => {
   const waiting = new Map<string, number>()

@@ -1,7 +1,10 @@
 /** Runs work from many sessions together in batches. */
 export type Batcher = { add: (work: () => void) => void }
 
-/** A batch yields for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it delays a request only briefly. */
+/**
+ * A batch pauses for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it never blocks API requests for
+ * long.
+ */
 const [MAX_BUSY_MS, PAUSE_MS] = [5, 20]
 
 /**

@@ -6,7 +6,7 @@ import { createSession, type OpenSession, type SessionContext } from './session.
 
 /**
  * The dependencies of one connection. `onAuthenticated` is called once the host has proved its identity, and
- * `leave` releases its unauthenticated slot.
+ * `leave` stops counting the socket against the limit on unauthenticated sockets.
  */
 export type ConnectionContext = {
   greeting: Omit<HandshakeContext, 'onAdmitted'>
@@ -17,7 +17,7 @@ export type ConnectionContext = {
   leave: () => void
 }
 
-/** Serves one socket from CHALLENGE until it closes: the handshake, then at most one session. */
+/** Serves one WebSocket until it closes: first the authentication handshake, then at most one session. */
 export const serveConnection = (socket: WebSocket, context: ConnectionContext): void => {
   let open: OpenSession | null = null
   let unconfirmed: NodeJS.Timeout | undefined
@@ -35,8 +35,8 @@ export const serveConnection = (socket: WebSocket, context: ConnectionContext): 
     }, context.session.policy.times.firstFrame)
   }
   const greeting = startHandshake(socket, { ...context.greeting, onAdmitted })
-  // The WebSocket library handles its own protocol errors by closing with 1002 or 1009, so the close event
-  // follows.
+  // Ignore socket errors: the WebSocket library closes with 1002 or 1009 on a protocol error, and the close
+  // handler then cleans up.
   socket.on('error', () => undefined)
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== socket.OPEN) return

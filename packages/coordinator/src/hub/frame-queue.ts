@@ -19,8 +19,9 @@ type FrameQueueOptions = {
 const MAX_QUEUED_FRAMES = 8
 
 /**
- * Creates a queue that processes frames immediately, or in the hub's next batch while the host is idle.
- * Waking up to verify and acknowledge a single frame costs more than twice as much as doing so in a batch.
+ * Creates a queue for a host's WebSocket frames. Frames of an active host are processed immediately. Those of
+ * an idle host wait for a batch shared by all hosts, because waking up to verify and acknowledge a single
+ * frame costs more than twice as much.
  */
 export const createFrameQueue = (options: FrameQueueOptions): FrameQueue => {
   let waiting: { frame: Buffer; at: number }[] = []

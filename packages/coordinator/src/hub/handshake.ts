@@ -18,8 +18,8 @@ export type HandshakeContext = {
 }
 
 /**
- * Sends CHALLENGE and accepts exactly one HELLO. Pass the socket's messages to `receive` until the host is
- * admitted.
+ * Starts authenticating a host: sends the CHALLENGE message and accepts exactly one HELLO in reply. Pass the
+ * socket's messages to `receive` until the host is admitted.
  */
 export const startHandshake = (
   socket: WebSocket,

@@ -142,7 +142,10 @@ const offeredLimits = (policy: HubPolicy) => ({
   inventoryEveryMs: Math.ceil(1000 / policy.perNode.inventory.perSecond),
 })
 
-/** Refuses hosts with `busy`, before any token is consumed, while the session limit is reached. */
+/**
+ * Wraps the admission policy so that hosts are refused with `busy` while the maximum number of sessions is
+ * open. No join token is consumed in that case.
+ */
 const withSessionLimit = (decide: AdmissionPolicy, internals: HubInternals): AdmissionPolicy => {
   const busy: AdmissionDecision = { ok: false, code: 'busy', retryAfterMs: 30_000 }
   const isFull = (): boolean => internals.roster.all().length >= internals.policy.maxSessions

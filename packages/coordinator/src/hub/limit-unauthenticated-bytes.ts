@@ -1,7 +1,10 @@
 import type { Duplex } from 'node:stream'
 import { HELLO_OFFSETS, SIGNATURE_LENGTH, WIRE_LIMITS } from '@drover/protocol/wire'
 
-/** The maximum size of HELLO and its framing, with room for a close frame. */
+/**
+ * The most that a peer needs to send before it is authenticated: the HELLO handshake message and its framing,
+ * with room for a close frame.
+ */
 const MAX_UNAUTHENTICATED_BYTES = HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH + 1_024
 
 /**

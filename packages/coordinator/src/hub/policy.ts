@@ -20,7 +20,7 @@ export type HubPolicy = {
   perNode: { frames: Rate; logBytes: Rate; inventory: Rate }
   sendQueueBytes: number
   maxSessions: number
-  /** The class of each message type. Unlisted types are `control`. */
+  /** The category of each message type, which sets its size and rate limits. Unlisted types are `control`. */
   classes: Readonly<Partial<Record<string, MessageClass>>>
   /**
    * Message types that request one inventory from a host. The reply doesn't count against the host's
@@ -78,7 +78,7 @@ export const HTTP_SERVER_LIMITS = {
 } as const
 
 /**
- * Upgrade requests with this many headers or more are rejected, so a parser that truncates the list here
- * can't hide any.
+ * Upgrade requests with this many headers or more are rejected, because the HTTP parser may have dropped
+ * further headers that then couldn't be checked.
  */
 export const MAX_HEADERS = 64

@@ -18,7 +18,7 @@ import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
 
 /**
  * The dependencies of a session. `onFirstFrame` is called once, when the host's first valid frame proves that
- * it received ACCEPT.
+ * it completed the handshake.
  */
 export type SessionContext = {
   key: SigningKey

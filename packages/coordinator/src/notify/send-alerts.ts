@@ -26,8 +26,8 @@ import {
 import { deliverAlert } from './deliver.ts'
 
 /**
- * The maximum number of alerts per channel and pass, because chat services accept about one message per
- * second.
+ * The maximum number of alerts sent to a channel in one go, because chat services accept about one message
+ * per second.
  */
 const BATCH_SIZE = 5
 

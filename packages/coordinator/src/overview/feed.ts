@@ -19,8 +19,9 @@ export type OverviewFeed = {
   /** Returns the current overview. While nothing changes, the same object is returned for up to a second. */
   readonly current: () => Promise<Overview>
   /**
-   * Returns the changes after a sequence number. Returns null if they are no longer retained, or if a host
-   * has since left the cluster `within`, because a change doesn't say which cluster a host was in.
+   * Returns the changes after a sequence number, or null if they are no longer retained. With a cluster name
+   * in `within`, it also returns null if a host has since left that cluster, because the changes don't record
+   * a host's former cluster.
    */
   readonly since: (seq: number, within: string | null) => readonly OverviewChange[] | null
   /** Subscribes to changes. Call the returned function to unsubscribe. */
@@ -31,7 +32,10 @@ export type OverviewFeed = {
 const MAX_UNCHANGED_AGE_MS = 1_000
 /** This many changes are retained for clients that reconnect. */
 const MAX_RETAINED_CHANGES = 64
-/** Each epoch has its own range of sequence numbers, so they don't repeat after a restart. */
+/**
+ * Each start of the coordinator (epoch) has its own range of sequence numbers, so they don't repeat after a
+ * restart.
+ */
 const SEQS_PER_EPOCH = 1e9
 
 const createOverview = (

@@ -18,8 +18,8 @@ export type ObservedCluster = {
 }
 
 /**
- * Returns true while a run is active. Disruptions that it causes on purpose aren't reported as problems
- * unless the run needs attention.
+ * Returns true while a plan is being executed on the cluster. Its intended disruptions, such as k3s restarts,
+ * aren't shown as problems unless it stops and needs attention.
  */
 const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
   const run = state.runs.get(row.name)
@@ -35,8 +35,8 @@ export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, 
   )
 
 /**
- * Counts the voting servers, how many are up, and how many are needed. An unreachable SQLite server counts as
- * up, because nothing indicates otherwise.
+ * Counts the servers that vote in the quorum, how many are up, and how many are needed. An unreachable SQLite
+ * server counts as up, because no other server can tell whether it is down.
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { etcd, members } = observed.view

@@ -7,7 +7,10 @@ type Refresh = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
 
 /** The pause after a full refresh, and after a refresh that found a change. */
 const COOLDOWN_MS = { whole: 25, change: 250 } as const
-/** Periodic full refreshes take this share of the time, within a minimum and maximum interval in ms. */
+/**
+ * Periodic full refreshes are spaced so that they use `share` of the elapsed time, but are between `least`
+ * and `most` ms apart.
+ */
 const FULL_REFRESH = { share: 0.01, least: 1_000, most: 5_000 } as const
 
 const pauseAfter = (tookMs: number): number =>
@@ -47,8 +50,8 @@ export const startRefreshLoop = (
     }
     state.isBusy = false
   }
-  // Defer the refresh, so that the commit that triggered it delivers its events and resolves its callers
-  // first.
+  // Defer the refresh, so that the database commit that triggered it can first publish its events and return
+  // to its callers.
   const wake = (): void => void setImmediate(() => void work())
   const requestFullRefresh = (): void => {
     due.isWhole = true

@@ -30,8 +30,8 @@ const cacheExpiryOf = ({ inventory, facts }: HostRow, now: number): number =>
   )
 
 /**
- * A cached {@link createHostViewer}. It returns the same object while a host is unchanged, so polling a list
- * of a thousand is cheap.
+ * Returns a function that builds host API responses and caches them. It returns the same object while a host
+ * is unchanged, so polling a list of a thousand is cheap.
  */
 export const createCachedHostViewer = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
   const buildView = createHostViewer(state, now)

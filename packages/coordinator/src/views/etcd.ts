@@ -14,8 +14,8 @@ import type { FleetState } from '../state/fleet-state.ts'
 type ListedMember = NonNullable<EtcdFact['members']>[number]
 
 /**
- * Returns etcd's member list from a fresh report, or from a stale one if a member has stopped reporting
- * since. If no server reports a list, builds one from the members' reports about themselves.
+ * Returns etcd's member list, preferably from a fresh server report. A stale list is used only if it has more
+ * members than there are reports. Otherwise the list is built from each member's report about itself.
  */
 const memberListOf = (reports: readonly EtcdReport[]): readonly ListedMember[] =>
   reports.find(({ etcd: { members }, isFresh }) => isFresh && members !== null)?.etcd.members ??
@@ -44,8 +44,8 @@ const disconnectedPeersOf = ({ etcd: { id, members }, peers, isFresh }: EtcdRepo
     : members.filter((one) => one.id !== id && !peers.includes(one.id)).map(({ name, peer }) => name || peer)
 
 /**
- * A member is healthy if it reports that it votes, which it does even when etcd is full. A learner can't
- * vote, so it only needs to be healthy and know a leader.
+ * A voter is healthy if it reports that it takes part in the quorum, which it does even when etcd is full. A
+ * learner can't vote, so it only needs to report itself healthy and know a leader.
  */
 const isMemberHealthy = (etcd: EtcdFact): boolean =>
   reportsVoting(etcd) || (etcd.healthy && etcd.leader !== null)
@@ -100,8 +100,8 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
   const voting = members.filter(({ member }) => member === 'voter')
   const voters = voting.length
   const quorum = quorumOf(voters)
-  // A member that knows a leader proves that there is a quorum, even if the Drover agents are too old to
-  // report who is in it.
+  // If any voter currently knows a leader, a quorum exists. Count at least that many healthy members, even if
+  // the Drover agents are too old to report which ones.
   const proved = reports.some(isCurrentVoter) ? quorum : 0
   const healthy = Math.max(proved, voting.filter((member) => member.healthy === true).length)
   return {

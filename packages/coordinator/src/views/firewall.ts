@@ -1,6 +1,6 @@
 import type { FirewallFact, HostResponse } from '@drover/protocol'
 
-/** Converts a host's firewall fact to its API response. */
+/** Converts the firewall state that a host reported to its API response. */
 export const firewallView = (fact: FirewallFact): NonNullable<HostResponse['firewall']> => ({
   state: stateOf(fact),
   rules: (fact.staged ?? fact.active)?.rules ?? null,

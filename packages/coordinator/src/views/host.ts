@@ -13,8 +13,9 @@ const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffse
 const LAST_SEEN_STEP_MS = 5_000
 
 /**
- * Returns when a host was last seen (ms). Each host's value advances at a different time, because a thousand
- * changing at once would slow down the host list.
+ * Returns when a host was last seen (ms). For a connected host, the time advances in 5 s steps counted from
+ * when it connected. This spreads out the updates, because a thousand hosts changing at once would slow down
+ * the host list.
  */
 export const lastSeenOf = (state: FleetState, host: HostRow, now: number): number | null => {
   const live = state.live.get(host.id) ?? NEVER_CONNECTED

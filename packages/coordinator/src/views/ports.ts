@@ -47,7 +47,10 @@ const openingKey = ({ from, proto, ports, why }: PortOpening): string =>
 
 type OfRole = Exclude<OpeningResponse['on'], 'one'>
 
-/** Groups openings by role. One that servers and agents share is listed once, for `all`. */
+/**
+ * Groups the firewall's open ports by k3s role. A port that is open on both servers and agents is listed
+ * once, under `all`.
+ */
 const byRole = (cluster: ClusterRow): readonly (readonly [OfRole, PortOpening])[] => {
   const servers = portOpeningsOf(cluster.spec, 'server')
   const agents = idsOf(cluster, 'agent').length > 0 ? portOpeningsOf(cluster.spec, 'agent') : servers
@@ -78,7 +81,10 @@ const sourcesMatching = (
   return FIREWALL_SOURCES.filter((source) => is[source])
 }
 
-/** Lists the openings for whole roles, then those for single hosts, each with the hosts it applies to. */
+/**
+ * Lists the ports that are open for whole roles, then those for single hosts, each with the hosts it applies
+ * to.
+ */
 const openingsIn = (
   state: FleetState,
   cluster: ClusterRow,
@@ -102,7 +108,10 @@ const openingsIn = (
   ]
 }
 
-/** Counts the network check paths to these hosts on which the ports were reached. Omitted if none was tested. */
+/**
+ * Counts how many host-to-host paths in the last network check tested these ports on these hosts, and how
+ * many reached them. Returns no `measured` field if none was tested.
+ */
 const measuredOf = (
   paths: readonly NetworkPath[],
   { from, proto, ports, isPodNetwork }: PortOpening,

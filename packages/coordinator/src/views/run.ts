@@ -12,7 +12,10 @@ import { upgradeRollbackHint } from './upgrade-rollback.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
-/** Builds a run's API response: its orders with their latest progress, and its current waits. */
+/**
+ * Builds a run's API response: the steps sent to hosts with their latest progress, and what the run is
+ * waiting for.
+ */
 export const runView = async (context: Deps, run: RunRow): Promise<RunResponse> => {
   const steps = await runStepsView(context, [run])
   return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
@@ -36,8 +39,8 @@ const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCoun
 }
 
 /**
- * Caches run views by their orders array, which is the same object for a finished run and a new one for a run
- * that may still change.
+ * Caches run responses, keyed by the identity of their array of steps. A finished run always has the same
+ * array, so it hits the cache. A run that may still change gets a new array each time.
  */
 const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
 
@@ -71,7 +74,10 @@ const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse
   }
 }
 
-/** Returns the probes that the CLI hasn't answered yet. A repeated probe request has a new ID. */
+/**
+ * Returns the firewall port probes that the coordinator has asked the CLI to perform and that have no result
+ * yet. A repeated request has a new ID.
+ */
 const pendingProbesOf = ({ trials }: FleetState, cluster: string): DialRequest[] =>
   [...trials].flatMap(([host, trial]) => {
     const probe = trial.cluster === cluster ? trial.asked.get('operator') : undefined

@@ -60,8 +60,8 @@ const parseSchedules = ({ cache: known }: FleetState, text: string): readonly Sc
 }
 
 /**
- * Returns a schedule's next run time, cached until it has passed, because building a time zone's clock is
- * slow.
+ * Returns when a schedule runs next. The result is cached until that time has passed, because the time zone
+ * conversion is slow to set up.
  */
 const nextDueAt = (
   { cache: known }: FleetState,

@@ -9,8 +9,8 @@ import { readPlanNote } from '../store/plan-notes.ts'
 type Deps = Pick<Context, 'db'>
 
 /**
- * Rotations, restores and repairs are approved without a spec text, so this many approved plans are searched
- * for one.
+ * How many approved plans are searched for the user's spec text. The newest may have none, because plans for
+ * rotations, restores and repairs aren't made from a spec file.
  */
 const MAX_PLANS_SEARCHED = 20
 

@@ -4,7 +4,7 @@ import type { FindingResponseSchema } from '@drover/protocol'
 import { hostNameOf } from '../state/host-name.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-/** Converts a wait to its API response, replacing host IDs with names. */
+/** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
 export const waitView = (
   state: FleetState,
   wait: Omit<Wait, 'kind'>,

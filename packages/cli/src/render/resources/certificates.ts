@@ -2,7 +2,7 @@ import type { CertificatesResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Listing, OutputFormat } from '../text/list-output.ts'
 
-/** The table label for each kind of certificate user. */
+/** The table label for each component that uses certificates. */
 const USE_LABELS: Readonly<Record<CertificatesResponse['use'], string>> = {
   k3s: 'k3s',
   api: 'API, port 6443',

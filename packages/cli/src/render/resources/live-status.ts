@@ -74,11 +74,16 @@ const idleText = (member: Member, age: AgeFormatter): string => {
   return member.k3s === 'active' ? 'idle' : `k3s ${member.k3s}`
 }
 
-/** Returns the run's waits while it is active, and the cluster's own waits otherwise. */
+/**
+ * Returns what the cluster is waiting for: the wait conditions of its run while that is active, and the
+ * cluster's own otherwise.
+ */
 const waitsOf = ({ cluster, run }: ClusterStatus): readonly WaitResponse[] =>
   informativeWaits(run !== null && isRunActive(run) ? run.waits : cluster.waits)
 
-/** Returns a function that lists a host's running steps and waits. */
+/**
+ * Returns a function that lists the steps that a host is running and the conditions that it is waiting for.
+ */
 const createActivityLookup = (
   status: ClusterStatus,
   age: AgeFormatter,
@@ -108,8 +113,8 @@ export const hostTableHeader = ({ etcd }: ClusterResponse): readonly string[] =>
 ]
 
 /**
- * Builds the host table's lines: each host's running step, or its wait and what ends it. Further activities
- * of a host get their own lines.
+ * Builds the host table's lines. Each shows a host's running step, or what the host is waiting for. A host
+ * with several of these gets extra lines.
  */
 export const hostStatusLines = (status: ClusterStatus, age: AgeFormatter): readonly HostLine[] => {
   const activitiesOf = createActivityLookup(status, age)

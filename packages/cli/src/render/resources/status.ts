@@ -35,7 +35,10 @@ const memberTable = (cluster: ClusterResponse, { now, columns }: RunRenderOption
     columns,
   )
 
-/** Renders `drover status` for one cluster, explaining every wait. `run` is its open or most recent run. */
+/**
+ * Renders `drover status` for one cluster, including what it is waiting for. `run` is the plan execution in
+ * progress, or else the most recent one.
+ */
 export const renderClusterStatus = (
   cluster: ClusterResponse,
   run: RunResponse | null,

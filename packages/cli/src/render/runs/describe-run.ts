@@ -26,7 +26,9 @@ const durationText = ({ orders }: StepLine, now: number): string => {
   return formatDuration(Math.max(...orders.map(({ endedAt }) => endedAt ?? now)) - began)
 }
 
-/** Lists every order that was sent, in time order, with its attempt number, result and output. */
+/**
+ * Lists every step that was sent to a host (order), oldest first, with its attempt number, result and output.
+ */
 const orderLines = (run: RunResponse, now: number): readonly string[] =>
   run.orders.flatMap((order) => {
     const detail = order.detail === '' ? '' : `: ${order.detail}`
@@ -41,8 +43,8 @@ const orderLines = (run: RunResponse, now: number): readonly string[] =>
   })
 
 /**
- * Renders `describe run`: every step of the run's plan and its progress. With `steps`, lists each order
- * separately.
+ * Renders `drover describe run`: every step of the plan and its progress. With `steps`, lists each attempt on
+ * each host separately.
  */
 export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): string => {
   const { now, columns, steps } = view

@@ -2,7 +2,7 @@ import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '
 
 type Finding = PlanResponse['findings'][number]
 
-/** The label of each severity, and its position in the output. */
+/** The label printed for each severity of a finding. */
 export const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
 export const RANK = { note: 0, asks: 1, fatal: 2 } as const
 

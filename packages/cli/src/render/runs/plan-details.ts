@@ -7,8 +7,9 @@ import { renderTable } from '../text/table.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 /**
- * Renders a plan in full, host by host in the predicted order: all reasons, files, units, rules and waits,
- * and the fault tolerance after each step. `columns` is the terminal width, or 0 without a terminal.
+ * Renders a plan in full, host by host in the predicted order. Each step shows its reason, the files, systemd
+ * units and firewall rules it changes, what it waits for, and the fault tolerance afterwards. `columns` is
+ * the terminal width, or 0 without a terminal.
  */
 export const renderPlanDetails = (plan: PlanResponse, columns: number): string => {
   const parts = [

@@ -6,8 +6,8 @@ export const hasFatalFinding = ({ findings }: PlanResponse): boolean =>
   findings.some(({ level }) => level === 'fatal')
 
 /**
- * Explains why a plan has no steps: there is nothing to do, errors prevented planning, or it only replaces an
- * earlier approval.
+ * Explains why a plan has no steps: there is nothing to do, errors prevented planning, or its only effect is
+ * to supersede a plan approved earlier.
  */
 export const noStepsReason = (plan: PlanResponse): string => {
   if (hasFatalFinding(plan)) return 'There are no steps: see the errors.'

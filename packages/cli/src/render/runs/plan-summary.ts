@@ -76,7 +76,10 @@ const stepRows = (lines: readonly StepLine[]): readonly Row[] =>
     `${formatMessage(line.does)}${stepSuffix(line)}`,
   ])
 
-/** Waits that end automatically as part of the steps. All other waits depend on something external. */
+/**
+ * Wait reasons that the plan's own steps resolve, so the summary omits them. All other waits depend on
+ * something external.
+ */
 const ROUTINE_WAITS: readonly Message['code'][] = [
   'wait.api',
   'wait.claims',

@@ -37,7 +37,10 @@ const progressSuffix = (order: OrderResponse): string => {
   return `${again}${order.detail === '' ? '' : `: ${order.detail}`}`
 }
 
-/** Builds rows for a step's running or failed orders. Hosts with the same progress share a row. */
+/**
+ * Builds rows for the hosts on which a step is still running or has failed. Hosts with the same progress
+ * share a row.
+ */
 const unfinishedRows = (line: StepLine, now: number): readonly Row[] => {
   const left = line.orders.filter(({ state }) => state !== 'done')
   const groups = Map.groupBy(
@@ -107,8 +110,8 @@ export const indentedColumns = (rows: readonly Row[], columns: number): readonly
   alignColumns(rows, Math.max(0, columns - 2)).map((line) => `  ${line}`)
 
 /**
- * Renders a run's status: what needs attention, the running steps, the waits and, if the plan is available,
- * the upcoming steps.
+ * Renders a run's status: any problem that needs the user, the running steps, what it is waiting for and, if
+ * the plan is available, the upcoming steps.
  */
 export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: RunRenderOptions): string => {
   const lines = buildStepLines(plan ?? { phases: [], roles: [] }, run)

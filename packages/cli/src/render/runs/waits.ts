@@ -2,14 +2,14 @@ import { groupSimilar, formatMessage, formatNameList, type WaitResponse } from '
 import { formatWaitLimit, formatDuration } from '@drover/protocol/summary'
 
 /**
- * With `now`, each wait shows how long it has lasted. `listsAllHosts` spells out every host name so that the
- * line can be searched.
+ * Options for rendering what a run is waiting for. With `now`, each line shows how long the wait has lasted.
+ * `listsAllHosts` spells out every host name so that the line can be searched.
  */
 export type WaitRenderOptions = { readonly now?: number; readonly listsAllHosts?: boolean }
 
 /**
- * Renders waits, grouping similar ones: the hosts, the reason, what ends the wait, and when it will need
- * attention.
+ * Renders what a run is waiting for, one line per group of similar waits: the hosts, the reason, what ends
+ * the wait, and the time limit.
  */
 export const waitLines = (
   waits: readonly WaitResponse[],

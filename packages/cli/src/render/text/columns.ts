@@ -13,7 +13,7 @@ const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S
 
 const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
 
-/** Stands in for the spaces inside one of `WORDS`, so that the line doesn't break there. */
+/** A placeholder for the spaces inside a phrase such as "60 s", so that the line doesn't break there. */
 const GLUE = '\ue000'
 
 /** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */

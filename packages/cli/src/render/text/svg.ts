@@ -4,7 +4,10 @@ import { sanitizeText } from '../../sanitize-text.ts'
 export type Point = readonly [x: number, y: number]
 type Attributes = Readonly<Record<string, string | number>>
 
-/** Character width and line height in pixels. The font is monospace, so text can be measured without it. */
+/**
+ * Character width and line height in pixels. The font is monospace, so the width of a text follows from its
+ * length.
+ */
 export const [CHAR_WIDTH_PX, LINE_HEIGHT_PX] = [7.3, 18]
 
 const escapeXml = (content: string): string =>

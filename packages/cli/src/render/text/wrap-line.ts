@@ -5,7 +5,8 @@ const HANGING_INDENT = 4
 /** Wraps a line at spaces into rows of at most `width` columns, with a hanging indent. Longer words are split. */
 export const wrapLine = (line: string, width: number): readonly string[] => {
   if (line.length <= width) return [line]
-  // wrap-ansi normalises its input, so the first row is a prefix only of the normalised text.
+  // Normalise the Unicode first, as wrap-ansi does, so that the first row's length can be used to slice off
+  // the rest.
   const text = line.trimStart().normalize()
   const rowsOf = (part: string, spaces: number): readonly string[] => {
     const indent = ' '.repeat(Math.min(spaces, Math.floor(width / 2)))

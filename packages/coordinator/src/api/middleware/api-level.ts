@@ -37,8 +37,8 @@ const isLegacyCli = ({ raw: { rawHeaders }, headers }: FastifyRequest): boolean 
   headers['user-agent'] === undefined
 
 /**
- * An old CLI would start a change and then fail to parse the response, with no hint about API levels. It
- * prints errors verbatim, so send it an error that contains the fix.
+ * Rejects a CLI that is too old for the default API level. It would otherwise start a change and then fail to
+ * parse the response. Old CLIs print API errors verbatim, so the error contains the fix.
  */
 const rejectLegacyCli = (request: FastifyRequest, tokenId: string): never => {
   const level = request.apiLevel
@@ -55,7 +55,8 @@ export const useApiLevel = (app: Api, { db }: Pick<Context, 'db'>): void => {
   app.addHook('onRequest', async (request, reply) => {
     const requested = request.headers[API_LEVEL_HEADER]
     const tokenId = requested === undefined ? tokenIdOf(request) : null
-    // The health route must answer when the database fails; other routes report that failure themselves.
+    // If the database read fails, fall back to an older API level instead of throwing, because the health
+    // route must still answer. Other routes report the database failure themselves.
     request.apiLevel =
       requested === undefined
         ? await defaultLevel(db, tokenId).catch(() => NEWEST_CLOSED_LEVEL)

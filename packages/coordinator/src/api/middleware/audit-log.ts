@@ -15,8 +15,8 @@ import { targetClusterOf } from './cluster-scope.ts'
 type Deps = Pick<Context, 'db' | 'state' | 'log' | 'wallTime'>
 
 /**
- * These routes free disk space or end a session, so they still run on a full disk and are only written to the
- * service log.
+ * Routes that still run when the disk is too full for an audit entry, because they free disk space or end a
+ * session. They are then recorded only in the service log.
  */
 const ALLOWED_ON_FULL_DISK: readonly (RouteName | undefined)[] = [
   'artifact.remove',

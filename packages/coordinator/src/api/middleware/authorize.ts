@@ -26,7 +26,7 @@ const ANONYMOUS: Principal = { name: 'nobody', role: 'viewer', cluster: null, to
 
 /**
  * Authenticates, rate-limits and authorises every request before its body is used. Startup fails if a route
- * is missing from the route table, which defines its required right.
+ * is missing from the route table, which defines the permission that it requires.
  */
 export const useAuthorization = (app: Api, context: Context, limits: ApiLimits = API_LIMITS): void => {
   app.decorateRequest('principal')
@@ -44,7 +44,8 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
   ): Promise<Principal> => {
     if (right === 'ticket')
       return authenticate(addressKey(ip), async () => principalFromTicket(context, headers.authorization))
-    // An expired web session isn't a guessed token, so it must not get the CLI at the same address blocked.
+    // Web page requests bypass the limit on failed logins. Otherwise an expired browser session would get its
+    // IP address blocked, and the CLI on the same machine with it.
     if (isWebPageRequest(headers)) return authenticateSession(context, headers, routeOptions.config.route)
     return authenticate(addressKey(ip), () =>
       authenticateBearer(context.db, headers.authorization, context.wallTime()),
@@ -83,7 +84,10 @@ const createAuthorizer = (
   }
 }
 
-/** Returns the principal for the host that a ticket's order belongs to. It may do only what the ticket allows. */
+/**
+ * Authenticates a host by its backup transfer ticket, a credential for one upload or download. The host may
+ * do only what the ticket allows.
+ */
 const principalFromTicket = (context: Context, header: string | undefined): Principal => ({
   ...ANONYMOUS,
   name: `host ${verifyTransferTicket(context, header).order.host}`,

@@ -6,10 +6,10 @@ const BODY_TIMEOUT_MS = 15_000
 const UPLOAD_IDLE_TIMEOUT_MS = 60_000
 
 /**
- * Limits the time for a request body to 15 s, plus 15 s for data that arrives after the response; file
- * uploads may continue while they make progress. This replaces Node's single request timeout, which is too
- * short for a k3s binary on a slow link. Register it before other hooks so that it also covers the requests
- * they reject (`bodyTimeoutMs` is for tests).
+ * Gives a request body 15 s to arrive, and another 15 s if it is still arriving after the response. File
+ * uploads may continue as long as they make progress. This replaces Node's single request timeout, which is
+ * too short for a k3s binary on a slow link. Register it before other hooks, so that it also covers the
+ * requests they reject. `bodyTimeoutMs` is for tests.
  */
 export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void => {
   app.server.requestTimeout = 0

@@ -8,7 +8,8 @@ import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
-// Cluster-scoped tokens are enforced only in this file, based on each route's subject in the route table.
+// This file is the only place that restricts cluster-scoped tokens to their cluster. It uses the resource
+// type that each route declares in the route table (`about`).
 
 type Owner = { readonly cluster: string | null } | null
 type OwnerLookup = (context: Deps, name: string) => Owner | Promise<Owner>
@@ -139,8 +140,8 @@ export const canSeeEvent = (context: Deps, { principal }: FastifyRequest, event:
 }
 
 /**
- * Returns the sequence number after which an event stream resumes. A cluster-scoped token gets no events of
- * deleted clusters with the same name.
+ * Returns the sequence number after which an event stream resumes. For a cluster-scoped token it skips to
+ * that cluster's first event, so that the token sees no events of a deleted cluster with the same name.
  */
 export const scopedResumeSeq = async (
   { db }: Deps,

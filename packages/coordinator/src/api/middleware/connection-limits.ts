@@ -2,7 +2,10 @@ import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
 import { addressKey } from '../../hub/address-key.ts'
 
-/** The maximum number of open connections, per address and in total. Host sessions don't count. */
+/**
+ * The maximum number of open connections, per address and in total. The WebSockets of Drover agents don't
+ * count.
+ */
 export type ConnectionLimits = { readonly perAddress: number; readonly all: number }
 
 /** Identifies a connection both before and after the TLS handshake. */
@@ -10,8 +13,9 @@ const connectionKey = ({ remoteAddress, remotePort }: Socket): string =>
   `${remoteAddress ?? ''} ${String(remotePort)}`
 
 /**
- * Closes excess connections before the TLS handshake, so that one address can't use up all slots. A
- * connection that is upgraded to a host session is counted by the hub instead.
+ * Closes excess connections before the TLS handshake, so that one address can't use up the total limit. A
+ * connection stops counting here once it is upgraded to a Drover agent's WebSocket, because the WebSocket hub
+ * counts those.
  */
 export const limitConnections = (server: Server, limits: ConnectionLimits): void => {
   const open = new Map<string, string>()

@@ -28,8 +28,8 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): vo
 }
 
 /**
- * Also accepts the origin in the Host header, because through a tunnel the web page's origin isn't an
- * advertised one.
+ * Rejects a request from another site. Besides the advertised origins it accepts the one that matches the
+ * Host header, because a user may open the web page through a tunnel.
  */
 const rejectCrossSite = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
   const { host = '', origin = `https://${host}`, cookie, 'sec-fetch-site': site } = headers

@@ -4,7 +4,7 @@ import { RateError } from './rate-error.ts'
 
 /** Tracks each caller's remaining budget for one rate limit. Times are in ms on the `now` clock. */
 export type RateLimiter = {
-  /** Consumes one request. Throws a RateError with the wait time if the budget is used up. */
+  /** Counts one request. Throws an error with the wait time if the caller's budget is used up. */
   readonly take: (caller: string) => void
   /** Refunds one request, because it failed. */
   readonly refund: (caller: string) => void

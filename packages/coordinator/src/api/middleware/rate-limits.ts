@@ -7,17 +7,16 @@ import { RateError } from './rate-error.ts'
 import type { Api } from '../types.ts'
 
 /**
- * Charges a request to the caller's rate limits before its body is read. Throws a RateError if a limit is
- * exceeded.
+ * Counts a request against the caller's rate limits before its body is read. Throws if a limit is exceeded.
  */
 export type ChargeRequest = (request: FastifyRequest, reply: FastifyReply, caller: string) => void
 
 const STREAM_WAIT_MS = 30_000
 
 /**
- * Applies rate limits by the class that a route declares. A specific class is charged in addition to the
- * general one, and refunded if the response is an error. Downloads are charged only to their own class, and
- * failed sign-ins aren't refunded.
+ * Applies rate limits. A request counts against the general limit and against the limit that its route
+ * declares, if any. The route's limit is refunded if the response is an error, except for sign-ins. Downloads
+ * count only against the download limit.
  */
 export const useRateLimits = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLimits): ChargeRequest => {
   const limiters = new Map<RateClass, RateLimiter>(

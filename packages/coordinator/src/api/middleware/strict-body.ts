@@ -4,8 +4,8 @@ import { decodeText, fromUtf8 } from '@drover/protocol/node'
 
 const LIMITS = { ...STRICT_JSON_LIMITS, string: 300_000 }
 /**
- * Strings are unlimited here. The route's schema limits the spec and its files instead, because it can name
- * the one that is too long.
+ * JSON limits for routes that take a spec. String length is left to the route's schema, whose error can name
+ * the spec or file that is too long.
  */
 const SPEC_LIMITS = { ...STRICT_JSON_LIMITS, string: Infinity }
 const YAML_MEDIA_TYPE = /^(?:application|text)\/(?:x-)?yaml(?: ?; ?charset="?utf-8"?)?$/i

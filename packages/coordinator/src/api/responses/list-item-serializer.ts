@@ -7,8 +7,8 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 type Serialize = (value: unknown) => string
 
 /**
- * The lists that grow with the fleet, each with the item fields that stay the same object between responses,
- * such as a host's inventory.
+ * For each list route that grows with the number of hosts, the item fields whose JSON is cached. They stay
+ * the same object between responses, such as a host's inventory.
  */
 const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
   'cluster.list': ['spec', 'why'],
@@ -18,9 +18,9 @@ const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
 
 /**
  * Returns a function that validates and serialises one list item, or null if the route returns no list.
- * Validation takes several times as long as everything else, so long lists validate only their stored fields,
- * once; the rest comes from the same code as the fully validated single-item route. For a closed API level,
- * conversion replaces validation.
+ * Validation is by far the slowest part, so long lists validate only the fields in `CACHED_ITEM_FIELDS`, and
+ * only once. The other fields come from the same code as the single-item route, which is fully validated. For
+ * an older API level, items are converted instead of validated.
  */
 export const createListItemSerializer = (
   name: RouteName,

@@ -46,8 +46,9 @@ const listRouteFor = (calledRoute: RouteName | undefined): RouteName => {
 }
 
 /**
- * Rewrites a remedy for API clients, e.g. `drover retry` to `POST /api/v1/runs/:id/retry`. `calledRoute` is
- * the route that the client called. Commands without an equivalent route are left unchanged.
+ * Rewrites an error's suggested fix (remedy) for API clients, e.g. `drover retry` to `POST
+ * /api/v1/runs/:id/retry`. `calledRoute` is the route that the client called. Commands without an equivalent
+ * route are left unchanged.
  */
 export const rewriteRemedyForApi = (advice: string, calledRoute?: RouteName): string =>
   advice.replaceAll(/(\b[Rr]un )?`drover ([^`]+)`/g, (match, run: string | undefined, command: string) => {
@@ -72,7 +73,7 @@ export const remedyFor = (request: FastifyRequest, code: ErrorCode): string => {
   return hasDroverCli(request) ? remedy : rewriteRemedyForApi(remedy, request.routeOptions.config.name)
 }
 
-/** The routes that return runs, whose failed steps contain remedies. */
+/** The routes that return runs, whose failed steps contain suggested fixes (remedies) to rewrite. */
 const RUN_ROUTES: readonly RouteName[] = [
   'forecast.approve',
   'run.list',

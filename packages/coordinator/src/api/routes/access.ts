@@ -84,8 +84,8 @@ const storeApiToken = async (context: Deps, row: ApiTokenRow, principal: Princip
 }
 
 /**
- * Events identify users by their token's name, so only an admin of all clusters may reuse a name that someone
- * else issued.
+ * Rejects a token name that someone else has already issued, unless the caller is an admin of all clusters.
+ * Events identify users by that name, so reusing it would allow impersonation.
  */
 const requireUnusedName = async ({ db }: Deps, name: string, principal: Principal): Promise<void> => {
   if (principal.role === 'admin' && principal.cluster === null) return

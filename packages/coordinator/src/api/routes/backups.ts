@@ -13,8 +13,8 @@ import type { RouteRequest, Handlers } from '../types.ts'
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log'>
 
 /**
- * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or
- * delete them.
+ * Handlers for snapshot backups. Hosts upload and fetch them with a transfer ticket, a credential valid for
+ * one step. Users download or delete them.
  */
 export const backupHandlers: Handlers<'copy'> = {
   'copy.fetch': async (context, request, reply) => {
@@ -28,7 +28,8 @@ export const backupHandlers: Handlers<'copy'> = {
   'copy.bring': async (context, request) => {
     const { order, snapshot } = requireTicket(context, request, 'snapshot.copy')
     const { raw, headers, body } = request
-    // After the upload, the entire backup is read back while the socket is idle, so disable its timeout.
+    // Once the upload is complete, disable the socket's idle timeout, because no data flows while the
+    // coordinator reads the backup back to verify it.
     const onWhole = (): void => void raw.socket.setTimeout(0)
     return context.uploads.runExclusive(snapshot, raw, () =>
       receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onWhole }),
@@ -69,8 +70,8 @@ const sendBackup = async (context: Deps, reply: FastifyReply, backup: FoundBacku
 type TicketedRequest = RouteRequest<'copy.fetch' | 'copy.standing' | 'copy.bring'>
 
 /**
- * Returns the request's ticket. Throws copy.ticket if it was issued for another snapshot or another
- * operation.
+ * Returns the host's transfer ticket (its credential for one upload or download). Throws copy.ticket if it
+ * was issued for another snapshot or another operation.
  */
 const requireTicket = (
   context: Deps,

@@ -6,7 +6,10 @@ import type { Context } from '../../context/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { tasksView } from '../../views/tasks.ts'
 
-/** Handlers for the coordinator itself: its entry points, health, key succession and background tasks. */
+/**
+ * Handlers for the coordinator itself: the API index and web page, health, the history of its keys, and
+ * background tasks.
+ */
 export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'task'> = {
   'api.start': async ({ version, assets }, request, reply) =>
     isPageNavigation(request) && assets.page.size > 0
@@ -19,8 +22,8 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
     reply.type('application/json').send(`${JSON.stringify(server.swagger(), null, 2)}\n`),
 
   /**
-   * The health check: ok if the database works and no host has seen a newer epoch. It needs no token and
-   * reveals no names.
+   * The health check. It is ok if the database works and no host has seen a newer coordinator start (a higher
+   * epoch) than this one. It needs no token and reveals no names.
    */
   'health.read': async ({ db, epoch, version, state }) => {
     const { database, isLatest } = await readSetting<number>(db, EPOCH_SEEN_SETTING).then(
@@ -61,7 +64,10 @@ const API_INDEX = {
   example: 'GET /api/v1/hosts',
 } as const
 
-/** The keys and epoch don't change while the coordinator runs, so the record is signed once. */
+/**
+ * The signed record of the coordinator's current keys and start counter (epoch). They don't change while it
+ * runs, so the record is signed once and cached.
+ */
 const recordOf = memoizeByIdentity(
   ({ keys: { signing, pin }, epoch }: Pick<Context, 'keys' | 'epoch'>): string =>
     signSuccession({ serial: epoch, key: toBase64Url(signing.publicKey), pin }, signing),

@@ -3,7 +3,10 @@ import { findCoordinatorFindings } from '../../health/coordinator-findings.ts'
 import { findingView } from '../../views/waits-and-findings.ts'
 import type { Handlers } from '../types.ts'
 
-/** Handlers for findings: upcoming problems that belong to no cluster, and the remedy for any finding code. */
+/**
+ * Handlers for errors and warnings (findings): list those about the coordinator itself, and look up the
+ * suggested fix for any finding code.
+ */
 export const findingHandlers: Handlers<'finding'> = {
   'finding.list': async (context) =>
     (await findCoordinatorFindings(context)).map((finding) => findingView(context.state, finding)),

@@ -79,7 +79,10 @@ export const hostHandlers: Handlers<'host'> = {
     ),
 }
 
-/** Approves everything that is pending for a host: a detected clone, a rollback finding, and its enrolment. */
+/**
+ * Approves everything that awaits the operator for a host: clears the warnings that it was cloned or rolled
+ * back to an earlier state, and activates it if its enrolment is pending.
+ */
 const approveHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> =>
   activatePendingHost(
     context,
@@ -87,7 +90,10 @@ const approveHost = async (context: Deps, host: HostRow, by: string): Promise<Ho
     by,
   )
 
-/** Clears the host's rolled-back finding, because the operator has now acknowledged it. */
+/**
+ * Clears the warning that the host was rolled back to an earlier state, because the operator has now
+ * acknowledged it.
+ */
 const acknowledgeRollback = async (context: Deps, host: HostRow): Promise<HostRow> => {
   const findings = findingsWithout(host, 'rolled-back')
   if (findings.length === host.findings.length) return host

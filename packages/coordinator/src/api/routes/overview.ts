@@ -15,8 +15,8 @@ const writerOf = memoizeByIdentity(({ convert }: ResponseFormat) =>
 )
 
 /**
- * Creates a follower for a cluster-scoped token that sends only the changes to that cluster's part of the
- * overview. Its first change contains that whole part.
+ * Creates the overview subscriber for a cluster-scoped token. It sends only changes to that cluster and its
+ * hosts, starting with their complete state.
  */
 const clusterScopedFollower = (
   cluster: string,
@@ -31,8 +31,8 @@ const clusterScopedFollower = (
 }
 
 /**
- * Returns the changes that a client has missed. A cluster-scoped token gets none, because it is sent its
- * whole part again.
+ * Returns the overview changes that a client has missed. A cluster-scoped token gets none, because its stream
+ * starts with its cluster's complete state.
  */
 const missedChanges = (
   context: OverviewDeps,

@@ -83,7 +83,8 @@ const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
   role: row.role,
   usesLeft: null,
   labels: {},
-  // As released, this is the token's owner. `access.list` has both the owner and the creator.
+  // For compatibility with released clients, `createdBy` holds the token's owner here. The `access.list`
+  // route returns both the owner and the creator.
   createdBy: row.owner,
   createdAt: row.created_at,
   expiresAt: row.expires_at,

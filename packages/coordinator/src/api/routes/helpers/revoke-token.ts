@@ -34,8 +34,8 @@ const rotationDescendantsOf = (
 }
 
 /**
- * Returns true if a holder of `removed` could have created `row`. Its rightful owner may have done so, so
- * such tokens are only reported, not revoked.
+ * Returns true if someone holding the revoked token `removed` could have created the token `row`. Such tokens
+ * are only reported, not revoked, because the rightful owner may have created them.
  */
 const couldBeCreatedWith = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   row.created_at >= removed.created_at &&
@@ -45,8 +45,8 @@ const couldBeCreatedWith = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   (row.created_by === removed.owner || row.owner === removed.owner)
 
 /**
- * Compares the fields that rotation preserves. This finds the ancestors of `removed`, and tokens rotated
- * before 0.2.0.
+ * Returns true if two tokens agree in all fields that rotation preserves. This finds the tokens that
+ * `removed` was rotated from, and tokens rotated before 0.2.0.
  */
 const hasSameGrant = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   (['owner', 'role', 'cluster', 'expires_at'] as const).every((column) => row[column] === removed[column])
@@ -64,8 +64,8 @@ const requireMayRevoke = (principal: Principal, row: ApiTokenRow): void => {
 }
 
 /**
- * Revokes the token's rotation descendants even if the token is already revoked, because a thief may have
- * rotated and revoked it.
+ * Revokes an API token and all tokens rotated from it. It does so even if the token is already revoked,
+ * because a thief may have rotated it and then revoked the original.
  */
 const revokeApiToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const all = await readApiTokens(context.db)
@@ -93,8 +93,8 @@ const revokeApiToken = async (context: Deps, id: string, principal: Principal): 
 }
 
 /**
- * Revokes a join token, or an API token and its rotation descendants. The caller's own token is never revoked
- * as a descendant.
+ * Revokes a join token, or an API token and all tokens rotated from it. If the caller's own token is one of
+ * those rotated tokens, it stays valid.
  */
 export const revokeToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const join = await readJoinToken(context.db, id)
@@ -107,8 +107,8 @@ export const revokeToken = async (context: Deps, id: string, principal: Principa
 }
 
 /**
- * Revokes the caller's own token and its rotation descendants, except the newest. The newest is the caller's
- * replacement, while earlier ones may belong to an attacker.
+ * Revokes the caller's own token and the tokens rotated from it, except the newest. The newest is the
+ * caller's replacement, while earlier ones may belong to an attacker.
  */
 export const revokeOwnToken = (context: Deps, row: ApiTokenRow): Promise<void> =>
   context.withLock(async () => {

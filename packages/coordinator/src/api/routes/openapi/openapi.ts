@@ -92,7 +92,10 @@ const mergeDuplicateSchemas = (whole: string): Doc => {
   return merged
 }
 
-/** Events are JSON inside a text stream, so no route refers to their schema. */
+/**
+ * Schemas that stay in the document although no route refers to them. Events are such a case, because they
+ * are JSON inside a text stream.
+ */
 const ALWAYS_KEPT_SCHEMAS = ['Event']
 
 /** Removes the schemas that nothing refers to, directly or indirectly. */
