@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 const main = fileURLToPath(new URL('./main.ts', import.meta.url))
 
 describe('CLI process', () => {
-  it('exits quietly with 141 when its output pipe is closed', async () => {
+  it('the CLI exits quietly with 141 when its output pipe is closed', async () => {
     const child = spawn(process.execPath, [main, '--help'], { stdio: ['ignore', 'pipe', 'pipe'] })
     child.stdout.destroy()
     let stderr = ''
@@ -17,7 +17,7 @@ describe('CLI process', () => {
     expect([[0, 141].includes(Number(code)), stderr]).toEqual([true, ''])
   })
 
-  it('reads no config file, .env file or module from the working directory', () => {
+  it('the CLI reads no config file, .env file or module from the working directory', () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-cwd-'))
     writeFileSync(join(folder, 'drover.config.js'), 'throw new Error("read")')
     writeFileSync(join(folder, '.env'), 'DROVER_PROFILE=/etc/shadow\n')
@@ -38,7 +38,7 @@ describe('CLI process', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('reports empty input when standard input is closed', () => {
+  it('`drover plan -f -` reports empty input when standard input is closed', () => {
     const done = spawnSync(process.execPath, [main, 'plan', '-f', '-'], {
       stdio: ['ignore', 'pipe', 'pipe'],
       encoding: 'utf8',
@@ -46,7 +46,7 @@ describe('CLI process', () => {
     expect([done.status, done.stderr]).toEqual([2, expect.stringContaining('standard input is empty')])
   })
 
-  it('reads at most 1 MiB from standard input', () => {
+  it('the CLI rejects more than 1 MiB on standard input', () => {
     const done = spawnSync(process.execPath, [main, 'plan', '-f', '-'], {
       input: `cluster: home\n#${'a'.repeat(2_000_000)}`,
       encoding: 'utf8',
@@ -57,7 +57,7 @@ describe('CLI process', () => {
   // Node can't create a pseudo-terminal, so this test needs Python.
   const hasPython = spawnSync('python3', ['--version']).error === undefined
 
-  it.skipIf(!hasPython)('aborts without changes on Ctrl-C or Ctrl-D at a prompt', () => {
+  it.skipIf(!hasPython)('the CLI aborts without changes on Ctrl-C or Ctrl-D at a prompt', () => {
     for (const key of ['\u0003', '\u0004']) {
       const script = `import pty, os, sys, time
 pid, fd = pty.fork()

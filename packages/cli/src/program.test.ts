@@ -112,7 +112,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['artifacts', 'import', '/etc/hostname', '--version', 'v1.36.2+k3s1', '--kind', 'images'],
   ]
   it.each(cases.map((argv) => ({ argv, name: JSON.stringify(argv).slice(0, 90) })))(
-    '$name',
+    'the invalid command line $name exits with 2 and sends no request',
     async ({ argv }) => {
       const { code, sent, said: message } = await runCliCommand(argv)
       expect({ code, sent, out: message.out }).toEqual({ code: 2, sent: [], out: '' })
@@ -121,14 +121,14 @@ describe('an invalid command line exits with 2, prints to standard error and sen
   )
 
   it.each(['nothing.yaml', '/', '/dev/zero', 'fifo.yaml', 'loop.yaml', 'large.yaml', 'empty.yaml', '-'])(
-    'rejects %s as the spec file',
+    '`drover plan` rejects %s as the spec file and sends no request',
     async (name) => {
       const { code, sent } = await runCliCommand(['plan', '-f', name === '-' ? name : file(name)])
       expect([code, sent]).toEqual([2, []])
     },
   )
 
-  it('rejects a token in the arguments without echoing it', async () => {
+  it('the CLI rejects a token in its arguments without echoing the token', async () => {
     const secret = `drvp1_${'a'.repeat(10)}_${'b'.repeat(52)}_cccc`
     for (const argv of [
       ['login', '--token', secret],
@@ -144,7 +144,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     }
   })
 
-  it('suggests the closest command or option for a typo', async () => {
+  it('the CLI suggests the closest command or option for a typo', async () => {
     expect((await runCliCommand(['gett'])).said.err).toContain('Did you mean get?')
     expect((await runCliCommand(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
   })
@@ -162,7 +162,7 @@ describe('aliases', () => {
       'notify add a --to https://example.com --format slack',
       'notify add a --to https://example.com --form slack',
     ],
-  ])('%s does the same as %s', async (...lines) => {
+  ])('`drover %s` is an alias of `drover %s`', async (...lines) => {
     const [name, alias] = await Promise.all(
       lines.map(async (line) => {
         const io = createFakeIo()

@@ -9,11 +9,11 @@ it.each([
   ['longhornio/engine:v1', 'docker.io/longhornio/engine:v1'],
   ['registry:5000/web', 'registry:5000/web:latest'],
   [`a.example/web:1${DIGEST}`, `a.example/web${DIGEST}`],
-])('normalises %s to %s', (image, full) => {
+])('normalizeImageName turns %s into %s', (image, full) => {
   expect(normalizeImageName(image)).toBe(full)
 })
 
-it('finds pod images, and in a chart also the images passed to operators', () => {
+it('findImages finds pod images, and in a chart also images named in flags and environment variables', () => {
   const objects = `kind: Pod
 spec:
   initContainers: [{ image: "a.example/init:1" }]

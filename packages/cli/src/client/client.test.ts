@@ -74,7 +74,7 @@ const callExpectingError = async (handler: RequestListener, profile = fixture.pr
 }
 
 describe('API client', () => {
-  it('returns the response of the coordinator pinned in the profile', async () => {
+  it("the client sends the token and returns the response when the server's key matches the pin", async () => {
     fixture.handler = (_request, reply) => reply.end(GOOD)
     expect(await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })).toEqual({
       revoked: 'a',
@@ -82,7 +82,7 @@ describe('API client', () => {
     expect(fixture.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
   })
 
-  it('sends its API level and accepts fields and codes from a newer coordinator', async () => {
+  it('the client sends its API level and accepts unknown fields and error codes from a newer coordinator', async () => {
     fixture.handler = ({ headers }, reply) =>
       reply.end(JSON.stringify({ revoked: 'a', level: headers['drover-api-level'] }))
     const answer = await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })
@@ -94,7 +94,7 @@ describe('API client', () => {
     expect([refused.message, refused.remedy]).toEqual(['it is odd (token.odd)', 'Wait.'])
   })
 
-  it('uses the proxy from the environment and suggests NO_PROXY when the proxy refuses', async () => {
+  it('the client uses the proxy from the environment and suggests NO_PROXY when the proxy refuses', async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     vi.stubEnv('https_proxy', proxy.url.replace('//', '//anna:secret@'))
     const named = { ...fixture.profile, url: fixture.profile.url.replace('127.0.0.1', 'coordinator.test') }
@@ -110,7 +110,7 @@ describe('API client', () => {
     await proxy.stop()
   })
 
-  it('sends nothing, not even the token, to a server with a different pin', async () => {
+  it("the client sends nothing, not even the token, to a server whose TLS key doesn't match the pin", async () => {
     const before = fixture.asked.length
     const error = await callExpectingError((_request, reply) => reply.end(GOOD), {
       ...fixture.profile,
@@ -145,14 +145,14 @@ describe('API client', () => {
     ],
     ['nothing', (request) => request.socket.destroy(), "can't reach"],
   ] satisfies [string, RequestListener, string][])(
-    'explains the failure when the response is %s',
+    'the client throws an error that explains the failure when the response is %s',
     async (_what, handler, message) => {
       const error = await callExpectingError(handler)
       expect([error.exitCode, error.message]).toEqual([1, expect.stringContaining(message)])
     },
   )
 
-  it('reads at most 64 MiB', async () => {
+  it('the client rejects a response larger than 64 MiB', async () => {
     const chunk = Buffer.alloc(1_048_576, 0x20)
     const error = await callExpectingError((_request, reply) => {
       reply.writeHead(500)
@@ -165,7 +165,7 @@ describe('API client', () => {
     expect(error.message).toContain('64 MiB')
   })
 
-  it("doesn't follow redirects, so the token isn't sent elsewhere", async () => {
+  it("the client doesn't follow redirects, so the token isn't sent elsewhere", async () => {
     const { port } = fixture.plain.address() as AddressInfo
     const error = await callExpectingError((_request, reply) => {
       reply.writeHead(302, { location: `http://127.0.0.1:${String(port)}/x` })
@@ -174,7 +174,7 @@ describe('API client', () => {
     expect([error.message, fixture.elsewhere]).toEqual([expect.stringContaining('302'), []])
   })
 
-  it('exits with 3 when the user must decide and 1 otherwise, and gives the remedy', async () => {
+  it('an API error gets exit code 3 if it needs a user decision and 1 otherwise, plus a suggested fix', async () => {
     const answerOf =
       (code: keyof typeof ERRORS) =>
       (_request: unknown, reply: { writeHead: (status: number) => void; end: (text: string) => void }) => {
@@ -199,7 +199,7 @@ describe('API client', () => {
     expect(found).toEqual(codes.map((code, index) => [code, index < 4 ? 3 : 1, true]))
   })
 
-  it('reports the coordinator as unreachable when the connection is refused', async () => {
+  it('the client reports the coordinator as unreachable when the connection is refused', async () => {
     expect(
       (await callExpectingError(() => undefined, { ...fixture.profile, url: 'https://127.0.0.1:9' })).message,
     ).toContain("can't reach the coordinator at https://127.0.0.1:9")
@@ -223,7 +223,7 @@ describe('API client', () => {
       }
     }
 
-    it('waits for Retry-After, prints the delay and resends the request', async () => {
+    it('on HTTP 429 the client prints the Retry-After delay, waits and resends the request', async () => {
       waited.length = 0
       const before = fixture.asked.length
       fixture.handler = refuse(2, '4')
@@ -244,7 +244,7 @@ describe('API client', () => {
       { what: 'is not told how long', after: null, remedy: 'Wait.', waits: 0 },
       { what: 'is told something else', after: 'Wed, 21 Oct 2026 07:28:00 GMT', remedy: 'Wait.', waits: 0 },
       { what: 'is told so again and again', after: '60', remedy: 'Try again in 60 s.', waits: 3 },
-    ])('gives up with a remedy when the client $what', async ({ after, remedy, waits }) => {
+    ])('on HTTP 429 the client gives up and suggests a next step when it $what', async ({ after, remedy, waits }) => {
       waited.length = 0
       const error = await callExpectingError(refuse(99, after))
       expect([error.exitCode, error.message, error.remedy]).toEqual([

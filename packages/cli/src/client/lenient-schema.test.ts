@@ -27,7 +27,7 @@ const RUN = {
   priority: 1,
 }
 
-it("accepts a response with unknown fields, states and codes, and prints the coordinator's text", () => {
+it("a lenient schema accepts unknown fields, states and codes, and keeps the coordinator's text", () => {
   const run = toLenientSchema(RunResponseSchema).parse(RUN)
   expect(run).toEqual(RUN)
   expect(run.said && [formatMessage(run.said), remedyFor(run.said)]).toEqual(['a comet is near one', 'duck'])
@@ -35,13 +35,13 @@ it("accepts a response with unknown fields, states and codes, and prints the coo
   expect(toLenientSchema(ProblemSchema).parse(problem)).toEqual(problem)
 })
 
-it("drops the coordinator's text from a message with a known code", () => {
+it("a lenient schema drops the coordinator's text from a message whose code the CLI knows", () => {
   const message = { code: 'host.online', args: { host: 'one' } }
   const finding = { level: 'note', said: { ...message, text: 'one is here' }, on: [] }
   expect(toLenientSchema(FindingResponseSchema).parse(finding).said).toEqual(message)
 })
 
-it("doesn't merge messages with an unknown code, so no text is lost", () => {
+it("messages with a code that the CLI doesn't know aren't merged, so no text is lost", () => {
   const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Message[]
   expect(groupSimilar(both, (message) => ({ said: message, on: [] })).map(formatMessageGroup)).toEqual([
     'a comet is near one',
@@ -50,6 +50,6 @@ it("doesn't merge messages with an unknown code, so no text is lost", () => {
 })
 
 it.each([{ state: 7 }, { state: '\u001B[2J' }, { orders: null }, { id: 'other' }])(
-  'rejects a response with %j',
+  'a lenient schema still rejects a response with the invalid field %j',
   (change) => expect(toLenientSchema(RunResponseSchema).safeParse({ ...RUN, ...change }).success).toBe(false),
 )

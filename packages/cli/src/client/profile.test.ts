@@ -32,7 +32,7 @@ it.each([
   ['unset', undefined],
   ['empty', ''],
   ['a folder that is not there', '/nonexistent'],
-])('puts the profile in the passwd home directory when HOME is %s', (_what, home) => {
+])("the profile's path is under the passwd home directory when HOME is %s", (_what, home) => {
   for (const name of ['DROVER_PROFILE', 'XDG_CONFIG_HOME']) vi.stubEnv(name, '')
   vi.stubEnv('HOME', home)
   expect(profilePath()).toBe(join(userInfo().homedir, '.config/drover/profile.json'))
@@ -42,19 +42,19 @@ it.each([
 })
 
 describe('profile', () => {
-  it('contains only fields that every released CLI accepts, with the epoch in a separate file', () => {
+  it('the profile holds only fields that older CLIs accept, and `epoch` goes to a separate file', () => {
     writeProfile({ ...PROFILE, epoch: 7 }, fixture.path)
     expect(JSON.parse(readFileSync(fixture.path, 'utf8'))).toEqual(PROFILE)
     expect(readProfile(fixture.path)).toEqual({ ...PROFILE, epoch: 7 })
   })
 
-  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('uses the values that an older CLI wrote: %j', (change) => {
+  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('readProfile prefers %j written by an older CLI over the separate epoch file', (change) => {
     writeProfile({ ...PROFILE, epoch: 7 }, fixture.path)
     writeFileSync(fixture.path, JSON.stringify({ ...PROFILE, ...change }))
     expect(readProfile(fixture.path)).toEqual({ ...PROFILE, ...change })
   })
 
-  it('is written with owner-only permissions and can be read back', () => {
+  it('the profile is written with owner-only permissions and can be read back', () => {
     writeProfile(PROFILE, fixture.path)
     expect([
       readProfile(fixture.path),
@@ -63,14 +63,14 @@ describe('profile', () => {
     ]).toEqual([PROFILE, 0o600, 0o700])
   })
 
-  it('holds the last write and leaves no temporary files', () => {
+  it('repeated profile writes keep the last value and leave no temporary files', () => {
     const other = { ...PROFILE, token: 'drvp1_b' }
     for (let count = 0; count < 20; count += 1) writeProfile(count % 2 === 0 ? PROFILE : other, fixture.path)
     expect(readProfile(fixture.path)).toEqual(other)
     expect(readdirSync(join(fixture.folder, 'drover'))).toEqual(['profile.json'])
   })
 
-  it('is rejected when other users can read or replace it', () => {
+  it('the profile is rejected when other users can read or replace it', () => {
     writeProfile(PROFILE, fixture.path)
     for (const mode of [0o644, 0o640, 0o602]) {
       chmodSync(fixture.path, mode)
@@ -88,7 +88,7 @@ describe('profile', () => {
     ['of plain http', JSON.stringify({ ...PROFILE, url: 'http://10.0.0.1' })],
     ['with a join token', JSON.stringify({ ...PROFILE, token: 'drvj1_a' })],
     ['empty', ''],
-  ])('rejects a profile (%s) with a remedy and without printing the token', (_what, text) => {
+  ])('an invalid profile (%s) is rejected with a hint to log in, without printing the token', (_what, text) => {
     mkdirSync(join(fixture.folder, 'drover'), { mode: 0o700 })
     writeFileSync(fixture.path, text, { mode: 0o600 })
     const read = (): unknown => readProfile(fixture.path)
@@ -96,7 +96,7 @@ describe('profile', () => {
     expect(read).not.toThrow('drvp1_a')
   })
 
-  it("reports the path of a missing profile, and why one can't be written", () => {
+  it('a missing or unwritable profile gives an error that names the problem', () => {
     expect(() => readProfile(fixture.path)).toThrow(`no profile at ${fixture.path}`)
     writeFileSync(join(fixture.folder, 'drover'), 'a file where the folder should be')
     expect(() => writeProfile(PROFILE, fixture.path)).toThrow("can't write the profile")

@@ -15,7 +15,7 @@ const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const SPEC = 'cluster: home\n# found\n'
 
 describe('adopt', () => {
-  it("saves the running cluster's spec, prints the plan and waits for approval", async () => {
+  it("`drover adopt` saves the running cluster's spec, prints the plan and waits for approval", async () => {
     const file = join(fixture.folder, 'home.yaml')
     const {
       code,
@@ -31,7 +31,7 @@ describe('adopt', () => {
     expect(message.out).toContain(`The spec of the cluster is now in ${file}.`)
   })
 
-  it("plans the existing spec file, keeping the user's edits", async () => {
+  it("`drover adopt` plans from an existing spec file, keeping the user's edits", async () => {
     const file = join(fixture.folder, 'mine.yaml')
     writeFileSync(file, 'cluster: home\n# mine\n')
     const { bodies, said: message } = await runCliCommand(
@@ -49,13 +49,13 @@ describe('adopt', () => {
     expect(message.out).toContain('already exists, so the plan uses the spec in it')
   })
 
-  it('requires --from', async () => {
+  it('`drover adopt` exits with 2 without --from', async () => {
     expect((await runCliCommand(['adopt', 'home'])).code).toBe(2)
   })
 })
 
 describe('release', () => {
-  it('prints the plan and waits for approval', async () => {
+  it('`drover release` prints the plan and waits for approval', async () => {
     const line = 'POST /api/v1/clusters/home/deletion'
     const { code, sent, bodies } = await runCliCommand(['release', 'cluster', 'home'], {
       answers: { [line]: SAMPLE_PLAN },
@@ -64,7 +64,7 @@ describe('release', () => {
     expect(bodies).toEqual([{ confirm: 'home', release: true }])
   })
 
-  it('skips permanently lost hosts given with --without', async () => {
+  it('`drover release --without HOST` leaves that permanently lost host out of the plan', async () => {
     const { bodies } = await runCliCommand(['release', 'cluster', 'home', '--without', 'node-3'], {
       answers: { 'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN },
     })

@@ -26,7 +26,7 @@ const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const READ = `GET /api/v1/runs/${SAMPLE_IDS.run}`
 
 describe('plan and apply', () => {
-  it("prints each host's role and the steps of the plan", async () => {
+  it("`drover plan` prints each host's role and the steps of the plan", async () => {
     const {
       code,
       said: message,
@@ -49,7 +49,7 @@ describe('plan and apply', () => {
     `)
   })
 
-  it('prints every reason, file, unit and wait per host with --steps', async () => {
+  it("`drover plan --steps` also prints each step's reason, changed files and units, and wait conditions", async () => {
     const { said: message } = await runCliCommand(['plan', '-f', file('spec.yaml'), '--steps'], {
       answers: { [PLAN]: SAMPLE_PLAN },
     })
@@ -71,7 +71,7 @@ describe('plan and apply', () => {
     `)
   })
 
-  it('requests a newer k3s release only with --upgrade', async () => {
+  it('the CLI asks the coordinator for a newer k3s release only with --upgrade', async () => {
     const options = { answers: { [`${PLAN}?upgrade=yes`]: SAMPLE_PLAN, [PLAN]: SAMPLE_PLAN } }
     expect((await runCliCommand(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([
       `${PLAN}?upgrade=yes`,
@@ -79,7 +79,7 @@ describe('plan and apply', () => {
     expect((await runCliCommand(['apply', '-f', file('spec.yaml')], options)).sent).toEqual([PLAN])
   })
 
-  it('prompts for approval and exits with 3 unless the user says yes', async () => {
+  it('`drover apply` prompts for approval and exits with 3 unless the user says yes', async () => {
     for (const typed of [null, '', 'n', 'yesterday']) {
       const {
         code,
@@ -94,14 +94,14 @@ describe('plan and apply', () => {
     }
   })
 
-  it("approves the hash of the printed plan, and doesn't wait for the run in a pipe", async () => {
+  it('`drover apply --yes` approves the printed plan by its hash and, without a terminal, returns at once', async () => {
     const { code, sent, bodies } = await runCliCommand(['apply', '-f', file('spec.yaml'), '--yes'], {
       answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN },
     })
     expect([code, sent, bodies.at(-1)]).toEqual([0, [PLAN, APPROVE], { hash: SAMPLE_PLAN.hash }])
   })
 
-  it('refuses to approve a plan twice and names its run', async () => {
+  it('`drover approve` refuses an already approved plan and names the run that executes it', async () => {
     const {
       code,
       sent,
@@ -119,7 +119,7 @@ describe('plan and apply', () => {
     expect(message.err).toContain(SAMPLE_IDS.run)
   })
 
-  it('leaves validation to the coordinator when the spec has no valid cluster name', async () => {
+  it('`drover plan` leaves validation to the coordinator when the spec has no valid cluster name', async () => {
     const faults = [
       { path: 'cluster', line: 1, column: 1, value: 'Home!', reason: 'must be lower-case', nearest: null },
     ]
@@ -133,7 +133,7 @@ describe('plan and apply', () => {
     }
   })
 
-  it('prompts for approval when a plan has no steps but replaces an earlier approval', async () => {
+  it('`drover apply` asks to approve a plan without steps if it replaces an earlier approved plan', async () => {
     const back = { ...SAMPLE_PLAN, quiet: false, phases: [] }
     const asked = await runCliCommand(['apply', '-f', file('spec.yaml')], { answers: { [PLAN]: back } })
     expect([asked.code, asked.said.out]).toEqual([
@@ -147,7 +147,7 @@ describe('plan and apply', () => {
     ).toMatchObject({ code: 0, sent: [PLAN, APPROVE] })
   })
 
-  it('doesn\'t print "Nothing to do" when errors prevented planning', async () => {
+  it("`drover plan` doesn't print \"Nothing to do\" when errors prevented planning", async () => {
     const fatal = {
       ...SAMPLE_PLAN,
       quiet: true,
@@ -161,7 +161,7 @@ describe('plan and apply', () => {
     expect(message.out).toContain('There are no steps')
   })
 
-  it('approves nothing when the plan has errors or no changes', async () => {
+  it('`drover apply --yes` approves nothing when the plan has errors or no changes', async () => {
     const fatal = {
       ...SAMPLE_PLAN,
       findings: [{ level: 'fatal', said: { code: 'host.offline', args: { host: 'node-1' } }, on: [] }],
@@ -184,7 +184,7 @@ describe('following a run', () => {
       ...options,
     })
 
-  it('prints one line per change in a pipe and exits with 0', async () => {
+  it('`drover apply --wait` prints one line per progress change in a pipe and exits with 0', async () => {
     const { code, said: message } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN])
     expect(code).toBe(0)
     expect(message.out.slice(message.out.indexOf('Approved'))).toMatchInlineSnapshot(`
@@ -199,7 +199,7 @@ describe('following a run', () => {
     `)
   })
 
-  it('prints one line for all hosts with the same progress', async () => {
+  it('`drover apply --wait` prints a single line for all hosts with the same progress', async () => {
     const orders = ['node-7', 'node-8', 'node-9'].map((host, at) => ({
       ...SAMPLE_RUN.orders[1],
       id: host,
@@ -217,7 +217,7 @@ describe('following a run', () => {
     ])
   })
 
-  it('redraws in place on a terminal, within its width', async () => {
+  it('`drover apply --wait` redraws progress in place on a terminal, within its width', async () => {
     const { said: message } = await follow([SAMPLE_RUN, FINISHED_RUN], { isTerminal: true, columns: 40 })
     const picture = message.out.slice(message.out.indexOf('Approved'))
     expect(picture.match(/\u001b\[\d+A/g)).toHaveLength(1)
@@ -232,14 +232,14 @@ describe('following a run', () => {
     expect((await follow([SAMPLE_RUN, FINISHED_RUN], { isTerminal: true, columns: 1 })).code).toBe(0)
   })
 
-  it('exits with 3 when the run needs attention, and with 1 when it failed', async () => {
+  it('`drover apply --wait` exits with 3 when the run needs attention, and with 1 when it failed', async () => {
     const asks = await follow([SAMPLE_RUN, RUN_NEEDING_ATTENTION])
     expect([asks.code, asks.said.err]).toEqual([3, expect.stringContaining(`drover retry ${SAMPLE_IDS.run}`)])
     expect((await follow([{ ...RUN_NEEDING_ATTENTION, state: 'failed' }])).code).toBe(1)
     expect((await follow([{ ...SAMPLE_RUN, state: 'cancelled' }])).code).toBe(1)
   })
 
-  it('keeps following through a short coordinator outage, and gives up after two minutes', async () => {
+  it('`drover apply --wait` survives a short coordinator outage, and gives up after two minutes', async () => {
     const unreachable = new CliError(1, "can't reach the coordinator")
     const back = await follow([SAMPLE_RUN, unreachable, unreachable, FINISHED_RUN])
     expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts continue')])

@@ -57,7 +57,7 @@ it.each<[AuditEntry[], RegExp]>([
   expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words),
 )
 
-it('compares the log with the heads that hosts recorded, as far back as --since', async () => {
+it('`drover audit verify` checks the log against the hashes that hosts recorded, back to --since', async () => {
   const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: NOW - 2 * 86_400_000 }))
   site.witnesses = [
     { host: 'node-1', heads },
@@ -73,14 +73,14 @@ it('compares the log with the heads that hosts recorded, as far back as --since'
   )
 })
 
-it("verifies an export that doesn't start at the first entry", async () => {
+it("`drover audit verify` accepts an export that doesn't start at the first entry", async () => {
   const folder = mkdtempSync(`${tmpdir()}/drover-audit-`)
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(`${folder}/log`, (await run(chain().slice(1), 'audit', 'export', '--since', '7d')).slice(2))
   expect(await run([], 'audit', 'verify', `${folder}/log`)).toMatch(/^0 Lines 2 to 4 are intact/)
 })
 
-it('lists each request once, including one with an unknown outcome', async () => {
+it('`drover get audit` lists each request once, including one that has no outcome yet', async () => {
   expect(await run(chain().slice(0, 3), 'get', 'audit')).toMatch(
     /OUTCOME\n.*ben .*removed the host node-1 +done\n.*no outcome yet\n$/,
   )

@@ -83,7 +83,7 @@ const bundle = async (io = createFakeIo()): Promise<{ readonly code: number; rea
   return { code: await runCli(args, io), io }
 }
 
-it('bundles a release, its images and the spec, and import uploads only uncached files', async () => {
+it('`drover bundle` packs k3s, its images and the spec, and importing it uploads only uncached files', async () => {
   const { code, io } = await bundle()
   expect([code, io.said.out]).toEqual([0, expect.stringContaining(`drover artifacts import ${at('usb')}\n`)])
   expect(readdirSync(at('usb')).toSorted()).toEqual(['bundle.json', 'k3s', IMAGES, 'home.yaml'].toSorted())
@@ -108,7 +108,7 @@ it('bundles a release, its images and the spec, and import uploads only uncached
   expect(there.said.out).toContain(`drover plan -f ${at('usb', 'home.yaml')}`)
 })
 
-it('resumes an interrupted download and fetches nothing twice', async () => {
+it('`drover bundle` resumes an interrupted download and fetches nothing twice', async () => {
   fixture.cutAt = 100_000
   const cut = await bundle()
   expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it resumes the download')])
@@ -119,14 +119,14 @@ it('resumes an interrupted download and fetches nothing twice', async () => {
   expect(fixture.ranges).toHaveLength(3)
 })
 
-it("discards a file whose checksum doesn't match the release's", async () => {
+it("`drover bundle` discards a file whose checksum doesn't match the release's", async () => {
   fixture.files = { ...FILES, k3s: Buffer.from('#!/bin/sh\nsomething else') }
   const { code, io } = await bundle()
   expect([code, io.said.err]).toEqual([1, expect.stringContaining('and its release says')])
   expect(readdirSync(at('usb'))).toEqual([])
 })
 
-it('inlines the manifest files that the spec refers to', async () => {
+it('`drover bundle` inlines the manifest files that the spec refers to', async () => {
   const manifest = 'apiVersion: v1\nkind: Namespace\nmetadata: { name: apps }\n'
   writeFileSync(at('apps.yaml'), manifest)
   writeFileSync(at('small.yaml'), `${SPEC}addons:\n  - { name: apps, manifest: apps.yaml }\n`)
@@ -135,7 +135,7 @@ it('inlines the manifest files that the spec refers to', async () => {
   expect(spec).toMatchObject({ addons: [{ name: 'apps', manifest }] })
 })
 
-it("reports what it couldn't bundle, and requires an exact k3s version", async () => {
+it('`drover bundle` lists what it skipped for lack of helm or skopeo, and needs an exact k3s version', async () => {
   writeFileSync(at('small.yaml'), `${SPEC}addons: [metallb]\nvip: 10.0.0.50\n`)
   const { io } = await bundle()
   expect(io.said.err).toContain('not included: add-on metallb: install helm')
@@ -145,7 +145,7 @@ it("reports what it couldn't bundle, and requires an exact k3s version", async (
   expect([unclear.code, unclear.io.said.err]).toEqual([2, expect.stringContaining('drover get versions')])
 })
 
-it("import rejects a folder that isn't a bundle, and a file modified after bundling", async () => {
+it("`drover artifacts import` rejects a folder that isn't a bundle, and a file changed after bundling", async () => {
   const io = createFakeIo({ answers: { 'GET /api/v1/artifacts': [] } })
   expect(await runCli(['artifacts', 'import', fixture.folder], io)).toBe(2)
   expect(io.said.err).toContain('it has no bundle.json')

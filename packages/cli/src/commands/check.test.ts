@@ -32,7 +32,7 @@ const path = 'GET /api/v1/hosts/node-1/checks'
 const check = (answer: unknown, ...more: readonly string[]): ReturnType<typeof runCliCommand> =>
   runCliCommand(['check', 'host', 'node-1', ...more], { answers: { [`${path}?look=again`]: answer } })
 
-it('prints each failed check with its cause and fix, and exits with 3', async () => {
+it('`drover check host` prints each failed check with its cause and fix, and exits with 3', async () => {
   const { said: message, code } = await check(CHECKED)
   expect(code).toBe(3)
   expect(message.out).toMatchInlineSnapshot(`
@@ -46,26 +46,26 @@ it('prints each failed check with its cause and fix, and exits with 3', async ()
   expect(JSON.parse((await check(CHECKED, '-o', 'json')).said.out)).toEqual(CHECKED)
 })
 
-it('exits with 0 for a host that is ready or already runs k3s', async () => {
+it('`drover check host` exits with 0 for a host that is ready or already runs k3s', async () => {
   expect((await check(READY)).code).toBe(0)
   expect(await check({ ...CHECKED, started: true })).toMatchObject({ code: 0 })
 })
 
-it('suggests a next step when the host has sent no inventory yet', async () => {
+it("`drover check host` suggests `drover logs` when the host hasn't reported its inventory yet", async () => {
   expect(await check({ ...CHECKED, seenAt: null, checks: [] })).toMatchObject({
     code: 1,
     said: { err: expect.stringContaining('drover logs node-1') as string },
   })
 })
 
-it('describe host includes the check results', async () => {
+it("`drover describe host` includes the results of the host's k3s readiness checks", async () => {
   const answers = { 'GET /api/v1/hosts/node-1': SAMPLE_HOST, [path]: CHECKED }
   expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
     '\nChecks for k3s\n  ERROR  node-1 runs without',
   )
 })
 
-it('tells an old coordinator from an unknown host, although both respond with the same code', async () => {
+it('`drover check host` gives different errors for an unknown host and a coordinator that is too old', async () => {
   const notFound = new CliError(1, 'not found', { code: 'resource.unknown' })
   const errorWith = async (host: unknown): Promise<string> => {
     const answers = { [`${path}?look=again`]: notFound, 'GET /api/v1/hosts/node-1': host }

@@ -27,7 +27,7 @@ const unknown = new CliError(1, 'there is no cluster called home (resource.unkno
 const unreachableHost = { host: 'two', said: createMessage('log.silent') }
 
 describe('logs --component', () => {
-  it('prints the lines of all hosts in time order and marks gaps', async () => {
+  it('`drover logs --component` prints the lines of all hosts in time order and marks gaps', async () => {
     const gap = {
       at: NOW - 7000,
       host: 'server-2',
@@ -46,14 +46,14 @@ describe('logs --component', () => {
     expect([code, message.err]).toEqual([0, 'no lines from two: its Drover agent is unreachable\n'])
   })
 
-  it('requests all lines for --since, and warns when the result is truncated', async () => {
+  it('`drover logs --since` requests the maximum number of lines and warns when there are more', async () => {
     const { said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd', '--since', '1h'], {
       answers: { [`${PATH}?lines=9999&since=3600`]: logsResponse([line(1)], { more: true }) },
     })
     expect(message.err).toContain('there are more')
   })
 
-  it('falls back to a host when no cluster has that name', async () => {
+  it('`drover logs NAME --component` treats NAME as a host when no cluster has that name', async () => {
     const answers = {
       [`${PATH}?lines=5`]: unknown,
       'GET /api/v1/hosts/home/logs/etcd?lines=5': logsResponse([line(1, 'home')]),
@@ -70,7 +70,7 @@ describe('logs --component', () => {
     ['an old coordinator', [unknown, unknown, SAMPLE_CLUSTER], [1, 'too old']],
     ['no lines', [logsResponse([])], [0, 'no lines from etcd']],
     ['no host', [logsResponse([], { missing: [unreachableHost] })], [1, 'no host has sent']],
-  ])('explains why there is no output: %s', async (_what, [cluster, host, existing], [exitCode, words]) => {
+  ])('`drover logs --component` explains why there is no output (case: %s)', async (_what, [cluster, host, existing], [exitCode, words]) => {
     const answers = {
       [`${PATH}?lines=200`]: cluster,
       'GET /api/v1/hosts/home/logs/etcd?lines=200': host,
@@ -89,7 +89,7 @@ describe('logs --component', () => {
     [['--component', 'etcd', '--unit', 'k3s']],
     [['--component', 'etcd', '--since', 'yesterday']],
     [['--component', 'nothing']],
-  ])('rejects %j', async (flags) => {
+  ])('`drover logs` rejects the flags %j with exit code 2', async (flags) => {
     const { code, sent } = await runCliCommand(['logs', 'home', ...flags])
     expect([code, sent]).toEqual([2, []])
   })
@@ -106,7 +106,7 @@ describe('logs --follow', () => {
     return io.said
   }
 
-  it('prints each line only once', async () => {
+  it('`drover logs --follow` prints each line only once, although its polls overlap', async () => {
     const twice = [line(3), line(3)]
     const message = await follow(
       {
@@ -125,7 +125,7 @@ describe('logs --follow', () => {
     expect(message.out.match(/at \d/g)).toEqual(['at 4', 'at 3', 'at 3', 'at 3', 'at 2'])
   })
 
-  it('reports an unreachable host once, and prints its missed lines when it is back', async () => {
+  it('`drover logs --follow` reports an unreachable host once and prints its missed lines on its return', async () => {
     const message = await follow({
       [`${PATH}?since=10&lines=9999`]: logsResponse([]),
       [`${PATH}?lines=200`]: logsResponse([]),
@@ -141,7 +141,7 @@ describe('logs --follow', () => {
     expect(message.err).toBe('no lines from two: its Drover agent is unreachable\n')
   })
 
-  it('survives a coordinator outage and prints a JSON document per batch of new lines', async () => {
+  it('`drover logs --follow -o json` resumes printing new lines after a coordinator outage', async () => {
     const unreachable = new CliError(1, "can't reach the coordinator")
     const message = await follow(
       {

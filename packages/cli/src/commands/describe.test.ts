@@ -10,7 +10,7 @@ import { CliError } from '../cli-error.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('drover describe and drover status', () => {
-  it('describe host prints the age of each fact', async () => {
+  it('`drover describe host` prints how long ago each section was reported', async () => {
     const answers = {
       'GET /api/v1/hosts/node-1': SAMPLE_HOST,
       'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)', {
@@ -46,7 +46,7 @@ describe('drover describe and drover status', () => {
     `)
   })
 
-  it('status explains every wait', async () => {
+  it('`drover status` shows what a run is waiting for and the time limit', async () => {
     const answers = {
       'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
       'GET /api/v1/clusters': [SAMPLE_CLUSTER],
@@ -66,7 +66,7 @@ describe('drover describe and drover status', () => {
     expect(JSON.parse((await runCliCommand(['status', '-o', 'json'], { answers })).said.out)).toHaveLength(1)
   })
 
-  it("describes a plan or run by ID, and lists each host's steps with --steps", async () => {
+  it("`drover describe` shows a plan or run by ID, and lists each host's steps with --steps", async () => {
     const answers = {
       [`GET /api/v1/forecasts/${SAMPLE_IDS.forecast}`]: SAMPLE_PLAN,
       [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: SAMPLE_RUN,

@@ -13,7 +13,7 @@ describe('drover get', () => {
     'GET /api/v1/artifacts': [],
   }
 
-  it('prints hosts, clusters and runs as tables', async () => {
+  it('`drover get` prints hosts, clusters and runs as tables', async () => {
     expect((await runCliCommand(['get', 'hosts'], { answers })).said.out).toMatchInlineSnapshot(`
       "NAME    STATE   DROVER AGENT  CLUSTER  ROLE    NODE   ADDRESS    CPUS  MEMORY
       node-1  active  connected     home     server  ready  10.0.0.11  4     8192 MB
@@ -31,19 +31,19 @@ describe('drover get', () => {
     `)
   })
 
-  it('filters runs by cluster', async () => {
+  it("`drover get runs CLUSTER` lists only that cluster's runs", async () => {
     const only = { 'GET /api/v1/runs?cluster=home': [SAMPLE_RUN] }
     expect((await runCliCommand(['get', 'runs', 'home', '-o', 'name'], { answers: only })).said.out).toBe(
       `${SAMPLE_RUN.id}\n`,
     )
   })
 
-  it('prints a hint when a list is empty', async () => {
+  it('`drover get` prints a hint when a list is empty', async () => {
     for (const what of ['tokens', 'artifacts'])
       expect((await runCliCommand(['get', what], { answers })).said.out).toMatch(/^No |^The cache is empty/)
   })
 
-  it('supports the json, yaml, name and wide output formats', async () => {
+  it('`drover get` supports the json, yaml, name and wide output formats', async () => {
     for (const what of ['hosts', 'clusters', 'runs', 'tokens', 'artifacts'])
       expect(
         JSON.parse((await runCliCommand(['get', what, '-o', 'json'], { answers })).said.out),
@@ -57,7 +57,7 @@ describe('drover get', () => {
     )
   })
 
-  it('strips terminal control sequences from text that a host sent', async () => {
+  it('the CLI strips terminal control sequences from text that a host sent', async () => {
     const nasty = 'x\u001b]52;c;ZXZpbA==\u0007\u001b[31m\u202e\u200b\u009b31m'
     const bad = {
       ...SAMPLE_HOST,

@@ -7,11 +7,11 @@ describe('install-line', () => {
     [['--cidr', '10.0.0'], '--cidr "10.0.0" isn\'t a network'],
     [['--label', 'a b=c'], '--label a b: '],
     [['--count', '0'], '--count "0"'],
-  ])('names the invalid flag in the error for %j', async (flags, words) => {
+  ])('`drover join-command` names the invalid flag in the error for %j', async (flags, words) => {
     expect((await runCliCommand(['install-line', ...flags])).said.err).toContain(words)
   })
 
-  it('prints only the join command on standard output', async () => {
+  it('`drover join-command` prints only the command on stdout, and how long it is valid on stderr', async () => {
     const token = {
       id: 'aaaaaaaaaa',
       kind: 'join',

@@ -55,14 +55,14 @@ const fakeCoordinator = (cluster: ClusterResponse, text: string | null): FakeIo 
   return io
 }
 
-it('prints the decrypted kubeconfig and no warning when its server is online', async () => {
+it('`drover kubeconfig` prints the decrypted kubeconfig and no warning when the server is online', async () => {
   const io = fakeCoordinator(SAMPLE_CLUSTER, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({ out: 'kind: Config\n', err: '' })
   expect(io.bodies[0]).toEqual({ sealTo: expect.any(String) as unknown })
 })
 
-it('prints the date on which the kubeconfig expires', async () => {
+it('`drover kubeconfig` prints the date on which the kubeconfig expires', async () => {
   const { cert } = await certificatePair()
   const io = fakeCoordinator(
     SAMPLE_CLUSTER,
@@ -74,7 +74,7 @@ it('prints the date on which the kubeconfig expires', async () => {
   )
 })
 
-it('prints the kubeconfig and suggests another server when its server is offline', async () => {
+it('`drover kubeconfig` suggests another server when the kubeconfig points to an offline one', async () => {
   const io = fakeCoordinator(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({
@@ -83,7 +83,7 @@ it('prints the kubeconfig and suggests another server when its server is offline
   })
 })
 
-it('uses the server given with --server', async () => {
+it('`drover kubeconfig` uses the server given with --server', async () => {
   const io = fakeCoordinator(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-2'], io)).toBe(0)
   expect([io.bodies[0], io.said.err]).toEqual([
@@ -92,7 +92,7 @@ it('uses the server given with --server', async () => {
   ])
 })
 
-it("times out after a minute with a remedy when the server doesn't respond", async () => {
+it('`drover kubeconfig` times out after a minute and suggests another server if there is no response', async () => {
   const io = fakeCoordinator(TWO, null)
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-1'], io)).toBe(1)
   expect(io.said.err).toContain("node-1 hasn't answered within 60 s")

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 describe('logs', () => {
-  it('prints a notice when the unit has no log lines', async () => {
+  it('`drover logs` prints a notice when the systemd unit has no log lines', async () => {
     const { code, said: message } = await runCliCommand(['logs', 'node-1', '--unit', 'k3s-agent'], {
       answers: {
         'GET /api/v1/hosts/node-1/logs?unit=k3s-agent&lines=200': {
@@ -28,7 +28,7 @@ describe('logs', () => {
       new CliError(1, 'there is no cluster called home (resource.unknown)', { code: 'resource.unknown' }),
       'no host called home',
     ],
-  ])('explains the error when the name refers to %s', async (_what, cluster, next) => {
+  ])("`drover logs NAME` explains the error when NAME isn't a host and refers to %s", async (_what, cluster, next) => {
     const { code, said: message } = await runCliCommand(['logs', 'home'], {
       answers: {
         'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(

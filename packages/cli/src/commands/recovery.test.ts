@@ -24,7 +24,7 @@ const CONFIRMED: Recovery = {
 }
 const answers = { [READ]: UNCONFIRMED, [CONFIRM]: CONFIRMED }
 
-it('prints the differences from the backup, the paused runs and the confirm command', async () => {
+it('`drover recovery` prints how hosts differ from the backup, the paused runs and how to confirm', async () => {
   const { code, said: message, sent } = await runCliCommand(['recovery'], { answers })
   expect([code, sent]).toEqual([0, [READ]])
   expect(message.out).toMatch(/node-1 +k3s version +v1\.35\.1\+k3s1 +v1\.36\.2\+k3s1/)
@@ -32,7 +32,7 @@ it('prints the differences from the backup, the paused runs and the confirm comm
     expect(message.out).toContain(text)
 })
 
-it('confirms the digest of the printed report, and prints a single document with -o json', async () => {
+it("`drover recovery confirm -o json` sends the shown report's digest and prints one JSON document", async () => {
   const {
     code,
     said: message,
@@ -54,7 +54,7 @@ it.each([
     report: CONFIRMED,
     exit: 0,
   },
-])('sends no confirmation $when', async ({ argv, report, exit }) => {
+])('`drover recovery confirm` sends no confirmation $when', async ({ argv, report, exit }) => {
   const { code, sent } = await runCliCommand(argv, { answers: { [READ]: report } })
   expect([code, sent]).toEqual([exit, [READ]])
 })

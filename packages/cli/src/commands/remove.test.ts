@@ -14,7 +14,7 @@ describe('irreversible commands', () => {
   it.each([
     ['remove', 'host', 'node-1'],
     ['delete', 'cluster', 'home'],
-  ])('%s %s requires the name as confirmation', async (...argv) => {
+  ])('`drover %s %s` changes nothing until the user confirms by giving the name again', async (...argv) => {
     const name = String(argv.at(-1))
     expect(await runCliCommand(argv, { answers, typed: name })).toMatchObject({ code: 3, sent: [] })
     expect(await runCliCommand([...argv, '--confirm', 'another'], { answers })).toMatchObject({
@@ -34,7 +34,7 @@ describe('irreversible commands', () => {
 })
 
 describe('delete cluster --without', () => {
-  it('sends the names of the permanently lost hosts', async () => {
+  it('`drover delete cluster --without` sends the names of the permanently lost hosts', async () => {
     const answers = { 'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN }
     const { bodies } = await runCliCommand(
       ['delete', 'cluster', 'home', '--confirm', 'home', '--without', 'node-2', 'node-3'],
@@ -47,7 +47,7 @@ describe('delete cluster --without', () => {
 describe('remove token', () => {
   const answers = { 'DELETE /api/v1/tokens/abcdefghij': { revoked: 'abcdefghij' } }
 
-  it('revokes the token without a prompt and says that enrolled hosts stay', async () => {
+  it('`drover remove token` revokes without a prompt and says that enrolled hosts stay enrolled', async () => {
     const { code, said: message, sent } = await runCliCommand(['remove', 'token', 'abcdefghij'], { answers })
     expect([code, message.out, sent.length]).toEqual([
       0,
@@ -69,7 +69,7 @@ describe('remove artifact', () => {
   })
   const [one, other] = [artifact('aaaaaaaa1'), artifact('aaaaaaaa2')]
 
-  it('finds the file by name or hash and lists the clusters that use it', async () => {
+  it('`drover remove artifact` finds the file by name or hash and lists the clusters that use it', async () => {
     const answers = {
       'GET /api/v1/artifacts': [one],
       [`DELETE /api/v1/artifacts/${one.sha256}`]: { removed: one.sha256, usedBy: ['home'] },
@@ -80,7 +80,7 @@ describe('remove artifact', () => {
     }
   })
 
-  it('removes nothing and asks for a longer hash when the name is ambiguous', async () => {
+  it('`drover remove artifact` removes nothing when the name or hash is ambiguous or unknown', async () => {
     const answers = { 'GET /api/v1/artifacts': [one, other] }
     for (const name of ['k3s', 'aaaaaaaa', 'k3s-arm64'])
       expect(await runCliCommand(['remove', 'artifact', name], { answers })).toMatchObject({

@@ -27,7 +27,7 @@ const LOGIN = {
 const [ROTATE, REVOKE] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
 const written = (): unknown => JSON.parse(readFileSync(join(fixture.folder, 'profile.json'), 'utf8'))
 
-it('saves the new token before revoking the old one', async () => {
+it('`drover rotate token` saves the new token before revoking the old one', async () => {
   const answers = { [ROTATE]: LOGIN, [REVOKE]: OWN_ACCESS }
   const { code, said: message, sent } = await runCliCommand(['rotate', 'token'], { answers })
   expect([code, sent]).toEqual([0, [ROTATE, REVOKE]])
@@ -35,13 +35,13 @@ it('saves the new token before revoking the old one', async () => {
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
-it('keeps the new token when revoking the old one fails', async () => {
+it('`drover rotate token` keeps the new token when revoking the old one fails', async () => {
   const answers = { [ROTATE]: LOGIN, [REVOKE]: new CliError(1, "can't reach the coordinator") }
   expect((await runCliCommand(['rotate', 'token'], { answers })).code).toBe(1)
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
-it('requires a cluster for certificate rotation and rejects one for token rotation', async () => {
+it('`drover rotate certificates` requires a cluster name, and `drover rotate token` rejects one', async () => {
   const without = await runCliCommand(['rotate', 'certificates'])
   expect([without.code, without.said.err]).toEqual([
     2,

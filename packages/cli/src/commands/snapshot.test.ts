@@ -52,7 +52,7 @@ const snapshotRequest = (state: string, message: string | null = null): unknown 
 const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
 describe('snapshot now', () => {
-  it('waits for the snapshot and prints its size and object count', async () => {
+  it('`drover snapshot now` waits for the snapshot and prints its size and object count', async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
       [`GET /api/v1/requests/${REQUEST}`]: inSequence(snapshotRequest('open'), snapshotRequest('done')),
@@ -65,7 +65,7 @@ describe('snapshot now', () => {
     ])
   })
 
-  it("exits with 1 and prints the server's reason when the snapshot is refused", async () => {
+  it("`drover snapshot now` exits with 1 and prints the server's reason when the server refuses", async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
       [`GET /api/v1/requests/${REQUEST}`]: snapshotRequest('refused', '3 MB are free'),
@@ -82,7 +82,7 @@ describe('snapshot delete', () => {
     [APPROVE]: SAMPLE_RUN,
   }
 
-  it("requires the snapshot's name as confirmation", async () => {
+  it("`drover snapshot delete` requires the snapshot's name as confirmation", async () => {
     expect(await run(['snapshot', 'delete', 'home', NAME], { answers, typed: NAME })).toMatchObject({
       code: 3,
       sent: [],
@@ -102,7 +102,7 @@ describe("snapshot delete when only the coordinator's backup exists", () => {
     [`DELETE /api/v1/clusters/home/snapshots/${NAME}/copy`]: { deleted: NAME },
   }
 
-  it('deletes the backup without a plan, after the name is confirmed', async () => {
+  it("`drover snapshot delete` needs no plan when only the coordinator's backup is left", async () => {
     expect(await run(['snapshot', 'delete', 'home', NAME], { answers, typed: NAME })).toMatchObject({
       code: 3,
       sent: [],
@@ -126,7 +126,7 @@ describe('snapshot download', () => {
   const download = (to: string, options: FakeIoOptions) =>
     run(['snapshot', 'download', 'home', NAME, '--to', to], options)
 
-  it('writes the snapshot to a new file with mode 0600', async () => {
+  it('`drover snapshot download` writes the snapshot to a new file with mode 0600', async () => {
     const to = join(folder(), 'home.db')
     const { code, said: message } = await download(to, {
       answers: { 'GET /api/v1/snapshots': [listed] },
@@ -142,7 +142,7 @@ describe('snapshot download', () => {
   it.each<[string, Uint8Array, typeof listed]>([
     ['is cut off', BYTES.subarray(0, 5), listed],
     ['is another file', Buffer.from('SQLite format 4'), listed],
-  ])('leaves no file behind when the download %s', async (_what, bytes, shown) => {
+  ])('`drover snapshot download` leaves no file behind when the download %s', async (_what, bytes, shown) => {
     const where = folder()
     expect(
       await download(join(where, 'home.db'), {
@@ -153,7 +153,7 @@ describe('snapshot download', () => {
     expect(readdirSync(where)).toEqual([])
   })
 
-  it('fails when the backup, the target folder or an argument is missing', async () => {
+  it('`drover snapshot download` fails when the backup, the target folder or an argument is missing', async () => {
     const answers = { 'GET /api/v1/snapshots': [{ ...listed, copied: null }] }
     expect((await download(join(folder(), 'x'), { answers })).said.err).toContain('has no backup')
     expect(
@@ -174,7 +174,7 @@ describe('restore', () => {
     [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: FINISHED_RUN,
   }
 
-  it('prints the plan before prompting, and approves that plan', async () => {
+  it('`drover restore` prints the plan before prompting, and approves that plan', async () => {
     const unsure = await run(['restore', 'home', '--latest'], { answers })
     expect([unsure.code, unsure.sent, unsure.said.out]).toEqual([
       3,
@@ -199,7 +199,7 @@ describe('get snapshots', () => {
     ],
   }
 
-  it('lists all snapshots, or those of one cluster', async () => {
+  it('`drover get snapshots` lists all snapshots, or those of one cluster', async () => {
     const all = (await run(['get', 'snapshots'], { answers })).said.out
     expect(all).toMatch(/NAME +CLUSTER +WHERE +AGE +SIZE +OBJECTS +VERSION +GRADE\n/)
     expect(all).toMatch(/home +node-1, coordinator +60 min +5\.1 MB +357 +v1\.36\.2\+k3s1 +consistent\n/)

@@ -4,7 +4,7 @@ import { runCli } from '../program.ts'
 import { CliError } from '../cli-error.ts'
 
 describe('status --watch', () => {
-  it('keeps running while the coordinator is unreachable', async () => {
+  it('`drover status --watch` keeps running while the coordinator is unreachable', async () => {
     const unreachable = new CliError(1, "can't reach the coordinator")
     const answers = { 'GET /api/v1/clusters': inSequence([], unreachable, new Error('the end of this test')) }
     const io = createFakeIo({ answers })

@@ -16,7 +16,7 @@ const LOGIN = {
 const answers = { 'POST /api/v1/access': LOGIN }
 
 describe('drover token create', () => {
-  it("prints a login command, and on stderr the token's owner, permissions and how to revoke it", async () => {
+  it('`drover token create` prints a login command, and on stderr the owner, role and how to revoke it', async () => {
     const asked = ['--role', 'viewer', '--name', 'anna', '--for', '30d', '--cluster', 'home']
     const { code, said: message, bodies } = await runCliCommand(['token', 'create', ...asked], { answers })
     expect([code, bodies]).toEqual([
@@ -30,7 +30,7 @@ describe('drover token create', () => {
     expect(message.err).toContain(`drover remove token ${ANNA.id}`)
   })
 
-  it('prints JSON that drover login also accepts', async () => {
+  it('`drover token create -o json` prints the login details as JSON', async () => {
     const { said: message } = await runCliCommand(['token', 'create', '--role', 'viewer', '-o', 'json'], {
       answers,
     })
@@ -45,7 +45,7 @@ describe('drover token create', () => {
     ['--role', 'viewer', '--for', '30'],
     ['--role', 'viewer', '--name', 'a b'],
     ['--role', 'viewer', '--cluster', '../x'],
-  ])('sends no request for invalid flags: %s %s %s %s', async (...typed) => {
+  ])('`drover token create` sends no request for the invalid flags %s %s %s %s', async (...typed) => {
     const { code, sent, said: message } = await runCliCommand(['token', 'create', ...typed], { answers })
     expect([code, sent, message.out]).toEqual([2, [], ''])
   })
@@ -92,7 +92,7 @@ describe('drover status', () => {
   const options = (expiresAt: number, more = {}): object => ({
     answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': { ...OWN_ACCESS, expiresAt, ...more } },
   })
-  it('warns in one line, with a remedy, when the token expires within a week', async () => {
+  it('`drover status` warns and says how to get a new token when the token expires within a week', async () => {
     expect((await runCliCommand(['status'], options(NOW + 8 * DAY))).said.err).toBe('')
     const { said: message } = await runCliCommand(['status', '-o', 'json'], options(NOW + 3 * DAY))
     expect([JSON.parse(message.out), message.err]).toEqual([
@@ -106,7 +106,7 @@ describe('drover status', () => {
     expect(viewer.said.err).toContain('drover token create --name anna --role viewer --cluster home')
   })
 
-  it('prints no expiry warning when the coordinator is too old to report it', async () => {
+  it('`drover status` prints no token expiry warning when the coordinator is too old to report it', async () => {
     const old = inSequence(
       new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' }),
     )

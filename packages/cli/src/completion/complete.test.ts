@@ -30,7 +30,7 @@ const wordsOf = async (
 }
 
 describe('completion', () => {
-  it('completes commands, arguments and options', async () => {
+  it('tab completion offers commands, arguments and options', async () => {
     expect(await words('g')).toEqual(['get'])
     expect(await words('get', '')).toEqual([
       'hosts',
@@ -58,23 +58,23 @@ describe('completion', () => {
     expect(await words('__')).toEqual([])
   })
 
-  it.each(HOSTILE)('never offers a name with shell metacharacters: %s', async (name) => {
+  it.each(HOSTILE)('tab completion never offers a name with shell metacharacters: %s', async (name) => {
     expect(await wordsOf({ 'GET /api/v1/hosts': [{ ...SAMPLE_HOST, name }] }, ['logs', ''])).toEqual([])
   })
 
-  it('completes the names of existing resources', async () => {
+  it('tab completion offers the names of existing hosts, clusters and runs', async () => {
     expect(await words('describe', 'host', '')).toEqual(['node-1'])
     expect(await words('describe', 'cluster', 'h')).toEqual(['home'])
     expect(await words('logs', '--unit', 'k3s', '')).toEqual(['node-1'])
     expect(await words('retry', 'run-')).toEqual([SAMPLE_RUN.id])
   })
 
-  it('prints nothing when the coordinator is unreachable', async () => {
+  it('tab completion prints nothing when the coordinator is unreachable', async () => {
     const io = createFakeIo()
     expect([await runCli(['__complete', '--', 'logs', ''], io), io.said]).toEqual([0, { out: '', err: '' }])
   })
 
-  it('prints a valid script for each shell, and the bash script never evaluates typed text', () => {
+  it("each shell's completion script is valid, and the bash script never evaluates typed text", () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-complete-'))
     writeFileSync(
       join(folder, 'drover'),

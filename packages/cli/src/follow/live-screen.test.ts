@@ -9,7 +9,7 @@ const setUpScreen = (columns = 40, rows = 10) => {
 }
 
 describe('live screen', () => {
-  it('draws below earlier output and updates in place', () => {
+  it('the live screen draws below earlier output and updates in place', () => {
     const { terminal, screen } = setUpScreen()
     terminal.out('Approved.\n')
     screen.draw(['one  starting', 'two  waits'])
@@ -20,7 +20,7 @@ describe('live screen', () => {
     expect(terminal.cursor()).toEqual({ row: 2, column: 0 })
   })
 
-  it('writes only the rows that changed', () => {
+  it('the live screen rewrites only the rows that changed', () => {
     const { terminal, screen } = setUpScreen()
     screen.draw(['one  starting', 'two  waits'])
     const before = terminal.written.length
@@ -30,7 +30,7 @@ describe('live screen', () => {
     expect(terminal.written.slice(before)).not.toContain('two')
   })
 
-  it('keeps updating in place after the terminal scrolls', () => {
+  it('the live screen keeps updating in place after the terminal scrolls', () => {
     const { terminal, screen } = setUpScreen(40, 4)
     for (let line = 0; line < 6; line += 1) terminal.out(`line ${String(line)}\n`)
     screen.draw(['one', 'two'])
@@ -38,7 +38,7 @@ describe('live screen', () => {
     expect(terminal.lines()).toEqual(['line 5', 'one', 'three'])
   })
 
-  it("truncates the output to the terminal's width and height", () => {
+  it("the live screen truncates the output to the terminal's width and height", () => {
     const { terminal, screen } = setUpScreen(12, 4)
     screen.draw(['a line that is far too long', 'two', 'three', 'four', 'five'])
     expect(terminal.lines()).toEqual(['a line tha…', 'two', '… 3 more l…'])
@@ -46,7 +46,7 @@ describe('live screen', () => {
     expect(terminal.cursor()).toEqual({ row: 3, column: 0 })
   })
 
-  it('clears the screen and redraws after a resize', () => {
+  it('the live screen is cleared and redrawn after a terminal resize', () => {
     const { terminal, screen } = setUpScreen(40, 10)
     terminal.out('before\n')
     screen.draw(['a line of some length', 'two'])
@@ -55,13 +55,13 @@ describe('live screen', () => {
     expect(terminal.lines()).toEqual(['a line of …', 'two'])
   })
 
-  it('uses a default size when the terminal reports none', () => {
+  it('the live screen uses a default size when the terminal reports none', () => {
     const { terminal, screen } = setUpScreen(0, 0)
     screen.draw(['x'.repeat(100)])
     expect(terminal.written).toContain(`${'x'.repeat(78)}…`)
   })
 
-  it('uses the size of a real terminal, before and after a resize', () => {
+  it('the live screen uses the size of a real terminal, before and after a resize', () => {
     const screen = JSON.stringify(new URL('live-screen.ts', import.meta.url).href)
     const io =
       'const tty = process.stdout; const io = { out: (text) => tty.write(text), get columns() { return tty.columns }, get rows() { return tty.rows } };'
@@ -90,7 +90,7 @@ it.each([
   ['漢字漢字', 4, '漢…'],
   ['ab', 1, '…'],
   ['ab', 0, ''],
-])('truncates %j at %i columns to %j', (line, room, cut) => {
+])('the live screen truncates %j at %i columns to %j', (line, room, cut) => {
   const written: string[] = []
   createLiveScreen({ out: (text) => void written.push(text), columns: room + 1, rows: 24 }).draw([line])
   expect(written).toEqual([`\r${cut}\u001b[K\n`])

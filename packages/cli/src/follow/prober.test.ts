@@ -12,7 +12,7 @@ const runWithProbes: RunResponse = {
 }
 const REPORT_ROUTE = `POST /api/v1/runs/${SAMPLE_RUN.id}/dialled`
 
-test('runs each probe that a run requests once and reports the result', async () => {
+test('the CLI performs each port probe that the coordinator requests once, and reports the result', async () => {
   const io = createFakeIo({
     answers: { [REPORT_ROUTE]: runWithProbes },
     dial: async ({ port }) =>
@@ -35,7 +35,7 @@ test('runs each probe that a run requests once and reports the result', async ()
   expect(io.sent).toHaveLength(2)
 })
 
-test('runs probes while following a run, and keeps following when reporting them fails', async () => {
+test('followRun keeps showing progress when reporting port probe results fails', async () => {
   const read = `GET /api/v1/runs/${SAMPLE_RUN.id}`
   const io = createFakeIo({
     answers: { [REPORT_ROUTE]: new Error('away'), [read]: inSequence(runWithProbes, FINISHED_RUN) },

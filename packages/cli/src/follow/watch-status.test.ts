@@ -39,7 +39,7 @@ const runWatch = async (
 }
 
 describe('status --watch in a pipe', () => {
-  it('prints a timestamped line per change, and nothing when only ages increase', async () => {
+  it('piped `status --watch` prints a timestamped line per change, and none when only time passes', async () => {
     const { out } = await runWatch(
       answers(
         [TWO, TWO, TWO, { ...TWO, waits: [] }],
@@ -69,12 +69,12 @@ describe('status --watch in a pipe', () => {
     `)
   })
 
-  it('reports an unreachable coordinator once and keeps watching', async () => {
+  it('`status --watch` reports an unreachable coordinator once and keeps watching', async () => {
     const { out } = await runWatch(answers([TWO, unreachable, unreachable, TWO], [SAMPLE_RUN]))
     expect(out.match(/can't reach the coordinator. Retrying every second/g)).toHaveLength(1)
   })
 
-  it('strips control characters from text that a host sent', async () => {
+  it('`status --watch` strips control characters from text that a host sent', async () => {
     const run: RunResponse = {
       ...SAMPLE_RUN,
       orders: SAMPLE_RUN.orders.map((order) => ({ ...order, detail: 'a\u001b[2Jb\nc' })),
@@ -97,7 +97,7 @@ describe('status --watch on a terminal', () => {
     return terminal.lines()
   }
 
-  it('redraws hosts, etcd members, the run and the fault tolerance in place', async () => {
+  it('`status --watch` on a terminal redraws hosts, etcd members, progress and fault tolerance in place', async () => {
     expect((await screenLines(answers([TWO, TWO], [SAMPLE_RUN]), { columns: 130, rows: 30 })).join('\n'))
       .toMatchInlineSnapshot(`
         "Cluster home   API up   https://10.0.0.11:6443
@@ -127,12 +127,12 @@ describe('status --watch on a terminal', () => {
     `)
   })
 
-  it('truncates the output to fit a small window', async () => {
+  it('`status --watch` truncates the output to fit a small window', async () => {
     const lines = await screenLines(answers([TWO, TWO], [SAMPLE_RUN]), { columns: 30, rows: 6 })
     expect([lines.length, Math.max(...lines.map((line) => line.length))]).toEqual([5, 29])
   })
 
-  it('keeps the last status on screen while the coordinator is unreachable', async () => {
+  it('`status --watch` keeps the last status on screen while the coordinator is unreachable', async () => {
     const lines = await screenLines(answers([TWO, unreachable], [SAMPLE_RUN]), { columns: 100, rows: 30 })
     expect(lines[0]).toMatch(/^can't reach the coordinator/)
     expect(lines.join('\n')).toContain('node-2')
@@ -140,7 +140,7 @@ describe('status --watch on a terminal', () => {
 })
 
 describe('status --watch -o json', () => {
-  it('prints one JSON line per change', async () => {
+  it('`status --watch -o json` prints one JSON line per change', async () => {
     const later = { ...TWO, members: TWO.members.map((one) => ({ ...one, seenAt: 5 })) }
     const { out } = await runWatch(
       answers([TWO, later, { ...TWO, waits: [] }], [SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN]),

@@ -3,7 +3,7 @@ import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { expect, it } from 'vitest'
 import { kubeconfigExpiresAt } from './kubeconfig-expiry.ts'
 
-it("returns the client certificate's expiry, or null without a valid certificate", async () => {
+it("kubeconfigExpiresAt returns the client certificate's expiry, or null without a valid certificate", async () => {
   const { cert } = await certificatePair()
   const text = `users:\n- user:\n    client-certificate-data: ${Buffer.from(cert).toString('base64')}\n`
   expect(kubeconfigExpiresAt(text)).toBe(Date.parse(new X509Certificate(cert).validTo))

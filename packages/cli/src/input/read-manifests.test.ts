@@ -17,23 +17,23 @@ const read = (sizes: Readonly<Record<string, number>>): Readonly<Record<string, 
   )
 }
 
-it('reads a manifest at the size limit, and names the file and the limit of a larger one', () => {
+it('a manifest of 512 KiB is read, and a larger one gives an error with its name and the limit', () => {
   expect(read({ 'a.yaml': MAX_MANIFEST_CHARS })['a.yaml']).toHaveLength(MAX_MANIFEST_CHARS)
   expect(() => read({ 'a.yaml': MAX_MANIFEST_CHARS + 1 })).toThrow('a.yaml (513 KiB) is larger than 512 KiB')
   expect(() => read({ 'a.yaml': 4 * MAX_MANIFEST_CHARS })).toThrow('a.yaml (2048 KiB) is larger than 512 KiB')
 })
 
-it('names the manifests that are too large together', () => {
+it('manifests that exceed 1 MiB together give an error that names them', () => {
   expect(() => read({ 'a.yaml': MAX_MANIFEST_CHARS, 'b.yaml': MAX_MANIFEST_CHARS })).toThrow(
     'the spec and its manifests (a.yaml, b.yaml) are larger than 1 MiB together',
   )
 })
 
-it("refuses a manifest that isn't a file", () => {
+it("readManifestFiles refuses a manifest path that isn't a file", () => {
   mkdirSync(join(folder, 'folder.yaml'))
   expect(() => readManifestFiles('addons: [{ manifest: folder.yaml }]', folder)).toThrow("isn't a file")
 })
 
-it('a bundle refuses a spec with a duplicate key', () => {
+it('k3sVersionInSpec refuses a spec with a duplicate YAML key', () => {
   expect(() => k3sVersionInSpec('k3s: { version: a, version: b }')).toThrow('the key version is used twice')
 })

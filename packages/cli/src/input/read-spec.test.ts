@@ -16,19 +16,19 @@ describe('readSpec', () => {
     ['UTF-16 of Windows PowerShell', Buffer.from('\uFEFFcluster: home\r\n', 'utf16le')],
     ['curly quotes and spaces that do not break', Buffer.from('cluster:\u00A0“home”\n')],
     ['an error further down', Buffer.from('cluster: home\nk3s: {}\nk3s: {}\n')],
-  ])('finds the cluster name in a file with %s', async (_what, bytes) => {
+  ])('readSpec finds the cluster name in a file with %s', async (_what, bytes) => {
     writeFileSync(file, bytes)
     expect((await readSpec(createFakeIo(), file)).cluster).toBe('home')
   })
 
-  it('reads a spec from a pipe under /dev/fd', () => {
+  it('readSpec reads a spec from a pipe under /dev/fd', () => {
     const script = `import { readSpec } from ${JSON.stringify(new URL('./read-spec.ts', import.meta.url))}
 console.log((await readSpec({}, '/dev/fd/0')).cluster)`
     const line = `echo 'cluster: home' | "$0" --input-type=module -e "$1"`
     expect(execFileSync('sh', ['-c', line, process.execPath, script], { encoding: 'utf8' })).toBe('home\n')
   })
 
-  it('accepts a spec of 256 Ki characters and rejects a longer one', async () => {
+  it('readSpec accepts a spec of 262,144 characters and rejects a longer one', async () => {
     writeFileSync(file, `cluster: home\n#${'é'.repeat(262_144 - 15)}`)
     expect((await readSpec(createFakeIo(), file)).text).toHaveLength(262_144)
     writeFileSync(file, `cluster: home\n#${'a'.repeat(262_144 - 14)}`)
@@ -37,7 +37,7 @@ console.log((await readSpec({}, '/dev/fd/0')).cluster)`
 })
 
 describe('readManifestFiles', () => {
-  it('reads the manifest files that a spec refers to', () => {
+  it('readManifestFiles reads the manifest files that a spec refers to', () => {
     writeFileSync(join(folder, 'apps.yaml'), 'kind: Pod\n')
     const spec =
       'addons: [metallb, { name: apps, manifest: apps.yaml }, { name: b, manifest: "kind: Pod" }]\n'

@@ -27,7 +27,7 @@ const images = (name: string, head: Uint8Array): ArtifactFile => ({
   head,
 })
 
-it('accepts a complete binary of the right architecture, or a script, as k3s', () => {
+it('a complete binary of the right architecture, or a script, is accepted as a k3s binary', () => {
   expect(artifactFileError(nodeBinary())).toBeNull()
   expect(artifactFileError({ ...nodeBinary(), head: text('#!/bin/sh\n'), size: 10 })).toBeNull()
 })
@@ -44,11 +44,11 @@ it.each<[string, Partial<ArtifactFile>, RegExp]>([
     { head: nodeBinary().head.with(18, 0x08) },
     /neither amd64 nor arm64/,
   ],
-])('rejects %s as a k3s binary', (_name, patch, fault) =>
+])('artifactFileError rejects %s as a k3s binary', (_name, patch, fault) =>
   expect(artifactFileError({ ...nodeBinary(), ...patch })).toMatch(fault),
 )
 
-it('accepts images only in an archive with an extension that k3s recognises', () => {
+it('container images are accepted only in an archive with an extension that k3s recognises', () => {
   const tar = new Uint8Array(512)
   tar.set(text('ustar'), 257)
   expect(artifactFileError(images('a.tar', tar))).toBeNull()

@@ -24,7 +24,7 @@ it('status prints the health summary first and includes it in JSON', async () =>
   ])
 })
 
-it('status --watch follows overview changes and refetches details only after a change', async () => {
+it('status --watch refetches cluster details only after the event stream reports a change', async () => {
   const [io, stream] = [createFakeIo({ answers }), new PassThrough()]
   const client = { ...io.client(), open: async () => stream as unknown as IncomingMessage }
   let seconds = 0

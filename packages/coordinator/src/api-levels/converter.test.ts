@@ -54,7 +54,7 @@ it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
 const FINDING = createMessage('finding.agent-too-old', { host: 'one', what: 'it' })
 const TEXT = 'the Drover agent on one is too old for it'
 
-it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at level $level', (level) => {
+it.each([LEVEL_1, LEVEL_2])('a message with a code unknown to API level $level is sent under an old code, with its text and fix', (level) => {
   const convert = createConverterCompiler(level)('message')
   const older = convert(FINDING) as Message
   expect(level.codes).toContain(older.code)
@@ -65,14 +65,14 @@ it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at 
   )
 })
 
-it('a new finding that needs no action gets no next step in its text', () => {
+it('an informational message converted for an older client gets no "next:" advice appended', () => {
   const note = createMessage('finding.restore-stale-nodes')
   expect(formatMessage(createConverterCompiler(LEVEL_2)('message')(note) as Message)).toBe(
     formatMessage(note),
   )
 })
 
-it('adds the text to each message of a response, without copying parts that have no messages', () => {
+it("withMessageTexts adds the text to each message and doesn't copy parts that have no messages", () => {
   const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
   const open = withMessageTexts(answer) as typeof answer
   expect(open.findings[0]?.said).toEqual({

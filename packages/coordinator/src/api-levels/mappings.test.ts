@@ -85,7 +85,7 @@ const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Location,
 }
 
 describe.each(CLOSED_LEVELS)('API level $level', (level) => {
-  it('has an older form for every state, code and required field of every response', () => {
+  it('every state, code and required field of every response can be converted to the older API level', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
       const route: Route = ROUTES[name]
       const { method, path, response = name === 'event.follow' ? EventSchema : undefined } = route
@@ -98,12 +98,12 @@ describe.each(CLOSED_LEVELS)('API level $level', (level) => {
     expect([...found, ...ofErrors]).toEqual([])
   })
 
-  it('still has all its routes', () => {
+  it('every route of the older API level is still served', () => {
     const served = Object.values<Route>(ROUTES).map(({ method, path }) => routeKey(method, path))
     expect(Object.keys(level.routes).filter((key) => !served.includes(key))).toEqual([])
   })
 
-  it('the gap check detects an unmapped state and a missing or newly nullable field', () => {
+  it('the compatibility check detects an unmapped state and a missing or newly nullable field', () => {
     const later = z.object({ status: z.enum(['ok', 'sleepy']), version: z.string().nullable() })
     expect(gapsOf(later, { kind: 'ref', name: 'Health' }, { level, path: 'health' }).slice(0, 3)).toEqual([
       'health.status: add "sleepy" to NEAREST in nearest.ts, with one of ok, degraded',

@@ -55,7 +55,7 @@ const findings = (name: string): string[] =>
     .flatMap((host) => host.findings.map((message) => message.code))
 
 describe('a single-use join token', () => {
-  it('admits exactly one of 200 concurrent hosts', async () => {
+  it('a single-use join token admits exactly one of 200 concurrent hosts', async () => {
     const id = await createJoinToken()
     const decisions = await Promise.all(Array.from({ length: 200 }, () => enrol(createTestHost(), id)))
     expect(decisions.filter((decision) => decision.ok)).toHaveLength(1)
@@ -65,7 +65,7 @@ describe('a single-use join token', () => {
     expect(fixture.coordinator.context.state.hosts.size).toBe(1)
   })
 
-  it('is consumed only once by a host that retries after losing the response or its record', async () => {
+  it('a host that repeats its enrolment consumes only one use of the join token', async () => {
     const id = await createJoinToken({ count: 2 })
     const host = createTestHost()
     const first = await enrol(host, id)
@@ -79,7 +79,7 @@ describe('a single-use join token', () => {
 })
 
 describe('a join token with 20 uses', () => {
-  it('admits exactly 20 of 200 hosts with the same hostname, each under a unique name', async () => {
+  it('a join token with 20 uses admits exactly 20 of 200 hosts, each under a unique name', async () => {
     const id = await createJoinToken({ count: 20 })
     const decisions = await Promise.all(
       Array.from({ length: 200 }, () => enrol(createTestHost({ hostname: 'debian' }), id)),
@@ -92,7 +92,7 @@ describe('a join token with 20 uses', () => {
 })
 
 describe('join token validation', () => {
-  it('refuses an unknown, expired or revoked token', async () => {
+  it('enrolment is refused with an unknown, expired or revoked join token', async () => {
     expect(await enrol(createTestHost(), 'aaaaaaaaaa')).toMatchObject({ ok: false, code: 'token-refused' })
     const short = await createJoinToken({ forMinutes: 1 })
     fixture.coordinator.clock.advance(MINUTE)
@@ -103,7 +103,7 @@ describe('join token validation', () => {
     expect(names()).toEqual([])
   })
 
-  it('refuses a token whose creator has lost the right to create one', async () => {
+  it("a join token is refused once its creator's API token has been revoked", async () => {
     const person = await fixture.coordinator.token('operator', { owner: 'gone-tomorrow' })
     const made = await callApi(fixture.coordinator, 'POST /api/v1/tokens', { token: person, body: {} })
     await fixture.coordinator.context.db
@@ -117,7 +117,7 @@ describe('join token validation', () => {
     })
   })
 
-  it('requires an admin to create a token for more than 50 hosts', async () => {
+  it('only an admin can create a join token for more than 50 hosts', async () => {
     expect((await postJoinToken({ count: 51 })).json).toMatchObject({ code: 'auth.forbidden' })
     const admin = await fixture.coordinator.token('admin')
     expect(
@@ -130,14 +130,14 @@ describe('join token validation', () => {
 describe('hosts pending approval', () => {
   const state = (): string | undefined => [...fixture.coordinator.context.state.hosts.values()][0]?.state
 
-  it("marks a host as pending when it connects from outside the token's CIDRs", async () => {
+  it("a host needs approval when it enrols from outside the join token's CIDRs", async () => {
     const id = await createJoinToken({ count: 3, cidr: ['10.0.0.0/24', 'fd00::/64'] })
     expect(await enrol(createTestHost(), id, '::ffff:10.0.0.9')).toMatchObject({ ok: true, state: 'active' })
     expect(await enrol(createTestHost(), id, 'fd00::9')).toMatchObject({ ok: true, state: 'active' })
     expect(await enrol(createTestHost(), id, '10.0.1.9')).toMatchObject({ ok: true, state: 'pending' })
   })
 
-  it('keeps a host pending for a manual-approval token until it is approved by name', async () => {
+  it('a host that enrols with a manual-approval join token stays pending until it is approved', async () => {
     const host = createTestHost()
     expect(await enrol(host, await createJoinToken({ approve: 'manual' }))).toMatchObject({
       ok: true,
@@ -161,21 +161,21 @@ const machine = (id: string, uuid: string): HelloFacts['machine'] => ({
 })
 
 describe('detecting cloned and reinstalled machines', () => {
-  it('enrols two hosts with a finding when only the machine-id matches', async () => {
+  it('two hosts that share only their machine-id both enrol, and the second gets a warning', async () => {
     const id = await createJoinToken({ count: 2 })
     await enrol(createTestHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     await enrol(createTestHost({ hostname: 'two', machine: machine('a', 'y') }), id)
     expect([names(), findings('one'), findings('two')]).toEqual([['one', 'two'], [], ['host.same-machine']])
   })
 
-  it('reports a reinstalled host when the same machine enrols with a new key', async () => {
+  it('a machine that enrols again with a new key is reported as reinstalled', async () => {
     const id = await createJoinToken({ count: 2 })
     await enrol(createTestHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     await enrol(createTestHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     expect([names(), findings('one-2')]).toEqual([['one', 'one-2'], ['host.reinstalled']])
   })
 
-  it('detects a reinstalled host when the board has no product UUID', async () => {
+  it('a reinstalled host is detected even when its board has no product UUID', async () => {
     const id = await createJoinToken({ count: 3 })
     const bare = { ...machine('a', 'x'), productUuid: null }
     await enrol(createTestHost({ hostname: 'one', machine: bare }), id)
@@ -187,7 +187,7 @@ describe('detecting cloned and reinstalled machines', () => {
     ])
   })
 
-  it("a replacement token transfers the old host's name and labels and revokes its key", async () => {
+  it("a --replace join token gives the new host the old one's name and labels, and revokes the old key", async () => {
     const old = createTestHost({ hostname: 'one', machine: machine('a', 'x') })
     await enrol(old, await createJoinToken({ labels: { site: 'a' } }))
     const fresh = createTestHost({ hostname: 'debian', machine: machine('a', 'x') })
@@ -201,7 +201,7 @@ describe('detecting cloned and reinstalled machines', () => {
     expect(await resume(old)).toMatchObject({ ok: false, code: 'revoked' })
   })
 
-  it('refuses to replace a connected or unknown host, or with a multi-use token', async () => {
+  it('a --replace join token is refused for a connected or unknown host, or with more than one use', async () => {
     const old = createTestHost({ hostname: 'one' })
     await enrol(old, await createJoinToken())
     expect((await postJoinToken({ replace: 'two' })).json).toMatchObject({ code: 'resource.unknown' })
@@ -217,7 +217,7 @@ describe('detecting cloned and reinstalled machines', () => {
     expect(names()).toEqual(['one', 'one-2'])
   })
 
-  it('reports a clone when one key alternates between two boots, and a rollback when the boot count drops', async () => {
+  it('a host is flagged as cloned if two boot IDs alternate, and as rolled back if its boot count drops', async () => {
     const host = createTestHost({ hostname: 'one', bootCount: 5 })
     await enrol(host, await createJoinToken())
     const open = async (bootId: string): Promise<void> => {
@@ -236,7 +236,7 @@ describe('detecting cloned and reinstalled machines', () => {
   it.each<[string, Partial<HelloFacts>]>([
     ['boots', { bootCount: 4 }],
     ['orders', { journalHead: { count: 2, hash: null } }],
-  ])('reports a rollback when a host has fewer %s, until the operator approves it', async (_, older) => {
+  ])('a host that reports fewer %s than before is flagged as rolled back until it is approved', async (_, older) => {
     const host = createTestHost({ hostname: 'one', bootCount: 5, journalHead: { count: 3, hash: null } })
     await enrol(host, await createJoinToken())
     await resume(host)
@@ -255,7 +255,7 @@ describe('detecting cloned and reinstalled machines', () => {
 })
 
 describe('a reconnecting host', () => {
-  it('is admitted by its key, and refused if it was removed or is unknown', async () => {
+  it('a reconnecting host is admitted by its key, and refused if it was removed or is unknown', async () => {
     const host = createTestHost({ hostname: 'one' })
     await enrol(host, await createJoinToken())
     expect(await resume(host)).toMatchObject({ ok: true, nodeId: host.nodeId })
@@ -269,7 +269,7 @@ describe('a reconnecting host', () => {
     expect(names()).toEqual(['one'])
   })
 
-  it("is admitted even when the coordinator's disk is full", async () => {
+  it("a reconnecting host is admitted even when the coordinator's disk is full", async () => {
     const host = createTestHost({ hostname: 'one' })
     const first = await enrol(host, await createJoinToken())
     const health = async (): Promise<unknown> =>
@@ -280,14 +280,14 @@ describe('a reconnecting host', () => {
     expect([await resume(host), await health()]).toEqual([first, 'ok'])
   })
 
-  it('is readmitted by its signed record when the database predates its enrolment', async () => {
+  it('a host missing from a restored database is readmitted by its signed enrolment record', async () => {
     const host = createTestHost({ hostname: 'one' })
     const claimed = { nodeId: host.nodeId, serial: 1, at: 5 } as never
     expect(await resume(host, claimed)).toMatchObject({ ok: true, nodeId: host.nodeId, enrolledAt: 5 })
     expect(names()).toEqual(['one'])
   })
 
-  it('stays approved when its reports are processed concurrently with the approval', async () => {
+  it('a host stays approved when its reports are processed concurrently with the approval', async () => {
     const host = createTestHost({ hostname: 'one' })
     await enrol(host, await createJoinToken({ approve: 'manual' }))
     const session = fixture.coordinator.hub.connect(host.nodeId, { state: 'pending' })

@@ -50,7 +50,7 @@ const restoreDatabase = async (): Promise<void> => {
   fixture.coordinator = await startTestCoordinator({ root, clock })
 }
 
-it('after a database restore, automatically readmits only hosts that were active and unrestricted', async () => {
+it('after a database restore, only active hosts with no role limit are readmitted without approval', async () => {
   await backUpDatabase()
   const cases = { free: {}, waits: { approve: 'manual' }, limited: { role: 'agent' }, removed: {} } as const
   const hosts = await Promise.all(
@@ -75,7 +75,7 @@ it('after a database restore, automatically readmits only hosts that were active
   })
 })
 
-it('keeps removed hosts and revoked tokens invalid after restoring a database that still has them', async () => {
+it('removed hosts and revoked tokens stay invalid after restoring a database that still has them', async () => {
   const host = createTestHost({ hostname: 'one' })
   const last = await enrol(host)
   const join = await makeToken({ count: 5 })

@@ -89,25 +89,25 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
   return findings.map(({ level, said: message }) => [`${level} ${message.code}`, message.args])
 }
 
-it('reports nothing for a healthy cluster', () => {
+it('findClusterProblems reports nothing for a healthy cluster', () => {
   expect(findingsFor({})).toEqual([])
 })
 
 describe('certificate expiry', () => {
-  it('reports certificates 90 days before they expire, with the earliest host and date', () => {
+  it('certificates are reported 90 days before they expire, with the earliest host and date', () => {
     expect(findingsFor({ left: { [ONE]: 91 } })).toEqual([])
     expect(findingsFor({ left: { [ONE]: 89, [TWO]: 40 } })).toEqual([
       ['note finding.certificates-end', { cluster: 'home', host: 'two', date: '2026-12-31', count: 2 }],
     ])
   })
 
-  it('needs attention in the last 30 days', () => {
+  it('an expiring certificate becomes a warning in its last 30 days', () => {
     expect(findingsFor({ left: { [TWO]: 29 } }).map(([word]) => word)).toEqual([
       'asks finding.certificates-end',
     ])
   })
 
-  it('reports a CA two years before it expires, and needs attention in the last six months', () => {
+  it('a CA is reported two years before it expires, and becomes a warning in the last six months', () => {
     const ahead = [731, 729, 181, 179].map((authority) => findingsFor({ authority }).map(([word]) => word))
     expect(ahead).toEqual([[], ['note finding.ca-ends'], ['note finding.ca-ends'], ['asks finding.ca-ends']])
   })
@@ -117,12 +117,12 @@ describe('k3s end of life', () => {
   it.each([
     ['v1.35.1+k3s1', []],
     ['v1.34.2+k3s1', ['asks finding.line-ends']],
-  ])('checks whether k3s %s is near its end of life', (version, wanted) =>
+  ])('k3s %s gets an end-of-life warning only if its minor version is near that date', (version, wanted) =>
     expect(findingsFor({ version }).map(([word]) => word)).toEqual(wanted),
   )
 })
 
-it('reports a filling disk with its host and the date it will be full', () => {
+it('a filling disk is reported with its host and the date on which it will be full', () => {
   expect(findingsFor({ free: [5000, 4000, 3000, 2000] })).toEqual([
     [
       'asks finding.disk-fills',
@@ -133,7 +133,7 @@ it('reports a filling disk with its host and the date it will be full', () => {
 })
 
 describe('snapshots', () => {
-  it('reports a snapshot as overdue two hours after its scheduled time', () => {
+  it('a snapshot is reported as overdue two hours after its scheduled time', () => {
     // The newest snapshot is from 05:30, and the next was scheduled for 06:00.
     expect(findingsFor({ taken: [30, 6.5] })).toEqual([
       [
@@ -145,7 +145,7 @@ describe('snapshots', () => {
     expect(findingsFor({ taken: [] })[0]?.[1]).toMatchObject({ since: '2026-11-19T12:00Z' })
   })
 
-  it('reports no overdue snapshot without a schedule, or just after a run has set it', () => {
+  it('no snapshot is overdue without a schedule, or just after a spec was applied', () => {
     expect(findingsFor({ taken: [], snapshots: false })).toEqual([])
     expect(
       findingsFor({ taken: [], run: { state: { kind: 'done' }, endedAt: NOON - HOUR } as never }),
@@ -157,14 +157,14 @@ describe('missing servers', () => {
   const known = { apart: [] } as unknown as EtcdResponse['members'][number]
   const etcd = { healthy: 2, tolerates: 0, members: [known] }
 
-  it('reports fewer healthy voters than the spec requires', () => {
+  it('a cluster with fewer healthy etcd voters than its spec requires gets a warning', () => {
     expect(findingsFor({ etcd })).toEqual([
       ['asks finding.fewer-servers', { cluster: 'home', have: 2, want: 3, tolerates: 0 }],
     ])
     expect(findingsFor({ etcd: { ...etcd, healthy: 3 } })).toEqual([])
   })
 
-  it('reports nothing during a run, or when no member reports its peers', () => {
+  it("missing etcd voters aren't reported while a plan executes, or when no member reports its peers", () => {
     expect(findingsFor({ etcd, run: { state: { kind: 'running' }, startedAt: NOON } as never })).toEqual([])
     expect(findingsFor({ etcd: { ...etcd, members: [{ ...known, apart: null }] } })).toEqual([])
     expect(findingsFor({ etcd: { ...etcd, healthy: 0 } })).toEqual([])

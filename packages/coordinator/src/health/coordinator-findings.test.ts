@@ -17,7 +17,7 @@ const found = async (): Promise<readonly (readonly [string, string, string | nul
   ])
 }
 
-it('warns about API tokens that expire within two weeks and have no replacement, with the command to create one', async () => {
+it('an API token that expires within two weeks and has no successor is reported with a renewal command', async () => {
   const { clock, token, context } = site.coordinator
   const now = clock.now()
   site.admin = await token('admin', { expiresAt: now + 100 * DAY_MS })
@@ -46,7 +46,7 @@ it('warns about API tokens that expire within two weeks and have no replacement,
   expect(events.map(({ said: message }) => message.args['name'])).toContain('anna')
 })
 
-it("warns about the coordinator's TLS certificate in its last year of validity", async () => {
+it('the coordinator warns about its TLS certificate in the last year of its validity', async () => {
   const { context } = site.coordinator
   const { findCoordinatorFindings } = await import('./coordinator-findings.ts')
   const at = (days: number) => ({ ...context, wallTime: () => Date.now() + days * DAY_MS })

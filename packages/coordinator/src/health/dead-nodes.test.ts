@@ -21,7 +21,7 @@ const stateWithNodes = (...nodes: readonly Partial<ObservedNode>[]): FleetState 
 
 const OWN = { name: 'one', ready: false, etcdIsVoter: true }
 
-it('lists the NotReady Nodes without a host in one line that can be pasted', () => {
+it('findDeadNodes lists NotReady Nodes that belong to no Drover host, separated by spaces', () => {
   const foreign = { name: 'laptop', ready: true }
   const state = stateWithNodes(OWN, foreign, { name: 'old-2', ready: false }, { name: 'old-1', ready: false })
   expect(findDeadNodes(state, cluster).map(({ said: message }) => message)).toEqual([
@@ -31,7 +31,7 @@ it('lists the NotReady Nodes without a host in one line that can be pasted', () 
   expect(findDeadNodes(emptyFleetState(), cluster)).toEqual([])
 })
 
-it("identifies the servers among Nodes that Drover doesn't manage", () => {
+it("k3s servers are identified among the Nodes that Drover doesn't manage", () => {
   const others = [
     { name: 'old-1', ready: false, etcdIsVoter: false },
     { name: 'by-hand', ready: true, etcdIsVoter: true },

@@ -13,6 +13,6 @@ it.each([
   ['gets more room', days(100, 200, 300, 400), null],
   ['is known for too short', days(900, 100, 50), null],
   ['is not known', [], null],
-])('predicts whether and when a disk will be full if it %s', (_what, known, wanted) =>
+])('predictDiskFullAt returns the expected date, or null, for a disk that %s', (_what, known, wanted) =>
   expect(predictDiskFullAt(known)).toBe(wanted === null ? null : wanted * DAY),
 )

@@ -46,7 +46,7 @@ const space = (usedMb: number, more: Partial<NonNullable<Space>> = {}): Space =>
   ...more,
 })
 
-it('reports a note at 60 % of the quota on the fullest server, and needs attention at 80 %', () => {
+it('etcd usage on the fullest server gives an info at 60 % of the quota and a warning at 80 %', () => {
   expect(findingsFor([space(1228), space(1000)])).toEqual([])
   const args = { cluster: 'home', used: 1229, quota: 2048, percent: 60 }
   expect(findingsFor([space(900), space(1229)])).toEqual([['note finding.etcd-fills', args]])
@@ -55,18 +55,18 @@ it('reports a note at 60 % of the quota on the fullest server, and needs attenti
   ])
 })
 
-it("uses the quota that etcd reports, falling back to the spec's", () => {
+it("the etcd space check uses the quota that etcd reports, falling back to the spec's", () => {
   expect(findingsFor([space(1639)], { quotaGb: 4 })).toEqual([])
   expect(findingsFor([space(1639, { quotaMb: 2048 })], { quotaGb: 4 })).toHaveLength(1)
 })
 
-it('reports etcd as full when any member says so, regardless of usage', () => {
+it('etcd is reported as full when any member says so, regardless of usage', () => {
   expect(findingsFor([space(300, { full: true }), space(1900)])).toEqual([
     ['asks finding.etcd-full', { cluster: 'home', used: 1900, quota: 2048 }],
   ])
 })
 
-it('reports nothing when the space reports are missing or stale', () => {
+it('the etcd space check reports nothing when the usage data is missing or stale', () => {
   expect(findingsFor([undefined])).toEqual([])
   expect(findingsFor([space(2000)], { ago: 60_000 })).toEqual([])
 })

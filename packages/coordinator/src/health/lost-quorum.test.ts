@@ -21,7 +21,7 @@ const findingsFor = (servers: string): readonly string[] => {
 }
 
 it.each(['starting silent silent', 'starting stopped silent'])(
-  'reports lost quorum when the servers are: %s',
+  "findLostQuorum reports lost etcd quorum when the servers' states are: %s",
   (servers) => {
     expect(findingsFor(servers)).toEqual([
       'cluster home has lost its quorum and accepts no writes: 1 of 3 servers are left, and it takes 2; missing: s2, s3',
@@ -30,7 +30,7 @@ it.each(['starting silent silent', 'starting stopped silent'])(
 )
 
 it.each(['votes silent silent', 'silent silent silent', 'starting starting silent', 'stopped'])(
-  'reports nothing without evidence of lost quorum when the servers are: %s',
+  "findLostQuorum reports nothing, for lack of evidence, when the servers' states are: %s",
   (servers) => {
     expect(findingsFor(servers)).toEqual([])
   },

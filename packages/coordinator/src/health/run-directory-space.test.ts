@@ -17,7 +17,7 @@ const findingsFor = (run?: HostTraits['run']): readonly string[] => {
 
 const PLENTY = { mb: 400, freeMb: 390, files: 1000, freeFiles: 900 }
 
-it('reports hosts whose /run is nearly full, and the pod that fills it', () => {
+it('a host whose /run is nearly full is reported, with the pod whose log fills it', () => {
   expect([findingsFor(), findingsFor(PLENTY), findingsFor({ ...PLENTY, files: 0, freeFiles: 0 })]).toEqual([
     [],
     [],

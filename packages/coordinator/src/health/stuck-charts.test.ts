@@ -19,7 +19,7 @@ const findingsFor = (reports: Readonly<Record<string, Report>>): readonly string
   return findStuckCharts(state, cluster).map(({ said: message }) => formatMessage(message))
 }
 
-it('reports each stuck chart once, using the newest server report', () => {
+it("each Helm chart that k3s can't install is reported once, from the newest server report", () => {
   expect(findingsFor({ one: { at: 1 } })).toEqual([])
   expect(findingsFor({ one: { at: 1, charts: ['traefik'] }, two: { at: 2, charts: [] } })).toEqual([])
   const both = {

@@ -12,6 +12,6 @@ it.each([
   ['fe80::1%eth0', 'fe80:0:0:0::/64'],
   ['not an address', 'unknown'],
   [undefined, 'unknown'],
-])('maps the address %s to the key %s', (address, key) => {
+])('per-address limits count the IP address %s under the key %s', (address, key) => {
   expect(addressKey(address)).toBe(key)
 })

@@ -6,7 +6,7 @@ const admission = (known: readonly string[] = []) =>
   createAdmission({ ...HUB_POLICY, isKnownAddress: (key) => known.includes(key) })
 
 describe('slots for unauthenticated sockets', () => {
-  it('allows eight for an unknown address, and releases each slot only once', () => {
+  it('an unknown address may open eight unauthenticated sockets, and releasing one twice frees only one', () => {
     const slots = admission()
     const held = Array.from({ length: 8 }, () => slots.enter('10.0.0.1'))
     expect(held.every((slot) => slot !== null)).toBe(true)
@@ -18,7 +18,7 @@ describe('slots for unauthenticated sockets', () => {
     expect(slots.enter('10.0.0.1')).toBeNull()
   })
 
-  it('reserves half of the slots for addresses that are known or have a session', () => {
+  it('half of the unauthenticated socket limit is reserved for addresses of known or connected hosts', () => {
     const slots = admission(['10.9.9.9'])
     for (let at = 0; at < 512; at += 1) expect(slots.enter(`10.0.${String(at >> 3)}.1`)).not.toBeNull()
     expect(slots.enter('10.1.0.1')).toBeNull()
@@ -39,13 +39,13 @@ describe('signature check budget under 100,000 attempts in 100 seconds', () => {
     return allowed
   }
 
-  it('allows 20 per second from one address, and 300 per second in total', () => {
+  it('handshake signature checks are limited to 20 per second per address and 300 per second in total', () => {
     expect(tries(1)).toBeLessThanOrEqual(40 + 20 * 100)
     expect(tries(1)).toBeGreaterThan(1_900)
     expect(tries(1_000)).toBeLessThanOrEqual(300 + 300 * 100)
   })
 
-  it('enforces the total limit when there are more addresses than it tracks', () => {
+  it('the total limit on signature checks holds when there are more addresses than can be tracked', () => {
     const budget = admission()
     let allowed = 0
     for (let at = 0; at < 50_000; at += 1) allowed += Number(budget.spendSignature(String(at), at / 50))

@@ -26,7 +26,7 @@ const make = (): Fixture => {
   return { processed: heard, speaker, listen: createQueue }
 }
 
-test('processes the frames of idle hosts together, in the batch that the first frame scheduled', () => {
+test('WebSocket frames from idle hosts are processed in one batch, a second after the first arrives', () => {
   const { processed: heard, listen: createQueue } = make()
   const [one, two] = [createQueue('one'), createQueue('two')]
   one.add(Buffer.from('1'))
@@ -41,7 +41,7 @@ test('processes the frames of idle hosts together, in the batch that the first f
   expect(heard.slice(3)).toEqual(['two 2 waited 1000'])
 })
 
-test('processes a frame immediately, after queued ones, when the host was just sent a message', () => {
+test('once a host is no longer idle, its new frame is processed immediately, after its queued ones', () => {
   const { processed: heard, speaker, listen: createQueue } = make()
   const one = createQueue('one')
   one.add(Buffer.from('1'))
@@ -52,14 +52,14 @@ test('processes a frame immediately, after queued ones, when the host was just s
   expect(heard).toHaveLength(2)
 })
 
-test('flushes the queue once a host has sent eight frames', () => {
+test("an idle host's frame queue is processed immediately once it holds eight frames", () => {
   const { processed: heard, listen: createQueue } = make()
   const one = createQueue('one')
   for (let frame = 1; frame <= 8; frame += 1) one.add(Buffer.from(String(frame)))
   expect(heard).toHaveLength(8)
 })
 
-test('processes the queued frames when the session ends', () => {
+test('flush() processes the queued frames immediately, as when a session ends', () => {
   const { processed: heard, listen: createQueue } = make()
   const one = createQueue('one')
   one.add(Buffer.from('1'))
@@ -67,7 +67,7 @@ test('processes the queued frames when the session ends', () => {
   expect(heard).toEqual(['one 1 waited 0'])
 })
 
-test('yields during a long batch, and includes work added in the meantime', () => {
+test('the batcher pauses during a long batch, then also runs the work added in the meantime', () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
   const batcher = createBatcher(1_000)
   const seen: string[] = []

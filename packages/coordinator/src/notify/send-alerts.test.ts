@@ -39,7 +39,7 @@ const pass = async (seconds: number): Promise<void> => {
   }
 }
 
-it('sends one signed alert for an unreachable host, despite a 503 and a restart, and one when it is back', async () => {
+it('a webhook gets one alert for an unreachable host and one on recovery, despite a 503 and a restart', async () => {
   const { got, to } = await listen([503])
   await fixture.startRun()
   await fixture.until('done')
@@ -70,7 +70,7 @@ it('sends one signed alert for an unreachable host, despite a 503 and a restart,
   }
 })
 
-it("reports why a test alert failed, and never exposes or stores the URL's path in plain text", async () => {
+it("a failed test alert reports why, and the webhook URL's path is never shown or stored in plain text", async () => {
   const { to } = await listen([404])
   await request('POST /api/v1/receivers', { name: 'chat', form: 'slack', to })
   expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBe('it answered 404')
@@ -84,7 +84,7 @@ it("reports why a test alert failed, and never exposes or stores the URL's path 
   expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
 })
 
-it('sends mail through sendmail, or reports that sendmail is missing', async () => {
+it('an e-mail alert is sent through sendmail, or fails with a message that sendmail is missing', async () => {
   const bin = `${fixture.coordinator.root}/bin`
   vi.stubEnv('PATH', bin)
   onTestFinished(() => void vi.unstubAllEnvs())

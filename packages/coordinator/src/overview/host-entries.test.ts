@@ -6,7 +6,7 @@ import { createHostEntryCache } from './host-entries.ts'
 
 const at = useSite()
 
-it('returns the same list after an unchanged report, and a new entry only for a host that changed', async () => {
+it("the overview's host cache keeps the same objects, replacing only the entry of a changed host", async () => {
   const { coordinator, site } = at
   const { state } = coordinator.context
   const [hostsWith, [one, two]] = [createHostEntryCache(state), site.hosts]

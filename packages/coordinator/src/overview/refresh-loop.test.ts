@@ -21,7 +21,7 @@ const begin = (onRefresh: () => void = () => undefined) => {
   return { state, listeners, looks: refreshes, errors, touch, stop }
 }
 
-it('refreshes everything first, then only changed hosts, and unsubscribes when stopped', async () => {
+it('the overview loop refreshes everything first, then only changed hosts, and unsubscribes on stop', async () => {
   const { state, listeners, looks: refreshes, touch, stop } = begin()
   await expect.poll(() => refreshes[0]).toBe('all')
   touch('one', 'two', 'one')
@@ -30,7 +30,7 @@ it('refreshes everything first, then only changed hosts, and unsubscribes when s
   expect([state.hostWatchers.size, listeners.size]).toEqual([0, 0])
 })
 
-it('retries with a full refresh after a refresh fails', async () => {
+it('the overview loop retries with a full refresh after a refresh fails', async () => {
   const { errors } = begin(() => {
     throw new Error('no database')
   })

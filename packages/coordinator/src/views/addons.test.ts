@@ -57,7 +57,7 @@ it('an add-on is ready when at least one server reports each of its files as rea
   ])
 })
 
-it('names the servers where an add-on was changed by hand, except during a run', () => {
+it('an add-on changed by hand is reported with its servers, except while a plan is being executed', () => {
   const state = stateWith(all(), {
     ...all(),
     apps: { ...all()['apps'], sha256: 'c'.repeat(64), changed: true } as Files[string],

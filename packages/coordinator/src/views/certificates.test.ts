@@ -35,7 +35,7 @@ const stateWith = (server: HostCertificates | null | undefined, agent: typeof se
   return state
 }
 
-it("sorts certificates by earliest expiry and lists each host's files", async () => {
+it("certificatesView sorts certificates by earliest expiry and lists each host's files", async () => {
   const agent = { leaves: { 'agent/client-kubelet.crt': NOW + DAY }, authorities: {}, served: null }
   const view = certificatesView(stateWith(SERVER, agent), await own())
   expect(view.map(({ cluster, host, use }) => [cluster, host, use])).toEqual([
@@ -51,7 +51,7 @@ it("sorts certificates by earliest expiry and lists each host's files", async ()
   })
 })
 
-it('gives the reason when an expiry date is unknown', async () => {
+it('certificatesView gives the reason when an expiry date is unknown', async () => {
   const view = certificatesView(stateWith(undefined, null), await own())
   expect(view.slice(1).map(({ host, use, endsAt, unknown }) => [host, use, endsAt, unknown])).toEqual([
     [null, 'ca', null, 'old-agent'],

@@ -65,13 +65,13 @@ it.each<[string, readonly MemberReport[], [healthy: number, tolerates: number]]>
   ['the member of the last one has ended with its k3s', [unreachable, unreachable], [0, 0]],
   ['all hosts are unreachable', [unreachable, unreachable, unreachable], [0, 0]],
 ])(
-  "doesn't count an unreachable host as a failed member without evidence: %s",
+  "etcdView counts healthy members from etcd's reports, not from host reachability: %s",
   (_what, reports, [healthy, tolerates]) => {
     expect(viewOf(reports)).toMatchObject({ voters: 3, healthy, tolerates })
   },
 )
 
-it("lists a member's disconnected peers only when its host is online and reports them", () => {
+it("etcdView lists a member's disconnected peers only when its host is online and reports them", () => {
   const { members } = viewOf([
     { peers: ['2'], online: true },
     { peers: null, online: true },

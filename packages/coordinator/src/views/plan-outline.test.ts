@@ -19,7 +19,7 @@ beforeEach(async () => {
   await fixture.until('done')
 })
 
-it("lists each plan's state and its changes relative to the cluster at that time", async () => {
+it("GET /forecasts lists each plan's state and its changes relative to the cluster at that time", async () => {
   await later(LARGE_SPEC)
   await fixture.approve(await later(LARGE_SPEC))
   await later(FIRST.replace('snapshots: false', ''))
@@ -32,7 +32,7 @@ it("lists each plan's state and its changes relative to the cluster at that time
 })
 
 it.each([0, -3_600_000])(
-  'treats the last created plan as pending, even when created %i ms after the previous one',
+  'the last created plan is the pending one, even when the clock moved %i ms since the previous one',
   async (ms) => {
     for (let round = 0; round < 4; round += 1) {
       fixture.coordinator.clock.advance(ms)
@@ -44,7 +44,7 @@ it.each([0, -3_600_000])(
   },
 )
 
-it("a discarded plan is no longer pending, can't be approved, and its request is dropped", async () => {
+it("a discarded cluster deletion plan is no longer pending, can't be approved and leaves no request", async () => {
   const plan = await request('POST /api/v1/clusters/home/deletion', { confirm: 'home' })
   expect((await request(`DELETE /api/v1/forecasts/${String(plan.json['id'])}`)).json).toMatchObject({
     state: 'discarded',
@@ -56,7 +56,7 @@ it("a discarded plan is no longer pending, can't be approved, and its request is
   expect(fixture.coordinator.context.state.requests.size).toBe(0)
 })
 
-it('returns the approved spec text, or generates an equivalent one when none is stored', async () => {
+it('GET /clusters/:name/spec returns the approved text, or an equivalent when none is stored', async () => {
   await later(LARGE_SPEC)
   expect((await request('GET /api/v1/clusters/home/spec')).json).toEqual({
     text: FIRST,

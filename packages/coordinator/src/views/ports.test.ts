@@ -40,7 +40,7 @@ const viewOf = (spec: ReturnType<typeof buildSpec>, from?: string) => {
 }
 
 describe('portsView', () => {
-  it('lists the open ports by role, with their purpose and how many hosts enforce them', () =>
+  it('portsView lists the open ports by role, with their purpose and how many hosts enforce them', () =>
     expect(viewOf(buildSpec({ firewall })).lines).toEqual([
       'all 22/tcp admins: SSH (1/2)',
       'servers 6443/tcp nodes: Kubernetes API (1/1)',
@@ -49,7 +49,7 @@ describe('portsView', () => {
       'all 80,443/tcp anyone: firewall.expose in the spec: ingress (1/2)',
     ]))
 
-  it('lists only the ports open to the given source address', () => {
+  it('portsView lists only the ports open to the given source address', () => {
     const from = (address: string) => viewOf(buildSpec({ firewall }), address)
     expect(from('203.0.113.7')).toMatchObject({ asked: { is: ['anyone'] }, openings: [{ ports: [80, 443] }] })
     expect(from('198.51.100.7').lines).toHaveLength(2)
@@ -57,7 +57,7 @@ describe('portsView', () => {
     expect(from('10.0.0.12').lines).toHaveLength(4)
   })
 
-  it('lists the ports that nodes need when the spec has no firewall', () => {
+  it('portsView lists the ports that nodes need when the spec has no firewall', () => {
     const { closed, lines } = viewOf(buildSpec({}))
     expect([closed, lines[0], lines.length]).toEqual([
       false,

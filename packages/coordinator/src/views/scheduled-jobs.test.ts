@@ -64,7 +64,7 @@ const stateWith = (rows: readonly ScheduledJob[], facts: object = {}): FleetStat
 const done = { kind: 'done', at: NOON, result: {}, recovered: false, elapsedMs: 1 } as const
 
 describe('scheduledJobsView', () => {
-  it('lists the next job, then the last attempt of each past job', () => {
+  it('scheduledJobsView lists the next scheduled snapshot, then the last attempt of each past one', () => {
     const shown = scheduledJobsView(stateWith([row(1, { attempt: 2, state: done }), row(1), row(2)]), NOON)
     expect(
       shown.map(({ state, planned, attempts, message }) => [
@@ -87,7 +87,7 @@ describe('scheduledJobsView', () => {
     })
   })
 
-  it('lists at most twenty past jobs, and none from a deleted cluster with the same name', () => {
+  it('scheduledJobsView lists at most 20 past jobs, and none from a deleted cluster of the same name', () => {
     expect(
       scheduledJobsView(stateWith(Array.from({ length: 30 }, (_, index) => row(index))), NOON),
     ).toHaveLength(21)
@@ -104,7 +104,7 @@ describe('findFailedScheduledJobs', () => {
   const countFindings = (rows: readonly ScheduledJob[], facts: object = {}): number =>
     missedIn(stateWith(rows, facts)).length
 
-  it('reports a failed newest job until any good snapshot is taken', () => {
+  it('a failed scheduled snapshot is reported until any good snapshot is taken', () => {
     expect(missedIn(stateWith([row(1), row(2, { state: done })]))).toMatchObject([
       {
         level: 'note',
@@ -123,11 +123,11 @@ describe('findFailedScheduledJobs', () => {
     ['degraded', { grade: 'degraded' }],
     ['of another token', { opens: false }],
     ['of another cluster', { cluster: 'other' }],
-  ])('keeps the finding when the only snapshot is %s', (_name, change) => {
+  ])('a failed scheduled snapshot is still reported when the only snapshot is %s', (_name, change) => {
     expect(countFindings([row(1)], { snapshots: [{ ...SNAPSHOT, ...change }] })).toBe(1)
   })
 
-  it('reports nothing for a schedule that the host no longer has', () => {
+  it("a failed scheduled snapshot isn't reported once the host no longer has that schedule", () => {
     expect(countFindings([row(1)], { schedule: null })).toBe(0)
   })
 })

@@ -28,7 +28,7 @@ const viewOf = (schedule: object | null | undefined): ReturnType<typeof schedule
 }
 
 describe('schedulesView', () => {
-  it("lists a server's reported schedule with its next run time", () => {
+  it("schedulesView lists a server's reported schedule with its next run time", () => {
     const text = serializeSchedules(desiredSchedules(spec, 0))
     expect(viewOf({ text, fired: { snapshot: NOON - 1 } })).toEqual([
       {
@@ -48,7 +48,7 @@ describe('schedulesView', () => {
   })
 
   it.each([[undefined], [null], [{ text: '{', fired: {} }], [{ text: '[{}]', fired: {} }]])(
-    'lists no schedule for the report %j',
+    "schedulesView lists nothing when a host's schedule report is missing or invalid: %j",
     (schedule) => {
       expect(viewOf(schedule)).toEqual([])
       expect(schedulesView(emptyFleetState(), cluster, NOON)).toEqual([])

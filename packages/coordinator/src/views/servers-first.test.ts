@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { serversFirst } from './servers-first.ts'
 
-it('sorts servers first, then by name with numbers in numeric order', () => {
+it('hosts are sorted with servers first, then by name with numbers in numeric order', () => {
   const members = [
     { host: 'node-10', role: 'agent' },
     { host: 'node-2', role: 'agent' },

@@ -8,7 +8,7 @@ import { runStepsView } from './steps.ts'
 
 const store = useStore()
 
-it("rereads a run's steps only while they may still change", async () => {
+it("runStepsView rereads a run's steps from the database only while they may still change", async () => {
   const { db } = store.opened
   const state = emptyFleetState()
   const add = async (id: string, state: Run['state'], orderEndedAt: number | null): Promise<RunRow> => {

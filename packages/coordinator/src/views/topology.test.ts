@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 describe('topologyView', () => {
   const fixture = useSite(enrolLargeSite)
 
-  it('lists servers first, each host with the network of its address', async () => {
+  it('the cluster topology lists servers first, each host with the network of its address', async () => {
     await fixture.approve(await fixture.forecast(SMALL_SPEC))
     const { json } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/topology', {
       token: fixture.admin,

@@ -38,7 +38,7 @@ const hintFor = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: 
   return message === null ? null : formatMessage(message)
 }
 
-it('suggests changing the spec to roll back within a minor version, and restoring the snapshot otherwise', () => {
+it('the rollback hint says to edit the spec within a minor version, and to restore a snapshot otherwise', () => {
   expect(hintFor({ have: 'v1.36.1+k3s1' })).toBe(
     'to roll back to k3s v1.36.1+k3s1, set k3s.version to v1.36.1+k3s1 in the spec and apply it',
   )
@@ -47,7 +47,7 @@ it('suggests changing the spec to roll back within a minor version, and restorin
   )
 })
 
-it('suggests a rollback only for a stopped upgrade, not for a running or completed one', () => {
+it('a rollback hint appears only for a stopped upgrade, not for a running or completed one', () => {
   const have = 'v1.36.1+k3s1'
   expect([hintFor({ have, state: 'running' }), hintFor({ have, state: 'done' })]).toEqual([null, null])
   expect(hintFor({ have, runs: [NEW, NEW], startedAt: 20 })).toBeNull()

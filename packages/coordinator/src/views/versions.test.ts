@@ -8,7 +8,7 @@ import { versionsView } from './versions.ts'
 const HAVE = 'v1.36.2+k3s1'
 const OLD = 'v1.35.1+k3s1'
 
-it('groups hosts by version, and lists hosts without a cluster separately', () => {
+it('versionsView groups hosts by version, and lists hosts without a cluster separately', () => {
   const state = emptyFleetState()
   const roles: Record<string, 'server' | 'agent'> = {}
   for (const [name, version, agentVersion] of [

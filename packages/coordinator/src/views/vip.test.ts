@@ -18,7 +18,7 @@ const viewOf = (online: readonly boolean[], now: number) => {
   return vipView(state, { spec: { vip: { address: '10.0.0.50' } }, settled: resolved } as never, now)
 }
 
-it('lists the hosts that report holding the virtual IP, ignoring offline hosts and stale reports', () => {
+it('vipView lists the hosts that hold the virtual IP, ignoring offline hosts and stale reports', () => {
   expect(viewOf([true, false], 10)).toEqual({ vip: { address: '10.0.0.50', hosts: ['node-0'] } })
   expect(viewOf([true, true], 10)).toEqual({ vip: { address: '10.0.0.50', hosts: ['node-0', 'node-1'] } })
   expect(viewOf([true, true], 3_600_000)).toEqual({ vip: { address: '10.0.0.50', hosts: [] } })

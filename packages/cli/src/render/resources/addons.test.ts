@@ -3,7 +3,7 @@ import { addonLines } from './addons.ts'
 
 const ADDON = { name: 'metallb', version: '0.16.1', applied: true, ready: true, said: null, changedOn: [] }
 
-it('renders one row per add-on with its state', () => {
+it('the add-on table has one row per add-on, with its version and state', () => {
   const addons = [
     ADDON,
     { ...ADDON, name: 'apps', version: null, ready: false },

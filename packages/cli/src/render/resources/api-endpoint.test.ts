@@ -20,7 +20,7 @@ const LOST = { online: false, node: 'notReady' } as const
 const WORKS = 'API up   https://10.0.0.11:6443'
 
 describe('API endpoint line', () => {
-  it("shows another server's address when the kubeconfig's server is down", () => {
+  it("the status shows another server's API address when the kubeconfig's server is down", () => {
     expect(apiEndpointLines(withFirst(LOST))).toEqual([
       'API up   https://10.0.0.12:6443',
       "https://10.0.0.11:6443, which kubeconfigs point to, isn't responding: node-1 is down. For a kubeconfig that works: drover kubeconfig home --server node-2",
@@ -28,14 +28,14 @@ describe('API endpoint line', () => {
     expect(apiEndpointLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
   })
 
-  it("shows the kubeconfig's address while its server works, even if its Drover agent is unreachable", () => {
+  it("the status shows the kubeconfig's address while k3s works there, even if the Drover agent doesn't", () => {
     expect(apiEndpointLines(withFirst({}))).toEqual([WORKS])
     expect(apiEndpointLines(withFirst({ online: false }))).toEqual([WORKS])
     expect(apiEndpointLines(withFirst(LOST, { apiEndpoint: 'https://k3s.example.org:6443' }))).toHaveLength(1)
     expect(apiEndpointLines(withFirst(LOST, { api: 'down' }))).toEqual(['API down   https://10.0.0.11:6443'])
   })
 
-  it('shows no address when no server is known to work', () => {
+  it('the status shows no API address when no server is known to work', () => {
     const etcd = {
       ...SAMPLE_ETCD,
       members: SAMPLE_ETCD.members.map((one) => ({ ...one, host: 'node-2', healthy: false })),
@@ -46,7 +46,7 @@ describe('API endpoint line', () => {
     ])
   })
 
-  it('shows which server holds the virtual IP, or a remedy unless exactly one does', () => {
+  it('the status shows which server holds the virtual IP, or a fix if none or several do', () => {
     const sharedBy = (...hosts: readonly string[]): readonly string[] =>
       apiEndpointLines(
         withFirst(

@@ -26,7 +26,7 @@ const answers = {
 const output = async (...words: readonly string[]): Promise<string> =>
   (await runCliCommand(['get', 'certificates', ...words], { answers })).said.out
 
-it('lists the earliest certificate expiry of each host', async () => {
+it('`drover get certificates` lists the earliest certificate expiry of each host', async () => {
   expect(await output()).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  EXPIRES                                            LEFT
     home     node-3  k3s              2026-05-25                                         expired 3 d ago
@@ -38,7 +38,7 @@ it('lists the earliest certificate expiry of each host', async () => {
   `)
 })
 
-it('lists each certificate file with -o wide, and filters by cluster', async () => {
+it('`drover get certificates CLUSTER -o wide` lists each certificate file of that cluster', async () => {
   expect(await output('home', '-o', 'wide')).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  EXPIRES     LEFT   FILE
     home     node-3  k3s              2026-07-27  60 d   agent/client-kubelet.crt

@@ -8,7 +8,7 @@ const members = async (...argv: readonly string[]): Promise<string> =>
   (await runCliCommand(['get', 'members', 'home', ...argv], { answers: { [PATH]: SAMPLE_ETCD } })).said.out
 
 describe('drover get members', () => {
-  it('prints a table followed by the fault tolerance', async () => {
+  it('`drover get members` prints a table of etcd members followed by the fault tolerance', async () => {
     expect(await members()).toMatchInlineSnapshot(`
       "NAME             HOST    MEMBER   LEADER  HEALTHY  CONNECTED               PEER                    SEEN
       node-1-cec57e62  node-1  voter    yes     yes      not to node-3-0a1b2c3d  https://10.0.0.11:2380  4 s ago
@@ -19,7 +19,7 @@ describe('drover get members', () => {
     `)
   })
 
-  it('says how many more servers the cluster can lose', async () => {
+  it('`drover get members` says how many more servers the cluster can lose', async () => {
     const last = async (more: object): Promise<string | undefined> =>
       (
         await runCliCommand(['get', 'members', 'home'], { answers: { [PATH]: { ...SAMPLE_ETCD, ...more } } })
@@ -35,7 +35,7 @@ describe('drover get members', () => {
     )
   })
 
-  it('supports the json, name and wide output formats', async () => {
+  it('`drover get members` supports the json, name and wide output formats', async () => {
     expect(JSON.parse(await members('-o', 'json'))).toEqual(SAMPLE_ETCD)
     expect(await members('-o', 'name')).toBe('node-1-cec57e62\n\nnode-3-0a1b2c3d\n')
     expect(await members('-o', 'wide')).toMatch(
@@ -43,7 +43,7 @@ describe('drover get members', () => {
     )
   })
 
-  it('requires a cluster name', async () => {
+  it('`drover get members` requires a cluster name', async () => {
     const { code, said: message } = await runCliCommand(['get', 'members'])
     expect([code, message.err]).toEqual([2, expect.stringContaining('drover get members CLUSTER')])
   })

@@ -38,7 +38,7 @@ const lines = (cluster: ClusterResponse): readonly string[] =>
     .slice(2)
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))
 
-it('any one of three voters may fail, but losing the first breaks kubeconfigs', () => {
+it('any one of three etcd voters may fail, but losing the one in the kubeconfig breaks kubeconfigs', () => {
   expect(lines(clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 }))).toEqual([
     'node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)',
     'node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
@@ -80,7 +80,7 @@ it('losing the only server of a SQLite cluster stops the API', () => {
   ])
 })
 
-it('explains the effect on kubeconfigs that point to a virtual IP or DNS name', () => {
+it('the failure impact table explains the effect on kubeconfigs that use a virtual IP or DNS name', () => {
   const three = clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 })
   const vip = { address: '10.0.0.50', hosts: ['node-2'] }
   const [first, second] = lines({ ...three, apiEndpoint: 'https://10.0.0.50:6443', vip })

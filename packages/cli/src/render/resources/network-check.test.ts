@@ -31,7 +31,7 @@ const checked = async (change: Partial<NetworkCheck>, ...args: readonly string[]
   return { code: await runCli(['check', 'network', 'home', ...args], io), out: io.said.out }
 }
 
-it('prints the matrix and says how much of the pod network was tested', async () => {
+it('`drover check network` prints a host-to-host matrix and how much of the pod network was tested', async () => {
   expect(await checked({ paths: [path('one', 'two', { pod: true }), path('two', 'one')] })).toEqual({
     code: 0,
     out: `FROM \\ TO  one        two
@@ -44,7 +44,7 @@ The pod network was tested with full-size packets on 2 paths, 1 of them all the 
   })
 })
 
-it("shows a path's first fault in its cell, all faults with -o wide, and exits with 3", async () => {
+it("`drover check network` exits with 3 and shows a path's first fault, or all faults with -o wide", async () => {
   const bad = { ports: [{ ...KUBELET, state: 'silent' as const }], overlay: { ...FLOW, pathMtu: 1350 } }
   const message = createMessage('finding.port-silent', {
     host: 'two',
@@ -66,7 +66,7 @@ it("shows a path's first fault in its cell, all faults with -o wide, and exits w
   )
 })
 
-it('lists only the faulty paths when there are too many hosts for a matrix', async () => {
+it('`drover check network` lists only the faulty paths when there are too many hosts for a matrix', async () => {
   const hosts = Array.from({ length: 13 }, (_, at) => `h${String(at)}`)
   const { out } = await checked({ hosts, paths: [path('h0', 'h1'), path('h0', 'h2', { pod: false })] })
   expect(out).toMatch(/^FROM +TO .*\nh0 +h2 .*pod unreachable.*\n\n1 of 2 paths.*\nTime ran out/)

@@ -26,7 +26,7 @@ const ports: PortsResponse = {
 }
 
 describe('renderPorts', () => {
-  it('lists the open ports and says that the others are closed', () =>
+  it('renderPorts lists the open ports and says that the others are closed', () =>
     expect(renderPorts(ports, 'table')).toMatchInlineSnapshot(`
       "ON       PORTS           FROM     FOR   IN FORCE   MEASURED
       servers  2379, 2380/tcp  servers  etcd  on 2 of 3  -
@@ -37,7 +37,7 @@ describe('renderPorts', () => {
       "
     `))
 
-  it('says whether the --from address counts as an admin or node', () => {
+  it('renderPorts says whether the --from address counts as an admin address or a node', () => {
     const asked = (is: ('anyone' | 'admins' | 'nodes')[]) =>
       renderPorts({ ...ports, outside: true, asked: { address: '203.0.113.7', is } }, 'table')
     expect(asked(['anyone'])).toContain('203.0.113.7 is neither an admin address nor a node.\n')
@@ -45,12 +45,12 @@ describe('renderPorts', () => {
     expect(asked([])).toContain("only on the node network's interface")
   })
 
-  it('says when the spec has no firewall', () =>
+  it('renderPorts says so when the spec has no firewall', () =>
     expect(
       renderPorts({ ...ports, closed: false, openings: [{ ...opening, inForce: null }] }, 'table'),
     ).toMatch(/ -\n\nhome has no firewall in its spec/))
 
-  it('supports the json, yaml and name output formats', () => {
+  it('renderPorts supports the json, yaml and name output formats', () => {
     expect(JSON.parse(renderPorts(ports, 'json'))).toEqual(ports)
     expect(renderPorts(ports, 'yaml')).toContain('cluster: home')
     expect(renderPorts(ports, 'name')).toBe('2379, 2380/tcp\n8000-8100/udp\n')

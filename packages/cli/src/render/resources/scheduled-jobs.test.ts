@@ -28,7 +28,7 @@ describe('get firings', () => {
     ],
   }
 
-  it('lists upcoming scheduled jobs and the outcomes of past ones', async () => {
+  it('`drover get jobs` lists upcoming scheduled snapshots and the outcomes of past ones', async () => {
     const all = (await runCliCommand(['get', 'firings'], { answers })).said.out
     expect(all).toMatch(/PLANNED \(UTC\) +CLUSTER +HOST +SCHEDULE +OUTCOME +WHEN +SNAPSHOT +MESSAGE\n/)
     expect(all).toMatch(/home +node-1 +snapshot +due +in 60 min +- +-\n/)

@@ -51,14 +51,14 @@ const got = async (output: string, topology = TOPOLOGY): Promise<string> => {
 }
 const wordsIn = (svg: string): readonly string[] => svg.match(/(?<=>)[^<]+(?=<\/text>)/g) ?? []
 
-it('lists each interface and marks an address that its host no longer has', async () => {
+it('`drover get topology` lists each interface and marks an address that its host no longer has', async () => {
   expect(await got('table')).toMatch(
     /^one +server +node +eth0 +10\.0\.0\.11 +10\.0\.0\.0\/24 +1500 +10\.0\.0\.1\ntwo .* not on the host now/m,
   )
   expect(JSON.parse(await got('json'))).toEqual(TOPOLOGY)
 })
 
-it('draws each role with its open ports, and escapes text from hosts', async () => {
+it('the topology SVG shows servers and agents with their open ports, and escapes text from hosts', async () => {
   expect(wordsIn(await got('svg')).slice(1, 14)).toEqual([
     '1 server, with the API at 10.0.0.50',
     'one',
@@ -76,7 +76,7 @@ it('draws each role with its open ports, and escapes text from hosts', async () 
   ])
 })
 
-it('draws only the first 12 hosts of a large fleet', async () => {
+it('the topology SVG shows only the first 12 of 1000 agents', async () => {
   const hosts = Array.from({ length: 1000 }, (_, at) => ({
     name: `box-${String(at)}`,
     role: 'agent' as const,
@@ -89,17 +89,17 @@ it('draws only the first 12 hosts of a large fleet', async () => {
   ])
 })
 
-it('rejects -o svg for anything but a topology', async () => {
+it('`drover get` rejects -o svg for anything but a topology', async () => {
   const io = createFakeIo()
   expect([await runCli(['get', 'hosts', '-o', 'svg'], io), io.sent]).toEqual([2, []])
 })
 
-it('explains why each address was chosen or rejected with -o wide', async () => {
+it('`drover get topology -o wide` explains why each address was chosen or rejected', async () => {
   expect(await got('wide')).toContain('one uses 10.0.0.11\n  not 10.9.0.1 on wg0: a tunnel\n')
   expect(await got('table')).not.toContain('wg0')
 })
 
-it("probes each host's ports and exits with 3 when a port that should be closed is open", async () => {
+it('`drover get ports --probe` exits with 3 when a port that should be closed is open', async () => {
   const asked = { ...TOPOLOGY.ports, openings: TOPOLOGY.ports.openings.slice(0, 1) }
   const io = createFakeIo({
     answers: {

@@ -31,7 +31,7 @@ const answers = {
 const output = async (...words: readonly string[]): Promise<string> =>
   (await runCliCommand(['get', 'versions', ...words], { answers })).said.out
 
-it('lists the versions by host, with mismatches and newer releases', async () => {
+it('`drover get versions` lists the versions by host, with mismatches and newer releases', async () => {
   expect(await output()).toMatchInlineSnapshot(`
     "CLUSTER  PROGRAM       VERSION       HOSTS              NOTE
     home     k3s           v1.36.2+k3s1  2: node-1, node-2  newer release: v1.36.4+k3s1 (set k3s.version in the spec and apply it)

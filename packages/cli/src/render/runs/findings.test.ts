@@ -18,14 +18,14 @@ const port = (host: string): Finding =>
 const memory = (host: string): Finding =>
   finding('note', createMessage('finding.memory', { host, have: 256, role: 'agent', need: 512 }), host)
 
-it('prints the next step below a finding', () => {
+it('findingRows prints the suggested fix below an error', () => {
   expect(findingRows([port('one')])).toEqual([
     ['ERROR', 'tcp/6443 (nginx) is already in use on one; k3s needs it'],
     ['', 'next: stop what is listening there, or choose another host'],
   ])
 })
 
-it('sorts the most severe findings last and groups similar ones', () => {
+it('findingRows sorts errors after warnings and infos, and groups similar ones', () => {
   const toEtcd = finding('note', createMessage('finding.to-etcd', { cluster: 'home', host: 'one' }))
   const rows = findingRows([port('one'), toEtcd, memory('one'), port('two')], true)
   expect(rows.map(([level, text]) => `${level} ${text.slice(0, 40)}`)).toEqual([
@@ -37,7 +37,7 @@ it('sorts the most severe findings last and groups similar ones', () => {
   ])
 })
 
-it('prints a host-specific next step for the first host only, noting that it applies to the others', () => {
+it('a warning on several hosts shows the fix for the first host and says that it applies to the others', () => {
   const pending = (host: string): Finding =>
     finding('asks', createMessage('finding.not-active', { host, state: 'pending' }), host)
   expect(findingRows([pending('two'), pending('one')]).at(-1)).toEqual([

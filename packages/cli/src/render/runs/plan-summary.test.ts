@@ -14,7 +14,7 @@ const linesOf = (text: string): readonly string[] => text.trimEnd().split('\n')
 const widthOf = (text: string): number => Math.max(...linesOf(text).map((line) => line.length))
 
 describe('plan summary', () => {
-  it('groups hosts that run the same step on one line and prints findings last', () => {
+  it('the plan summary puts hosts that run the same step on one line and prints notices last', () => {
     const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers })), 80)
     expect(text).toMatchInlineSnapshot(`
       "Plan for cluster home (36 steps on 10 hosts, in 11 groups)
@@ -51,7 +51,7 @@ describe('plan summary', () => {
     { agents: 97, more: { servers: { count: 3 } }, most: 24 },
     { agents: 97, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
   ])(
-    'fits a plan for 3 servers and $agents agents, with $more, into $most lines of 80 columns',
+    'the summary for 3 servers and $agents agents, with $more, fits $most lines of 80 columns',
     (options) => {
       const spec = buildSpec({ servers, ...options.more })
       const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, options.agents), spec), 80)
@@ -61,7 +61,7 @@ describe('plan summary', () => {
     },
   )
 
-  it("doesn't wrap lines without a terminal", () => {
+  it("the plan summary doesn't wrap lines without a terminal", () => {
     const text = renderPlanSummary(
       buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers, firewall: FIREWALL })),
       0,
@@ -70,7 +70,7 @@ describe('plan summary', () => {
     expect(text).toMatch(/^info +Drover has no machine .* on each host now$/m)
   })
 
-  it('prints errors last with their next steps, and omits the failure policy', () => {
+  it('a plan summary with errors prints them last with their fixes, and omits the note on retries', () => {
     const hosts = buildLabelledHosts(3, 3, { measured: { diskFreeMb: 100, memoryMb: 100 } })
     const text = renderPlanSummary(buildPlanResponse(hosts, buildSpec({ servers })), 0)
     expect(linesOf(text).slice(-2)).toEqual([

@@ -36,7 +36,7 @@ const run = (orders: OrderResponse[]): RunResponse => ({
 
 const runText = (shown: RunResponse, now: number): string => textOf(shown, { now, columns: 0 })
 
-it("shows the last output lines of a failed step's final attempt only", () => {
+it("renderRun shows the last output lines of a failed step's final attempt only", () => {
   const lines = Array.from({ length: 12 }, (_, index) => `line ${String(index)}`).join('\n')
   const text = runText(
     run([order('a', { evidence: 'earlier' }), order('b', { attempt: 2, evidence: `${lines}\n\n` })]),
@@ -48,7 +48,7 @@ it("shows the last output lines of a failed step's final attempt only", () => {
   )
 })
 
-it("shows only a step's last attempt, and none once it has succeeded", () => {
+it("renderRun shows only a step's last attempt, and none once the step has succeeded", () => {
   const refused = ['a', 'b', 'c'].map((id, index) => order(id, { attempt: index + 1, state: 'refused' }))
   const other = order('z', { host: 'two', state: 'refused', detail: 'the port is in use' })
   expect(runText(run([...refused, other]), 2000).match(/refused.*/g)).toEqual([
@@ -58,7 +58,7 @@ it("shows only a step's last attempt, and none once it has succeeded", () => {
   expect(runText(run([...refused, order('d', { state: 'done' })]), 2000)).not.toContain('refused')
 })
 
-it("doesn't count a kubeconfig request as a step of the run", () => {
+it("renderRun doesn't count a kubeconfig request as a completed step", () => {
   expect(
     runText(
       run([order('a', { state: 'done' }), order('k', { kind: 'kubeconfig.read', state: 'done' })]),
@@ -67,7 +67,7 @@ it("doesn't count a kubeconfig request as a step of the run", () => {
   ).toContain('1 of 3 steps')
 })
 
-it('merges hosts with the same progress into one line with number ranges', () => {
+it('renderRun merges hosts with the same progress into one line with number ranges', () => {
   const hosts = ['one', 'two', 'six'].map((host, at) =>
     order(host, {
       host,
@@ -82,7 +82,7 @@ it('merges hosts with the same progress into one line with number ranges', () =>
   )
 })
 
-it('merges similar waits into one line and hides waits for an order', () => {
+it('renderRun prints one WAIT line for hosts waiting on the same thing, and none for a running step', () => {
   const wait = (host: string, key: string): RunResponse['waits'][number] => ({
     key: `${key}@${host}`,
     reason: createMessage('wait.node') as RunResponse['waits'][number]['reason'],
@@ -98,7 +98,7 @@ it('merges similar waits into one line and hides waits for an order', () => {
   ])
 })
 
-it("lists the plan's upcoming steps only while the run is active", () => {
+it("renderRun lists the plan's upcoming steps only while the run is active", () => {
   const view = { now: 1000, columns: 0, forecast: SAMPLE_PLAN }
   expect(textOf({ ...run([]), state: 'running' }, view)).toMatch(
     /\nNext\n {2}node-1 {2}start the k3s server of cluster home\n$/,

@@ -13,7 +13,7 @@ const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitRe
   since: 1_000,
 })
 
-it('shows a wait for an order only once its host is unreachable', () => {
+it('a WAIT line for a step in progress appears only once its host is unreachable', () => {
   const waits = [onOrder('wait.order', 'one'), onOrder('wait.order.silent', 'two')]
   expect(waitLines(informativeWaits(waits), { now: 61_000 })).toEqual([
     'WAIT two, 60 s: its Drover agent became unreachable while running k3s.start; ends when its Drover agent reconnects; needs attention after 12 min',

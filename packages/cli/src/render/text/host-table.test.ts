@@ -24,9 +24,9 @@ const tableOf = (count: number, columns = 0): readonly string[] =>
   )
 
 describe('host table', () => {
-  it('has one row per host for twelve hosts', () => expect(tableOf(12)).toHaveLength(13))
+  it('the host table has one row per host for twelve hosts', () => expect(tableOf(12)).toHaveLength(13))
 
-  it('groups similar hosts into one row above twelve hosts', () => {
+  it('the host table groups similar hosts into one row when there are more than twelve', () => {
     expect(tableOf(40).map((line) => line.split(/ {2,}/))).toEqual([
       HEAD,
       ['node-1', 'server', '10.0.0.11', 'ready', 'v1.36.2+k3s1', '0 s ago'],
@@ -42,7 +42,7 @@ describe('host table', () => {
     ])
   })
 
-  it('replaces uniform columns with a summary line on a narrow terminal', () => {
+  it('on a narrow terminal, a column with the same value for all hosts becomes a summary line', () => {
     const lines = tableOf(3, 45)
     expect(lines).toEqual([
       'HOST    ROLE    ADDRESS    NODE   SEEN',

@@ -4,7 +4,7 @@ import { wrapLine } from './wrap-line.ts'
 const WAIT =
   '  WAIT node-1: carries out k3s.config, 17 s, ends when its Drover agent reports the result and its new state, gives up at 3 min'
 
-it('wraps at spaces and loses no word', () => {
+it('wrapLine wraps at spaces and loses no word', () => {
   for (const width of [20, 39, 79, 100]) {
     const rows = wrapLine(WAIT, width)
     expect(Math.max(...rows.map((row) => row.length))).toBeLessThanOrEqual(width)
@@ -15,7 +15,7 @@ it('wraps at spaces and loses no word', () => {
   expect(wrapLine('', 20)).toEqual([''])
 })
 
-it('splits a word that is longer than the row', () => {
+it('wrapLine splits a word that is longer than the row', () => {
   expect(wrapLine('x'.repeat(45), 20)).toEqual([
     'x'.repeat(20),
     `    ${'x'.repeat(16)}`,

@@ -11,7 +11,7 @@ const get = async (path: string, token = fixture.admin): Promise<unknown> =>
   (await callApi(fixture.coordinator, `GET /api/v1/${path}`, { token })).json
 const lines = async () => AuditEntrySchema.array().parse(await get('audit'))
 
-it('logs each request before it runs and its outcome afterwards, in one hash chain', async () => {
+it('the audit log records each request before it runs and its outcome afterwards, in one hash chain', async () => {
   const plan = await fixture.forecast()
   const { id, hash } = plan.json
   const approve = `POST /api/v1/forecasts/${String(id)}/approve` as const
@@ -39,7 +39,7 @@ it('logs each request before it runs and its outcome afterwards, in one hash cha
   expect(all.map((line, at) => findAuditChainBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
 })
 
-it("doesn't execute a request when its audit entry can't be written", async () => {
+it("the API doesn't execute a request when its audit entry can't be written", async () => {
   const plan = await fixture.forecast()
   await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
     fixture.coordinator.context.db,
@@ -49,7 +49,7 @@ it("doesn't execute a request when its audit entry can't be written", async () =
   ])
 })
 
-it('keeps the last entry before the cutoff when pruning', async () => {
+it('pruning the audit log keeps the last entry before the cutoff', async () => {
   const { context, clock } = fixture.coordinator
   await fixture.forecast()
   clock.advance(1_000)
@@ -58,7 +58,7 @@ it('keeps the last entry before the cutoff when pruning', async () => {
   expect((await lines()).map(({ seq }) => seq)).toEqual([2, 3, 4])
 })
 
-it('pages through audit entries and events without duplicates, filtered for a cluster-scoped token', async () => {
+it('the activity log pages without duplicates, and a cluster-scoped token sees only its cluster', async () => {
   await fixture.startRun()
   await fixture.until('done')
   for (let time = 0; time < 110; time += 1)

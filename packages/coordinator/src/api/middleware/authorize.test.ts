@@ -61,12 +61,12 @@ const statusOf = async ({ method, path }: Route, token?: string): Promise<number
 }
 
 describe('every route', () => {
-  it('is registered with the server', () => {
+  it('every route in the route table is registered with the server', () => {
     const { app } = fixture.coordinator
     expect(routes.filter(({ method, path }) => !app.hasRoute({ method, url: path }))).toEqual([])
   })
 
-  it('responds 401 without a valid token, unless the route is public', async () => {
+  it("every route that isn't public responds 401 without a valid token", async () => {
     for (const route of routes) {
       for (const [what, token] of Object.entries(fixture.bad)) {
         const isRefused = (await statusOf(route, token)) === 401
@@ -75,7 +75,7 @@ describe('every route', () => {
     }
   })
 
-  it("admits the roles that have the route's right, and responds 403 to the others", async () => {
+  it('every route admits the roles that have its permission, and responds 403 to the others', async () => {
     for (const route of routes.filter(({ gives, right }) => gives !== 'events' && right !== 'ticket')) {
       for (const role of ROLES) {
         // This route revokes the token that calls it, so use a fresh one.
@@ -94,7 +94,7 @@ describe('every route', () => {
 })
 
 describe('rights', () => {
-  it('only admins have the secret and admin rights', () => {
+  it('only the admin role has the "secret" and "admin" permissions', () => {
     const rights: readonly Permission[] = ['public', 'read', 'operate', 'secret', 'admin']
     expect(
       Object.fromEntries(ROLES.map((role) => [role, rights.filter((right) => hasPermission(role, right))])),
@@ -114,7 +114,7 @@ describe('rights', () => {
 })
 
 describe('failed tokens', () => {
-  it('blocks an address for 15 minutes after twenty failures, even for a valid token', async () => {
+  it('the API blocks an address for 15 minutes after 20 failed logins, even with a valid token', async () => {
     const { coordinator, tokens } = fixture
     coordinator.clock.advance(61_000)
     const statuses: number[] = []

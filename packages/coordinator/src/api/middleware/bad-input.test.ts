@@ -95,11 +95,11 @@ describe('request bodies', () => {
       about: options,
       answer,
     })),
-  )('$name', async ({ about: options, answer }) => {
+  )('POST /tokens gives the expected status and error code for the body: $name', async ({ about: options, answer }) => {
     expect(await post(options)).toBe(answer)
   })
 
-  it('rejects an invalid body without echoing its values', async () => {
+  it('the API rejects an invalid body without echoing its values', async () => {
     const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', {
       token: fixture.operator,
       body: { role: 'sesame-open', count: 'sesame-open' },
@@ -126,7 +126,7 @@ const NAMES = [
 ]
 
 describe('invalid names', () => {
-  it.each(NAMES)('rejects the name %j in a body', async (name) => {
+  it.each(NAMES)('the API rejects the invalid host name %j in a body', async (name) => {
     expect(await post({ body: { replace: name } })).toBe('400 request.invalid')
   })
 
@@ -138,7 +138,7 @@ describe('invalid names', () => {
     'a'.repeat(2000),
     '%d9%a1',
     '%D9%A1',
-  ])('rejects the name %s in a path', async (name) => {
+  ])('the API rejects the invalid host name %s in a path', async (name) => {
     const answer = await callApi(fixture.coordinator, `GET /api/v1/hosts/${name}`, {
       token: fixture.operator,
     })
@@ -155,7 +155,7 @@ describe('idempotency keys', () => {
       headers: { 'idempotency-key': key },
     })
 
-  it('replays the first response, and rejects the same key with a different request', async () => {
+  it('a repeated Idempotency-Key replays the first response, or conflicts if the request differs', async () => {
     const first = await approve('key-00000001', { spec: 'cluster: [' })
     const again = await approve('key-00000001', { spec: 'cluster: [' })
     expect(again.text).toBe(first.text)
@@ -175,13 +175,13 @@ describe('idempotency keys', () => {
   })
 
   it.each(['short', 'a'.repeat(10_240), 'with a space in it', 'tab\tinside'])(
-    'rejects the key %j',
+    'the API rejects the malformed Idempotency-Key %j',
     async (key) => {
       expect((await approve(key, { spec: 'x' })).json).toMatchObject({ code: 'request.invalid' })
     },
   )
 
-  it('executes fifty concurrent requests with the same key once', async () => {
+  it('fifty concurrent requests with the same Idempotency-Key are executed once', async () => {
     const spec =
       'cluster: fifty\nk3s: { version: v1.36.2+k3s1, origin: file }\nservers: { names: [nobody] }\n'
     const before = await countPlans()
@@ -193,7 +193,7 @@ describe('idempotency keys', () => {
     expect((await countPlans()) - before).toBe(1)
   })
 
-  it("doesn't store the key of an unauthenticated request", async () => {
+  it("the Idempotency-Key of an unauthenticated request isn't stored", async () => {
     const answer = await callApi(fixture.coordinator, 'POST /nothing', {
       body: {},
       headers: { 'idempotency-key': 'key-of-a-stranger' },
@@ -207,7 +207,7 @@ describe('idempotency keys', () => {
     expect(stored).toEqual([])
   })
 
-  it("doesn't store a response that contains a secret", async () => {
+  it("a response that contains a secret isn't stored for Idempotency-Key replay", async () => {
     const make = (): ReturnType<typeof callApi> =>
       callApi(fixture.coordinator, 'POST /api/v1/tokens', {
         token: fixture.operator,
@@ -232,7 +232,7 @@ describe('authentication', () => {
   }
   const bearer = (text: string): Record<string, string> => ({ authorization: text })
 
-  it('accepts only a single valid bearer token', async () => {
+  it('the API responds 401 unless the Authorization header holds exactly one valid bearer token', async () => {
     const { operator } = fixture
     const cases = [
       {},
@@ -255,7 +255,7 @@ describe('authentication', () => {
     expect(await get(bearer(`Bearer ${operator}`))).toBe('200')
   })
 
-  it('rejects a token sent with a cookie, a cross-site origin or an unknown Host header', async () => {
+  it('the API rejects a token sent with a cookie, a cross-site origin or an unknown Host header', async () => {
     const good = bearer(`Bearer ${fixture.operator}`)
     expect(await get({ ...good, cookie: 'session=1' })).toBe('400 request.invalid')
     expect(await get({ ...good, origin: 'null' })).toBe('403 auth.forbidden')
@@ -265,7 +265,7 @@ describe('authentication', () => {
     expect(await get({ ...good, origin: 'https://10.0.0.1:8443' })).toBe('200')
   })
 
-  it('counts failed logins by socket address and ignores X-Forwarded-For', async () => {
+  it('the API counts failed logins by socket address and ignores X-Forwarded-For', async () => {
     fixture.coordinator.clock.advance(61_000)
     const statuses = []
     for (let count = 0; count < 21; count += 1)
@@ -301,7 +301,7 @@ const head = (line: string, ...headers: readonly string[]): string =>
 describe('malformed HTTP', () => {
   const JSON_TYPE = 'Content-Type: application/json'
 
-  it('rejects malformed or oversized requests', async () => {
+  it('the server rejects malformed or oversized HTTP requests', async () => {
     expect(
       await send(
         `${head('POST /api/v1/tokens HTTP/1.1', JSON_TYPE, 'Content-Length: 2', 'Transfer-Encoding: chunked')}2\r\n{}\r\n0\r\n\r\n`,
@@ -318,7 +318,7 @@ describe('malformed HTTP', () => {
     ).toMatch(/^413/)
   })
 
-  it('rejects unsupported methods and request targets', async () => {
+  it('the server rejects unsupported HTTP methods and request targets', async () => {
     expect(await send(head('TRACE /api/v1/hosts HTTP/1.1'))).toMatch(/^40[045]/)
     expect(await send(head('CONNECT 127.0.0.1:443 HTTP/1.1'))).toMatch(/^40[045]|^$/)
     expect(await send(head('GET http://attacker.example/api/v1/hosts HTTP/1.1'))).toMatch(/^4/)
@@ -335,7 +335,7 @@ describe('malformed HTTP', () => {
 })
 
 describe('non-idempotent requests', () => {
-  it('creates fifty tokens for fifty requests without an idempotency key', async () => {
+  it('fifty POST /tokens requests without an Idempotency-Key create fifty tokens', async () => {
     const before = (await readJoinTokens(fixture.coordinator.context.db)).length
     const answers = await Promise.all(Array.from({ length: 50 }, () => post({ body: {} })))
     expect(new Set(answers)).toEqual(new Set(['201']))

@@ -36,11 +36,11 @@ const trickle = (type: string, line = 'POST /'): Promise<string> =>
     })
   })
 
-it("responds 408 when the body doesn't arrive in time", async () => {
+it("the server responds 408 when the request body doesn't arrive in time", async () => {
   expect(await trickle('application/json')).toMatch(/^HTTP\/1\.1 408 /)
 })
 
-it('closes the connection of a request rejected before its body was read, and keeps serving', async () => {
+it('the server closes a connection rejected before its body was read, and serves later requests', async () => {
   expect(await trickle('image/png')).toMatch(/^HTTP\/1\.1 415 /)
   expect(
     (
@@ -58,7 +58,7 @@ it.each([
   ['GET /', 200],
   ['PUT /refused', 500],
   ['POST /nowhere', 404],
-])('closes the connection when the body of %s continues after the %i response', async (line, status) => {
+])('the server closes the connection when the body of %s keeps arriving after the %i response', async (line, status) => {
   expect(await trickle('application/octet-stream', line)).toMatch(
     new RegExp(`^HTTP/1\\.1 ${String(status)} `),
   )

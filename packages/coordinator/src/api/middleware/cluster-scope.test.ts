@@ -87,7 +87,7 @@ const stored = async (): Promise<unknown> => {
 }
 
 describe.each(API_ROLES)('%s token scoped to another cluster', (role: ApiRole) => {
-  it("can't read or change this cluster through any route", async () => {
+  it("a token scoped to one cluster can't read or change another cluster through any route", async () => {
     const own = { token: await fixture.coordinator.token(role, { cluster: 'other' }) }
     const before = await stored()
     for (const [name, route] of guarded) {
@@ -106,7 +106,7 @@ describe.each(API_ROLES)('%s token scoped to another cluster', (role: ApiRole) =
 })
 
 describe('a cluster-scoped token', () => {
-  it('can read every resource of its cluster', async () => {
+  it('a cluster-scoped token can read every resource of its cluster', async () => {
     const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
     for (const [name, route] of guarded.filter(
       ([, { method, right, about }]) => method === 'GET' && right === 'read' && about !== 'site',
@@ -127,7 +127,7 @@ describe('a cluster-scoped token', () => {
     ]).toEqual([['node-1'], ['home'], ['home'], [fixture.home['token'], expect.any(String)]])
   })
 
-  it("plans only with its cluster's hosts, and can't approve a plan that adds others", async () => {
+  it("a cluster-scoped token plans only with its cluster's hosts and can't approve adding others", async () => {
     const token = await fixture.coordinator.token('operator', { cluster: 'home' })
     const grown = { spec: `${specOf('home', 'node-1')}agents: { select: { role: worker } }\n` }
     const plan = 'POST /api/v1/clusters/home/forecast'

@@ -47,7 +47,7 @@ const get = (path: string): Promise<number> =>
 const open = (): Promise<number> =>
   new Promise((resolve) => fixture.coordinator.app.server.getConnections((_error, count) => resolve(count)))
 
-it('refuses connections above the per-address limit until one closes', async () => {
+it('the server refuses connections above the per-address limit until one closes', async () => {
   const sockets = await Promise.all(Array.from({ length: MAX_PER_ADDRESS }, () => hold('GET ')))
   await expect(get('/api/v1/health')).rejects.toMatchObject({ code: 'ECONNRESET' })
   sockets[0]?.destroy()

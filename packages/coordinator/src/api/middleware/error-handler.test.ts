@@ -25,7 +25,7 @@ const coded = (code: string): Error => Object.assign(new Error('/var/lib/secret-
 
 describe('error handler', () => {
   it.each(['SQLITE_FULL', 'SQLITE_IOERR_WRITE', 'SQLITE_READONLY', 'ENOSPC', 'EDQUOT'])(
-    'reports %s as a full disk, with 503 and a remedy',
+    'the error handler reports %s as a full disk, with 503 and a suggested fix',
     async (code) => {
       const { status, json, logged } = await responseTo(coded(code))
       expect([status, json['code'], json['remedy'], logged]).toEqual([
@@ -43,13 +43,13 @@ describe('error handler', () => {
     'only text',
     { code: 7 },
     Object.assign(new Error('no'), { code: undefined }),
-  ])('logs an unexpected error and hides its details from the client: %s', async (thrown) => {
+  ])('the error handler logs an unexpected error and hides its details from the client: %s', async (thrown) => {
     const { status, json, text, logged } = await responseTo(thrown)
     expect([status, json['code'], logged]).toEqual([500, 'internal', 1])
     expect(text).not.toMatch(/function|secret-place|only text|\.ts/)
   })
 
-  it("responds to a known error with its status and the spec's faults", async () => {
+  it('a known error gets its HTTP status, and an invalid spec also its list of validation errors', async () => {
     const fault = { path: 'k3s.version', line: 2, column: 3, value: 'latest', reason: 'no', nearest: null }
     const { status, json, logged } = await responseTo(new SpecFaultsError([fault]))
     expect([status, json['code'], json['message'], json['faults'], logged]).toEqual([
@@ -62,7 +62,7 @@ describe('error handler', () => {
     expect((await responseTo(new DroverError('run.not-open', 'no'))).status).toBe(409)
   })
 
-  it("logs an error that its route doesn't declare", async () => {
+  it("the error handler logs an error whose code the route doesn't declare", async () => {
     const app = fastify()
     const { log, lines } = createMemoryLog()
     useErrorHandler(app, log)

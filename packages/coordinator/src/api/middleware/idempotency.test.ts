@@ -44,7 +44,7 @@ afterEach(async () => {
 const post = (url: string, key: string): Promise<{ body: string }> =>
   fixture.app.inject({ method: 'POST', url, headers: { 'idempotency-key': key } })
 
-it('executes a request once when the client disconnects and retries before it has finished', async () => {
+it('a request runs once when the client disconnects and retries with the same Idempotency-Key', async () => {
   const { port } = fixture.app.server.address() as AddressInfo
   const left = request({
     host: '127.0.0.1',

@@ -24,7 +24,7 @@ it('?limit= counts only the items that the caller may see', async () => {
   expect(JSON.parse(text)).toHaveLength(1)
 })
 
-it('rejects an unknown or repeated query parameter and lists the valid ones', async () => {
+it('the API rejects an unknown or repeated query parameter, and lists the valid ones for a typo', async () => {
   expect(await get('/api/v1/hosts?limt=1')).toBe(
     '400 there is no query parameter "limt": this route has limit',
   )
@@ -39,7 +39,7 @@ it('rejects an unknown or repeated query parameter and lists the valid ones', as
   )
 })
 
-it('?before= continues the list of runs after the given run', async () => {
+it('GET /runs?before=ID returns the runs that are older than that run', async () => {
   const first = await fixture.startRun()
   await fixture.until('done')
   const second = await fixture.approve(await fixture.forecast(`${SMALL_SPEC}options: { debug: true }\n`))

@@ -4,7 +4,7 @@ import { createRateLimiter } from './rate-limiter.ts'
 describe('createRateLimiter', () => {
   const budget = { perSecond: 1, burst: 2, description: 'two' }
 
-  it('reports the wait time in whole seconds', () => {
+  it('the rate limiter reports the time until a retry in whole seconds', () => {
     const clock = { now: 0 }
     const budgets = createRateLimiter({ ...budget, perSecond: 0.25 }, () => clock.now)
     budgets.take('a')
@@ -16,7 +16,7 @@ describe('createRateLimiter', () => {
     expect(() => budgets.take('a')).not.toThrow()
   })
 
-  it("keeps an active caller's bucket during a flood of other callers", () => {
+  it('the rate limiter still limits an active caller during a flood of other callers', () => {
     const clock = { now: 0 }
     const budgets = createRateLimiter({ ...budget, perSecond: 0.001 }, () => clock.now)
     const isRefused = (who: string): boolean => {

@@ -33,7 +33,7 @@ const counts = (statuses: readonly number[]): Record<number, number> =>
 const SPEC = 'cluster: home\nk3s: { version: v1.36.2+k3s1, origin: file }\nservers: { names: [nobody] }\n'
 
 describe('per-user rate limits', () => {
-  it('allows a burst of 300 requests and then five per second, regardless of status or other users', async () => {
+  it('each user gets a burst of 300 requests and then five per second, whatever the response status', async () => {
     const coordinator = await start(API_LIMITS)
     const [token, other] = [
       await coordinator.token('viewer'),
@@ -53,7 +53,7 @@ describe('per-user rate limits', () => {
     expect(counts(await many(6, get))).toEqual({ 404: 5, 429: 1 })
   })
 
-  it("shares one budget among all of a user's tokens", async () => {
+  it('all tokens of one user share one rate limit', async () => {
     const coordinator = await start(API_LIMITS)
     const [one, two] = [
       await coordinator.token('viewer', { owner: 'ada' }),
@@ -63,7 +63,7 @@ describe('per-user rate limits', () => {
     expect((await callApi(coordinator, 'GET /api/v1/hosts', { token: two })).status).toBe(429)
   })
 
-  it('counts requests that are rejected with 403', async () => {
+  it('requests rejected with 403 count against the rate limit', async () => {
     const coordinator = await start(API_LIMITS)
     const token = await coordinator.token('viewer')
     const send = (): Promise<TestResponse> =>
@@ -71,7 +71,7 @@ describe('per-user rate limits', () => {
     expect(counts(await many(301, send))).toEqual({ 403: 300, 429: 1 })
   })
 
-  it('allows a burst of 30 plans and then one every two seconds, without blocking reads', async () => {
+  it('a user may create 30 plans in a burst and then one every two seconds, while reads still work', async () => {
     const coordinator = await start(only('plan'))
     const token = await coordinator.token('operator')
     const plan = (): Promise<TestResponse> =>
@@ -88,7 +88,7 @@ describe('per-user rate limits', () => {
     expect(counts(await many(2, plan))).toEqual({ 201: 1, 429: 1 })
   })
 
-  it('allows 60 join commands per hour, not counting invalid requests', async () => {
+  it('a user may create 60 join commands per hour, not counting invalid requests', async () => {
     const coordinator = await start(only('join-token'))
     const token = await coordinator.token('operator')
     const make = (body: unknown): Promise<TestResponse> =>
@@ -99,7 +99,7 @@ describe('per-user rate limits', () => {
     expect(counts(await many(61, () => make({})))).toEqual({ 201: 60, 429: 1 })
   })
 
-  it("doesn't count kubeconfig requests for a cluster that doesn't exist yet", async () => {
+  it("kubeconfig requests for a cluster that doesn't exist yet don't count against the rate limit", async () => {
     const coordinator = await start(only('kubeconfig'))
     const token = await coordinator.token('admin')
     const sealTo = 'A'.repeat(43)
@@ -114,7 +114,7 @@ describe('per-user rate limits', () => {
 })
 
 describe('unauthenticated requests', () => {
-  it('have a per-address budget for public and unknown routes, separate from users and downloads', async () => {
+  it('requests without a token have a per-address rate limit, separate from users and downloads', async () => {
     const coordinator = await start(API_LIMITS)
     expect(counts(await many(150, () => callApi(coordinator, 'GET /api/v1/health')))).toEqual({ 200: 150 })
     expect(counts(await many(151, () => callApi(coordinator, 'GET /nothing')))).toEqual({ 404: 150, 429: 1 })

@@ -31,7 +31,7 @@ const sendRequest = (path: string): Socket => {
   return socket
 }
 
-it("closes a response that the client doesn't read, and releases its file", async () => {
+it("the server closes a response that the client doesn't read, and releases its file", async () => {
   const socket = sendRequest('/file').pause()
   await expect.poll(() => fixture.ended).toBeUndefined()
   socket.destroy()
@@ -42,6 +42,6 @@ it.each([
   ['has no data to send', { isBlocked: false, bytes: 0 }, { isBlocked: false, bytes: 8 }],
   ['only now waits', { isBlocked: false, bytes: 0 }, { isBlocked: true, bytes: 8 }],
   ['waited, and was taken', { isBlocked: true, bytes: 0 }, { isBlocked: false, bytes: 8 }],
-])('keeps a response open that %s', (_, before, now) => {
+])('isReaderStalled is false, so the connection stays open, for a response that %s', (_, before, now) => {
   expect(isReaderStalled(before, now)).toBe(false)
 })

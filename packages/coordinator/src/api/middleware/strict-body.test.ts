@@ -23,12 +23,12 @@ it.each([
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${SPEC}`)],
   ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
   ['Windows-1252', Buffer.from(SPEC, 'latin1')],
-])('reads a spec encoded as %s', async (_, raw) => {
+])('the API reads a YAML spec encoded as %s', async (_, raw) => {
   const [status, text] = await postSpec(raw)
   expect([status, text]).toEqual([422, expect.stringContaining('größe')])
 })
 
-it("rejects YAML on a route that doesn't take a spec", async () => {
+it("the API rejects a YAML body with 415 on a route that doesn't take a spec", async () => {
   const options = { token: fixture.token, raw: 'count: 1', headers }
   const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', options)
   expect([answer.status, answer.json['code']]).toEqual([415, 'request.media'])

@@ -5,12 +5,12 @@ import { buildListBody } from './list-body.ts'
 const itemsOf = (count: number, text = 'ä'): string[] =>
   Array.from({ length: count }, (_, id) => JSON.stringify({ id, text: text.repeat(1000) }))
 
-it.each([0, 1, 20, 33, 100, 999])('builds a JSON array of %i items', (count) => {
+it.each([0, 1, 20, 33, 100, 999])('%i serialised items are joined into a valid JSON array', (count) => {
   const items = itemsOf(count, '€')
   expect(buildListBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
 })
 
-it("reuses a long response's buffer only after that response has finished", () => {
+it("a long list's pooled buffer is reused only after its response has finished", () => {
   const [first, second] = [new EventEmitter(), new EventEmitter()]
   const [one, other] = [itemsOf(100, 'a'), itemsOf(90, 'b')]
   const gone = buildListBody(one, first)

@@ -14,7 +14,7 @@ import { createListItemSerializer } from './list-item-serializer.ts'
 const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>
   createListItemSerializer(name, responseFormatsOf(ROUTES[name])(API_LEVEL))
 
-it('serialises a list item exactly like the single-item route, also after it changes', async () => {
+it("a host's JSON is the same in the host list and the single-host route, also after the host changes", async () => {
   const coordinator = await startTestCoordinator()
   try {
     const host = makeScriptedHost({ name: 'one', ip: '10.0.0.2' })
@@ -41,7 +41,7 @@ it('serialises a list item exactly like the single-item route, also after it cha
   }
 })
 
-it('validates the whole item of a short list, and the stored fields in a long list', () => {
+it('the serializer validates whole items of the token list, and the cached fields of the host list', () => {
   expect(() => writerOf('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
   expect(() => writerOf('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
   expect(writerOf('run.read')).toBeNull()

@@ -9,7 +9,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { rewriteRemedyForApi } from './remedy.ts'
 
 describe('rewriteRemedyForApi', () => {
-  it('replaces a CLI command with the equivalent route', () => {
+  it("rewriteRemedyForApi replaces a CLI command in an error's advice with the equivalent route", () => {
     expect(rewriteRemedyForApi('Fix what it names, then run `drover retry`.')).toBe(
       'Fix what it names, then send `POST /api/v1/runs/:id/retry`.',
     )
@@ -21,7 +21,7 @@ describe('rewriteRemedyForApi', () => {
     )
   })
 
-  it('keeps a CLI command only when no route is equivalent', () => {
+  it('rewriteRemedyForApi keeps a CLI command only when no route is equivalent', () => {
     const left = Object.values(ERRORS).flatMap(
       ({ remedy }) => rewriteRemedyForApi(remedy).match(/\bdrover [a-z]+/g) ?? [],
     )
@@ -32,7 +32,7 @@ describe('rewriteRemedyForApi', () => {
 describe('remedy in an error response', () => {
   const fixture = useSite()
 
-  it('names routes for clients with a User-Agent, and commands for the CLI', async () => {
+  it("an error's suggested fix names API routes for curl, and commands for the CLI", async () => {
     const { app, context } = fixture.coordinator
     await app.listen({ host: '127.0.0.1', port: 0 })
     const { port } = app.server.address() as AddressInfo

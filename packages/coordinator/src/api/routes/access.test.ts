@@ -43,7 +43,7 @@ const beginCluster = async (): Promise<void> => {
 }
 
 describe('creating an API token', () => {
-  it('gives the token the requested role, owner and lifetime', async () => {
+  it('a new API token has the requested role, owner and lifetime', async () => {
     const { token, access } = await createToken({ role: 'viewer', name: 'anna', forMinutes: 60 })
     const now = fixture.coordinator.clock.now()
     expect((await own(token)).json).toEqual({
@@ -61,7 +61,7 @@ describe('creating an API token', () => {
     expect((await own(token)).status).toBe(401)
   })
 
-  it("rejects a higher role or a later expiry than the caller's token has", async () => {
+  it("a new API token can't have a higher role or a later expiry than the caller's token", async () => {
     const operator = await fixture.coordinator.token('operator')
     expect((await postToken({ role: 'admin' }, operator)).status).toBe(403)
     expect((await postToken({ role: 'viewer', forMinutes: 1441 }, operator)).json).toMatchObject({
@@ -75,7 +75,7 @@ describe('creating an API token', () => {
     )
   })
 
-  it("requires an existing cluster, and a cluster-scoped token can't create one for another cluster", async () => {
+  it("a token can only be scoped to an existing cluster, and can't create one for another cluster", async () => {
     expect((await postToken({ role: 'viewer', cluster: 'home' })).status).toBe(404)
     await beginCluster()
     const { token } = await createToken({ role: 'admin', cluster: 'home' })
@@ -83,7 +83,7 @@ describe('creating an API token', () => {
     expect((await createToken({ role: 'viewer' }, token)).access).toMatchObject({ cluster: 'home' })
   })
 
-  it('rejects an invalid name or one that belongs to another user', async () => {
+  it("a new API token can't have an invalid name or one that belongs to another user", async () => {
     const operator = await fixture.coordinator.token('operator')
     await createToken({ role: 'viewer', name: 'anna' })
     expect((await postToken({ role: 'viewer', name: 'Anna' }, operator)).status).toBe(409)
@@ -95,7 +95,7 @@ describe('creating an API token', () => {
 })
 
 describe('revoking an API token', () => {
-  it('takes effect immediately, and an operator can revoke only tokens that they own or created', async () => {
+  it('revoking a token takes effect at once, and operators can revoke only tokens they own or created', async () => {
     const operator = await fixture.coordinator.token('operator')
     const [mine, other] = [
       await createToken({ role: 'viewer', name: 'ci' }, operator),
@@ -132,7 +132,7 @@ describe('an open event stream', () => {
     return reader
   }
 
-  it('closes when its token is revoked, while other streams continue', async () => {
+  it('an event stream closes when its token is revoked, while other streams continue', async () => {
     const { token, access } = await createToken({ role: 'viewer' })
     const [gone, stays] = [await follow(token), await follow(fixture.admin)]
     await remove(access.id)
@@ -141,7 +141,7 @@ describe('an open event stream', () => {
     expect(stays.isOver).toBe(false)
   })
 
-  it('closes when its token expires', async () => {
+  it('an event stream closes when its token expires', async () => {
     const token = await fixture.coordinator.token('viewer', {
       expiresAt: fixture.coordinator.clock.now() + 500,
     })
@@ -150,7 +150,7 @@ describe('an open event stream', () => {
     expect(await eventually('it has ended', () => reader.isOver)).toBe(true)
   })
 
-  it('sends a cluster-scoped token only the events of that cluster and its hosts', async () => {
+  it('an event stream sends a cluster-scoped token only the events of that cluster and its hosts', async () => {
     await beginCluster()
     const { token } = await createToken({ role: 'viewer', cluster: 'home' })
     const reader = await follow(token)
@@ -174,7 +174,7 @@ describe('an open event stream', () => {
 })
 
 describe("rotating the caller's own token", () => {
-  it('issues a token with the same role and expiry, and the old one works until it is revoked', async () => {
+  it('a rotated API token keeps its role and expiry, and the old one works until it is revoked', async () => {
     const { token, access } = await createToken({ role: 'viewer', name: 'anna', forMinutes: 60 })
     fixture.coordinator.clock.advance(60_000)
     const answer = await callApi(fixture.coordinator, 'POST /api/v1/access/own/rotation', { token })

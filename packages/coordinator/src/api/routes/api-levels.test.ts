@@ -17,7 +17,7 @@ const levelOf = async (token: string, named?: string, path = 'hosts'): Promise<u
   return answer.status === 200 ? answer.headers['drover-api-level'] : answer.json['code']
 }
 
-it("uses the requested API level, else the token's default, else the installation's", async () => {
+it("a response uses the requested API level, else the token's default, else the installation's", async () => {
   const [admin, other] = [fixture.admin, await fixture.coordinator.token('viewer')]
   expect(await levelOf(other)).toBe('3')
   await put('api-level', 2)
@@ -35,13 +35,13 @@ it("uses the requested API level, else the token's default, else the installatio
   expect(await levelOf(other)).toBe('2')
 })
 
-it('gives a newer client the newest API level, and rejects an invalid level header', async () => {
+it('a too high API level header gets the newest level, and an invalid one is rejected', async () => {
   expect(await levelOf(fixture.admin, '99')).toBe('3')
   for (const named of ['0', '', 'two', '2, 3', '-1'])
     expect(await levelOf(fixture.admin, named)).toBe('request.invalid')
 })
 
-it('lets only an admin set an API level, and rejects unknown levels and tokens', async () => {
+it('only an admin can set a default API level, and only for a known level and token', async () => {
   const operator = await fixture.coordinator.token('operator')
   const refused = [
     await put('api-level', 1, operator),
@@ -53,7 +53,7 @@ it('lets only an admin set an API level, and rejects unknown levels and tokens',
   expect(refused.map(({ status }) => status)).toEqual([403, 403, 400, 400, 404])
 })
 
-it('includes message texts at level 3 in single responses, lists and the overview', async () => {
+it('at API level 3, every message in a response includes its formatted text', async () => {
   const run = await fixture.startRun()
   await fixture.coordinator.plan()
   for (const path of [`runs/${run}`, 'runs', 'clusters', 'live']) {
@@ -67,7 +67,7 @@ it('includes message texts at level 3 in single responses, lists and the overvie
   }
 })
 
-it("tells an older CLI that can't parse the response how to lower the API level", async () => {
+it('a CLI too old for the default API level gets an error that says how to lower the level', async () => {
   await fixture.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = fixture.coordinator.app.server.address() as AddressInfo
   const ask = (more: object = {}): Promise<string> =>

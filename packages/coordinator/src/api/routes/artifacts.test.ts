@@ -26,7 +26,7 @@ const request = (line: Parameters<typeof callApi>[1], body?: object): Promise<Te
   callApi(fixture.coordinator, line, { token: fixture.token, ...(body === undefined ? {} : { body }) })
 const fileExists = (): boolean => existsSync(join(fixture.coordinator.root, 'artifacts', SHA))
 
-it('removes a cached file, and returns 404 the second time', async () => {
+it('DELETE /artifacts removes a cached file, and returns 404 the second time', async () => {
   expect(await request(`DELETE /api/v1/artifacts/${SHA}`)).toMatchObject({
     status: 200,
     json: { removed: SHA, usedBy: [] },
@@ -35,7 +35,7 @@ it('removes a cached file, and returns 404 the second time', async () => {
   expect((await request(`DELETE /api/v1/artifacts/${SHA}`)).status).toBe(404)
 })
 
-it('refuses to remove a file that an open run needs, and later lists the clusters that use it', async () => {
+it("a cached file can't be removed while a run needs it, and removal lists the clusters that use it", async () => {
   const { coordinator } = fixture
   const site = await enrolSite(coordinator)
   const spec = SMALL_SPEC.replace('a'.repeat(64), SHA)
@@ -51,7 +51,7 @@ it('refuses to remove a file that an open run needs, and later lists the cluster
   expect((await request(`DELETE /api/v1/artifacts/${SHA}`)).json).toEqual({ removed: SHA, usedBy: ['home'] })
 })
 
-it('serves the manifests of approved specs by digest', async () => {
+it('the coordinator serves the add-on manifests of approved specs by their SHA-256', async () => {
   const { coordinator } = fixture
   await enrolSite(coordinator)
   const manifest = '{ apiVersion: v1, kind: Pod, metadata: { name: web } }'

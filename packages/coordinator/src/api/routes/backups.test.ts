@@ -120,7 +120,7 @@ const uploadPartially = async (bytes: number): Promise<void> => {
 }
 
 describe('backup upload', () => {
-  it('verifies a complete upload, stores it with private permissions, emits an event and lists it', async () => {
+  it('an uploaded backup is verified, stored with mode 0600, announced by an event and listed', async () => {
     expect((await getUploadStatus()).json).toEqual({ bytes: 0, total: total(), whole: false })
     expect((await put()).json).toEqual(completeStatus())
     expect(files()).toEqual([`${SNAPSHOT.name}.copy`])
@@ -137,7 +137,7 @@ describe('backup upload', () => {
     ])
   })
 
-  it('serves the decrypted backup only to admins', async () => {
+  it('only admins can download a decrypted backup', async () => {
     await put()
     const answer = await fixture.coordinator.app.inject({
       method: 'GET',
@@ -154,7 +154,7 @@ describe('backup upload', () => {
     ).toMatchObject({ status: 404, json: { code: 'copy.unknown' } })
   })
 
-  it('rediscovers a backup from its file after a restart', async () => {
+  it('the coordinator rediscovers a backup from its file after a restart', async () => {
     await put()
     await fixture.coordinator.stop()
     const { root, clock } = fixture.coordinator
@@ -164,14 +164,14 @@ describe('backup upload', () => {
     ])
   })
 
-  it('deletes a backup whose snapshot is no longer on any host', async () => {
+  it('an admin can delete a backup whose snapshot is no longer on any host', async () => {
     await put()
     expect((await api('DELETE')).json).toEqual({ deleted: SNAPSHOT.name })
     expect(files()).toEqual([])
     expect((await api('DELETE')).json).toMatchObject({ code: 'copy.unknown' })
   })
 
-  it('resumes an interrupted upload, even after a restart', async () => {
+  it('an interrupted backup upload resumes, even after a coordinator restart', async () => {
     await uploadPartially(700_000)
     expect((await getUploadStatus()).json).toMatchObject({ bytes: 700_000, whole: false })
     await fixture.coordinator.stop()
@@ -182,19 +182,19 @@ describe('backup upload', () => {
     expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(fixture.sealed)).toBe(true)
   })
 
-  it('accepts on the next attempt an upload that was complete when the coordinator stopped', async () => {
+  it('an upload that was fully written but not yet verified completes on the next attempt', async () => {
     await getUploadStatus()
     await fixture.coordinator.context.backups.append(SNAPSHOT, 0, Readable.from([fixture.sealed]))
     expect((await getUploadStatus()).json).toEqual({ bytes: total() - 1, total: total(), whole: false })
     expect((await put({ from: total() - 1 })).json).toEqual(completeStatus())
   })
 
-  it('accepts an upload that resumes from an earlier offset', async () => {
+  it('a backup upload can resume from an offset before the bytes already received', async () => {
     await uploadPartially(700_000)
     expect((await put({ from: 300_000 })).json).toEqual(completeStatus())
   })
 
-  it('replaces an upload that hangs on a dead connection with the next attempt', async () => {
+  it('a new upload attempt replaces one that hangs on a dead connection', async () => {
     const headers = {
       authorization: fixture.order.authorization,
       'content-type': 'application/octet-stream',
@@ -230,13 +230,13 @@ describe('backup tickets', () => {
     ],
     ['a ticket without a MAC', () => `Ticket ${fixture.order.id}.`],
     ['two tickets', () => `${fixture.order.authorization}, ${fixture.order.authorization}`],
-  ])('rejects an upload with %s', async (_what, authorization) => {
+  ])('a backup upload with %s is rejected with 401', async (_what, authorization) => {
     expect(await put({ authorization: authorization() })).toMatchObject(refused)
     expect(await getUploadStatus(authorization())).toMatchObject(refused)
     expect(files()).toEqual([])
   })
 
-  it('accepts a ticket only for its own snapshot', async () => {
+  it("a host's upload credential (ticket) is accepted only for its own snapshot", async () => {
     const other = await orderBackupUpload(
       fixture.coordinator,
       fixture.host,
@@ -255,7 +255,7 @@ describe('backup tickets', () => {
     if (row !== undefined) patchState(held, { orders: [{ ...row, ...to }] })
   }
 
-  it('accepts a ticket for one upload, and only while its order is open', async () => {
+  it("a host's upload credential (ticket) allows one upload, and expires when its step ends", async () => {
     await put()
     expect(await put()).toMatchObject(refused)
     expect((await getUploadStatus()).json).toEqual(completeStatus())
@@ -263,7 +263,7 @@ describe('backup tickets', () => {
     expect(await getUploadStatus()).toMatchObject(refused)
   })
 
-  it('rejects a ticket from an order of another kind', async () => {
+  it("an upload credential (ticket) is rejected if its step isn't a backup upload", async () => {
     change({ kind: 'snapshot.take' })
     expect(await getUploadStatus()).toMatchObject(refused)
   })
@@ -283,7 +283,7 @@ describe('invalid uploads', () => {
     ],
     ['a body that is shorter than its range', () => ({ body: fixture.sealed.subarray(0, 100) })],
     ['no range', () => ({ range: '' })],
-  ])('rejects an upload with %s', async (_what, options) => {
+  ])('a backup upload with %s is rejected with 409', async (_what, options) => {
     expect(await put(options())).toMatchObject({ status: 409, json: { code: 'copy.range' } })
     expect(files()).toEqual([])
   })
@@ -292,7 +292,7 @@ describe('invalid uploads', () => {
     ['a bit flipped', (sealed) => Buffer.from(sealed.map((byte, at) => (at === 5000 ? byte ^ 1 : byte)))],
     ['another head', (sealed) => Buffer.concat([Buffer.from('x'), sealed.subarray(1)])],
     ['zeros', (sealed) => Buffer.alloc(sealed.length)],
-  ])("rejects and discards an upload that can't be decrypted: %s", async (_what, change) => {
+  ])("a backup upload that can't be decrypted is rejected and discarded: %s", async (_what, change) => {
     expect(await put({ body: change(fixture.sealed) })).toMatchObject({
       status: 422,
       json: { code: 'copy.damaged' },
@@ -301,7 +301,7 @@ describe('invalid uploads', () => {
     expect((await put()).json).toEqual(completeStatus())
   })
 
-  it('rejects a backup encrypted for another cluster', async () => {
+  it('an uploaded backup that was encrypted for another cluster is rejected', async () => {
     const other = await orderBackupUpload(
       fixture.coordinator,
       fixture.host,
@@ -314,7 +314,7 @@ describe('invalid uploads', () => {
     })
   })
 
-  it("rejects a snapshot whose content doesn't match what its host reported", async () => {
+  it("an uploaded backup is rejected if its content doesn't match the checksum that its host reported", async () => {
     const corrupted = Buffer.from(PLAIN.map((byte, at) => (at === 77 ? byte ^ 1 : byte)))
     expect(await put({ body: sealBackup(fixture.order.sealer, corrupted) })).toMatchObject({
       status: 422,
@@ -322,7 +322,7 @@ describe('invalid uploads', () => {
     })
   })
 
-  it('rejects a body with another content type', async () => {
+  it('a backup upload is rejected unless its content type is application/octet-stream', async () => {
     expect(await put({ type: 'image/png' })).toMatchObject({ status: 415, json: { code: 'request.media' } })
     expect(await put({ type: 'application/json', body: Buffer.from('{}') })).toMatchObject({
       status: 409,
@@ -330,7 +330,7 @@ describe('invalid uploads', () => {
     })
   })
 
-  it("rejects a backup that doesn't fit on the disk before the upload, stating the space needed", async () => {
+  it("a backup that doesn't fit on the disk is rejected before the upload, stating the space needed", async () => {
     fixture.free = 300_000_000
     expect((await getUploadStatus()).status).toBe(200)
     fixture.free = 268_000_000
@@ -367,7 +367,7 @@ const download = (
     sent.end()
   })
 
-it("aborts the download of a backup that is corrupted on the coordinator's disk", async () => {
+it("the download of a backup that is corrupted on the coordinator's disk is aborted", async () => {
   await put()
   const path = join(folder(), `${SNAPSHOT.name}.copy`)
   const bytes = readFileSync(path)
@@ -380,7 +380,7 @@ it("aborts the download of a backup that is corrupted on the coordinator's disk"
 })
 
 describe('a host fetching a backup', () => {
-  it('serves the decrypted backup only for the ticket of a fetch order', async () => {
+  it('a host can fetch a decrypted backup only with the credential (ticket) of a snapshot.fetch step', async () => {
     await put()
     const fetch = await orderBackupDownload(fixture.coordinator, fixture.host, SNAPSHOT)
     expect(await download(`${fetch.path}/file`, fetch.authorization)).toEqual({
@@ -394,7 +394,7 @@ describe('a host fetching a backup', () => {
     expect((await put({ authorization: fetch.authorization })).status).toBe(401)
   })
 
-  it("responds 404 when the backup doesn't exist", async () => {
+  it("a host that fetches a backup gets 404 when the backup doesn't exist", async () => {
     const fetch = await orderBackupDownload(fixture.coordinator, fixture.host, SNAPSHOT)
     expect((await download(`${fetch.path}/file`, fetch.authorization)).status).toBe(404)
   })

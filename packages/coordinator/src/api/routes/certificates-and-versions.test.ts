@@ -23,7 +23,7 @@ const reportCertificates = async (expiresAt: number): Promise<void> => {
   )
 }
 
-it("reports a cluster's certificate expiry dates and running versions", async () => {
+it("the API reports a cluster's certificate expiry dates and running versions", async () => {
   await site.startRun()
   await site.until('done')
   const expiresAt = site.coordinator.context.now() + 20 * DAY

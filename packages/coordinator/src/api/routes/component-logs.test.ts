@@ -32,7 +32,7 @@ const stubLogSearch = (
 const line = (at: number): LogLine => ({ at, text: `line ${String(at)}`, kind: 'sure' })
 const end = { more: false, begins: null }
 
-it('merges the log lines of all hosts, and lists outdated or unreachable hosts without waiting for them', async () => {
+it("a cluster's log query returns the hosts' lines and lists outdated or unreachable hosts at once", async () => {
   await fixture.startRun()
   await fixture.until('done')
   const [one, two] = fixture.site.hosts
@@ -51,7 +51,7 @@ it('merges the log lines of all hosts, and lists outdated or unreachable hosts w
   expect(ofServers.json).toMatchObject({ lines: [{}, {}], missing: [] })
 })
 
-it("times out on a host that doesn't reply, and returns the logs of a single host", async () => {
+it("a host's log query times out if the host doesn't reply, and returns its lines if it does", async () => {
   const [one] = fixture.site.hosts
   stubLogSearch(one, { lines: [], end: null })
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

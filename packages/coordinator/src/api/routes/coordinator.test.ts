@@ -15,7 +15,7 @@ it('GET / links to the OpenAPI document and the health route', async () => {
   for (const path of [json['openapi'], json['health']]) expect((await get(String(path))).status).toBe(200)
 })
 
-it("serves the OpenAPI document without a token, with this coordinator's URLs", async () => {
+it("GET /openapi.json needs no token and lists this coordinator's URLs", async () => {
   const { status, json } = await get('/openapi.json')
   expect([status, json['openapi'], json['servers']]).toEqual([
     200,

@@ -66,7 +66,7 @@ const emit = (host: string): Promise<void> =>
   fixture.coordinator.context.emitEvent({ at: 1, host, said: createMessage('host.online', { host }) })
 
 describe('server-sent events', () => {
-  it('streams only new events by default', async () => {
+  it('the event stream sends only new events by default', async () => {
     await emit('before')
     const reader = await read('/api/v1/events')
     await emit('after')
@@ -76,7 +76,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('resumes after Last-Event-ID, sending each event once and in order across pages', async () => {
+  it('the event stream resumes after Last-Event-ID, sending each event once and in order', async () => {
     for (let count = 0; count < 1205; count += 1) await emit(`host-${String(count)}`)
     const reader = await read('/api/v1/events', { 'last-event-id': '3' })
     for (let count = 0; count < 20; count += 1) await emit('live')
@@ -85,7 +85,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('sends a long history to a slow reader', async () => {
+  it('the event stream delivers a history of 12,000 large events without losing any', async () => {
     const { db } = fixture.coordinator.context
     const message = JSON.stringify(createMessage('host.online', { host: 'x'.repeat(900) }))
     for (let count = 0; count < 12; count += 1)
@@ -109,7 +109,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('allows ten streams per user, and another once one closes', async () => {
+  it('a user may open ten event streams, and another once one closes', async () => {
     const readers = await Promise.all(Array.from({ length: 10 }, () => read('/api/v1/events')))
     const refused = await callApi(fixture.coordinator, 'GET /api/v1/events', { token: fixture.token })
     expect([refused.status, refused.json['code'], refused.headers['retry-after']]).toEqual([

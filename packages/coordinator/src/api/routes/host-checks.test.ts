@@ -20,7 +20,7 @@ const reportState = async (state: object): Promise<string> => {
   return host.name
 }
 
-it('reports a failed check with its impact and fix, and the plan has the same finding', async () => {
+it('a failed host check is reported with its impact and fix, and the same error appears in the plan', async () => {
   const name = await reportState({
     traits: { controllers: ['cpu', 'cpuset'], bootLine: '/boot/cmdline.txt' },
   })
@@ -39,7 +39,7 @@ it('reports a failed check with its impact and fix, and the plan has the same fi
   expect((await fixture.forecast()).text).toContain('"finding.controllers"')
 })
 
-it('checks an unassigned host for the requested role', async () => {
+it('a host that is in no cluster is checked for the role given in ?role=', async () => {
   const name = await reportState({ usedPorts: ['tcp/6443 (nginx)'] })
   const resultFor = async (role: string): Promise<unknown> =>
     (await checksOf(name, `?role=${role}`)).checks.find(({ code }) => code === 'finding.used-port')?.result

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 
 const fixture = useSite()
 
-it('finds a host by its ID as well as its name', async () => {
+it("the host routes accept a host's ID as well as its name", async () => {
   const [{ id, name }] = fixture.site.hosts
   const request = (route: 'GET' | 'POST', path: string): ReturnType<typeof callApi> =>
     callApi(fixture.coordinator, `${route} /api/v1/hosts/${path}`, { token: fixture.admin })

@@ -14,7 +14,7 @@ const plan = (more: string, files: object): Promise<TestResponse> =>
   })
 
 it(
-  'plans and approves a spec with a maximum-size manifest and many values, using the worker thread',
+  'a spec with a maximum-size manifest and 300 chart values can be planned and approved',
   { timeout: 60_000 },
   async () => {
     const manifest = LARGE_MANIFESTS['a large CRD']?.(MAX_MANIFEST_CHARS) ?? ''
@@ -29,7 +29,7 @@ it(
   },
 )
 
-it("approves a plan whose values, labels and options aren't in alphabetical order", async () => {
+it("a plan can be approved when its spec's values, labels and options aren't in alphabetical order", async () => {
   const spec = SMALL_SPEC.replace('role: worker } }', 'role: worker }, labels: { b: "1", a: "2" } }')
   const more = 'options: { kubelet-arg: [max-pods=90], debug: true }\n'
   const planned = await fixture.forecast(
@@ -38,7 +38,7 @@ it("approves a plan whose values, labels and options aren't in alphabetical orde
   expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
 })
 
-it('names the file and the limit when a manifest is too large', async () => {
+it('the error for a manifest that is too large names the file and the limit', async () => {
   const { json } = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST_CHARS + 1) })
   expect(json['message']).toMatch(/a\.yaml: is larger than 512 KiB, the limit for a manifest: split it/)
   const both = await plan(APPS, {

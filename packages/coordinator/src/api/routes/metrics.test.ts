@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 
 const fixture = useSite()
 
-it("counts hosts by state, and omits metrics that don't apply", async () => {
+it("/metrics counts hosts by state, and omits metrics that don't apply", async () => {
   await fixture.startRun()
   await fixture.until('done')
   for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
@@ -27,7 +27,7 @@ it("counts hosts by state, and omits metrics that don't apply", async () => {
   expect(lines.filter((line) => /^drover_(etcd|restore|receiver)/.test(line))).toEqual([])
 })
 
-it('serves only the metrics without a token to the configured networks', async () => {
+it('the networks in `metricsFrom` can read /metrics without a token, but no other route', async () => {
   const from = async (metricsFrom: readonly string[], path = '/metrics'): Promise<number> => {
     Object.assign(fixture.coordinator.context.settings, { metricsFrom })
     return (await callApi(fixture.coordinator, `GET ${path}`)).status

@@ -61,7 +61,7 @@ it("the overview doesn't change when only time passes", async () => {
   expect((await read()).seq).toBe(seq)
 })
 
-it('hides other hosts from a cluster-scoped token', async () => {
+it('the live overview shows a cluster-scoped token only the hosts of its cluster', async () => {
   await bringUp()
   const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
   const seen = await follow(await read(token), token)
@@ -73,7 +73,7 @@ it('hides other hosts from a cluster-scoped token', async () => {
   expect((await read(token)).hosts).toHaveLength(4)
 })
 
-it('makes a cluster-scoped token reload the overview when a host has left its cluster', async () => {
+it('a cluster-scoped token gets 410 and must reload the overview after a host leaves its cluster', async () => {
   await bringUp()
   const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
   const { seq } = await read(token)
@@ -84,7 +84,7 @@ it('makes a cluster-scoped token reload the overview when a host has left its cl
   ).toBe(410)
 })
 
-it('rejects resuming from an unknown sequence number', async () => {
+it('the overview stream rejects resuming from an unknown sequence number', async () => {
   expect(
     (await callApi(fixture.coordinator, 'GET /api/v1/live/changes?after=7', { token: fixture.admin })).json[
       'code'
@@ -92,7 +92,7 @@ it('rejects resuming from an unknown sequence number', async () => {
   ).toBe('live.gone')
 })
 
-it("doesn't report a cluster as matching its spec when its round is missing or has a fatal finding", async () => {
+it("the overview doesn't say that a cluster matches its spec when planning is missing or has failed", async () => {
   await bringUp()
   await tickSite(fixture.coordinator, fixture.site)
   const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs

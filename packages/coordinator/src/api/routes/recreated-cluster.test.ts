@@ -79,7 +79,7 @@ const firstEvents = async (token: string): Promise<string> => {
 }
 
 describe('a new cluster with the name of a deleted one', () => {
-  it("doesn't inherit the deleted cluster's runs, plans, requests or events", async () => {
+  it("a cluster that reuses a deleted cluster's name doesn't get its runs, plans, requests or events", async () => {
     const old = await create()
     const plan = String((await api(`GET runs/${old}`)).json['forecast'])
     const request = String((await api('POST clusters/home/snapshots', fixture.admin, {})).json['id'])
@@ -105,7 +105,7 @@ describe('a new cluster with the name of a deleted one', () => {
     expect((await api('GET log')).text).toContain(plan)
   })
 
-  it("doesn't inherit the deleted cluster's tokens, but keeps join tokens created for its name in advance", async () => {
+  it("reusing a deleted cluster's name keeps only the join tokens created after the deletion", async () => {
     const join = (of: string): Promise<TestResponse> =>
       api('POST tokens', fixture.admin, { cluster: 'home', labels: { of } })
     const valid = async (): Promise<unknown[]> =>
@@ -129,7 +129,7 @@ describe('a new cluster with the name of a deleted one', () => {
     expect(JSON.parse((await api('GET access', await tenant('next'))).text)).toMatchObject([{ name: 'next' }])
   })
 
-  it("doesn't list, restore or prune the deleted cluster's backups, even after a restart", async () => {
+  it("a cluster that reuses a deleted cluster's name doesn't list, restore or prune its backups", async () => {
     await create()
     const old = await backUp('snapshot-old', fixture.coordinator.clock.now() + 60_000)
     await recreate()
@@ -160,7 +160,7 @@ describe('a new cluster with the name of a deleted one', () => {
 })
 
 describe('an admin of all clusters', () => {
-  it("can download and delete an earlier cluster's backup, even if the current cluster has one of the same name", async () => {
+  it("an admin can download and delete a deleted cluster's backup, even if a newer one has its name", async () => {
     await create()
     const old = await backUp('before-etcd-1')
     await recreate()
@@ -178,7 +178,7 @@ describe('an admin of all clusters', () => {
     )
   })
 
-  it("can restore an earlier cluster's backup by name, with a warning", async () => {
+  it("an admin can restore a deleted cluster's backup into a new cluster of that name, with a warning", async () => {
     await create()
     const { content, ...old } = await backUp('snapshot-old')
     await recreate()

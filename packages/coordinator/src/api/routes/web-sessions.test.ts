@@ -27,7 +27,7 @@ it('a sign-in link works once and expires after a minute', async () => {
   expect((await redeem(second)).status).toBe(410)
 })
 
-it('a session needs both cookie and key, from the same origin, and no bearer token', async () => {
+it('a web session needs its cookie and key header, a same-origin request and no bearer token', async () => {
   const [{ headers }, other] = [
     await signIn(fixture.coordinator, fixture.admin),
     await signIn(fixture.coordinator, fixture.admin),
@@ -80,7 +80,7 @@ it('a session expires after 30 idle minutes or 12 hours, but a read-only wall di
   expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/tokens')).toBe(403)
 })
 
-it("a session ends on sign-out or with its token, and reusing it doesn't block the address", async () => {
+it("a web session ends on sign-out or token revocation, and reusing it doesn't block the IP address", async () => {
   const [one, other] = [
     await signIn(fixture.coordinator, fixture.admin),
     await signIn(fixture.coordinator, fixture.admin),
@@ -92,7 +92,7 @@ it("a session ends on sign-out or with its token, and reusing it doesn't block t
   expect(await statusOf(other)).toBe(401)
 })
 
-it('limits an address to five sign-in attempts per minute', async () => {
+it('an IP address is limited to five sign-in attempts per minute', async () => {
   const coordinator = await startTestCoordinator({ limits: API_LIMITS })
   onTestFinished(coordinator.remove)
   const all = []

@@ -14,7 +14,7 @@ beforeEach(async () => {
 const post = (path: string, token: string, body?: object) =>
   callApi(fixture.coordinator, `POST /api/v1/${path}`, { token, ...(body === undefined ? {} : { body }) })
 
-it('lets an operator approve and resume a rotation', async () => {
+it('the operator role can approve and resume a certificate rotation', async () => {
   const { json } = await post('clusters/home/rotation', tokens.operator, { what: 'certificates' })
   const run = await post(`forecasts/${String(json['id'])}/approve`, tokens.operator, { hash: json['hash'] })
   expect(run.status).toBe(201)
@@ -25,7 +25,7 @@ it('lets an operator approve and resume a rotation', async () => {
 it.each([
   ['cancel', 'retry', 'cancelled'],
   ['pause', 'resume', 'paused'],
-])('requires an admin to continue a cluster deletion: %s, then %s', async (stop, goOn, state) => {
+])('only an admin can continue a cluster deletion: %s, then %s', async (stop, goOn, state) => {
   const plan = await post('clusters/home/deletion', fixture.admin, { confirm: 'home', without: [] })
   const run = `runs/${String((await fixture.approve(plan)).json['id'])}`
   await post(`${run}/${stop}`, fixture.admin)

@@ -26,13 +26,13 @@ const areValid = (...tokens: readonly string[]): Promise<boolean[]> =>
   )
 
 describe('an operator', () => {
-  it("can't revoke an admin token with the same owner name", async () => {
+  it("an operator can't revoke an admin token with the same owner name", async () => {
     const operator = await create({ role: 'operator' })
     expect((await remove(idOf(fixture.admin), operator)).json).toMatchObject({ code: 'auth.forbidden' })
     expect(await areValid(fixture.admin)).toEqual([true])
   })
 
-  it("can revoke an operator's join token, but not an admin's", async () => {
+  it("an operator can revoke another operator's join token, but not an admin's", async () => {
     const [operator, other] = [
       await create({ role: 'operator' }),
       await create({ role: 'operator', name: 'bob' }),
@@ -47,7 +47,7 @@ describe('an operator', () => {
 })
 
 describe('revoking a token', () => {
-  it('also revokes tokens rotated from it, and reports tokens created with it', async () => {
+  it('revoking a token also revokes tokens rotated from it, and lists tokens created with it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const rotated = await rotate(leaked)
     const [second, child] = [await rotate(rotated), await create({ role: 'viewer', name: 'eve' }, leaked)]
@@ -60,7 +60,7 @@ describe('revoking a token', () => {
     expect(await areValid(leaked, rotated, second, child)).toEqual([false, false, false, true])
   })
 
-  it('revokes a token rotated from it even if it was already revoked', async () => {
+  it('revoking an already revoked token still revokes the tokens rotated from it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const rotated = await rotate(leaked)
     await revokeOwn(leaked)
@@ -68,12 +68,12 @@ describe('revoking a token', () => {
     expect([await areValid(rotated), (await remove(idOf(leaked))).status]).toEqual([[false], 404])
   })
 
-  it('reports the token that it was rotated from', async () => {
+  it('revoking a rotated token lists the original token as related', async () => {
     const first = await create({ role: 'operator', name: 'anna' })
     expect((await remove(idOf(await rotate(first)))).json).toMatchObject({ related: [idOf(first)] })
   })
 
-  it('spares the rotated token that makes the request', async () => {
+  it("revoking a token spares the caller's own token, even if it was rotated from that token", async () => {
     const rotated = await rotate(fixture.admin)
     expect([(await remove(idOf(fixture.admin), rotated)).status, await areValid(rotated)]).toEqual([
       200,
@@ -82,7 +82,7 @@ describe('revoking a token', () => {
   })
 })
 
-it("revoking the caller's own token also revokes all but its newest rotation", async () => {
+it("revoking one's own token also revokes the tokens rotated from it, except the newest", async () => {
   const leaked = await create({ role: 'operator', name: 'anna' })
   const [earlier, own] = [await rotate(leaked), await rotate(leaked)]
   const later = await rotate(earlier)
